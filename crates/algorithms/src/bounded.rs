@@ -9,16 +9,16 @@ use sim::{Inspect, Map};
 
 /// The last `N` items that were pushed, oldest first. It dereferences to a [`VecDeque`] for reading.
 ///
-/// It hashes like a `VecDeque` of the same items, and so like a `Vec` of anything but bare integers, which a `Vec` hashes
-/// as one block of bytes.
+/// It hashes like a `VecDeque` of the same items. That also matches a `Vec`, unless the items are bare integers, which
+/// a `Vec` hashes as one block of bytes.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LastN<T, const N: usize>(VecDeque<T>);
 
 impl<T, const N: usize> LastN<T, N> {
-    /// An empty list.
+    /// Creates an empty list.
     #[must_use]
     pub const fn new() -> Self {
-        const { assert!(N > 0, "a list holds at least one item") };
+        const { assert!(N > 0, "expected a capacity of at least 1, found 0") };
         Self(VecDeque::new())
     }
 
@@ -34,12 +34,12 @@ impl<T, const N: usize> LastN<T, N> {
         self.0.pop_front()
     }
 
-    /// The newest item.
+    /// Returns a mutable reference to the newest item.
     pub fn back_mut(&mut self) -> Option<&mut T> {
         self.0.back_mut()
     }
 
-    /// The items, oldest first.
+    /// Iterates mutably over the items, oldest first.
     pub fn iter_mut(&mut self) -> vec_deque::IterMut<'_, T> {
         self.0.iter_mut()
     }
@@ -106,14 +106,14 @@ impl<T: Inspect, const N: usize> Inspect for LastN<T, N> {
     }
 }
 
-/// Removes the smallest keys of a map until at most `most` entries remain: the oldest, if keys count up. Returns the last
-/// key that was removed.
-pub fn keep_last<K: Ord, V>(map: &mut Map<K, V>, most: usize) -> Option<K> {
-    let mut gone = None;
-    while map.len() > most {
-        gone = map.pop_first().map(|(key, _)| key);
+/// Removes a map's smallest keys until at most `limit` entries remain. If keys count up, these are the oldest entries.
+/// Returns the last key that was removed.
+pub fn keep_last<K: Ord, V>(map: &mut Map<K, V>, limit: usize) -> Option<K> {
+    let mut last_removed = None;
+    while map.len() > limit {
+        last_removed = map.pop_first().map(|(key, _)| key);
     }
-    gone
+    last_removed
 }
 
 #[cfg(test)]
@@ -129,32 +129,36 @@ mod tests {
         assert_eq!(*list, ['c', 'd']);
     }
 
-    /// Every write that hashing a value makes. Equal writes give equal hashes under any hasher.
+    /// Records the writes that a value makes to a hasher. Equal writes give equal hashes under any hasher.
     fn hash_writes(value: &impl Hash) -> Vec<Vec<u8>> {
         struct Recorder(Vec<Vec<u8>>);
+
         impl Hasher for Recorder {
             fn write(&mut self, bytes: &[u8]) {
                 self.0.push(bytes.to_vec());
             }
+
             fn finish(&self) -> u64 {
                 0
             }
         }
+
         let mut recorder = Recorder(Vec::new());
         value.hash(&mut recorder);
         recorder.0
     }
 
     #[test]
-    fn a_list_hashes_like_the_collection_that_it_replaces() {
+    fn a_list_hashes_like_a_deque_or_vec_of_the_same_items() {
         let numbers: LastN<u32, 3> = (1..=5).collect();
         assert_eq!(hash_writes(&numbers), hash_writes(&VecDeque::from([3_u32, 4, 5])));
+
         let pairs: LastN<(u32, bool), 2> = (1..=5).map(|number| (number, true)).collect();
         assert_eq!(hash_writes(&pairs), hash_writes(&vec![(4_u32, true), (5, true)]));
     }
 
     #[test]
-    fn the_smallest_keys_go_first() {
+    fn keep_last_removes_the_smallest_keys() {
         let mut map: Map<u32, char> = (1..).zip("abcde".chars()).collect();
         assert_eq!(keep_last(&mut map, 5), None);
         assert_eq!(keep_last(&mut map, 3), Some(2));

@@ -1,5 +1,5 @@
-//! Building blocks that need no cluster: clocks, key placement, traffic, CRDTs, queues, logs, storage structures and runtimes
-//! for one machine. They are plain types, which the labs' protocols host.
+//! Building blocks that need no cluster: clocks, key placement, traffic, CRDTs, queues, logs, storage structures and
+//! single-machine runtimes. They are plain types that a protocol keeps in its state.
 
 pub mod actors;
 pub mod bounded;

@@ -1,8 +1,8 @@
 //! A message queue with leases, attempt counts and dead letters, as in RabbitMQ or SQS.
 //!
-//! A message is *waiting*, then *leased* to one consumer, and finally acknowledged or dead. A lease that is released or expires puts
-//! the message back in publish order, so it goes out again before any newer message. The queue reads no clock and has no capacity:
-//! the caller passes the time in, and limits [`Queue::backlog`] and the number of leases.
+//! A message is *waiting*, then *leased* to one consumer, and finally acknowledged or dead. A lease that is released or
+//! expires puts the message back in publish order, so it is redelivered before any newer message. The queue reads no
+//! clock and has no capacity: the caller passes the time in, and limits [`Queue::backlog`] and the number of leases.
 
 use std::collections::VecDeque;
 
@@ -29,7 +29,7 @@ pub struct Receipt {
     pub attempt: u32,
 }
 
-/// A message that is out with a consumer and hidden from all others.
+/// A message that is leased to one consumer and hidden from all others.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Lease<T, C> {
     /// The message.
@@ -52,9 +52,9 @@ impl<T, C> Lease<T, C> {
 /// The fate of a message whose lease ended without an acknowledgment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Fate {
-    /// It waits for another delivery.
+    /// The message waits for another delivery.
     Requeued,
-    /// It has used up its attempts and is in the dead-letter queue.
+    /// The message has used up its attempts and is in the dead-letter queue.
     DeadLettered,
 }
 
@@ -67,29 +67,30 @@ pub struct Queue<T, C> {
     leases: Vec<Lease<T, C>>,
     dead_letters: VecDeque<Entry<T>>,
     dead_total: u64,
-    pushed: u64,
+    /// The id of the newest message, or 0.
+    last_id: u64,
 }
 
 impl<T, C> Default for Queue<T, C> {
     fn default() -> Self {
-        Self { waiting: VecDeque::new(), leases: Vec::new(), dead_letters: VecDeque::new(), dead_total: 0, pushed: 0 }
+        Self { waiting: VecDeque::new(), leases: Vec::new(), dead_letters: VecDeque::new(), dead_total: 0, last_id: 0 }
     }
 }
 
 impl<T, C> Queue<T, C> {
     /// Appends a message and returns its id.
     pub fn push(&mut self, body: T) -> u64 {
-        self.pushed += 1;
-        self.waiting.push_back(Entry { id: self.pushed, attempts: 0, body });
-        self.pushed
+        self.last_id += 1;
+        self.waiting.push_back(Entry { id: self.last_id, attempts: 0, body });
+        self.last_id
     }
 
     /// Appends a message under an id that the caller has chosen. Returns false and changes nothing unless the id is
     /// above all earlier ones.
     pub fn push_as(&mut self, id: u64, body: T) -> bool {
-        let is_new = id > self.pushed;
+        let is_new = id > self.last_id;
         if is_new {
-            self.pushed = id - 1;
+            self.last_id = id - 1;
             self.push(body);
         }
         is_new
@@ -97,7 +98,8 @@ impl<T, C> Queue<T, C> {
 
     /// Replaces the dead letters and their total with those of an earlier queue, as after a restart.
     pub fn restore_dead_letters(&mut self, kept: VecDeque<Entry<T>>, total: u64) {
-        (self.dead_letters, self.dead_total) = (kept, total);
+        self.dead_letters = kept;
+        self.dead_total = total;
     }
 
     /// Returns whether a message is waiting or leased.
@@ -120,6 +122,7 @@ impl<T, C> Queue<T, C> {
         if let Some(index) = self.leases.iter().position(|lease| lease.entry.id == id) {
             return Some(self.leases.remove(index).entry);
         }
+
         let index = self.waiting.binary_search_by_key(&id, |entry| entry.id).ok()?;
         self.waiting.remove(index)
     }
@@ -129,6 +132,7 @@ impl<T, C> Queue<T, C> {
     pub fn release(&mut self, receipt: Receipt, max_attempts: Option<u32>) -> Option<Fate> {
         let index = self.leases.iter().position(|lease| lease.receipt() == receipt)?;
         let entry = self.leases.remove(index).entry;
+
         if max_attempts.is_some_and(|max| entry.attempts >= max) {
             if self.dead_letters.len() == DEAD_LETTERS_KEPT {
                 self.dead_letters.pop_front();
@@ -137,12 +141,14 @@ impl<T, C> Queue<T, C> {
             self.dead_total += 1;
             return Some(Fate::DeadLettered);
         }
+
         let index = self.waiting.partition_point(|other| other.id < entry.id);
         self.waiting.insert(index, entry);
         Some(Fate::Requeued)
     }
 
-    /// Returns the oldest lease that has expired by `now_us`. It stays in force until it is passed to [`Queue::release`].
+    /// Returns the oldest lease that has expired by `now_us`. It stays in force until it is passed to
+    /// [`Queue::release`].
     pub fn expired(&self, now_us: u64) -> Option<&Lease<T, C>> {
         self.leases.iter().find(|lease| lease.until_us <= now_us)
     }
@@ -203,10 +209,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_expired_message_goes_out_again_before_newer_ones() {
+    fn an_expired_message_is_redelivered_before_newer_ones() {
         let mut queue = Queue::default();
         queue.push("old");
         queue.push("new");
+
         let first = queue.lease('a', 0, 10).unwrap().receipt();
         assert_eq!((queue.expired(9), queue.next_expiry_us()), (None, Some(10)));
         assert_eq!(queue.expired(10).map(Lease::receipt), Some(first));
@@ -220,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn chosen_ids_must_rise() {
+    fn push_as_accepts_only_increasing_ids() {
         let mut queue = Queue::<(), ()>::default();
         assert_eq!([5, 5, 3, 9].map(|id| queue.push_as(id, ())), [true, false, false, true]);
         assert_eq!((queue.push(()), queue.len()), (10, 3));
@@ -239,9 +246,13 @@ mod tests {
 
         /// The model is a table with one row of state and attempts for each message ever pushed.
         #[test]
-        fn agrees_with_a_table(max in 1..4u32, steps in prop::collection::vec((0..6u8, 0..3u8, 0..64usize), 0..200)) {
+        fn random_operations_agree_with_a_table_model(
+            max_attempts in 1..4u32,
+            steps in prop::collection::vec((0..6u8, 0..3u8, 0..64usize), 0..200),
+        ) {
             let mut queue = Queue::default();
             let mut table: Vec<(State, u32)> = Vec::new();
+
             for (kind, holder, pick) in steps {
                 let row = pick % table.len().max(1);
                 let id = row as u64 + 1;
@@ -267,14 +278,15 @@ mod tests {
                     }
                     (_, Some((state, attempt))) => {
                         let (next, fate) = match state {
-                            State::Leased(_) if attempt >= max => (State::Dead, Some(Fate::DeadLettered)),
+                            State::Leased(_) if attempt >= max_attempts => (State::Dead, Some(Fate::DeadLettered)),
                             State::Leased(_) => (State::Waiting, Some(Fate::Requeued)),
                             _ => (state, None),
                         };
                         table[row].0 = next;
-                        prop_assert_eq!(queue.release(Receipt { id, attempt }, Some(max)), fate);
+                        prop_assert_eq!(queue.release(Receipt { id, attempt }, Some(max_attempts)), fate);
                     }
                 }
+
                 let count = |state| table.iter().filter(|row| row.0 == state).count();
                 prop_assert_eq!(queue.waiting().len(), count(State::Waiting));
                 prop_assert_eq!(queue.backlog(), table.iter().filter(|row| **row == (State::Waiting, 0)).count());
@@ -292,6 +304,7 @@ mod tests {
                 let receipt = queue.lease((), 0, 1).unwrap().receipt();
                 queue.release(receipt, Some(1));
             }
+
             let kept: Vec<u64> = queue.dead_letters().iter().map(|entry| entry.id).collect();
             prop_assert_eq!(kept, (count.saturating_sub(DEAD_LETTERS_KEPT as u64) + 1..=count).collect::<Vec<_>>());
             prop_assert!(queue.is_empty());

@@ -1,15 +1,19 @@
 //! Tasks that communicate over channels, with select, wait groups and cancellation, as in Go.
 //!
-//! The [`Runtime`] holds no code. A task is a state machine of the caller's: [`Runtime::next`] says which task continues and
-//! why, and the task runs until it blocks in [`Runtime::select`] or ends with [`Runtime::exit`]. Handing over an item takes no time.
+//! The [`Runtime`] holds no code. The caller implements each task as a state machine. [`Runtime::next`] returns the
+//! task to resume and the reason, and the task runs until it blocks in [`Runtime::select`] or ends with
+//! [`Runtime::exit`]. Handing over an item takes no time.
 //!
 //! ```
 //! # extern crate netsplit_algorithms as algorithms;
 //! use algorithms::channels::{Case, Runtime, Wake};
 //!
 //! let mut runtime = Runtime::new();
-//! let (channel, producer) = (runtime.channel(0), runtime.spawn());
-//! let (consumer, mut received) = (runtime.spawn(), None);
+//! let channel = runtime.channel(0);
+//! let producer = runtime.spawn();
+//! let consumer = runtime.spawn();
+//!
+//! let mut received = None;
 //! while let Some((task, wake)) = runtime.next(0) {
 //!     match wake {
 //!         Wake::Started if task == producer => runtime.wait(task, Case::Send(channel, 7)),
@@ -26,54 +30,54 @@ mod tests;
 
 use std::collections::VecDeque;
 
-/// A task, numbered from 0 in the order of [`Runtime::spawn`]. Of the tasks that are ready, the lowest runs first.
+/// A task's id, counted from 0 in the order of [`Runtime::spawn`]. The ready task with the lowest id runs first.
 pub type TaskId = usize;
 
-/// A channel.
+/// A channel's id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ChannelId(pub usize);
 
-/// A wait group: a counter that tasks can wait on until it is 0.
+/// The id of a wait group: a counter on which tasks can wait until it reaches 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct GroupId(pub usize);
 
-/// A cancellation context. Cancelling one also cancels its descendants.
+/// The id of a cancellation context. Canceling a context also cancels its descendants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct ContextId(pub usize);
 
-/// Something that a task can wait for.
+/// One case of a select: an event that a task can wait for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Case<T> {
-    /// A receiver or a free slot takes this item.
+    /// Sends an item, once a receiver is waiting or the buffer has room.
     Send(ChannelId, T),
-    /// The channel has an item, or is closed.
+    /// Receives an item, once the channel has one or is closed.
     Receive(ChannelId),
-    /// This time comes, in µs. Work is a wait of this kind.
+    /// Waits until this time, in µs. Tasks also use it to simulate work.
     Until(u64),
-    /// The group's counter is 0.
+    /// Waits until the group's counter is 0.
     Group(GroupId),
-    /// The context is cancelled.
+    /// Waits until the context is canceled.
     Cancelled(ContextId),
 }
 
-/// The reason why a task continues.
+/// The reason why a task resumes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Wake<T> {
-    /// It has been spawned.
+    /// The task was just spawned.
     Started,
-    /// The channel took its item.
+    /// The channel accepted the task's item.
     Sent(ChannelId),
-    /// The channel is closed, so the item comes back. Go would panic.
+    /// The channel is closed, so the item is returned. Go would panic.
     SendOnClosed(ChannelId, T),
-    /// It got an item.
+    /// The task received an item.
     Received(ChannelId, T),
     /// The channel is closed and empty.
     Closed(ChannelId),
-    /// Its time has come.
+    /// The task's timer fired.
     Elapsed,
     /// The group's counter is 0.
     GroupDone(GroupId),
-    /// The context is cancelled.
+    /// The context was canceled.
     Cancelled(ContextId),
 }
 
@@ -98,12 +102,13 @@ struct Context {
     cancelled: bool,
 }
 
-/// Tasks and what they wait for. It keeps every task, channel, group and context, so create a bounded number of them.
+/// A scheduler for tasks and the events that they wait for. It never frees a task, channel, group or context, so create
+/// a bounded number of them.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Runtime<T> {
     tasks: Vec<Task<T>>,
-    /// The blocked tasks, the one that has waited longest first.
-    /// A `Vec` would hash its elements' bytes, whose number differs between native code and wasm.
+    /// The blocked tasks, longest-waiting first. This is not a `Vec`, which would hash its elements as raw bytes: the
+    /// size of `usize` differs between native code and wasm.
     blocked: VecDeque<TaskId>,
     channels: Vec<Channel<T>>,
     groups: Vec<u32>,
@@ -143,7 +148,7 @@ impl<T> Runtime<T> {
         self.tasks[task] = Task::Exited;
     }
 
-    /// Starts a task that has ended once more.
+    /// Restarts a task that has exited.
     pub fn respawn(&mut self, task: TaskId) {
         if self.has_exited(task) {
             self.tasks[task] = Task::Ready(Wake::Started);
@@ -197,13 +202,14 @@ impl<T> Runtime<T> {
         ContextId(self.contexts.len() - 1)
     }
 
-    /// Cancels a context. Only tasks that wait for that, or check [`Runtime::is_cancelled`], notice.
+    /// Cancels a context. Tasks notice only if they wait on [`Case::Cancelled`] or check [`Runtime::is_cancelled`].
     pub fn cancel(&mut self, context: ContextId) {
         self.contexts[context.0].cancelled = true;
         self.wake_blocked();
     }
 
-    /// Returns the next task to run at `now_us`. Ready tasks go first; then one timer fires, the earliest and lowest.
+    /// Returns the next task to run at `now_us`. Ready tasks go first. If there are none, the earliest due timer fires,
+    /// and ties go to the lowest task id.
     pub fn next(&mut self, now_us: u64) -> Option<(TaskId, Wake<T>)> {
         self.now_us = now_us;
         if !self.tasks.iter().any(|task| matches!(task, Task::Ready(_))) {
@@ -211,6 +217,7 @@ impl<T> Runtime<T> {
             self.unblock(task);
             self.tasks[task] = Task::Ready(Wake::Elapsed);
         }
+
         let task = self.tasks.iter().position(|task| matches!(task, Task::Ready(_)))?;
         match std::mem::replace(&mut self.tasks[task], Task::Running) {
             Task::Ready(wake) => Some((task, wake)),
@@ -223,7 +230,7 @@ impl<T> Runtime<T> {
         self.select(task, vec![case], |_| 0);
     }
 
-    /// Blocks a running task until one of the cases is ready. If several are ready now, `choose` gets their number and
+    /// Blocks a running task until one of the cases is ready. If several are ready now, `choose` gets their count and
     /// returns the index of one, which should be uniformly random.
     pub fn select(&mut self, task: TaskId, mut cases: Vec<Case<T>>, choose: impl FnOnce(usize) -> usize) {
         let ready: Vec<usize> = (0..cases.len()).filter(|&index| self.is_ready(task, &cases[index])).collect();
@@ -237,7 +244,8 @@ impl<T> Runtime<T> {
         }
     }
 
-    /// Sends an item without blocking, as a select with a default case does. Returns the item if the channel is full or closed.
+    /// Sends an item without blocking, as a select with a default case does. Returns the item if the channel is full or
+    /// closed.
     pub fn try_send(&mut self, channel: ChannelId, item: T) -> Result<(), T> {
         if self.is_closed(channel) || !self.has_room(channel, None) {
             return Err(item);
@@ -289,18 +297,19 @@ impl<T> Runtime<T> {
         self.groups[group.0]
     }
 
-    /// Returns whether a context or one of its ancestors is cancelled.
+    /// Returns whether a context or one of its ancestors is canceled.
     #[must_use]
     pub fn is_cancelled(&self, context: ContextId) -> bool {
         let Context { parent, cancelled } = self.contexts[context.0];
         cancelled || parent.is_some_and(|parent| self.is_cancelled(parent))
     }
 
+    /// Iterates over the blocked tasks' timers, as pairs of due time and task.
     fn timers(&self) -> impl Iterator<Item = (u64, TaskId)> {
         self.blocked.iter().flat_map(|&task| {
             self.cases(task)
                 .iter()
-                .filter_map(move |it| if let Case::Until(due_us) = it { Some((*due_us, task)) } else { None })
+                .filter_map(move |case| if let Case::Until(due_us) = case { Some((*due_us, task)) } else { None })
         })
     }
 
@@ -311,11 +320,11 @@ impl<T> Runtime<T> {
     }
 
     fn receiver(&self, channel: ChannelId, except: Option<TaskId>) -> Option<(TaskId, usize)> {
-        self.partner(except, |case| matches!(case, Case::Receive(it) if *it == channel))
+        self.partner(except, |case| matches!(case, Case::Receive(id) if *id == channel))
     }
 
     fn sender(&self, channel: ChannelId, except: Option<TaskId>) -> Option<(TaskId, usize)> {
-        self.partner(except, |case| matches!(case, Case::Send(it, _) if *it == channel))
+        self.partner(except, |case| matches!(case, Case::Send(id, _) if *id == channel))
     }
 
     fn has_room(&self, channel: ChannelId, sender: Option<TaskId>) -> bool {
@@ -337,6 +346,7 @@ impl<T> Runtime<T> {
         }
     }
 
+    /// Marks a task as running, and returns the cases that it was blocked on.
     fn unblock(&mut self, task: TaskId) -> Vec<Case<T>> {
         self.blocked.retain(|&other| other != task);
         if let Task::Blocked(cases) = std::mem::replace(&mut self.tasks[task], Task::Running) {
@@ -359,12 +369,17 @@ impl<T> Runtime<T> {
 
     /// Takes the oldest item from the buffer, or else from the longest-waiting sender.
     fn take(&mut self, channel: ChannelId) -> Option<T> {
-        self.channels[channel.0].buffer.pop_front().or_else(|| {
-            let (sender, index) = self.sender(channel, None).filter(|_| !self.is_closed(channel))?;
-            let Case::Send(_, item) = self.unblock(sender).swap_remove(index) else { return None };
-            self.tasks[sender] = Task::Ready(Wake::Sent(channel));
-            Some(item)
-        })
+        if let Some(item) = self.channels[channel.0].buffer.pop_front() {
+            return Some(item);
+        }
+        if self.is_closed(channel) {
+            return None;
+        }
+
+        let (sender, index) = self.sender(channel, None)?;
+        let Case::Send(_, item) = self.unblock(sender).swap_remove(index) else { return None };
+        self.tasks[sender] = Task::Ready(Wake::Sent(channel));
+        Some(item)
     }
 
     /// Carries out a case that is ready.
@@ -376,7 +391,7 @@ impl<T> Runtime<T> {
                 Wake::Sent(channel)
             }
             Case::Receive(channel) => {
-                self.take(channel).map_or(Wake::Closed(channel), |it| Wake::Received(channel, it))
+                self.take(channel).map_or(Wake::Closed(channel), |item| Wake::Received(channel, item))
             }
             Case::Until(_) => Wake::Elapsed,
             Case::Group(group) => Wake::GroupDone(group),
@@ -386,11 +401,17 @@ impl<T> Runtime<T> {
 
     /// Completes the cases of blocked tasks that have become ready, first in, first out.
     fn wake_blocked(&mut self) {
-        loop {
-            let ready = |&task: &TaskId| Some((task, self.cases(task).iter().position(|it| self.is_ready(task, it))?));
-            let Some((task, index)) = self.blocked.iter().find_map(ready) else { return };
+        while let Some((task, index)) = self.first_ready_case() {
             let case = self.unblock(task).swap_remove(index);
             self.complete(task, case);
         }
+    }
+
+    /// Returns the longest-waiting task that has a ready case, and that case's index.
+    fn first_ready_case(&self) -> Option<(TaskId, usize)> {
+        self.blocked.iter().find_map(|&task| {
+            let index = self.cases(task).iter().position(|case| self.is_ready(task, case))?;
+            Some((task, index))
+        })
     }
 }

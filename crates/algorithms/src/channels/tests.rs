@@ -1,10 +1,10 @@
-//! Laws of channels, select, wait groups and cancellation.
+//! Tests of channels, select, wait groups and cancellation.
 
 use proptest::prelude::*;
 
 use super::{Case, Runtime, TaskId, Wake};
 
-/// A runtime whose tasks are all running.
+/// Creates a runtime with `count` running tasks.
 fn running(count: usize) -> Runtime<u32> {
     let mut runtime = Runtime::new();
     for _ in 0..count {
@@ -14,6 +14,7 @@ fn running(count: usize) -> Runtime<u32> {
     runtime
 }
 
+/// Resumes every task that can run at `now_us`, and returns them in order.
 fn wakes(runtime: &mut Runtime<u32>, now_us: u64) -> Vec<(TaskId, Wake<u32>)> {
     std::iter::from_fn(|| runtime.next(now_us)).collect()
 }
@@ -27,15 +28,21 @@ proptest! {
         work_us in prop::collection::vec(0..5_u64, 1..4),
     ) {
         let mut runtime = Runtime::new();
-        let (channel, producer) = (runtime.channel(capacity), runtime.spawn());
-        work_us.iter().for_each(|_| _ = runtime.spawn());
-        let (mut next, mut received, mut now) = (0, Vec::new(), Some(0));
+        let channel = runtime.channel(capacity);
+        let producer = runtime.spawn();
+        for _ in &work_us {
+            runtime.spawn();
+        }
+
+        let mut next_item = 0;
+        let mut received = Vec::new();
+        let mut now = Some(0);
         while let Some(now_us) = now {
             while let Some((task, wake)) = runtime.next(now_us) {
                 match wake {
-                    _ if task == producer && next < count => {
-                        runtime.wait(task, Case::Send(channel, next));
-                        next += 1;
+                    _ if task == producer && next_item < count => {
+                        runtime.wait(task, Case::Send(channel, next_item));
+                        next_item += 1;
                     }
                     _ if task == producer => {
                         runtime.close(channel);
@@ -52,6 +59,7 @@ proptest! {
             }
             now = runtime.next_timer_us();
         }
+
         prop_assert!(work_us.len() > 1 || received.is_sorted());
         received.sort_unstable();
         prop_assert_eq!(received, (0..count).collect::<Vec<_>>());
@@ -66,8 +74,10 @@ fn blocked_senders_are_served_first_in_first_out() {
     runtime.wait(2, Case::Send(channel, 20));
     runtime.wait(1, Case::Send(channel, 10));
     assert_eq!(runtime.try_send(channel, 5), Err(5));
+
     runtime.wait(0, Case::Receive(channel));
     assert_eq!(wakes(&mut runtime, 0), [(0, Wake::Received(channel, 20)), (2, Wake::Sent(channel))]);
+
     runtime.close(channel);
     assert_eq!(wakes(&mut runtime, 0), [(1, Wake::SendOnClosed(channel, 10))]);
 }
@@ -79,6 +89,7 @@ fn select_chooses_among_the_ready_cases_only() {
         let [empty, full, closed] = [1; 3].map(|capacity| runtime.channel(capacity));
         runtime.try_send(full, 7).unwrap();
         runtime.close(closed);
+
         runtime.select(0, [empty, full, closed].map(Case::Receive).to_vec(), |ready| ready - 2 + choice);
         assert_eq!(wakes(&mut runtime, 0), [(0, if is_item { Wake::Received(full, 7) } else { Wake::Closed(closed) })]);
     }
@@ -87,13 +98,16 @@ fn select_chooses_among_the_ready_cases_only() {
 #[test]
 fn cancellation_reaches_descendants_and_ends_their_work() {
     let mut runtime = running(3);
-    let (group, root) = (runtime.group(1), runtime.context(None));
+    let group = runtime.group(1);
+    let root = runtime.context(None);
     let child = runtime.context(Some(root));
     runtime.wait(0, Case::Group(group));
     runtime.select(1, vec![Case::Until(90), Case::Cancelled(child)], |_| 0);
     runtime.wait(2, Case::Until(50));
+
     runtime.cancel(root);
     assert_eq!(wakes(&mut runtime, 10), [(1, Wake::Cancelled(child))]);
+
     runtime.done(group);
     assert_eq!(wakes(&mut runtime, 100), [(0, Wake::GroupDone(group)), (2, Wake::Elapsed)]);
 }
@@ -102,8 +116,10 @@ fn cancellation_reaches_descendants_and_ends_their_work() {
 fn tasks_that_only_wait_for_each_other_are_deadlocked() {
     let mut runtime = running(2);
     let [one, other] = [0; 2].map(|capacity| runtime.channel(capacity));
+
     runtime.wait(0, Case::Send(one, 1));
     assert!(!runtime.is_deadlocked());
+
     runtime.wait(1, Case::Send(other, 2));
     assert!(runtime.is_deadlocked());
 }

@@ -37,7 +37,8 @@ impl Assignor {
 fn range(partitions: &[Partition], members: &[NodeId]) -> Assignment {
     let mut assignment = Assignment::new();
     for topic in partitions.chunk_by(|a, b| a.topic == b.topic) {
-        let (share, extra) = (topic.len() / members.len(), topic.len() % members.len());
+        let share = topic.len() / members.len();
+        let extra = topic.len() % members.len();
         let mut unassigned = topic.iter();
         for (rank, &member) in members.iter().enumerate() {
             for &partition in unassigned.by_ref().take(share + usize::from(rank < extra)) {
@@ -49,9 +50,11 @@ fn range(partitions: &[Partition], members: &[NodeId]) -> Assignment {
 }
 
 fn sticky(partitions: &[Partition], members: &[NodeId], previous: &Assignment) -> Assignment {
-    let (share, mut extra) = (partitions.len() / members.len(), partitions.len() % members.len());
+    let share = partitions.len() / members.len();
+    let mut extra = partitions.len() % members.len();
     let mut assignment = Assignment::new();
     let mut loads = Vec::new();
+
     // Each member keeps its share, and one more while extras remain.
     for &member in members {
         let owned = partitions.iter().filter(|partition| previous.get(*partition) == Some(&member));
@@ -63,6 +66,8 @@ fn sticky(partitions: &[Partition], members: &[NodeId], previous: &Assignment) -
         extra -= usize::from(load > share);
         loads.push((load, member));
     }
+
+    // Each remaining partition goes to the least loaded member.
     for partition in partitions {
         if !assignment.contains_key(partition)
             && let Some((load, member)) = loads.iter_mut().min()

@@ -6,9 +6,9 @@ use super::{Assignment, Assignor, Offsets, Partition, offset_of};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct Member {
-    /// The number of its latest join request.
+    /// The number of the member's latest join request.
     request: u64,
-    /// Whether it has joined the rebalance in progress.
+    /// Whether the member has joined the rebalance in progress.
     has_joined: bool,
 }
 
@@ -36,12 +36,12 @@ impl Group {
         self.generation
     }
 
-    /// Tests whether the group is waiting for members to rejoin.
+    /// Returns whether the group is waiting for members to rejoin.
     pub const fn is_rebalancing(&self) -> bool {
         self.is_rebalancing
     }
 
-    /// Tests whether the group has no members.
+    /// Returns whether the group has no members.
     pub const fn is_empty(&self) -> bool {
         self.members.is_empty()
     }
@@ -56,12 +56,12 @@ impl Group {
         self.members.get(&member).map(|member| member.request)
     }
 
-    /// Tests whether a rebalance is waiting for this member.
+    /// Returns whether a rebalance is waiting for this member.
     pub fn awaits(&self, member: NodeId) -> bool {
         self.is_rebalancing && self.members.get(&member).is_some_and(|member| !member.has_joined)
     }
 
-    /// Tests whether a consumer is a member and knows the current generation. One that fails this test is a zombie.
+    /// Returns whether a consumer is a member and knows the current generation. Any other consumer is a zombie.
     pub fn is_current(&self, member: NodeId, generation: u64) -> bool {
         generation == self.generation && self.members.contains_key(&member)
     }
@@ -84,11 +84,11 @@ impl Group {
 
     /// Handles a join request. A member numbers its requests, so that only a new one starts a rebalance.
     pub fn join(&mut self, member: NodeId, request: u64) {
-        let known = self.request_of(member);
-        if known < Some(request) {
+        let latest = self.request_of(member);
+        if latest < Some(request) {
             self.start_rebalance();
         }
-        if known <= Some(request) {
+        if latest <= Some(request) {
             self.members.insert(member, Member { request, has_joined: true });
         }
     }
@@ -105,6 +105,7 @@ impl Group {
         if !self.is_rebalancing || self.members.values().any(|member| !member.has_joined) {
             return false;
         }
+
         self.owners = assignor.assign(partitions, &self.members().collect::<Vec<_>>(), &self.owners);
         self.generation += 1;
         self.is_rebalancing = false;

@@ -38,6 +38,7 @@ pub fn offset_of(offsets: &Offsets, partition: Partition) -> u64 {
 pub fn murmur2(key: &[u8]) -> u32 {
     const SEED: u32 = 0x9747_b28c;
     const M: u32 = 0x5bd1_e995;
+
     let mut hash = SEED ^ key.len() as u32;
     for chunk in key.chunks(4) {
         let word = chunk.iter().rev().fold(0, |word, &byte| (word << 8) | u32::from(byte));
@@ -48,11 +49,13 @@ pub fn murmur2(key: &[u8]) -> u32 {
             (hash ^ word).wrapping_mul(M)
         };
     }
+
     hash = (hash ^ (hash >> 13)).wrapping_mul(M);
     hash ^ (hash >> 15)
 }
 
-/// Tests a topic's name against a pattern, in which `*` stands for any text and `[abc]` for one of those bytes.
+/// Returns whether a topic's name matches a pattern, in which `*` stands for any text and `[abc]` for one of those
+/// bytes.
 pub fn matches(pattern: &[u8], name: &[u8]) -> bool {
     match (pattern, name) {
         ([], _) => name.is_empty(),

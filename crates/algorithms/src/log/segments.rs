@@ -4,14 +4,14 @@ use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
 /// The number of records in a full segment.
-const SEGMENT: u64 = 64;
+const SEGMENT_LEN: u64 = 64;
 
 /// An append-only sequence in which each record keeps its offset. Clones share their segments, so snapshots are cheap.
 #[derive(Clone, Debug)]
 pub struct Log<T> {
     start: u64,
     end: u64,
-    /// Each segment begins at a multiple of [`SEGMENT`]. The first contains `start`.
+    /// Each segment begins at a multiple of [`SEGMENT_LEN`]. The first contains `start`.
     segments: Vec<Rc<Vec<T>>>,
 }
 
@@ -61,7 +61,7 @@ impl<T> Log<T> {
         if !(self.start..self.end).contains(&offset) {
             return None;
         }
-        self.segments[(offset / SEGMENT - self.start / SEGMENT) as usize].get((offset % SEGMENT) as usize)
+        self.segments[(offset / SEGMENT_LEN - self.start / SEGMENT_LEN) as usize].get((offset % SEGMENT_LEN) as usize)
     }
 
     /// Returns the newest record.
@@ -77,7 +77,7 @@ impl<T> Log<T> {
     /// Deletes all but the newest `count` records.
     pub fn retain_last(&mut self, count: u64) {
         let start = self.end.saturating_sub(count).max(self.start);
-        self.segments.drain(..(start / SEGMENT - self.start / SEGMENT) as usize);
+        self.segments.drain(..(start / SEGMENT_LEN - self.start / SEGMENT_LEN) as usize);
         self.start = start;
     }
 }
@@ -86,7 +86,7 @@ impl<T: Clone + PartialEq> Log<T> {
     /// Appends a record at [`Log::end`].
     pub fn append(&mut self, record: T) {
         match self.segments.last_mut() {
-            Some(segment) if (segment.len() as u64) < SEGMENT => Rc::make_mut(segment).push(record),
+            Some(segment) if (segment.len() as u64) < SEGMENT_LEN => Rc::make_mut(segment).push(record),
             _ => self.segments.push(Rc::new(vec![record])),
         }
         self.end += 1;
@@ -97,7 +97,7 @@ impl<T: Clone + PartialEq> Log<T> {
         Tail { end: self.end, last: self.last().cloned() }
     }
 
-    /// Tests whether the log with this tail is known to be a prefix of this one.
+    /// Returns whether the log with this tail is known to be a prefix of this one.
     pub fn extends(&self, tail: &Tail<T>) -> bool {
         match &tail.last {
             Some(last) => self.get(tail.end - 1) == Some(last),

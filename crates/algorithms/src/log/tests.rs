@@ -5,8 +5,8 @@ use sim::NodeId;
 
 use super::*;
 
-fn partitions(topics: u32, each: u32) -> Vec<Partition> {
-    (0..topics).flat_map(|topic| (0..each).map(move |index| Partition { topic, index })).collect()
+fn partitions(topics: u32, per_topic: u32) -> Vec<Partition> {
+    (0..topics).flat_map(|topic| (0..per_topic).map(move |index| Partition { topic, index })).collect()
 }
 
 fn members(mask: u32) -> Vec<NodeId> {
@@ -19,7 +19,9 @@ fn load(assignment: &Assignment, member: NodeId) -> usize {
 
 fn log_of(records: impl IntoIterator<Item = u64>) -> Log<u64> {
     let mut log = Log::default();
-    records.into_iter().for_each(|record| log.append(record));
+    for record in records {
+        log.append(record);
+    }
     log
 }
 
@@ -48,24 +50,29 @@ fn patterns_match_whole_names() {
 
 #[test]
 fn a_group_fences_old_generations_and_protects_a_rewind() {
-    let (all, [a, b]) = (partitions(1, 1), [0, 1].map(NodeId));
-    let at = |offset| Offsets::from_iter([(all[0], offset)]);
+    let all = partitions(1, 1);
+    let [a, b] = [0, 1].map(NodeId);
+    let offsets = |offset| Offsets::from_iter([(all[0], offset)]);
     let mut group = Group::expecting([a, b]);
+
     group.join(a, 1);
     assert!(!group.finish_rebalance(Assignor::Range, &all) && group.awaits(b));
     group.join(b, 1);
     assert!(group.finish_rebalance(Assignor::Range, &all) && group.is_current(a, 1));
+
     group.join(a, 1);
     assert!(!group.is_rebalancing(), "a repeated request changes nothing");
-    group.commit(&at(8));
-    group.commit(&at(4));
-    assert_eq!(group.assigned(a), at(8));
+
+    group.commit(&offsets(8));
+    group.commit(&offsets(4));
+    assert_eq!(group.assigned(a), offsets(8));
+
     group.rewind(all[0], 2);
-    group.commit(&at(9));
+    group.commit(&offsets(9));
     group.remove(a);
     group.join(b, 2);
     assert!(group.finish_rebalance(Assignor::Range, &all));
-    assert_eq!(group.assigned(b), at(2));
+    assert_eq!(group.assigned(b), offsets(2));
     assert!(!group.is_current(a, 2) && !group.is_current(b, 1));
 }
 
@@ -74,12 +81,18 @@ proptest! {
 
     #[test]
     fn a_log_keeps_offsets_through_retention(steps in prop::collection::vec((0..150_u64, 0..200_u64), 1..6)) {
-        let (mut log, mut start, mut end) = (Log::default(), 0, 0);
+        let mut log = Log::default();
+        let mut start = 0;
+        let mut end = 0;
+
         for (appended, retained) in steps {
             let snapshot = log.clone();
-            (end..end + appended).for_each(|offset| log.append(offset));
+            for offset in end..end + appended {
+                log.append(offset);
+            }
             log.retain_last(retained);
             prop_assert!(snapshot.read(0).map(|(_, record)| *record).eq(start..end));
+
             end += appended;
             start = start.max(end.saturating_sub(retained));
             prop_assert!(log.read(0).map(|(offset, record)| (offset, *record)).eq((start..end).zip(start..end)));
@@ -87,24 +100,38 @@ proptest! {
     }
 
     #[test]
-    fn one_delta_repairs_any_follower(shared in 0..99_u64, ahead in 0..99_u64, diverged in 0..3_u64, retained in 1..200_u64) {
+    fn one_delta_repairs_any_follower(
+        shared in 0..99_u64,
+        ahead in 0..99_u64,
+        diverged in 0..3_u64,
+        retained in 1..200_u64,
+    ) {
         let mut leader = log_of(0..shared + ahead);
         leader.retain_last(retained);
         let mut follower = log_of((0..shared).chain(1_000..1_000 + diverged));
+
         if let Some(delta) = leader.delta(&follower.tail()) {
             follower.apply(delta);
         }
+
         prop_assert!(follower.read(leader.start()).eq(leader.read(0)));
         prop_assert!(leader.delta(&follower.tail()).is_none());
     }
 
     #[test]
-    fn assignors_are_complete_and_balanced(topics in 1..5_u32, each in 1..9_u32, before in 0..64_u32, after in 1..64_u32) {
-        let (all, group) = (partitions(topics, each), members(after));
+    fn assignors_are_complete_and_balanced(
+        topics in 1..5_u32,
+        per_topic in 1..9_u32,
+        before in 0..64_u32,
+        after in 1..64_u32,
+    ) {
+        let all = partitions(topics, per_topic);
+        let group = members(after);
         for assignor in [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky] {
             let previous = assignor.assign(&all, &members(before), &Assignment::new());
             let assignment = assignor.assign(&all, &group, &previous);
             prop_assert!(assignment.keys().eq(&all) && assignment.values().all(|owner| group.contains(owner)));
+
             let loads = || group.iter().map(|&member| load(&assignment, member));
             let spread_max = if assignor == Assignor::Range { topics as usize } else { 1 };
             prop_assert!(loads().max().unwrap() - loads().min().unwrap() <= spread_max);
@@ -112,15 +139,25 @@ proptest! {
     }
 
     #[test]
-    fn sticky_starts_like_round_robin_and_moves_the_minimum(each in 1..30_u32, before in 1..64_u32, after in 1..64_u32) {
-        let (all, group, none) = (partitions(1, each), members(after), Assignment::new());
+    fn sticky_starts_like_round_robin_and_moves_the_minimum(
+        per_topic in 1..30_u32,
+        before in 1..64_u32,
+        after in 1..64_u32,
+    ) {
+        let all = partitions(1, per_topic);
+        let group = members(after);
+        let none = Assignment::new();
         let previous = Assignor::Sticky.assign(&all, &members(before), &none);
         prop_assert_eq!(&previous, &Assignor::RoundRobin.assign(&all, &members(before), &none));
+
         let next = Assignor::Sticky.assign(&all, &group, &previous);
         let kept = all.iter().filter(|partition| previous.get(*partition) == next.get(*partition)).count();
-        let (share, extra) = (all.len() / group.len(), all.len() % group.len());
+
+        let share = all.len() / group.len();
+        let extra = all.len() % group.len();
         let loads = || group.iter().map(|&member| load(&previous, member));
-        let most = loads().map(|load| load.min(share)).sum::<usize>() + loads().filter(|&load| load > share).count().min(extra);
-        prop_assert_eq!(kept, most);
+        let kept_within_share: usize = loads().map(|load| load.min(share)).sum();
+        let kept_extras = loads().filter(|&load| load > share).count().min(extra);
+        prop_assert_eq!(kept, kept_within_share + kept_extras);
     }
 }

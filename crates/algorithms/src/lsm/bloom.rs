@@ -40,14 +40,15 @@ impl BloomFilter {
         })
     }
 
-    /// Each probe is mixed anew, because double hashing raises the false-positive rate of small filters.
+    /// Returns the word index and bit mask of one probe. Each probe is hashed separately, because double hashing raises
+    /// the false-positive rate of small filters.
     fn locate(&self, hash: u64, probe: u64) -> (usize, u64) {
         let bit = mix(hash.wrapping_add(probe.wrapping_mul(0x9e37_79b9_7f4a_7c15))) % self.bits;
         ((bit / 64) as usize, 1 << (bit % 64))
     }
 }
 
-/// The number of probes with the fewest false positives: round(`bits_per_key` × ln 2).
+/// Returns the number of probes with the fewest false positives: round(`bits_per_key` × ln 2).
 pub fn optimal_probes(bits_per_key: u32) -> u64 {
     (u64::from(bits_per_key) * LN_2_PPM + 500_000) / 1_000_000
 }

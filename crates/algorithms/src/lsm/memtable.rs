@@ -30,7 +30,7 @@ impl<K: Copy + Ord, V: Copy> Memtable<K, V> {
         self.0.iter().map(|(&key, &value)| (key, value))
     }
 
-    /// The number of keys, including those with a tombstone.
+    /// Returns the number of keys, including those with a tombstone.
     pub fn key_count(&self) -> u64 {
         self.0.len() as u64
     }

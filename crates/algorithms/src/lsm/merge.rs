@@ -24,6 +24,7 @@ fn merge_two<K: Copy + Ord, V: Copy>(mut newer: &[Entry<K, V>], mut older: &[Ent
             }
         }
     }
+
     output.extend_from_slice(newer);
     output.extend_from_slice(older);
     output

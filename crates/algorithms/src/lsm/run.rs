@@ -38,7 +38,7 @@ impl<K: Copy + Ord + Hash, V: Copy + Hash> Run<K, V> {
         entries
     }
 
-    /// The number of entries, including tombstones.
+    /// Returns the number of entries, including tombstones.
     pub fn entry_count(&self) -> u64 {
         self.tables.iter().map(|table| table.entries().len() as u64).sum()
     }

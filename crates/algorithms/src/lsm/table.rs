@@ -40,7 +40,7 @@ pub enum Search<V> {
 }
 
 impl<V> Search<V> {
-    /// Whether the search read a block from disk.
+    /// Returns whether the search read a block from disk.
     pub const fn read_block(&self) -> bool {
         matches!(self, Self::FalsePositive | Self::Found(_))
     }
@@ -62,28 +62,28 @@ impl<K: Copy + Ord + Hash, V: Copy + Hash> Table<K, V> {
     ///
     /// If there are no entries.
     pub fn new(number: u64, entries: Vec<Entry<K, V>>, index: Vec<BlockHandle<K>>, bloom_bits: u32) -> Self {
-        assert!(!entries.is_empty(), "a table has at least one entry");
+        assert!(!entries.is_empty(), "expected at least one entry, found none");
         let filter = BloomFilter::new(entries.iter().map(|entry| entry.0), bloom_bits);
         let checksum = StableHasher::of(&(number, &entries, &index, bloom_bits));
         Self { number, entries, index, filter, checksum }
     }
 
-    /// The file number.
+    /// Returns the file number.
     pub const fn number(&self) -> u64 {
         self.number
     }
 
-    /// All entries, in file order.
+    /// Returns all entries, in file order.
     pub fn entries(&self) -> &[Entry<K, V>] {
         &self.entries
     }
 
-    /// The first key in the file.
+    /// Returns the first key in the file.
     pub fn first_key(&self) -> K {
         self.entries[0].0
     }
 
-    /// The last key in the file.
+    /// Returns the last key in the file.
     pub fn last_key(&self) -> K {
         self.entries[self.entries.len() - 1].0
     }
@@ -96,8 +96,9 @@ impl<K: Copy + Ord + Hash, V: Copy + Hash> Table<K, V> {
         if !self.filter.may_contain(&key) {
             return Search::FilteredOut;
         }
-        let block = self.index.partition_point(|block| block.first_key <= key).saturating_sub(1);
-        let offset = self.index.get(block).map_or(0, |block| block.offset as usize);
+
+        let block_index = self.index.partition_point(|block| block.first_key <= key).saturating_sub(1);
+        let offset = self.index.get(block_index).map_or(0, |block| block.offset as usize);
         let mut block = self.entries.iter().skip(offset).take(BLOCK_ENTRIES);
         block.find(|entry| entry.0 == key).map_or(Search::FalsePositive, |entry| Search::Found(entry.1))
     }

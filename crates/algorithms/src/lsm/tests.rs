@@ -35,7 +35,8 @@ proptest! {
 
     #[test]
     fn a_memtable_keeps_the_last_write_of_each_key(writes in vec((0..20_u8, any::<Option<u8>>()), 0..50)) {
-        let (mut memtable, mut model) = (Memtable::default(), Model::new());
+        let mut memtable = Memtable::default();
+        let mut model = Model::new();
         for (key, value) in writes {
             memtable.insert((key, value));
             model.insert(key, value);
@@ -45,14 +46,21 @@ proptest! {
     }
 
     #[test]
-    fn a_run_finds_exactly_its_keys(model in model(), size in 1..20_usize, bits in 0..12_u32, ends in (0..60_u8, 0..60_u8)) {
+    fn a_run_finds_exactly_its_keys(
+        model in model(),
+        size in 1..20_usize,
+        bits in 0..12_u32,
+        ends in (0..60_u8, 0..60_u8),
+    ) {
         let run = Run { tables: entries(&model).chunks(size).map(|chunk| table(chunk, bits)).collect() };
         for key in 0..=60 {
             let found = if let Search::Found(value) = run.search(key) { Some(value) } else { None };
             prop_assert_eq!(found, model.get(&key).copied());
         }
+
         let mut expected = entries(&model);
         prop_assert_eq!(&run.entries(), &expected);
+
         expected.retain(|entry| (ends.0..=ends.1).contains(&entry.0));
         prop_assert_eq!(run.range(ends.0, ends.1), expected);
     }

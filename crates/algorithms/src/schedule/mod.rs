@@ -5,27 +5,31 @@ mod tests;
 
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
+use std::rc::Rc;
 
 /// A piece of work.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Task {
-    /// The time that it takes at normal speed, in µs.
+    /// The task's duration at normal speed, in µs.
     pub duration_us: u64,
-    /// The worker whose deque it goes into. A shared queue ignores it.
+    /// The worker in whose deque the task is queued. A shared queue ignores it.
     pub home: usize,
-    /// The indices of the tasks that must end before it is queued.
+    /// The indices of the task's dependencies, which must end before it is queued.
     pub after: Vec<usize>,
 }
 
-/// A slice of `usize` hashes its bytes, whose number differs between native code and wasm.
+/// Hashes `after` element by element. A slice of `usize` hashes as raw bytes, and the size of `usize` differs between
+/// native code and wasm.
 impl Hash for Task {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.duration_us, self.home, self.after.len()).hash(state);
-        self.after.iter().for_each(|task| task.hash(state));
+        for dependency in &self.after {
+            dependency.hash(state);
+        }
     }
 }
 
-/// The way in which idle workers find tasks.
+/// The policy by which idle workers find tasks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Policy {
     /// Each worker runs only the tasks in its own deque.
@@ -44,13 +48,13 @@ pub struct Assignment {
     pub task: usize,
     /// The worker.
     pub worker: usize,
-    /// The worker from whose deque it was stolen.
+    /// The worker from whose deque the task was stolen, if it was.
     pub victim: Option<usize>,
-    /// The time at which the worker asked for it.
+    /// The time at which the worker took the task.
     pub taken_us: u64,
     /// The time at which the work starts, after waiting for the queue's lock and holding it.
     pub start_us: u64,
-    /// The time at which it ends.
+    /// The time at which the task ends.
     pub end_us: u64,
 }
 
@@ -66,8 +70,14 @@ pub enum Event {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Queue {
     tasks: VecDeque<usize>,
-    /// The time at which its lock is free.
+    /// The time at which the queue's lock becomes free.
     unlocked_us: u64,
+}
+
+impl Queue {
+    fn is_empty(&self) -> bool {
+        self.tasks.is_empty()
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -79,7 +89,7 @@ struct Worker {
 /// Runs tasks on workers. Ties go to the lower-numbered worker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Scheduler {
-    tasks: std::rc::Rc<[Task]>,
+    tasks: Rc<[Task]>,
     /// The tasks whose dependencies have not all ended, each with the number that remain.
     waiting: Vec<(usize, usize)>,
     queues: Vec<Queue>,
@@ -89,15 +99,17 @@ pub struct Scheduler {
 }
 
 impl Scheduler {
-    /// Queues the tasks that have no dependencies. A take from the shared queue, or a steal, holds that queue's lock for `take_us`.
+    /// Creates a scheduler and queues the tasks that have no dependencies. Taking from the shared queue, or stealing,
+    /// holds that queue's lock for `take_us`.
     ///
     /// # Panics
     ///
     /// If a task's home is not a worker.
     #[must_use]
-    pub fn new(tasks: impl Into<std::rc::Rc<[Task]>>, workers: usize, policy: Policy, take_us: u64) -> Self {
+    pub fn new(tasks: impl Into<Rc<[Task]>>, workers: usize, policy: Policy, take_us: u64) -> Self {
         let tasks = tasks.into();
-        assert!(tasks.iter().all(|task| task.home < workers), "every task's home is a worker");
+        assert!(tasks.iter().all(|task| task.home < workers), "expected every task's home to be a worker");
+
         let mut scheduler = Self {
             waiting: tasks.iter().map(|task| task.after.len()).enumerate().collect(),
             tasks,
@@ -116,18 +128,20 @@ impl Scheduler {
         let mut events = Vec::new();
         loop {
             for worker in 0..self.workers.len() {
-                if let Some(assignment) = self.workers[worker].current.take_if(|it| it.end_us <= now_us) {
+                if let Some(assignment) = self.workers[worker].current.take_if(|current| current.end_us <= now_us) {
                     self.finish(assignment.task);
                     events.push(Event::Finished(assignment));
                 }
             }
             self.queue_ready();
-            // Owners go first, so that nobody steals a task that its owner is about to start.
+
+            // Owners go first, so that a task is not stolen just before its owner would start it.
             events.extend((0..self.workers.len()).filter_map(|worker| self.take(worker, now_us)).map(Event::Taken));
             if self.policy == Policy::Stealing {
                 let stolen = (0..self.workers.len()).filter_map(|worker| self.steal(worker, now_us, &mut choose));
                 events.extend(stolen.map(Event::Taken));
             }
+
             if self.next_end_us().is_none_or(|end_us| end_us > now_us) {
                 return events;
             }
@@ -140,9 +154,9 @@ impl Scheduler {
         self.workers.iter().filter_map(|worker| Some(worker.current?.end_us)).min()
     }
 
-    /// Makes the tasks that a worker takes from now on last this many times as long.
-    pub fn slow_down(&mut self, worker: usize, times: u64) {
-        self.workers[worker].slowdown = times;
+    /// Multiplies the duration of every task that a worker takes from now on by `factor`.
+    pub fn slow_down(&mut self, worker: usize, factor: u64) {
+        self.workers[worker].slowdown = factor;
     }
 
     /// Drops and returns all tasks that no worker has taken.
@@ -172,19 +186,21 @@ impl Scheduler {
     /// Returns whether no task is running, queued or waiting.
     #[must_use]
     pub fn is_done(&self) -> bool {
-        self.next_end_us().is_none() && self.waiting.is_empty() && self.queues.iter().all(|it| it.tasks.is_empty())
+        self.next_end_us().is_none() && self.waiting.is_empty() && self.queues.iter().all(Queue::is_empty)
     }
 
     fn queue_of(&self, worker: usize) -> usize {
         if self.policy == Policy::SharedQueue { 0 } else { worker }
     }
 
+    /// Decrements the dependency count of each task that waits for `finished`.
     fn finish(&mut self, finished: usize) {
         for (task, remaining) in &mut self.waiting {
-            *remaining -= self.tasks[*task].after.iter().filter(|&&it| it == finished).count();
+            *remaining -= self.tasks[*task].after.iter().filter(|&&dependency| dependency == finished).count();
         }
     }
 
+    /// Queues the waiting tasks whose dependencies have all ended.
     fn queue_ready(&mut self) {
         let ready: Vec<_> = self.waiting.extract_if(.., |(_, remaining)| *remaining == 0).collect();
         for (task, _) in ready {
@@ -193,6 +209,7 @@ impl Scheduler {
         }
     }
 
+    /// Gives an idle worker the first task of its own deque, or of the shared queue.
     fn take(&mut self, worker: usize, now_us: u64) -> Option<Assignment> {
         let queue = self.queue_of(worker);
         let task = self.queues[queue].tasks.pop_front_if(|_| self.workers[worker].current.is_none())?;
@@ -200,12 +217,15 @@ impl Scheduler {
         Some(self.assign(Assignment { task, worker, victim: None, taken_us: now_us, start_us, end_us: 0 }))
     }
 
+    /// Gives an idle worker the last task of another worker's deque.
     fn steal(&mut self, worker: usize, now_us: u64, choose: &mut impl FnMut(usize) -> usize) -> Option<Assignment> {
         if self.workers[worker].current.is_some() {
             return None;
         }
-        let victims: Vec<usize> = (0..self.queues.len()).filter(|&it| !self.queues[it].tasks.is_empty()).collect();
+
+        let victims: Vec<usize> = (0..self.queues.len()).filter(|&queue| !self.queues[queue].is_empty()).collect();
         let victim = *victims.get(if victims.len() > 1 { choose(victims.len()) } else { 0 })?;
+
         let task = self.queues[victim].tasks.pop_back()?;
         let start_us = self.lock(victim, now_us);
         Some(self.assign(Assignment { task, worker, victim: Some(victim), taken_us: now_us, start_us, end_us: 0 }))
@@ -218,6 +238,7 @@ impl Scheduler {
         queue.unlocked_us
     }
 
+    /// Fills in an assignment's end time, and makes it the worker's current task.
     fn assign(&mut self, assignment: Assignment) -> Assignment {
         let worker = &mut self.workers[assignment.worker];
         let duration_us = self.tasks[assignment.task].duration_us.saturating_mul(worker.slowdown);

@@ -1,4 +1,4 @@
-//! Laws of the scheduler, and known makespans.
+//! Property tests of the scheduler, and known makespans.
 
 use proptest::prelude::*;
 
@@ -6,53 +6,62 @@ use super::{Assignment, Event, Policy, Scheduler, Task};
 
 /// Returns the finished tasks, in the order in which they ended.
 fn run(mut scheduler: Scheduler) -> Vec<Assignment> {
-    let (mut finished, mut now) = (Vec::new(), Some(0));
+    let mut finished = Vec::new();
+    let mut now = Some(0);
     while let Some(now_us) = now {
-        let events = scheduler.advance(now_us, |count| now_us as usize % count).into_iter();
-        finished.extend(events.filter_map(|event| if let Event::Finished(it) = event { Some(it) } else { None }));
+        for event in scheduler.advance(now_us, |count| now_us as usize % count) {
+            if let Event::Finished(assignment) = event {
+                finished.push(assignment);
+            }
+        }
         now = scheduler.next_end_us();
     }
+
     assert!(scheduler.is_done());
     finished
 }
 
-/// Independent tasks in four consecutive blocks.
+/// Creates independent tasks, divided among four workers in consecutive blocks.
 fn blocks(durations_us: &[u64]) -> Vec<Task> {
     let task = |(index, &duration_us)| Task { duration_us, home: index * 4 / durations_us.len(), after: Vec::new() };
     durations_us.iter().enumerate().map(task).collect()
 }
 
 fn makespan(tasks: &[Task], policy: Policy, take_us: u64) -> u64 {
-    run(Scheduler::new(tasks, 4, policy, take_us)).last().map_or(0, |it| it.end_us)
+    run(Scheduler::new(tasks, 4, policy, take_us)).last().map_or(0, |assignment| assignment.end_us)
 }
 
 proptest! {
     #[test]
     fn each_task_runs_once_after_its_dependencies_and_alone_on_its_worker(
-        drawn in prop::collection::vec((0..9_u64, 0..3_usize, prop::collection::vec(0..20_usize, 0..3)), 0..20),
+        specs in prop::collection::vec((0..9_u64, 0..3_usize, prop::collection::vec(0..20_usize, 0..3)), 0..20),
         policy in prop::sample::select(vec![Policy::Static, Policy::SharedQueue, Policy::Stealing]),
         take_us in 0..3_u64,
     ) {
         let task = |(index, (duration_us, home, after)): (usize, (u64, usize, Vec<usize>))| {
-            Task { duration_us, home, after: after.into_iter().filter(|&it| it < index).collect() }
+            Task { duration_us, home, after: after.into_iter().filter(|&dependency| dependency < index).collect() }
         };
-        let tasks: Vec<Task> = drawn.into_iter().enumerate().map(task).collect();
+        let tasks: Vec<Task> = specs.into_iter().enumerate().map(task).collect();
+
         let mut finished = run(Scheduler::new(&tasks[..], 3, policy, take_us));
+
         for worker in 0..3 {
-            let own: Vec<_> = finished.iter().filter(|it| it.worker == worker).collect();
+            let own: Vec<_> = finished.iter().filter(|assignment| assignment.worker == worker).collect();
             prop_assert!(own.windows(2).all(|pair| pair[0].end_us <= pair[1].taken_us));
         }
-        finished.sort_by_key(|it| it.task);
-        prop_assert!(finished.iter().map(|it| it.task).eq(0..tasks.len()));
-        for (it, task) in finished.iter().zip(&tasks) {
-            prop_assert!(task.after.iter().all(|&before| finished[before].end_us <= it.start_us));
-            prop_assert!(policy != Policy::Static || it.worker == task.home);
+
+        finished.sort_by_key(|assignment| assignment.task);
+        prop_assert!(finished.iter().map(|assignment| assignment.task).eq(0..tasks.len()));
+        for (assignment, task) in finished.iter().zip(&tasks) {
+            prop_assert!(task.after.iter().all(|&dependency| finished[dependency].end_us <= assignment.start_us));
+            prop_assert!(policy != Policy::Static || assignment.worker == task.home);
         }
     }
 
     #[test]
     fn greedy_policies_meet_grahams_bound(durations in prop::collection::vec(0..500_u64, 1..40)) {
-        let (work, longest) = (durations.iter().sum::<u64>(), *durations.iter().max().unwrap());
+        let work = durations.iter().sum::<u64>();
+        let longest = *durations.iter().max().unwrap();
         for policy in [Policy::SharedQueue, Policy::Stealing] {
             prop_assert!(4 * makespan(&blocks(&durations), policy, 0) <= work + 3 * longest);
         }
@@ -72,6 +81,7 @@ fn a_worker_can_be_slowed_and_untaken_tasks_dropped() {
     let mut scheduler = Scheduler::new(blocks(&[10; 8]), 4, Policy::Static, 0);
     scheduler.slow_down(3, 5);
     scheduler.advance(0, |_| 0);
+
     assert_eq!(scheduler.drop_untaken(), [1, 3, 5, 7]);
-    assert_eq!(run(scheduler).iter().map(|it| it.end_us).collect::<Vec<_>>(), [10, 10, 10, 50]);
+    assert_eq!(run(scheduler).iter().map(|assignment| assignment.end_us).collect::<Vec<_>>(), [10, 10, 10, 50]);
 }

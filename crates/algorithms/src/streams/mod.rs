@@ -1,8 +1,8 @@
 //! Append-only event streams with optimistic concurrency, snapshots and a global feed.
 //!
-//! All streams share one log. A record has a *version* in its stream and a *position* in the log, and both count from 1. A writer
-//! appends with the version that it expects, and a projection follows the log by position. To bound memory, the oldest records can be
-//! folded into an [`Archive`].
+//! All streams share one log. A record has a *version* in its stream and a *position* in the log, and both count from
+//! 1. A writer appends with the version that it expects, and a projection follows the log by position. To bound memory,
+//! the oldest records can be folded into an [`Archive`].
 
 #[cfg(test)]
 mod tests;
@@ -26,7 +26,7 @@ pub type StreamId = u32;
 /// The state of a stream at one version.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Snapshot<A> {
-    /// The version of the last event that it includes, or 0.
+    /// The version of the last included event, or 0.
     pub version: u64,
     /// The fold of the events up to that version.
     pub state: A,
@@ -35,11 +35,11 @@ pub struct Snapshot<A> {
 /// An event in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Record<A, E> {
-    /// Its number among the events of all streams.
+    /// The event's position among the events of all streams.
     pub position: u64,
-    /// Its stream.
+    /// The event's stream.
     pub stream: StreamId,
-    /// Its number in that stream.
+    /// The event's version within its stream.
     pub version: u64,
     /// The event.
     pub event: E,
@@ -47,7 +47,7 @@ pub struct Record<A, E> {
     pub snapshot: Option<A>,
 }
 
-/// The refusal of an append whose stream is not at the expected version.
+/// The error for an append to a stream that is not at the expected version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Conflict {
     /// The version that the writer had read.
@@ -82,7 +82,7 @@ impl<A: Aggregate<Event = E>, E> Replay<A, E> {
 /// The state of all streams at one position of the log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Archive<A> {
-    /// The position of the last record that it includes, or 0.
+    /// The position of the last included record, or 0.
     pub position: u64,
     /// The streams that have events up to that position.
     pub streams: Map<StreamId, Snapshot<A>>,
@@ -131,35 +131,35 @@ impl<A: Aggregate<Event = E>, E: Clone> Streams<A, E> {
         Self { latest: archive.clone(), archive, records: VecDeque::new() }
     }
 
-    /// The position of the newest record, or 0.
+    /// Returns the position of the newest record, or 0.
     #[must_use]
     pub const fn head(&self) -> u64 {
         self.latest.position
     }
 
-    /// The version of a stream's newest event, or 0.
+    /// Returns the version of a stream's newest event, or 0.
     #[must_use]
     pub fn version(&self, stream: StreamId) -> u64 {
         self.latest.stream(stream).version
     }
 
-    /// The fold of the records that are no longer kept.
+    /// Returns the fold of the records that are no longer kept.
     #[must_use]
     pub const fn archive(&self) -> &Archive<A> {
         &self.archive
     }
 
-    /// The kept records of one stream, oldest first.
+    /// Returns the retained records of one stream, oldest first.
     pub fn records(&self, stream: StreamId) -> impl DoubleEndedIterator<Item = &Record<A, E>> {
         self.records.iter().filter(move |record| record.stream == stream)
     }
 
-    /// Builds the record that appends `event`, for [`Streams::commit`]. It has a snapshot if its version is a multiple of
-    /// `snapshot_every` (0 = never).
+    /// Builds the record that appends `event`, for [`Streams::commit`]. It has a snapshot if its version is a multiple
+    /// of `snapshot_every` (0 = never).
     ///
     /// # Errors
     ///
-    /// If a version is `expected` and the stream is at another.
+    /// Returns a [`Conflict`] if `expected` is given and differs from the stream's version.
     pub fn prepare(
         &self,
         stream: StreamId,
@@ -173,13 +173,15 @@ impl<A: Aggregate<Event = E>, E: Clone> Streams<A, E> {
         {
             return Err(Conflict { expected, actual });
         }
+
         state.apply(&event);
         let version = actual + 1;
         let snapshot = (version.checked_rem(snapshot_every) == Some(0)).then_some(state);
         Ok(Record { position: self.head() + 1, stream, version, event, snapshot })
     }
 
-    /// Appends a record that was just prepared or was read back from disk. A record that is not at the next position is ignored.
+    /// Appends a record that was just prepared or was read back from disk. A record that is not at the next position is
+    /// ignored.
     pub fn commit(&mut self, record: Record<A, E>) {
         if record.position == self.head() + 1 {
             self.latest.apply(&record);
@@ -187,12 +189,15 @@ impl<A: Aggregate<Event = E>, E: Clone> Streams<A, E> {
         }
     }
 
-    /// Reads a stream up to version `as_of`, or to its end, starting at the latest snapshot in that range. A version that has been
-    /// archived yields the archive's.
+    /// Reads a stream up to version `as_of`, or to its end, starting at the latest snapshot in that range. If `as_of`
+    /// has already been archived, the result is the stream's state in the archive.
     #[must_use]
     pub fn load(&self, stream: StreamId, as_of: Option<u64>) -> Replay<A, E> {
         let mut snapshot = self.archive.stream(stream);
-        let (mut events, mut version) = (Vec::new(), snapshot.version);
+        let mut events = Vec::new();
+        let mut version = snapshot.version;
+
+        // Walk backward from `as_of` to the latest snapshot.
         for record in self.records(stream).rev().skip_while(|record| as_of.is_some_and(|last| record.version > last)) {
             version = version.max(record.version);
             if let Some(state) = &record.snapshot {
@@ -201,6 +206,7 @@ impl<A: Aggregate<Event = E>, E: Clone> Streams<A, E> {
             }
             events.push(record.event.clone());
         }
+
         events.reverse();
         Replay { snapshot, events, version }
     }

@@ -34,34 +34,41 @@ fn events_of(writes: &[(StreamId, u8)], stream: StreamId) -> Vec<u8> {
 proptest! {
     #[test]
     fn only_the_current_version_may_append(writes in writes(), expected in 0..15u64) {
-        let (log, actual) = (log_of(&writes, 0), events_of(&writes, 0).len() as u64);
-        let wanted = if expected == actual { Ok(actual + 1) } else { Err(Conflict { expected, actual }) };
-        prop_assert_eq!(log.prepare(0, Some(expected), 7, 0).map(|record| record.version), wanted);
+        let log = log_of(&writes, 0);
+        let actual = events_of(&writes, 0).len() as u64;
+        let expected_result = if expected == actual { Ok(actual + 1) } else { Err(Conflict { expected, actual }) };
+        prop_assert_eq!(log.prepare(0, Some(expected), 7, 0).map(|record| record.version), expected_result);
         prop_assert_eq!(log.prepare(0, None, 7, 0).unwrap().version, actual + 1);
     }
 
     #[test]
-    fn a_load_replays_from_the_latest_snapshot(writes in writes(), every in 0..6u64, as_of in 0..20u64) {
+    fn a_load_replays_from_the_latest_snapshot(writes in writes(), snapshot_every in 0..6u64, as_of in 0..20u64) {
         let mut state = events_of(&writes, 1);
         state.truncate(as_of as usize);
-        let (replay, version) = (log_of(&writes, every).load(1, Some(as_of)), state.len() as u64);
-        prop_assert_eq!(replay.events.len() as u64, version.checked_rem(every).unwrap_or(version));
+
+        let replay = log_of(&writes, snapshot_every).load(1, Some(as_of));
+        let version = state.len() as u64;
+        prop_assert_eq!(replay.events.len() as u64, version.checked_rem(snapshot_every).unwrap_or(version));
         prop_assert_eq!(replay.fold(), Snapshot { version, state });
     }
 
     #[test]
     fn archiving_changes_neither_loads_nor_projections(
-        writes in writes(), every in 0..6u64, archived in 0..45u64, limit in 1..8usize,
+        writes in writes(), snapshot_every in 0..6u64, archived in 0..45u64, limit in 1..8usize,
     ) {
-        let mut log = log_of(&writes, every);
+        let mut log = log_of(&writes, snapshot_every);
         log.archive_until(archived);
         prop_assert_eq!(log.records.len(), writes.len().saturating_sub(archived as usize));
+
         let mut projection = Archive::default();
         while projection.position < log.head() {
             let batch = log.feed(projection.position, limit);
             projection = batch.archive.unwrap_or(projection);
-            batch.records.iter().for_each(|record| projection.apply(record));
+            for record in &batch.records {
+                projection.apply(record);
+            }
         }
+
         for stream in 0..3 {
             prop_assert_eq!(&projection.stream(stream).state, &events_of(&writes, stream));
             prop_assert_eq!(log.load(stream, None).fold(), projection.stream(stream));
@@ -73,8 +80,12 @@ proptest! {
         let mut log = log_of(&writes, 3);
         let on_disk = log.feed(0, usize::MAX).records;
         log.archive_until(archived);
+
         let mut recovered = Log::new(log.archive().clone());
-        on_disk.into_iter().for_each(|record| recovered.commit(record));
+        for record in on_disk {
+            recovered.commit(record);
+        }
+
         prop_assert_eq!(recovered, log);
     }
 }

@@ -7,9 +7,9 @@ use std::fmt;
 
 use super::{Machine, Program};
 
-/// The most instructions, over all threads, of a program whose interleavings are counted.
+/// The maximum number of instructions, over all threads, in a program whose interleavings are counted.
 pub const INSTRUCTIONS_MAX: u64 = 60;
-/// The most states that are visited.
+/// The maximum number of states that the search visits.
 pub const STATES_MAX: usize = 30_000;
 
 /// The reason why interleavings are not counted.
@@ -17,9 +17,9 @@ pub const STATES_MAX: usize = 30_000;
 pub enum TooLarge {
     /// The program loops forever, or can retry without limit.
     Endless,
-    /// It has more than [`INSTRUCTIONS_MAX`] instructions.
+    /// The program has more than [`INSTRUCTIONS_MAX`] instructions.
     Instructions,
-    /// It has more than [`STATES_MAX`] states, or more interleavings than fit into 53 bits.
+    /// The program has more than [`STATES_MAX`] states, or more interleavings than fit into 53 bits.
     States,
 }
 
@@ -38,33 +38,50 @@ impl fmt::Display for TooLarge {
 pub struct Ending {
     /// The state.
     pub machine: Machine,
-    /// The number of interleavings that end in it.
+    /// The number of interleavings that end in this state.
     pub count: u64,
-    /// One of them: the thread that runs each instruction.
+    /// One such interleaving: the thread that runs each instruction.
     pub schedule: Vec<u8>,
 }
 
-/// Returns all endings of a program.
+/// The paths that lead to one state.
+struct Paths {
+    count: u64,
+    /// One of the paths: the thread that runs each instruction.
+    schedule: Vec<u8>,
+}
+
+/// Returns all final states of a program.
 pub fn interleavings(program: &Program) -> Result<Vec<Ending>, TooLarge> {
-    let retries = program.threads.iter().any(|code| !code.fallback.is_empty());
-    let rounds = program.rounds.filter(|_| !retries).ok_or(TooLarge::Endless)?;
-    if program.threads.iter().map(|code| code.body.len() as u64).sum::<u64>() * u64::from(rounds) > INSTRUCTIONS_MAX {
+    let can_retry = program.threads.iter().any(|code| !code.fallback.is_empty());
+    if can_retry {
+        return Err(TooLarge::Endless);
+    }
+    let rounds = program.rounds.ok_or(TooLarge::Endless)?;
+    let instructions_per_round: u64 = program.threads.iter().map(|code| code.body.len() as u64).sum();
+    if instructions_per_round * u64::from(rounds) > INSTRUCTIONS_MAX {
         return Err(TooLarge::Instructions);
     }
-    let mut layer = BTreeMap::from([(Machine::new(program), (1_u64, Vec::new()))]);
-    let (mut endings, mut visited) = (Vec::new(), 0);
+
+    let mut layer = BTreeMap::from([(Machine::new(program), Paths { count: 1, schedule: Vec::new() })]);
+    let mut endings = Vec::new();
+    let mut visited = 0;
     while !layer.is_empty() {
         visited += layer.len();
         // Counts go into JSON, whose readers are exact up to 53 bits.
-        let paths = layer.values().fold(0_u64, |sum, (count, _)| sum.saturating_add(*count));
-        if visited > STATES_MAX || paths >= 1 << 53 {
+        let path_count = layer.values().fold(0_u64, |sum, paths| sum.saturating_add(paths.count));
+        if visited > STATES_MAX || path_count >= 1 << 53 {
             return Err(TooLarge::States);
         }
-        for (machine, (count, schedule)) in std::mem::take(&mut layer) {
+
+        for (machine, Paths { count, schedule }) in std::mem::take(&mut layer) {
             for thread in machine.runnable(program) {
                 let mut next = machine.clone();
                 next.step(program, thread);
-                layer.entry(next).or_insert_with(|| (0, [&schedule[..], &[thread as u8]].concat())).0 += count;
+                let paths = layer
+                    .entry(next)
+                    .or_insert_with(|| Paths { count: 0, schedule: [&schedule[..], &[thread as u8]].concat() });
+                paths.count += count;
             }
             if machine.runnable(program).next().is_none() {
                 endings.push(Ending { machine, count, schedule });

@@ -6,7 +6,7 @@ mod tests;
 
 pub use interleavings::{Ending, INSTRUCTIONS_MAX, STATES_MAX, TooLarge, interleavings};
 
-/// The most threads that a [`Program`] can have.
+/// The maximum number of threads in a [`Program`].
 pub const THREADS_MAX: usize = 32;
 
 /// One atomic step of a thread. Each thread has one register.
@@ -20,9 +20,9 @@ pub enum Instruction {
     Store(usize),
     /// Adds 1 to a variable.
     AtomicAdd(usize),
-    /// Waits until nobody holds a lock, then takes it exclusively.
+    /// Waits until a lock is free, then takes it exclusively.
     Lock(usize),
-    /// Takes a lock exclusively if nobody holds it. Otherwise it jumps to the given line.
+    /// Takes a lock exclusively if it is free, and otherwise jumps to the given line.
     TryLock(usize, usize),
     /// Waits for one of a lock's permits: a semaphore, or the shared side of a read-write lock.
     Acquire(usize),
@@ -33,7 +33,7 @@ pub enum Instruction {
 /// The code of one thread.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Code {
-    /// The body of its loop.
+    /// The body of the thread's loop.
     pub body: Vec<Instruction>,
     /// The lines after the body, which a failed [`Instruction::TryLock`] can jump to. The round then starts over.
     pub fallback: Vec<Instruction>,
@@ -62,7 +62,7 @@ pub struct Program {
 /// The state of one thread.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Thread {
-    /// The number of rounds that it has completed.
+    /// The number of completed rounds.
     pub round: u32,
     /// The line that runs next.
     pub pc: usize,
@@ -79,7 +79,7 @@ pub struct Lock {
 }
 
 impl Lock {
-    /// Returns the threads that hold it.
+    /// Returns the threads that hold the lock.
     pub fn holders(self) -> impl Iterator<Item = usize> {
         (0..THREADS_MAX).filter(move |thread| self.holders >> thread & 1 == 1)
     }
@@ -101,10 +101,14 @@ impl Machine {
     ///
     /// # Panics
     ///
-    /// If it has more than [`THREADS_MAX`] threads.
+    /// If the program has more than [`THREADS_MAX`] threads.
     #[must_use]
     pub fn new(program: &Program) -> Self {
-        assert!(program.threads.len() <= THREADS_MAX, "a program has at most {THREADS_MAX} threads");
+        assert!(
+            program.threads.len() <= THREADS_MAX,
+            "expected at most {THREADS_MAX} threads, found {}",
+            program.threads.len()
+        );
         Self {
             threads: vec![Thread::default(); program.threads.len()],
             memory: vec![0; program.variables],
@@ -157,8 +161,13 @@ impl Machine {
 
     /// Executes a thread's next instruction and returns it. A thread that is not runnable does nothing.
     pub fn step(&mut self, program: &Program, index: usize) -> Option<Instruction> {
-        let instruction = self.next(program, index).filter(|_| self.awaited(program, index).is_none())?;
-        let (thread, code, me) = (&mut self.threads[index], &program.threads[index], 1 << index);
+        let instruction = self.next(program, index)?;
+        if self.awaited(program, index).is_some() {
+            return None;
+        }
+
+        let thread = &mut self.threads[index];
+        let thread_bit = 1 << index;
         match instruction {
             Instruction::Load(variable) => thread.register = Some(self.memory[variable]),
             Instruction::Add => thread.register = Some(thread.register.unwrap_or(0) + 1),
@@ -169,16 +178,19 @@ impl Machine {
                 return Some(instruction);
             }
             Instruction::Lock(lock) | Instruction::TryLock(lock, _) => {
-                self.locks[lock] = Lock { holders: me, exclusive: true };
+                self.locks[lock] = Lock { holders: thread_bit, exclusive: true };
             }
-            Instruction::Acquire(lock) => self.locks[lock].holders |= me,
+            Instruction::Acquire(lock) => self.locks[lock].holders |= thread_bit,
             Instruction::Unlock(lock) => {
-                self.locks[lock] = Lock { holders: self.locks[lock].holders & !me, exclusive: false };
+                self.locks[lock] = Lock { holders: self.locks[lock].holders & !thread_bit, exclusive: false };
             }
         }
+
+        let code = &program.threads[index];
         thread.pc += 1;
         if thread.pc == code.body.len() {
-            (thread.pc, thread.round) = (0, thread.round.wrapping_add(1));
+            thread.pc = 0;
+            thread.round = thread.round.wrapping_add(1);
         } else if thread.pc == code.body.len() + code.fallback.len() {
             thread.pc = 0;
         }

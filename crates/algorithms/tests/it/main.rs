@@ -1,4 +1,4 @@
-//! What the library promises, in one binary.
+//! The library's integration tests, in one binary.
 
 extern crate netsplit_algorithms as algorithms;
 
