@@ -5,35 +5,35 @@ use std::collections::VecDeque;
 use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId};
 
 use super::workload::set_workload_timer;
-use super::{Config, KvOp, KvRet, Msg, Note, Op, Origin, Raft, Ret, Timer, Why, draw};
+use super::{Config, KvOp, KvRet, Msg, Note, Op, Origin, Raft, RefusalReason, Ret, Timer, draw};
 
-/// Most operations that wait at a client.
+/// The maximum number of queued operations.
 const QUEUE_MAX: usize = 64;
 
-/// A client asks again after this many heartbeats without an answer.
+/// The request timeout, in heartbeat intervals.
 const RETRY_HEARTBEATS: u64 = 3;
 
-/// The number of one server's redirects that may end in a timeout before they stop moving the search. A follower names a crashed leader
-/// until its election timer fires, so a few are normal.
+/// The number of timed-out redirects from one server after which the search ignores where they lead. A follower
+/// redirects to a crashed leader until its election timer fires, so a few are normal.
 const FAILED_REDIRECTS_MAX: u32 = 3;
 
-/// An operation, and the request it came from; none for those of the client's own accord.
+/// An operation, with the id of the user's request. Background operations have no id.
 type Job = (Option<RequestId>, KvOp);
 
 /// A client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// Its session: a number nobody else has, drawn at each boot.
+    /// The session id, which is drawn at random at each boot.
     pub session: u64,
-    /// How many operations it has started.
+    /// The serial number of the latest operation.
     pub number: u64,
-    /// The operation under way.
+    /// The operation in progress.
     pub current: Option<Job>,
-    /// Those that wait.
+    /// The operations that have not started yet.
     pub queue: VecDeque<Job>,
-    /// Whom it believes to lead.
+    /// The presumed leader, which gets the next request.
     pub leader: NodeId,
-    /// The last answer, for people.
+    /// The last completed operation and its result, for display.
     pub answer: Option<(KvOp, KvRet)>,
     /// The search for the leader. It stays out of the digest, which sees its effect on `leader`.
     search: Aside<Search>,
@@ -42,7 +42,7 @@ pub struct Client {
 /// One operation's round-robin search for the leader.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Search {
-    /// The server that it chose last, before any redirect.
+    /// The server that the search chose last, before any redirect.
     position: NodeId,
     /// For each server, the number of its redirects that ended in a timeout.
     failed_redirects: Map<NodeId, u32>,
@@ -59,7 +59,9 @@ impl Search {
     fn advance(&mut self, silent: NodeId, fx: &Fx<'_, Raft>) -> NodeId {
         let failures = self.failed_redirects.get(&self.position).unwrap_or(&0) + u32::from(silent != self.position);
         self.failed_redirects.insert(self.position, failures);
-        // A follower in a minority redirects to its stale leader forever, and going on from there may lead back to it.
+
+        // A follower in a minority redirects to its stale leader forever, and continuing from there may lead back to
+        // it.
         let previous = if failures < FAILED_REDIRECTS_MAX { silent } else { self.position };
         self.position = next_server(previous, fx);
         self.position
@@ -88,16 +90,18 @@ impl Actor<Raft> for Client {
                 if let Some((request, op)) = self.current.take() {
                     self.leader = from;
                     fx.cancel_timer(Timer::Retry);
+
                     fx.note(Note::Answered { origin, ret: ret.clone() });
                     if let Some(id) = request {
                         fx.reply(id, Ret::Kv(ret.clone()));
                     }
+
                     self.answer = Some((op, ret));
                     self.start_next(fx);
                 }
             }
             Msg::Received { origin } if origin == self.origin(fx) => self.search.0.is_received = true,
-            // With a better idea of who leads, ask there at once; without one, wait a little.
+            // Follow a redirect at once. Without a hint, wait for the retry timer.
             Msg::NotLeader { origin, hint: Some(hint) }
                 if origin == self.origin(fx)
                     && self.current.is_some()
@@ -107,7 +111,7 @@ impl Actor<Raft> for Client {
                 self.leader = hint;
                 self.ask_again(fx);
             }
-            // Answers to what is over, and what only servers handle.
+            // Stale replies, and messages that only servers handle.
             _ => {}
         }
     }
@@ -117,12 +121,12 @@ impl Actor<Raft> for Client {
             // The timer keeps running, because the setting may change.
             Timer::Retry if self.awaits_manual_retry(fx.config()) => set_retry_timer(fx),
             Timer::Retry => {
-                // Whoever was asked is down, cut off, or knows no leader: try the next one.
+                // The server is down, is cut off, or knows no leader, so try the next one.
                 self.leader = self.search.0.advance(self.leader, fx);
                 self.ask_again(fx);
             }
             Timer::Workload => self.on_workload_timer(fx),
-            Timer::Election | Timer::Heartbeat | Timer::Patience => {}
+            Timer::Election | Timer::Heartbeat | Timer::TransferTimeout => {}
         }
     }
 
@@ -139,21 +143,21 @@ impl Actor<Raft> for Client {
                 self.queue.push_back((Some(id), op));
                 self.start_next(fx);
             }
-            Op::Kv(_) => fx.reply(id, Ret::Refused(Why::Busy)),
+            Op::Kv(_) => fx.reply(id, Ret::Refused(RefusalReason::Busy)),
             Op::TimeOut
             | Op::Transfer(_)
             | Op::AddServer(_)
             | Op::RemoveServer(_)
             | Op::ChangeMembers(_)
             | Op::WipeDisk => {
-                fx.reply(id, Ret::Refused(Why::NotAServer));
+                fx.reply(id, Ret::Refused(RefusalReason::NotAServer));
             }
         }
     }
 }
 
 impl Client {
-    /// Whether it has an unanswered write that it will not resend by itself.
+    /// Whether the client has an unanswered write that it will not resend automatically.
     pub(super) const fn awaits_manual_retry(&self, config: &Config) -> bool {
         config.manual_retry && self.search.0.is_received && self.current.is_some()
     }
@@ -162,31 +166,36 @@ impl Client {
         self.current.as_ref().is_some_and(|(_, current)| current == op)
     }
 
+    /// Returns the id of the latest operation.
     fn origin(&self, fx: &Fx<'_, Raft>) -> Origin {
         Origin::Session { client: fx.me(), session: self.session, number: self.number }
     }
 
+    /// Starts the next queued operation, unless one is in progress.
     pub(super) fn start_next(&mut self, fx: &mut Fx<'_, Raft>) {
         if self.current.is_some() {
             return;
         }
+
         if let Some((request, op)) = self.queue.pop_front() {
             self.number += 1;
             self.search.0 = Search::starting_at(self.leader);
             fx.note(Note::Invoked { origin: self.origin(fx), op: op.clone() });
             self.current = Some((request, op));
-            self.ask(fx);
+            self.send_request(fx);
         }
     }
 
+    /// Retries the current operation.
     fn ask_again(&mut self, fx: &mut Fx<'_, Raft>) {
         if self.current.is_some() {
             fx.note(Note::Retried { origin: self.origin(fx), server: self.leader });
-            self.ask(fx);
+            self.send_request(fx);
         }
     }
 
-    fn ask(&mut self, fx: &mut Fx<'_, Raft>) {
+    /// Sends the current operation to the presumed leader.
+    fn send_request(&mut self, fx: &mut Fx<'_, Raft>) {
         if let Some((_, op)) = &self.current {
             fx.send(self.leader, Msg::ClientRequest { origin: self.origin(fx), op: op.clone() });
             self.search.0.is_received = false;
@@ -199,7 +208,8 @@ fn set_retry_timer(fx: &mut Fx<'_, Raft>) {
     fx.set_timer(Timer::Retry, fx.config().heartbeat_us * RETRY_HEARTBEATS);
 }
 
-/// The servers stand clockwise from the top, and the clients in the corners: bottom left, bottom right, top left, top right.
+/// Returns the server nearest to this client on the stage. The servers are placed clockwise from the top, and the
+/// clients in the corners: bottom left, bottom right, top left, top right.
 fn nearest_server(fx: &Fx<'_, Raft>) -> NodeId {
     let servers = fx.config().servers;
     let eighths = [5, 3, 7, 1][(fx.me().0 - servers) as usize % 4];
@@ -211,7 +221,7 @@ fn draw_server(fx: &mut Fx<'_, Raft>) -> NodeId {
     NodeId(fx.draw(draw::SERVER, 0, servers - 1) as u32)
 }
 
-/// The server after this one; clients are passed over.
+/// Returns the server after `node`, skipping clients.
 fn next_server(node: NodeId, fx: &Fx<'_, Raft>) -> NodeId {
     let mut next = node;
     loop {

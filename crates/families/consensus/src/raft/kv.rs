@@ -1,30 +1,30 @@
 //! The replicated state machine: a map from keys to numbers, with client sessions.
 //!
-//! Sessions make a retried command apply once (§8 of the paper; §6.3 of Ongaro's dissertation): a
-//! command carries its client's session and a number that grows, and the machine remembers the
-//! newest answer of each session. Sessions are never dropped here; a real system expires them.
+//! Sessions ensure that a retried command is applied only once (§8; diss. §6.3). Each command carries its session and a
+//! serial number, and the state machine saves each session's latest result. Sessions are never dropped here; a real
+//! system expires them.
 
 use sim::{Map, NodeId, RequestId};
 
-/// What clients ask of the map, and what they are told.
+/// The operations on the map, and their results.
 pub use check::models::{MapOp as KvOp, MapRet as KvRet};
 
-/// Longest key, in bytes.
+/// The maximum length of a key.
 pub const KEY_BYTES_MAX: usize = 16;
 
-/// Who asked for an operation, and which of theirs it is.
+/// An operation's id, which also says where to send the result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Origin {
-    /// A client within a session; retried until it is answered, applied once.
+    /// An operation in a client's session. It is retried until it is answered, and applied only once.
     Session {
         /// The client's node.
         client: NodeId,
-        /// The session, drawn anew at each boot of the client.
+        /// The session id, which the client draws at each boot.
         session: u64,
-        /// Counts the session's operations, from 1.
+        /// The operation's serial number within the session, from 1.
         number: u64,
     },
-    /// Asked of a server directly and never retried.
+    /// An operation that was submitted directly to a server, and is never retried.
     Direct(RequestId),
 }
 
@@ -32,22 +32,23 @@ pub enum Origin {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Kv {
     values: Map<String, i64>,
-    /// The newest operation of each session, and its answer.
+    /// The latest serial number and result of each session, by client and session id.
     sessions: Map<(NodeId, u64), (u64, KvRet)>,
 }
 
 impl Kv {
-    /// The keys and their values.
+    /// Returns the keys and their values.
     #[must_use]
     pub const fn values(&self) -> &Map<String, i64> {
         &self.values
     }
 
-    /// Applies an operation, or answers as before when it is a session's newest one again.
+    /// Applies an operation. A duplicate returns the saved result instead.
     pub fn apply(&mut self, origin: Origin, op: &KvOp) -> KvRet {
-        if let Some(ret) = self.answered(origin) {
+        if let Some(ret) = self.cached_result(origin) {
             return ret.clone();
         }
+
         let ret = self.execute(op);
         if let Origin::Session { client, session, number } = origin {
             self.sessions.insert((client, session), (number, ret.clone()));
@@ -55,16 +56,16 @@ impl Kv {
         ret
     }
 
-    /// The answer, if the operation has been applied already.
+    /// Returns the saved result, if the operation has already been applied.
     #[must_use]
-    pub fn answered(&self, origin: Origin) -> Option<&KvRet> {
+    pub fn cached_result(&self, origin: Origin) -> Option<&KvRet> {
         let Origin::Session { client, session, number } = origin else { return None };
-        // A session has one operation at a time, so an older number than the newest is a late
-        // duplicate whose answer nobody waits for; the newest answer does for it.
+        // A session has one operation at a time. An older serial number is therefore a late duplicate whose result the
+        // client ignores, so the latest result will do.
         self.sessions.get(&(client, session)).filter(|(newest, _)| number <= *newest).map(|(_, ret)| ret)
     }
 
-    /// Reads without touching sessions.
+    /// Reads a key without updating any session.
     #[must_use]
     pub fn read(&self, op: &KvOp) -> KvRet {
         KvRet::Value(self.values.get(op.key()).copied())
@@ -95,6 +96,7 @@ mod tests {
         let mut kv = Kv::default();
         let origin = |number| Origin::Session { client: NodeId(5), session: 9, number };
         let add = KvOp::Add { key: "x".into(), by: 1 };
+
         assert_eq!(kv.apply(origin(1), &add), KvRet::Value(Some(1)));
         assert_eq!(kv.apply(origin(1), &add), KvRet::Value(Some(1)));
         assert_eq!(kv.apply(origin(2), &add), KvRet::Value(Some(2)));
@@ -103,14 +105,16 @@ mod tests {
     }
 
     #[test]
-    fn sessions_are_apart_and_direct_requests_have_none() {
+    fn separate_sessions_and_direct_requests_are_not_deduplicated() {
         let mut kv = Kv::default();
         let add = KvOp::Add { key: "x".into(), by: 1 };
         let session = |session| Origin::Session { client: NodeId(5), session, number: 1 };
         let direct = Origin::Direct(RequestId { at_us: 0, node: NodeId(0), ordinal: 0 });
+
         for origin in [session(1), session(2), direct, direct] {
             kv.apply(origin, &add);
         }
+
         assert_eq!(kv.values()["x"], 4);
     }
 }

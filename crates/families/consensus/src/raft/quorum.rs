@@ -1,17 +1,18 @@
-//! Configurations and their majorities: plain data and arithmetic beside the protocol. Whoever has to know whether a
-//! majority has voted, has an entry, or still listens asks a [`Quorum`].
+//! Configurations and their majorities, as plain data and arithmetic.
+//!
+//! A [`Quorum`] decides whether a majority has voted, stores an entry, or is still responding.
 
 use std::hash::{Hash, Hasher};
 
 use sim::{NodeId, Set};
 
-/// A configuration: the members, and whose majorities it takes to decide something.
+/// A cluster configuration.
 ///
-/// While several members change at once there are two majorities: "Agreement (for elections and entry commitment) requires
-/// separate majorities from both the old and new configurations" (§6; diss. §4.3).
+/// A joint configuration has an old and a new set of members. Elections and commits then need a majority of each (§6;
+/// diss. §4.3).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Members {
-    /// Everybody, old and new.
+    /// All members, old and new.
     all: Set<NodeId>,
     joint: Option<Box<Joint>>,
 }
@@ -23,7 +24,7 @@ struct Joint {
     new: Set<NodeId>,
 }
 
-/// One that is not joint hashes as its set does.
+/// A configuration that is not joint has the same hash as its set of members.
 impl Hash for Members {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.all.hash(state);
@@ -40,7 +41,7 @@ impl From<Set<NodeId>> for Members {
 }
 
 impl Members {
-    /// The configuration in which `old` and `new` decide together.
+    /// Returns the joint configuration of `old` and `new`.
     #[must_use]
     pub fn joint(old: &Set<NodeId>, new: &Set<NodeId>) -> Self {
         let mut all = old.clone();
@@ -48,20 +49,26 @@ impl Members {
         Self { all, joint: Some(Box::new(Joint { old: old.clone(), new: new.clone() })) }
     }
 
-    /// Everybody who is a member, by the old or by the new configuration.
+    /// Returns all members, old and new.
     #[must_use]
     pub const fn all(&self) -> &Set<NodeId> {
         &self.all
     }
 
-    /// Who the members will be, while old and new ones decide together.
+    /// Whether this is a joint configuration.
     #[must_use]
-    pub fn next(&self) -> Option<&Set<NodeId>> {
+    pub const fn is_joint(&self) -> bool {
+        self.joint.is_some()
+    }
+
+    /// Returns the new members, if this is a joint configuration.
+    #[must_use]
+    pub fn new_members(&self) -> Option<&Set<NodeId>> {
         self.joint.as_ref().map(|joint| &joint.new)
     }
 
-    /// The sets of which a majority each has to agree: one, or the old and the new.
-    pub fn sides(&self) -> impl Iterator<Item = &Set<NodeId>> + Clone {
+    /// Returns the sets that each need a majority: the members, or the old members and then the new ones.
+    pub fn voter_sets(&self) -> impl Iterator<Item = &Set<NodeId>> + Clone {
         let (first, second) = match &self.joint {
             None => (&self.all, None),
             Some(joint) => (&joint.old, Some(&joint.new)),
@@ -69,22 +76,22 @@ impl Members {
         std::iter::once(first).chain(second)
     }
 
-    /// What it takes to decide.
+    /// Returns the quorum: a majority of each voter set.
     #[must_use]
     pub fn quorum(&self) -> Quorum<'_> {
-        self.quorum_where(|side| majority(side.len() as u32))
+        self.quorum_with(|voters| majority(voters.len() as u32))
     }
 
-    /// The same, with another reckoning of how many of a side are enough.
+    /// Returns a quorum in which `needed` gives the threshold of each voter set.
     #[must_use]
-    pub fn quorum_where(&self, needed: impl Fn(&Set<NodeId>) -> u32) -> Quorum<'_> {
-        let mut sides = self.sides().map(|side| (side, needed(side)));
-        let first = sides.next().expect("there is always one side");
-        Quorum { first, second: sides.next() }
+    pub fn quorum_with(&self, needed: impl Fn(&Set<NodeId>) -> u32) -> Quorum<'_> {
+        let mut voter_sets = self.voter_sets().map(|voters| (voters, needed(voters)));
+        let first = voter_sets.next().expect("a configuration has at least one voter set");
+        Quorum { first, second: voter_sets.next() }
     }
 }
 
-/// What it takes to decide something: so many of a set and, in a joint configuration, so many of another one as well.
+/// The servers needed for a decision: one voter set with its threshold, or two in a joint configuration.
 #[derive(Clone, Copy, Debug)]
 pub struct Quorum<'a> {
     first: (&'a Set<NodeId>, u32),
@@ -92,46 +99,46 @@ pub struct Quorum<'a> {
 }
 
 impl<'a> Quorum<'a> {
-    /// The sets, and how many of each are enough.
-    pub fn sides(self) -> impl Iterator<Item = (&'a Set<NodeId>, u32)> + Clone {
+    /// Returns each voter set with its threshold.
+    pub fn voter_sets(self) -> impl Iterator<Item = (&'a Set<NodeId>, u32)> + Clone {
         std::iter::once(self.first).chain(self.second)
     }
 
-    /// Whether those who agree are enough.
+    /// Whether the servers for which `agrees` holds form a quorum.
     #[must_use]
-    pub fn agrees(self, who: impl Fn(NodeId) -> bool) -> bool {
-        self.sides().all(|(side, needed)| side.iter().filter(|node| who(**node)).count() as u32 >= needed)
+    pub fn is_met_by(self, agrees: impl Fn(NodeId) -> bool) -> bool {
+        self.voter_sets().all(|(voters, needed)| voters.iter().filter(|node| agrees(**node)).count() as u32 >= needed)
     }
 
-    /// The largest number that enough of them reach; 0 when too few have one.
+    /// Returns the highest number that a quorum has reached, such as a match index, or 0 if too few servers have one.
     #[must_use]
-    pub fn reaches(self, number: impl Fn(NodeId) -> Option<u64>) -> u64 {
-        let reached = |(side, needed): (&Set<NodeId>, u32)| {
-            let mut numbers = Vec::with_capacity(side.len());
-            numbers.extend(side.iter().filter_map(|node| number(*node)));
+    pub fn highest_reached(self, number: impl Fn(NodeId) -> Option<u64>) -> u64 {
+        let reached = |(voters, needed): (&Set<NodeId>, u32)| {
+            let mut numbers = Vec::with_capacity(voters.len());
+            numbers.extend(voters.iter().filter_map(|node| number(*node)));
             reached_by(numbers, needed)
         };
-        self.sides().map(reached).min().unwrap_or(0)
+        self.voter_sets().map(reached).min().unwrap_or(0)
     }
 }
 
-/// How many of `servers` are a majority.
+/// Returns the size of a majority of `servers`.
 #[must_use]
 pub const fn majority(servers: u32) -> u32 {
     servers / 2 + 1
 }
 
-/// The largest number that at least `needed` of `numbers` reach; 0 when there are fewer.
+/// Returns the highest value that at least `needed` of `numbers` reach, or 0 if there are too few numbers.
 fn reached_by(mut numbers: Vec<u64>, needed: u32) -> u64 {
     numbers.sort_unstable();
-    let place = numbers.len().checked_sub(needed as usize);
-    place.and_then(|place| numbers.get(place)).copied().unwrap_or(0)
+    let position = numbers.len().checked_sub(needed as usize);
+    position.and_then(|position| numbers.get(position)).copied().unwrap_or(0)
 }
 
-/// Whether every majority of `old` shares a server with every majority of `new`. It does when the
-/// two differ by at most one server (§4.1 of Ongaro's dissertation).
+/// Whether the two sets differ by at most one server, which guarantees that every majority of `old` intersects every
+/// majority of `new` (diss. §4.1).
 #[must_use]
-pub fn overlap(old: &Set<NodeId>, new: &Set<NodeId>) -> bool {
+pub fn majorities_overlap(old: &Set<NodeId>, new: &Set<NodeId>) -> bool {
     old.difference(new).count() + new.difference(old).count() <= 1
 }
 
@@ -151,27 +158,30 @@ mod tests {
 
     #[test]
     fn reached_by_equals_counting() {
-        // The dumb twin: try every candidate and count.
-        let dumb = |numbers: &[u64], needed: u32| {
+        // A brute-force reference: try every candidate and count.
+        let brute_force = |numbers: &[u64], needed: u32| {
             let reached = |n: u64| numbers.iter().filter(|&&m| m >= n).count() as u32 >= needed;
             numbers.iter().copied().chain([0]).filter(|&n| n == 0 || reached(n)).max().unwrap_or(0)
         };
+
         for code in 0..4u64.pow(5) {
-            let numbers: Vec<u64> = (0..5).map(|place| code / 4u64.pow(place) % 4).collect();
+            let numbers: Vec<u64> = (0..5).map(|position| code / 4u64.pow(position) % 4).collect();
             for needed in 1..=5 {
-                assert_eq!(reached_by(numbers.clone(), needed), dumb(&numbers, needed), "{numbers:?}, {needed}");
+                assert_eq!(reached_by(numbers.clone(), needed), brute_force(&numbers, needed), "{numbers:?}, {needed}");
             }
         }
+
         assert_eq!(reached_by(vec![7, 8], 3), 0, "fewer numbers than needed");
     }
 
     #[test]
-    fn neighbouring_memberships_overlap_and_others_need_not() {
+    fn majorities_overlap_if_configurations_differ_by_one_server() {
         let set = |ids: &[u32]| ids.iter().map(|&id| NodeId(id)).collect::<Set<_>>();
-        assert!(overlap(&set(&[0, 1, 2]), &set(&[0, 1, 2, 3])));
-        assert!(overlap(&set(&[0, 1, 2]), &set(&[0, 1])));
-        assert!(!overlap(&set(&[0, 1, 2]), &set(&[0, 1, 2, 3, 4])));
-        // The dumb twin: all majorities of all pairs of subsets of six servers that differ by one.
+        assert!(majorities_overlap(&set(&[0, 1, 2]), &set(&[0, 1, 2, 3])));
+        assert!(majorities_overlap(&set(&[0, 1, 2]), &set(&[0, 1])));
+        assert!(!majorities_overlap(&set(&[0, 1, 2]), &set(&[0, 1, 2, 3, 4])));
+
+        // Brute force: check all majorities of all pairs of subsets of six servers that differ by one.
         let members = |bits: u32| (0..6u32).filter(|bit| bits & (1 << bit) != 0).collect::<Vec<_>>();
         let majorities = |servers: u32| {
             (1..64u32).filter(move |sub| sub & !servers == 0 && sub.count_ones() >= majority(servers.count_ones()))
@@ -182,46 +192,50 @@ mod tests {
                 if new == 0 {
                     continue;
                 }
-                assert!(overlap(&set(&members(old)), &set(&members(new))));
+                assert!(majorities_overlap(&set(&members(old)), &set(&members(new))));
                 assert!(majorities(old).all(|a| majorities(new).all(|b| a & b != 0)), "{old:06b} and {new:06b}");
             }
         }
     }
 
-    /// Why a joint configuration is safe whatever changes (§6): each of its quorums shares a server with each majority of the
-    /// old members and with each of the new ones. Straight from one to the other there need not be any in common.
+    /// Joint consensus is safe for any change (§6), because each joint quorum intersects every majority of the old
+    /// members and every majority of the new ones. In a direct switch, the two majorities can be disjoint.
     #[test]
     fn a_joint_quorum_meets_every_majority_of_old_and_new() {
         let set = |bits: u32| (0..5).filter(|bit| bits & (1 << bit) != 0).map(NodeId).collect::<Set<_>>();
-        let agree = |members: &Members, who: u32| members.quorum().agrees(|node| who & (1 << node.0) != 0);
+        let agree = |members: &Members, group: u32| members.quorum().is_met_by(|node| group & (1 << node.0) != 0);
+
         let mut disjoint = 0;
         for (old, new) in (1..32).flat_map(|old| (1..32).map(move |new| (old, new))) {
             let [before, after] = [old, new].map(|bits| Members::from(set(bits)));
             let joint = Members::joint(&set(old), &set(new));
-            assert_eq!((joint.all(), joint.next()), (&set(old | new), Some(&set(new))));
-            for who in 1..32 {
+            assert_eq!((joint.all(), joint.new_members()), (&set(old | new), Some(&set(new))));
+
+            for group in 1..32 {
                 assert_eq!(
-                    agree(&joint, who),
-                    agree(&before, who) && agree(&after, who),
-                    "{old:05b} {new:05b} {who:05b}"
+                    agree(&joint, group),
+                    agree(&before, group) && agree(&after, group),
+                    "{old:05b} {new:05b} {group:05b}"
                 );
-                // Whoever is left cannot decide alone, neither by the old nor by the new configuration.
-                assert!(!agree(&joint, who) || !agree(&before, !who) && !agree(&after, !who));
-                disjoint += u32::from(agree(&before, who) && agree(&after, !who));
+                // The remaining servers cannot form a majority of the old or of the new configuration.
+                assert!(!agree(&joint, group) || !agree(&before, !group) && !agree(&after, !group));
+                disjoint += u32::from(agree(&before, group) && agree(&after, !group));
             }
         }
+
         assert!(disjoint > 0);
     }
 
     #[test]
-    fn a_joint_quorum_reaches_what_both_sides_reach() {
+    fn a_joint_quorum_reaches_the_lower_of_its_two_majorities() {
         let set = |ids: &[u32]| ids.iter().map(|&id| NodeId(id)).collect::<Set<_>>();
         let joint = Members::joint(&set(&[0, 1, 2]), &set(&[2, 3, 4]));
-        let reaches = |numbers: [u64; 5]| joint.quorum().reaches(|node| numbers.get(node.index()).copied());
-        assert_eq!(reaches([9, 8, 7, 0, 0]), 0, "the old ones alone");
-        assert_eq!(reaches([0, 0, 7, 8, 9]), 0, "the new ones alone");
+        let reaches = |numbers: [u64; 5]| joint.quorum().highest_reached(|node| numbers.get(node.index()).copied());
+
+        assert_eq!(reaches([9, 8, 7, 0, 0]), 0, "the old members alone");
+        assert_eq!(reaches([0, 0, 7, 8, 9]), 0, "the new members alone");
         assert_eq!(reaches([9, 0, 7, 5, 0]), 5);
-        assert_eq!(joint.quorum().reaches(|_| None), 0);
+        assert_eq!(joint.quorum().highest_reached(|_| None), 0);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The lab's set-up and words in scenarios.
+//! The Raft labs' settings and vocabulary in scenarios.
 
 use lab::prelude::*;
 use lab::scenario::{Store, register};
@@ -21,11 +21,13 @@ pub(crate) const SCENARIO: ScenarioInfo = ScenarioInfo {
     ..ScenarioInfo::DEFAULT
 };
 
+/// Returns a server's keys and values.
 pub(super) fn stored(node: &Raft) -> Option<Values> {
     let Raft::Server(server) = node else { return None };
     Some(server.kv.values().iter().map(|(key, value)| (key.clone(), value.to_string())).collect())
 }
 
+/// Returns the value that a step's reply has read, if any.
 pub(super) fn access(record: &Record<Raft>) -> Option<Access> {
     let Ret::Kv(KvRet::Value(value)) = record.reply()? else { return None };
     Some(Access::Read(register(*value)))

@@ -18,6 +18,7 @@ impl Client {
     }
 }
 
+/// Schedules the next background request, if the workload is enabled.
 pub(super) fn set_workload_timer(fx: &mut Fx<'_, Raft>) {
     let every_us = fx.config().workload_us;
     if every_us > 0 {
@@ -26,7 +27,7 @@ pub(super) fn set_workload_timer(fx: &mut Fx<'_, Raft>) {
     }
 }
 
-/// Half writes, 40 % reads, and 10 % additions, which expose a command that is applied twice.
+/// Draws an operation: 50 % writes, 40 % reads, and 10 % additions, which expose a command that is applied twice.
 fn draw_op(number: u64, fx: &mut Fx<'_, Raft>) -> KvOp {
     let key = KEYS[fx.draw(draw::WORKLOAD, 0, KEYS.len() as u64 - 1) as usize].to_owned();
     // Values differ between clients and operations, so that a read tells which write it saw.

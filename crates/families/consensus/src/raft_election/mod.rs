@@ -1,4 +1,4 @@
-//! Raft: leader election. The algorithm is [`crate::raft`]; here is what this lab makes of it.
+//! The lab about leader election in Raft. The algorithm itself is in [`crate::raft`].
 //!
 //! Tolerates: crashes, pauses, partitions, clock drift, and lost, duplicated or delayed messages. An election needs a majority
 //! of the servers. A partial partition needs `check-quorum` and `pre-vote`: without them, a half-connected server can keep

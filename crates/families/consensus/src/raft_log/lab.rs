@@ -8,7 +8,7 @@ use lab::prelude::*;
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<RaftLab>(&INFO);
 
-/// The lab.
+/// The lab's texts, variants and settings.
 static INFO: LabInfo = LabInfo {
     id: "raft-log",
     revision: 2,

@@ -1,4 +1,4 @@
-//! Raft: the replicated log. The algorithm is [`crate::raft`]; here is what this lab makes of it.
+//! The lab about the replicated log in Raft. The algorithm itself is in [`crate::raft`].
 //!
 //! Tolerates: crashes, pauses, partitions, and lost, duplicated or delayed messages. A commit needs a majority of the servers.
 //! A partial partition needs `check-quorum` and `pre-vote`: without them, a leader that has lost its majority can keep the

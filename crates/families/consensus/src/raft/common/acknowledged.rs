@@ -1,11 +1,11 @@
-//! Follows acknowledged writes, to count those that are lost.
+//! Tracks acknowledged writes, to count those that are lost.
 
 use algorithms::bounded::LastN;
 use sim::{NodeId, Outcome, Record, World, cell};
 
 use crate::raft::{Cell, Entry, Note, Origin, Payload, Raft, Ret, Term};
 
-/// The number of recent writes that are followed one by one.
+/// The number of recent writes that are tracked individually.
 const RECENT_MAX: usize = 64;
 
 /// A write that a leader has applied.
@@ -17,6 +17,7 @@ struct Write {
     is_acknowledged: bool,
 }
 
+/// The writes that clients have seen succeed.
 #[derive(Clone, Default)]
 pub(super) struct AcknowledgedWrites {
     recent: LastN<Write, RECENT_MAX>,
@@ -30,7 +31,7 @@ impl AcknowledgedWrites {
     pub fn observe(&mut self, node: NodeId, record: &Record<Raft>, world: &World<Raft>) {
         for outcome in &record.outcomes {
             match outcome {
-                Outcome::Noted(Note::Applied { entry }) if world.node(node).is_some_and(Raft::leads) => {
+                Outcome::Noted(Note::Applied { entry }) if world.node(node).is_some_and(Raft::is_leader) => {
                     self.on_apply(entry)
                 }
                 Outcome::Noted(Note::Answered { origin: origin @ Origin::Session { .. }, .. }) => {
@@ -42,7 +43,8 @@ impl AcknowledgedWrites {
         }
     }
 
-    /// Counts the writes in whose place a leader has committed another entry, and those that are beyond the end of every disk's log.
+    /// Counts the writes that a leader has replaced with another committed entry, and those beyond the end of every
+    /// disk's log.
     pub fn lost(&self, world: &World<Raft>) -> u64 {
         let last_index = |node| {
             let disk = world.disk(node);
@@ -51,8 +53,10 @@ impl AcknowledgedWrites {
                 .map(|entry| entry.index)
                 .max(cell!(disk, Cell::Snapshot).map(|snapshot| snapshot.index))
         };
-        let Some(kept) = world.node_ids().filter_map(last_index).max() else { return self.total };
-        self.overwritten + self.recent.iter().filter(|write| write.is_acknowledged && write.index > kept).count() as u64
+
+        let Some(last_stored) = world.node_ids().filter_map(last_index).max() else { return self.total };
+        self.overwritten
+            + self.recent.iter().filter(|write| write.is_acknowledged && write.index > last_stored).count() as u64
     }
 
     fn on_apply(&mut self, entry: &Entry) {
@@ -62,6 +66,7 @@ impl AcknowledgedWrites {
             self.overwritten += u64::from(replaced.is_acknowledged);
             self.recent.retain(|write| !is_replaced(write));
         }
+
         self.applied = self.applied.max(entry.index);
         if let Payload::Command { origin, .. } = entry.payload {
             self.recent.push(Write { origin, index: entry.index, term: entry.term, is_acknowledged: false });

@@ -27,6 +27,7 @@ impl ClientModel<RaftLab> for RaftClients {
         if !matches!(record.event, Event::Command(_)) && !record.outcomes.iter().any(is_relevant) {
             return;
         }
+
         let Some(node) = record.event.node() else { return };
         let is_client = world.config().is_client(node);
         ledger.observe_requests(
@@ -36,6 +37,7 @@ impl ClientModel<RaftLab> for RaftClients {
             |ret| Service::served_if(matches!(ret, Ret::Kv(_))),
         );
         self.writes.observe(node, record, world);
+
         if !is_client {
             return;
         }
@@ -56,7 +58,8 @@ impl ClientModel<RaftLab> for RaftClients {
     }
 
     fn limits(&self, config: &Config, cluster: &ClusterConfig) -> ServiceLimits {
-        let (election_us, retry_us) = (config.election_timeout_us.1, 3 * config.heartbeat_us);
+        let election_us = config.election_timeout_us.1;
+        let retry_us = 3 * config.heartbeat_us;
         // A search may follow each server's stale redirect a few times before it moves on.
         let search_us = 4 * u64::from(config.servers + 2) * (retry_us + round_trip_us(cluster));
         ServiceLimits::new(election_us + retry_us + 4 * round_trip_us(cluster), 20 * election_us + search_us)
@@ -73,32 +76,36 @@ impl ClientModel<RaftLab> for RaftClients {
         if !servers.iter().any(|&node| world.is_up(node)) {
             return Err(Cause::Other("all servers are down"));
         }
-        let leaders =
-            servers.iter().filter_map(|&node| Some((node, world.node(node)?.server().filter(|it| it.leads())?)));
-        let newest = leaders.max_by_key(|(_, server)| server.term);
+
+        let leaders = servers
+            .iter()
+            .filter_map(|&node| Some((node, world.node(node)?.server().filter(|server| server.is_leader())?)));
+        let newest = leaders.max_by_key(|(_, server)| server.current_term);
         // A server that hears the leader starts no election, whatever its other links are like.
         let all_hear_leader = newest.is_some_and(|(leader, server)| {
             servers.iter().all(|&node| {
                 !world.is_up(node) || server.members().contains(&node) && health.path(&[leader, node]).is_ok()
             })
         });
-        let has_deaf_leader = newest.is_some_and(|(leader, server)| {
+        let leader_lacks_majority = newest.is_some_and(|(leader, server)| {
             !server
                 .log
                 .members()
                 .quorum()
-                .agrees(|peer| peer == leader || world.is_up(peer) && world.link_up(peer, leader))
+                .is_met_by(|peer| peer == leader || world.is_up(peer) && world.link_up(peer, leader))
         });
+
         match oracle.suspension(&EVENTUALLY_A_LEADER) {
             Some(HALF_CONNECTED) if all_hear_leader => {}
-            Some(HALF_CONNECTED | SLOW_MAJORITY) if has_deaf_leader && !world.config().check_quorum => {
+            Some(HALF_CONNECTED | SLOW_MAJORITY) if leader_lacks_majority && !world.config().check_quorum => {
                 return Err(Cause::Consequence("the leader hears no majority, and needs check-quorum to step down"));
             }
             Some(SLOW_MAJORITY) => return Err(Cause::Consequence("no majority is healthy and fully connected")),
-            Some(why @ (HALF_CONNECTED | NO_MAJORITY)) => return Err(Cause::Consequence(why)),
-            Some(why) => return Err(Cause::Other(why)),
+            Some(reason @ (HALF_CONNECTED | NO_MAJORITY)) => return Err(Cause::Consequence(reason)),
+            Some(reason) => return Err(Cause::Other(reason)),
             None => {}
         }
+
         if flow.kind == DIRECT && newest.is_none_or(|(leader, _)| leader != flow.client) {
             return Err(Cause::Other("only the current leader answers"));
         }
@@ -107,9 +114,11 @@ impl ClientModel<RaftLab> for RaftClients {
         } else {
             Ok(())
         };
+
         let Some((leader, server)) = newest else { return retries };
         // Followers do not forward requests, and a leader that is only slow is not replaced.
         health.link(flow.client, leader)?;
+
         let members: Vec<NodeId> = servers.iter().copied().filter(|node| server.members().contains(node)).collect();
         if 2 * health.reachable(leader, members.iter().copied()).len() <= server.members().len() {
             return health.fails_cleanly(&members).and(retries);

@@ -12,11 +12,15 @@ fn clients_find_the_majority_whichever_follower_stays_with_the_old_leader() {
     for follower in followers {
         let majority: Vec<_> = followers.into_iter().filter(|&other| other != follower).collect();
         let scenario = Scenario::<RaftLab>::new(&ENTRY).at_ms(1_000, cmd::partition(&[&["n3", follower], &majority]));
-        let started = |time_ms, node: usize| {
+        let operations_started = |time_ms, node: usize| {
             scenario.session_at_ms(time_ms).state().nodes[node].detail["number"].as_u64().unwrap()
         };
+
         for client in [5, 6] {
-            assert!(started(4_000, client) >= started(1_000, client) + 10, "client {client}, with {follower}");
+            assert!(
+                operations_started(4_000, client) >= operations_started(1_000, client) + 10,
+                "client {client}, with {follower}"
+            );
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Tests of odd memberships and partial partitions, in the lab's cluster. n3 is its first leader.
+//! Tests of unusual configurations and partial partitions, in the lab's cluster. n3 is its first leader.
 
 use lab::cmd;
 use sim::NodeId;
@@ -28,8 +28,9 @@ fn a_late_reply_from_a_removed_server_does_not_depose_the_leader() {
         .at_ms(1_100, cmd::request("n3", Op::RemoveServer(NodeId(0))))
         .at_ms(3_000, cmd::release("n3", "n1").one_way())
         .run_until_ms(5_000);
+
     let [removed, leader] = ["n1", "n3"].map(|name| run.node(name).server().unwrap());
-    assert!(leader.leads() && leader.term < removed.term);
+    assert!(leader.is_leader() && leader.current_term < removed.current_term);
     assert_eq!(run.assert_no_violation().metric("leaders"), 1);
 }
 
@@ -44,6 +45,7 @@ fn a_leader_that_keeps_one_follower_blocks_the_majority_unless_it_checks_its_quo
         let before = run.metric("entries-committed");
         run.run_until_ms(10_000).assert_no_violation().metric("entries-committed") - before
     };
+
     assert_eq!(commits(""), 0);
     assert!(commits("check-quorum=on pre-vote=on") > 20);
 }

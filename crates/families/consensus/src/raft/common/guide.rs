@@ -44,7 +44,8 @@ pub const ONE_LEADER: Hint = hint(
 fn minority_with(leader: NodeId, names: &Names) -> Vec<NodeId> {
     let servers = names.find("c1").map_or(names.len() as u32, |client| client.0);
     let size = (servers - 1) / 2;
-    // The servers stand clockwise from the top, c1 on the left and c2 on the right.
+
+    // The servers are placed clockwise from the top, with c1 on the left and c2 on the right.
     let (first, client) = match leader.0 {
         0 => (0, "c2"),
         index if index <= servers / 2 => (index.saturating_sub(size) + 1, "c2"),

@@ -4,7 +4,8 @@ use sim::{NodeId, World};
 
 use crate::raft::{Cell, Entry, Raft, Role};
 
-/// Few enough that the narrowest stage still shows the conflict and the entry before it.
+/// The number of entries shown after a conflict: few enough that the narrowest stage still shows the conflict and the
+/// entry before it.
 const ENTRIES_AFTER_CONFLICT: u64 = 4;
 
 /// A read-only view of a server's log.
@@ -21,6 +22,7 @@ impl<'a> LogSource<'a> {
         if let Some(server) = world.node(node).and_then(Raft::server) {
             return Self { snapshot: server.log.snapshot().index, entries: server.log.entries() };
         }
+
         let disk = world.disk(node);
         let snapshot = disk.cells().iter().find_map(|cell| match cell {
             Cell::Snapshot(snapshot) => Some(snapshot.index),
@@ -29,8 +31,8 @@ impl<'a> LogSource<'a> {
         Self { snapshot: snapshot.unwrap_or(0), entries: disk.entries() }
     }
 
-    /// The index of the last entry.
-    pub fn last(&self) -> u64 {
+    /// Returns the index of the last entry.
+    pub fn last_index(&self) -> u64 {
         self.entries.last().map_or(self.snapshot, |entry| entry.index.max(self.snapshot))
     }
 
@@ -42,13 +44,14 @@ impl<'a> LogSource<'a> {
     }
 }
 
-/// The last index that displays should show, if the newest leader or candidate could overwrite a longer log.
-/// The conflict is then at the end of its own log, which the end of the longer one would push out of view.
+/// Returns the last index that displays should show, if the newest leader or candidate could overwrite a longer log.
+/// The conflict is then at the end of the shorter log, and the end of the longer one would push it out of view.
 pub fn conflict_view_end(world: &World<Raft>) -> Option<u64> {
     let servers = world.node_ids().filter_map(|node| world.node(node)?.server());
-    let contenders = servers.filter(|it| matches!(it.role, Role::Leader(_) | Role::Candidate { .. }));
-    let own = contenders.max_by_key(|it| it.term)?.log.entries().last()?;
-    let end = own.index + ENTRIES_AFTER_CONFLICT;
+    let contenders = servers.filter(|server| matches!(server.role, Role::Leader(_) | Role::Candidate { .. }));
+    let contender_last = contenders.max_by_key(|server| server.current_term)?.log.entries().last()?;
+
+    let end = contender_last.index + ENTRIES_AFTER_CONFLICT;
     let mut last_entries = world.node_ids().filter_map(|node| LogSource::of(world, node).entries.last());
-    last_entries.any(|other| other.index > end && other.term < own.term).then_some(end)
+    last_entries.any(|other| other.index > end && other.term < contender_last.term).then_some(end)
 }

@@ -25,8 +25,9 @@ fn a_wiped_disk_stays_empty_after_a_crash() {
             .at_ms(2_040, cmd::crash(node))
             .at_ms(2_050, cmd::restart(node))
             .run_until_ms(2_060);
+
         let server = run.node(node).server().unwrap();
-        assert_eq!((server.term, server.voted_for, server.log.last_index()), (0, None, 0));
+        assert_eq!((server.current_term, server.voted_for, server.log.last_index()), (0, None, 0));
         assert!(run.node("n1").server().unwrap().log.snapshot().index > 0);
     }
 }
@@ -38,6 +39,7 @@ fn a_wiped_leader_catches_up_and_keeps_its_new_log() {
         .at_ms(4_000, cmd::crash("n3"))
         .at_ms(4_010, cmd::restart("n3"))
         .run_until_ms(4_011);
+
     let [wiped, other] = ["n3", "n1"].map(|name| run.node(name).server().unwrap().log.last_index());
     assert!(wiped > 10 && wiped.abs_diff(other) <= 2, "{wiped} and {other}");
     assert!(run.assert_no_violation().suspended().is_empty());
@@ -53,7 +55,8 @@ fn a_wiped_server_votes_twice_in_a_term() {
         .at_ms(250, wipe("n2"))
         .at_ms(300, cmd::request("n1", Op::TimeOut))
         .run_until_ms(400);
-    assert!(["n1", "n3"].into_iter().all(|name| run.node(name).leads()));
+
+    assert!(["n1", "n3"].into_iter().all(|name| run.node(name).is_leader()));
     assert_eq!(run.violated(), ["election-safety", "one-vote-per-term"]);
 }
 
@@ -64,6 +67,7 @@ fn a_leader_whose_followers_are_wiped_cannot_commit_and_the_check_says_why() {
         .at_ms(1_000, wipe("n2"))
         .at_ms(1_100, put("n3", 1))
         .run_until_ms(20_000);
+
     assert_eq!(run.metric("entries-committed"), 1);
     assert!(run.assert_no_violation().suspended().contains(&"eventually-a-leader"));
 }

@@ -1,4 +1,4 @@
-//! Linearizability of what clients see.
+//! Checks that the clients' history is linearizable.
 
 use check::clients::ClientHistory;
 use check::linearizability::Witness;
@@ -10,18 +10,18 @@ use sim::{Event, NodeId, Outcome, Record};
 use super::{Note, Raft};
 use crate::raft::{KvOp, KvRet, Origin, Ret};
 
-/// What clients see is one up-to-date copy (§8).
+/// Clients see a single, up-to-date copy of the data (§8).
 pub use check::clients::LINEARIZABILITY;
 
-/// Where an answer came from.
+/// The source of an answer, for a violation's evidence.
 #[derive(Clone, Copy, Debug, Default)]
 struct Reply {
     server: Option<NodeId>,
-    /// The step that sent it, if it crossed the network.
+    /// The step that sent the answer, if it crossed the network.
     sent_step: Option<u64>,
 }
 
-/// The state of the oracle.
+/// The linearizability oracle.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Consistency {
     clients: ClientHistory<Map, Origin>,
@@ -40,33 +40,29 @@ impl Consistency {
         self.clients.witness()
     }
 
-    pub(super) fn noted(&mut self, board: &mut Board, at: At, note: &Note, record: &Record<Raft>) {
+    /// Records invocations, and the answers that clients receive.
+    pub(super) fn observe_note(&mut self, board: &mut Board, at: At, note: &Note, record: &Record<Raft>) {
         match note {
-            Note::Invoked { origin, op } => self.invoked(at, *origin, op),
+            Note::Invoked { origin, op } => self.on_invoke(at, *origin, op),
             Note::Answered { origin: origin @ Origin::Session { .. }, ret } => {
                 let reply = match record.event {
                     Event::Deliver { id, .. } => Reply { server: Some(id.from), sent_step: record.cause },
                     _ => Reply::default(),
                 };
-                self.answered(board, at, *origin, ret, reply);
+                self.on_answer(board, at, *origin, ret, reply);
             }
             _ => {}
         }
     }
 
-    /// Looks at the replies to direct requests, and for operations that will never be answered.
+    /// Records the replies to direct requests, and the operations that will never be answered.
     pub(super) fn observe(&mut self, board: &mut Board, at: At, record: &Record<Raft>) {
         self.clients.observe(record);
         for outcome in &record.outcomes {
             match outcome {
                 Outcome::Replied { id, ret: Ret::Kv(ret) } => {
-                    self.answered(
-                        board,
-                        at,
-                        Origin::Direct(*id),
-                        ret,
-                        Reply { server: Some(id.node), sent_step: None },
-                    );
+                    let reply = Reply { server: Some(id.node), sent_step: None };
+                    self.on_answer(board, at, Origin::Direct(*id), ret, reply);
                 }
                 Outcome::Replied { id, ret: Ret::Unknown } => self.clients.give_up(at, Origin::Direct(*id)),
                 _ => {}
@@ -74,11 +70,11 @@ impl Consistency {
         }
     }
 
-    fn invoked(&mut self, at: At, origin: Origin, op: &KvOp) {
-        self.clients.invoke(at, asked_of(&origin), origin, op.clone());
+    fn on_invoke(&mut self, at: At, origin: Origin, op: &KvOp) {
+        self.clients.invoke(at, invoking_node(&origin), origin, op.clone());
     }
 
-    fn answered(&mut self, board: &mut Board, at: At, origin: Origin, ret: &KvRet, reply: Reply) {
+    fn on_answer(&mut self, board: &mut Board, at: At, origin: Origin, ret: &KvRet, reply: Reply) {
         if let Some(reason) = self.clients.check_answer(at, origin, ret.clone()) {
             board.violate_with(&LINEARIZABILITY, at, |_| reason.blames(reply.server).cites(reply.sent_step));
         }
@@ -89,7 +85,8 @@ impl Consistency {
     }
 }
 
-const fn asked_of(origin: &Origin) -> NodeId {
+/// Returns the node at which an operation was invoked.
+const fn invoking_node(origin: &Origin) -> NodeId {
     match origin {
         Origin::Session { client, .. } => *client,
         Origin::Direct(id) => id.node,
@@ -100,7 +97,7 @@ const fn asked_of(origin: &Origin) -> NodeId {
 mod tests {
     use check::testing::at;
 
-    use super::super::some_board;
+    use super::super::test_board;
     use super::*;
 
     const fn origin(client: u32, number: u64) -> Origin {
@@ -117,26 +114,31 @@ mod tests {
 
     #[test]
     fn a_stale_read_is_rejected_with_a_reason() {
-        let (mut oracle, mut board) = (Consistency::default(), some_board());
-        oracle.invoked(at(1), origin(5, 1), &put(1));
-        oracle.answered(&mut board, at(2), origin(5, 1), &KvRet::Done, Reply::default());
-        oracle.invoked(at(3), origin(5, 2), &put(2));
-        oracle.answered(&mut board, at(4), origin(5, 2), &KvRet::Done, Reply::default());
-        oracle.invoked(at(5), origin(6, 1), &get());
+        let mut oracle = Consistency::default();
+        let mut board = test_board();
+
+        oracle.on_invoke(at(1), origin(5, 1), &put(1));
+        oracle.on_answer(&mut board, at(2), origin(5, 1), &KvRet::Done, Reply::default());
+        oracle.on_invoke(at(3), origin(5, 2), &put(2));
+        oracle.on_answer(&mut board, at(4), origin(5, 2), &KvRet::Done, Reply::default());
+        oracle.on_invoke(at(5), origin(6, 1), &get());
         assert!(!board.violated());
-        oracle.answered(&mut board, at(6), origin(6, 1), &KvRet::Value(Some(1)), Reply::default());
+
+        oracle.on_answer(&mut board, at(6), origin(6, 1), &KvRet::Value(Some(1)), Reply::default());
         let reason = &board.evidence(&LINEARIZABILITY).expect("a violation has a reason").reason;
         assert!(reason.contains("get x") && reason.contains("put x=2"), "{reason}");
     }
 
     #[test]
-    fn what_a_crashed_client_asked_for_may_or_may_not_have_happened() {
+    fn an_abandoned_write_may_or_may_not_take_effect() {
         for seen in [None, Some(7)] {
-            let (mut oracle, mut board) = (Consistency::default(), some_board());
-            oracle.invoked(at(1), origin(5, 1), &put(7));
+            let mut oracle = Consistency::default();
+            let mut board = test_board();
+            oracle.on_invoke(at(1), origin(5, 1), &put(7));
             oracle.clients.give_up(at(2), origin(5, 1));
-            oracle.invoked(at(3), origin(6, 1), &get());
-            oracle.answered(&mut board, at(4), origin(6, 1), &KvRet::Value(seen), Reply::default());
+
+            oracle.on_invoke(at(3), origin(6, 1), &get());
+            oracle.on_answer(&mut board, at(4), origin(6, 1), &KvRet::Value(seen), Reply::default());
             assert!(!board.violated());
         }
     }

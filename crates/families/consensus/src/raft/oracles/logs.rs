@@ -8,20 +8,20 @@ use sim::{Map, NodeId, Outcome, Record, Set, World, Write};
 use super::{At, Note, Raft, Term, count_of};
 use crate::raft::{Cell, Config, Entry, Kv, Log, Members, Payload, Snapshot};
 
-/// Entries of the same index and term are the same, and so is everything before them (Figure 3).
+/// Two entries with the same index and term are equal, and so are all entries before them (Figure 3).
 pub const LOG_MATCHING: Property =
     Property::always("log-matching", "Log Matching", "Logs that share an entry agree before it");
 
-/// A leader never takes back an entry of its log (Figure 3).
+/// A leader never deletes or overwrites an entry in its log (Figure 3).
 pub const LEADER_APPEND_ONLY: Property =
     Property::always("leader-append-only", "Leader Append-Only", "A leader only appends to its log");
 
-/// What is committed in a term is in the log of every leader of a later term (Figure 3).
+/// An entry that is committed in one term is in the log of every leader of a later term (Figure 3).
 pub const LEADER_COMPLETENESS: Property =
     Property::always("leader-completeness", "Leader Completeness", "Later leaders have every committed entry");
 
-/// No two servers apply different entries at the same index (Figure 3), and a snapshot is what the
-/// entries that it replaces come to (§7).
+/// No two servers apply different entries at the same index (Figure 3), and a snapshot equals the result of the entries
+/// that it replaces (§7).
 pub const STATE_MACHINE_SAFETY: Property =
     Property::always("state-machine-safety", "State Machine Safety", "All servers apply the same entries");
 
@@ -31,51 +31,49 @@ pub const CONFLICT: Property =
 
 /// The first write of an entry with a given index and term.
 #[derive(Clone, Copy, Debug)]
-struct Written {
-    /// The term of the entry before it, if known.
+struct FirstWrite {
+    /// The term of the preceding entry, if known.
     prev_term: Option<Term>,
-    /// The hash of its payload.
+    /// The hash of the entry's payload.
     payload: u64,
     by: NodeId,
     step: u64,
 }
 
-/// An entry known to be committed: the first server that applied it made it so.
+/// A committed entry. An entry counts as committed once any server has applied it.
 #[derive(Clone, Copy, Debug)]
 struct Committed {
     term: Term,
     payload: u64,
-    /// The hash of what a snapshot up to this entry has to hold.
+    /// The hash of the state that a snapshot up to this entry must contain.
     state: u64,
     /// The hash of the map and its sessions after this entry.
     kv: u64,
-    /// The term in which it was committed, which may be later than its own.
-    in_term: Term,
+    /// The term in which the entry was committed, which may be later than its own.
+    commit_term: Term,
     by: NodeId,
     step: u64,
 }
 
-/// What a leader had in its log when it was elected, of what was not known to be committed: an older
-/// leader may commit some of it later.
+/// The uncommitted suffix of a leader's log at its election. An older leader may still commit some of those indexes.
 #[derive(Clone, Debug)]
-struct Elected {
+struct ElectedLeader {
     leader: NodeId,
     step: u64,
-    /// The first index that nobody had committed.
+    /// The first index that was not committed.
     first: u64,
-    /// The terms of its entries from there on.
+    /// The terms of the leader's entries from that index on.
     terms: Vec<Term>,
 }
 
-/// What a snapshot holds besides the place of its last entry: the map with its sessions, and the
-/// configuration.
+/// A snapshot's contents, apart from its index and term: the map with its sessions, and the configuration.
 #[derive(Clone, Debug, Default, Hash)]
-struct Machine {
+struct ReplicatedState {
     kv: Kv,
     members: Members,
 }
 
-impl Machine {
+impl ReplicatedState {
     fn apply(&mut self, payload: &Payload) {
         match payload {
             Payload::Noop => {}
@@ -85,27 +83,30 @@ impl Machine {
     }
 }
 
-/// The latest committed entries that are remembered at least; up to twice as many are. What a server appends or applies from
-/// before them, because it was away for so long, is not compared any more.
+/// The minimum number of recent committed entries that are kept; the maximum is twice as many. Older entries are no
+/// longer checked when a server that was away for a long time appends or applies them.
 const ENTRIES_KEPT: u64 = 1_024;
-/// The latest leaders of which it is remembered what they had.
+
+/// The number of recent leaders whose logs are kept.
 const LEADERS_KEPT: usize = 256;
 
-/// The state of the oracles about logs. Its maps grow with the run, at or near their ends, up to a bound.
+/// The log oracles. Their maps are bounded, and grow at or near their ends.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Logs {
     /// Entries up to this index are forgotten.
     forgotten: u64,
-    /// How many different entries were ever written.
-    entries: u64,
-    /// By index and term. If each entry and its predecessor's term match, whole logs match by induction.
-    written: Map<(u64, Term), Written>,
+    /// The number of distinct entries ever written.
+    entry_count: u64,
+    /// The first write of each entry, by index and term. If each entry and its predecessor's term match, whole logs
+    /// match by induction.
+    written: Map<(u64, Term), FirstWrite>,
     committed: Map<u64, Committed>,
-    /// Who was elected in each term, with what nobody had committed yet.
-    elected: Map<Term, Elected>,
-    /// What the committed entries come to. Every entry is first applied by some server that has
-    /// applied, or has a snapshot of, all before it, so they get here in order.
-    reference: Machine,
+    /// Each term's leader, with its uncommitted entries.
+    elected: Map<Term, ElectedLeader>,
+    /// The result of applying the committed entries. They arrive in order, because the first server to apply an entry
+    /// has applied all earlier ones or has a snapshot of them.
+    reference: ReplicatedState,
+    /// The servers that were leaders after their latest step.
     leading: Set<NodeId>,
     /// The index at which each server's map was last compared.
     compared: Map<NodeId, u64>,
@@ -113,17 +114,17 @@ pub(super) struct Logs {
 
 impl Logs {
     pub(super) fn new(config: &Config) -> Self {
-        let members = config.first_servers().collect::<Set<_>>().into();
-        let reference = Machine { kv: Kv::default(), members };
+        let members = config.initial_servers().collect::<Set<_>>().into();
+        let reference = ReplicatedState { kv: Kv::default(), members };
         Self { reference, ..Self::default() }
     }
 
-    pub(super) fn committed(&self) -> u64 {
+    pub(super) fn committed_count(&self) -> u64 {
         self.forgotten + self.committed.len() as u64
     }
 
-    /// Looks at what a server writes to its log in a step.
-    pub(super) fn wrote(
+    /// Checks a server's log writes in a step, and its log if it has just become a leader.
+    pub(super) fn observe_log_writes(
         &mut self,
         board: &mut Board,
         at: At,
@@ -136,25 +137,32 @@ impl Logs {
             match write {
                 Write::Append(entry) => {
                     let log = world.node(node).and_then(Raft::server).map(|server| &server.log);
-                    let before = log.and_then(|log| log.term_at(entry.index - 1));
-                    self.on_append(board, at, node, entry, before);
+                    let prev_term = log.and_then(|log| log.term_at(entry.index - 1));
+                    self.on_append(board, at, node, entry, prev_term);
                 }
-                Write::Truncate { .. } => self.on_truncate(board, at, node, world.node(node).is_some_and(Raft::leads)),
+                Write::Truncate { .. } => {
+                    self.on_truncate(board, at, node, world.node(node).is_some_and(Raft::is_leader))
+                }
                 _ => {}
             }
         }
-        match world.node(node).and_then(Raft::server).filter(|server| server.leads()) {
-            Some(leader) if self.leading.insert(node) => self.on_leader(board, at, node, leader.term, &leader.log),
+
+        match world.node(node).and_then(Raft::server).filter(|server| server.is_leader()) {
+            Some(leader) if self.leading.insert(node) => {
+                self.on_leader(board, at, node, leader.current_term, &leader.log)
+            }
             Some(_) => {}
-            None => drop(self.leading.remove(&node)),
+            None => {
+                self.leading.remove(&node);
+            }
         }
     }
 
-    pub(super) fn noted(&mut self, board: &mut Board, at: At, node: NodeId, note: &Note, world: &World<Raft>) {
+    pub(super) fn observe_note(&mut self, board: &mut Board, at: At, node: NodeId, note: &Note, world: &World<Raft>) {
         let server = world.node(node).and_then(Raft::server);
         match note {
             Note::Applied { entry } => {
-                let term = server.map_or(entry.term, |server| server.term);
+                let term = server.map_or(entry.term, |server| server.current_term);
                 self.on_apply(board, at, node, entry, term);
             }
             Note::Truncated { from, .. } => board.see(&CONFLICT, at, |names| {
@@ -164,8 +172,8 @@ impl Logs {
         }
     }
 
-    /// Looks at the snapshots that a server writes in a step, after what it applied in it.
-    pub(super) fn saved(&self, board: &mut Board, at: At, node: NodeId, record: &Record<Raft>) {
+    /// Checks the snapshots that a server saves in a step. Call this after the step's applied entries are recorded.
+    pub(super) fn observe_snapshots(&self, board: &mut Board, at: At, node: NodeId, record: &Record<Raft>) {
         for outcome in &record.outcomes {
             if let Outcome::Wrote { write: Write::Save(Cell::Snapshot(snapshot)), .. } = outcome {
                 self.on_snapshot(board, at, node, snapshot);
@@ -174,12 +182,13 @@ impl Logs {
     }
 
     /// Compares a server's map with the result of the committed entries, whenever it has applied more of them.
-    pub(super) fn compare_map(&mut self, board: &mut Board, at: At, node: NodeId, world: &World<Raft>) {
+    pub(super) fn check_state_machine(&mut self, board: &mut Board, at: At, node: NodeId, world: &World<Raft>) {
         let Some(server) = world.node(node).and_then(Raft::server) else { return };
         let index = server.last_applied;
         if self.compared.insert(node, index) == Some(index) || index <= self.forgotten {
             return;
         }
+
         let known = self.committed.get(&index);
         if known.is_none_or(|known| known.kv != StableHasher::of(&server.kv)) {
             board.violate_with(&STATE_MACHINE_SAFETY, at, |names| {
@@ -193,12 +202,14 @@ impl Logs {
         }
     }
 
+    /// Compares a snapshot with the result of the committed entries.
     fn on_snapshot(&self, board: &mut Board, at: At, node: NodeId, snapshot: &Snapshot) {
         let Snapshot { index, term, kv, members } = snapshot;
         if *index <= self.forgotten {
             return;
         }
-        let wrong = match self.committed.get(index) {
+
+        let problem = match self.committed.get(index) {
             None => "but nobody has applied that entry".to_owned(),
             Some(known) if known.term != *term => format!("but that entry is of term {}", known.term),
             Some(known) if known.state != StableHasher::of(&(kv, members)) => {
@@ -206,38 +217,43 @@ impl Logs {
             }
             Some(_) => return,
         };
+
         // The snapshot may have come from a leader, so its holder is not necessarily at fault.
         board.violate_with(&STATE_MACHINE_SAFETY, at, |names| {
-            Reason::new(format!("{} has a snapshot up to entry {index} of term {term}, {wrong}", names.of(node)))
+            Reason::new(format!("{} has a snapshot up to entry {index} of term {term}, {problem}", names.of(node)))
                 .involves([node])
                 .cites(self.committed.get(index).map(|known| known.step))
         });
     }
 
-    fn on_append(&mut self, board: &mut Board, at: At, node: NodeId, entry: &Entry, before: Option<Term>) {
+    /// Checks Log Matching: an entry and its predecessor's term must equal those of the entry's first write.
+    fn on_append(&mut self, board: &mut Board, at: At, node: NodeId, entry: &Entry, prev_term: Option<Term>) {
         if entry.index <= self.forgotten {
             return;
         }
+
         let payload = StableHasher::of(&entry.payload);
         let known = self.written.entry((entry.index, entry.term)).or_insert_with(|| {
-            self.entries += 1;
-            Written { prev_term: before, payload, by: node, step: at.step }
+            self.entry_count += 1;
+            FirstWrite { prev_term, payload, by: node, step: at.step }
         });
         let first = *known;
-        known.prev_term = first.prev_term.or(before);
-        let (what, at_fault) = if first.payload != payload {
+        known.prev_term = first.prev_term.or(prev_term);
+
+        let (problem, at_fault) = if first.payload != payload {
             // The term had two leaders, which need not be this server's fault.
             ("but it holds something else", None)
-        } else if first.prev_term.zip(before).is_some_and(|(one, other)| one != other) {
+        } else if first.prev_term.zip(prev_term).is_some_and(|(one, other)| one != other) {
             ("but the entry before it differs", Some(node))
         } else {
             return;
         };
+
         let Entry { index, term, .. } = entry;
         board.violate_with(&LOG_MATCHING, at, |names| {
-            let previous = before.and_then(|before| self.first_write_step(index - 1, before));
+            let previous = prev_term.and_then(|term| self.first_write_step(index - 1, term));
             Reason::new(format!(
-                "{} writes entry {index} of term {term}, which others have as well, {what}",
+                "{} writes entry {index} of term {term}, which others have as well, {problem}",
                 names.of(node)
             ))
             .involves([node, first.by])
@@ -247,12 +263,12 @@ impl Logs {
         });
     }
 
-    /// The step at which a leader created an entry.
+    /// Returns the step at which a leader created an entry.
     fn first_write_step(&self, index: u64, term: Term) -> Option<u64> {
         self.written.get(&(index, term)).map(|written| written.step)
     }
 
-    /// A server that leads both before and after the step has truncated its log as a leader.
+    /// Checks Leader Append-Only. A server that leads both before and after the step has truncated its log as a leader.
     fn on_truncate(&self, board: &mut Board, at: At, node: NodeId, leads_after: bool) {
         if leads_after && self.leading.contains(&node) {
             board.violate_with(&LEADER_APPEND_ONLY, at, |names| {
@@ -264,55 +280,65 @@ impl Logs {
         }
     }
 
+    /// Records a new leader's log, and checks that it has every entry committed in an earlier term.
     fn on_leader(&mut self, board: &mut Board, at: At, node: NodeId, term: Term, log: &Log) {
         let first = self.committed.last_key_value().map_or(self.forgotten, |(index, _)| *index) + 1;
         let terms = (first..=log.last_index()).map_while(|index| log.term_at(index)).collect();
-        self.elected.insert(term, Elected { leader: node, step: at.step, first, terms });
+        self.elected.insert(term, ElectedLeader { leader: node, step: at.step, first, terms });
         if self.elected.len() > LEADERS_KEPT {
             self.elected.pop_first();
         }
+
         let first = log.snapshot().index + 1;
-        let lacks = self
+        let incomplete = self
             .committed
             .range(first..)
-            .find(|(index, committed)| committed.in_term < term && log.term_at(**index) != Some(committed.term));
-        if let Some((index, committed)) = lacks {
+            .find(|(index, committed)| committed.commit_term < term && log.term_at(**index) != Some(committed.term));
+        if let Some((index, committed)) = incomplete {
             // The fault may lie with a voter, a follower that lost the entry, or the server that committed it.
             board.violate_with(&LEADER_COMPLETENESS, at, |names| {
-                let Committed { term: of, by, step, .. } = *committed;
-                let (leader, committer) = (names.of(node), names.of(by));
+                let Committed { term: entry_term, by, step, .. } = *committed;
+                let leader = names.of(node);
+                let committer = names.of(by);
                 let text = format!(
-                    "{leader} leads term {term} without entry {index} of term {of}, which {committer} committed at step {step}"
+                    "{leader} leads term {term} without entry {index} of term {entry_term}, which {committer} committed at step {step}"
                 );
-                Reason::new(text).involves([node, by]).cites([step]).cites(self.first_write_step(*index, of))
+                Reason::new(text).involves([node, by]).cites([step]).cites(self.first_write_step(*index, entry_term))
             });
         }
     }
 
-    fn on_apply(&mut self, board: &mut Board, at: At, node: NodeId, entry: &Entry, in_term: Term) {
+    /// Checks State Machine Safety: an applied entry must equal the first one applied at its index.
+    fn on_apply(&mut self, board: &mut Board, at: At, node: NodeId, entry: &Entry, commit_term: Term) {
         if entry.index <= self.forgotten {
             return;
         }
+
         let payload = StableHasher::of(&entry.payload);
         if !self.committed.contains_key(&entry.index) {
-            self.on_commit(board, at, node, entry, in_term);
+            self.on_commit(board, at, node, entry, commit_term);
         }
         let known = self.committed.entry(entry.index).or_insert_with(|| {
             self.reference.apply(&entry.payload);
             let state = StableHasher::of(&self.reference);
             let kv = StableHasher::of(&self.reference.kv);
-            Committed { term: entry.term, payload, state, kv, in_term, by: node, step: at.step }
+            Committed { term: entry.term, payload, state, kv, commit_term, by: node, step: at.step }
         });
+
         if (known.term, known.payload) != (entry.term, payload) {
             let Committed { term, by, step, .. } = *known;
             board.violate_with(&STATE_MACHINE_SAFETY, at, |names| {
-                let (second, first, what, index) = (names.of(node), names.of(by), words(entry), entry.index);
+                let second = names.of(node);
+                let first = names.of(by);
+                let applied = describe_entry(entry);
+                let index = entry.index;
                 let text = format!(
-                    "{second} applies {what} at index {index}, where {first} applied an entry of term {term} at step {step}"
+                    "{second} applies {applied} at index {index}, where {first} applied an entry of term {term} at step {step}"
                 );
                 Reason::new(text).involves([node, by]).cites([step]).cites(self.first_write_step(index, entry.term))
             });
         }
+
         self.forget();
     }
 
@@ -327,36 +353,38 @@ impl Logs {
         }
     }
 
-    /// An entry that nobody had applied: the leaders of later terms that there are already must have had
-    /// it when they were elected.
-    fn on_commit(&self, board: &mut Board, at: At, node: NodeId, entry: &Entry, in_term: Term) {
-        let lacks = self.elected.range(in_term + 1..).find(|(_, elected)| {
-            let place = entry.index.checked_sub(elected.first);
-            place.is_some_and(|place| elected.terms.get(place as usize) != Some(&entry.term))
+    /// Checks a newly committed entry: every known leader of a later term must have had it when it was elected.
+    fn on_commit(&self, board: &mut Board, at: At, node: NodeId, entry: &Entry, commit_term: Term) {
+        let incomplete = self.elected.range(commit_term + 1..).find(|(_, elected)| {
+            let offset = entry.index.checked_sub(elected.first);
+            offset.is_some_and(|offset| elected.terms.get(offset as usize) != Some(&entry.term))
         });
-        if let Some((term, Elected { leader, step, .. })) = lacks {
+
+        if let Some((term, ElectedLeader { leader, step, .. })) = incomplete {
             board.violate_with(&LEADER_COMPLETENESS, at, |names| {
-                let (committer, successor) = (names.of(node), names.of(*leader));
-                let Entry { index, term: of, .. } = *entry;
+                let committer = names.of(node);
+                let successor = names.of(*leader);
+                let Entry { index, term: entry_term, .. } = *entry;
                 let text = format!(
-                    "{committer} commits entry {index} of term {of} in term {in_term}, but {successor}, elected for term \
+                    "{committer} commits entry {index} of term {entry_term} in term {commit_term}, but {successor}, elected for term \
                      {term} at step {step}, lacks it"
                 );
-                Reason::new(text).involves([node, *leader]).cites([*step]).cites(self.first_write_step(index, of))
+                Reason::new(text).involves([node, *leader]).cites([*step]).cites(self.first_write_step(index, entry_term))
             });
         }
     }
 
     pub(super) fn written_basis(&self) -> String {
-        count_of(self.entries, ("entry", "entries"), "checked")
+        count_of(self.entry_count, ("entry", "entries"), "checked")
     }
 
     pub(super) fn committed_basis(&self) -> String {
-        count_of(self.committed(), ("entry", "entries"), "committed")
+        count_of(self.committed_count(), ("entry", "entries"), "committed")
     }
 }
 
-fn words(entry: &Entry) -> String {
+/// Describes an entry for a violation's evidence.
+fn describe_entry(entry: &Entry) -> String {
     match &entry.payload {
         Payload::Noop => format!("an empty entry of term {}", entry.term),
         Payload::Command { op, .. } => format!("{op} of term {}", entry.term),
@@ -366,7 +394,7 @@ fn words(entry: &Entry) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::super::some_board;
+    use super::super::test_board;
     use super::*;
     use crate::raft::{KvOp, Origin};
     use check::Status;
@@ -389,35 +417,44 @@ mod tests {
 
     #[test]
     fn different_content_under_one_index_and_term_is_rejected() {
-        let (mut logs, mut board) = (Logs::default(), some_board());
+        let mut logs = Logs::default();
+        let mut board = test_board();
+
         logs.on_append(&mut board, AT, N1, &entry(1, 1, 7), Some(0));
         logs.on_append(&mut board, AT, N2, &entry(1, 1, 7), Some(0));
         logs.on_append(&mut board, AT, N2, &entry(1, 2, 8), Some(0));
         assert_eq!(board.status(&LOG_MATCHING, 0), Status::Holds);
+
         logs.on_append(&mut board, AT, N2, &entry(1, 1, 8), Some(0));
         assert_eq!(board.status(&LOG_MATCHING, 0), Status::Violated);
     }
 
     #[test]
     fn equal_entries_on_different_predecessors_are_rejected() {
-        let (mut logs, mut board) = (Logs::default(), some_board());
+        let mut logs = Logs::default();
+        let mut board = test_board();
+
         logs.on_append(&mut board, AT, N1, &entry(2, 3, 7), Some(1));
         logs.on_append(&mut board, AT, N2, &entry(2, 3, 7), None);
-        assert_eq!(board.status(&LOG_MATCHING, 0), Status::Holds, "what a snapshot hides cannot be compared");
+        assert_eq!(board.status(&LOG_MATCHING, 0), Status::Holds, "a compacted predecessor cannot be compared");
+
         logs.on_append(&mut board, AT, N2, &entry(2, 3, 7), Some(2));
         assert_eq!(board.status(&LOG_MATCHING, 0), Status::Violated);
     }
 
     #[test]
-    fn a_leader_that_takes_entries_back_is_rejected() {
-        let (mut logs, mut board) = (Logs::default(), some_board());
+    fn a_leader_that_truncates_its_log_is_rejected() {
+        let mut logs = Logs::default();
+        let mut board = test_board();
+
         logs.on_truncate(&mut board, AT, N1, false);
-        // It comes to lead in this very step: what it dropped before, it dropped as a follower.
+        // The server becomes a leader in this step, so it truncated its log as a follower.
         logs.on_truncate(&mut board, AT, N1, true);
         logs.leading.insert(N1);
         logs.on_truncate(&mut board, AT, N1, false);
         logs.on_truncate(&mut board, AT, N2, true);
         assert_eq!(board.status(&LEADER_APPEND_ONLY, 0), Status::Holds);
+
         logs.on_truncate(&mut board, AT, N1, true);
         assert_eq!(board.status(&LEADER_APPEND_ONLY, 0), Status::Violated);
         assert!(board.violated());
@@ -425,12 +462,16 @@ mod tests {
 
     #[test]
     fn a_later_leader_without_a_committed_entry_is_rejected() {
-        let (mut logs, mut board) = (Logs::default(), some_board());
+        let mut logs = Logs::default();
+        let mut board = test_board();
         logs.on_apply(&mut board, AT, N1, &entry(2, 1, 7), 3);
+
         logs.on_leader(&mut board, AT, N2, 2, &log(&[1]));
         assert_eq!(board.status(&LEADER_COMPLETENESS, 0), Status::Holds, "term 2 is older than the commit in term 3");
+
         logs.on_leader(&mut board, AT, N2, 4, &log(&[1, 1]));
         assert_eq!(board.status(&LEADER_COMPLETENESS, 0), Status::Holds);
+
         logs.on_leader(&mut board, AT, N2, 4, &log(&[1, 2]));
         assert_eq!(board.status(&LEADER_COMPLETENESS, 0), Status::Violated);
     }
@@ -438,13 +479,15 @@ mod tests {
     #[test]
     fn a_commit_of_an_older_term_that_a_leader_lacks_is_rejected() {
         let commits_late = |log_of_n2: &[Term]| {
-            let (mut logs, mut board) = (Logs::default(), some_board());
+            let mut logs = Logs::default();
+            let mut board = test_board();
             logs.on_apply(&mut board, AT, N1, &entry(1, 1, 7), 1);
             logs.on_leader(&mut board, AT, N2, 2, &log(log_of_n2));
-            // Only now n1, which leads term 1, learns that a majority has its second entry.
+            // Only now does n1, the leader of term 1, learn that a majority has its second entry.
             logs.on_apply(&mut board, AT, N1, &entry(2, 1, 7), 1);
             board.status(&LEADER_COMPLETENESS, 0)
         };
+
         assert_eq!(commits_late(&[1, 1]), Status::Holds);
         assert_eq!(commits_late(&[1]), Status::Violated);
         assert_eq!(commits_late(&[1, 2]), Status::Violated);
@@ -452,25 +495,31 @@ mod tests {
 
     #[test]
     fn different_entries_applied_at_one_index_are_rejected() {
-        let (mut logs, mut board) = (Logs::default(), some_board());
+        let mut logs = Logs::default();
+        let mut board = test_board();
+
         logs.on_apply(&mut board, AT, N1, &entry(1, 1, 7), 1);
         logs.on_apply(&mut board, AT, N2, &entry(1, 1, 7), 1);
         assert_eq!(board.status(&STATE_MACHINE_SAFETY, 0), Status::Holds);
+
         logs.on_apply(&mut board, AT, N2, &entry(1, 2, 7), 2);
         assert_eq!(board.status(&STATE_MACHINE_SAFETY, 0), Status::Violated);
     }
 
     #[test]
     fn old_entries_are_forgotten_but_counted() {
-        let (mut logs, mut board) = (Logs::default(), some_board());
+        let mut logs = Logs::default();
+        let mut board = test_board();
         for index in 1..=10 * ENTRIES_KEPT {
             logs.on_append(&mut board, AT, N1, &entry(index, 1, 7), Some(1));
             logs.on_apply(&mut board, AT, N1, &entry(index, 1, 7), 1);
         }
+
         assert_eq!(logs.written_basis(), "10240 entries checked");
-        assert_eq!(logs.committed(), 10 * ENTRIES_KEPT);
+        assert_eq!(logs.committed_count(), 10 * ENTRIES_KEPT);
         assert!(logs.committed.len() as u64 <= 2 * ENTRIES_KEPT && logs.written.len() as u64 <= 2 * ENTRIES_KEPT);
-        // Who was away for as long may apply what it likes; whoever was not may not.
+
+        // A forgotten index is no longer checked, but a recent one is.
         logs.on_apply(&mut board, AT, N2, &entry(3, 1, 8), 1);
         assert!(!board.violated());
         logs.on_apply(&mut board, AT, N2, &entry(9 * ENTRIES_KEPT + 1, 1, 8), 1);
@@ -478,32 +527,37 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_that_the_entries_do_not_come_to_is_rejected() {
+    fn a_snapshot_that_differs_from_the_committed_entries_is_rejected() {
         let members = Members::from(Set::from([N1, N2]));
         let member = Entry { index: 2, term: 1, payload: Payload::Members(members.clone()) };
         let origin = Origin::Session { client: NodeId(7), session: 9, number: 1 };
         let add = KvOp::Add { key: "x".into(), by: 1 };
         let added = Entry { index: 3, term: 2, payload: Payload::Command { origin, op: add.clone() } };
-        let (mut logs, mut board) = (Logs::default(), some_board());
+
+        let mut logs = Logs::default();
+        let mut board = test_board();
         for entry in [entry(1, 1, 7), member, added] {
             logs.on_apply(&mut board, AT, N1, &entry, 2);
         }
+
         let mut kv = Kv::default();
         kv.apply(
             Origin::Direct(RequestId { at_us: 0, node: N1, ordinal: 0 }),
             &KvOp::Put { key: "x".into(), value: 7 },
         );
         let before = Snapshot { index: 2, term: 1, kv: kv.clone(), members: members.clone() };
-        // What it holds is the same without its session; only a retry would show the difference.
+        // Without the session, the values are the same. Only a retry would show the difference.
         let mut without_session = kv.clone();
         without_session.apply(Origin::Direct(RequestId { at_us: 1, node: N1, ordinal: 0 }), &add);
         kv.apply(origin, &add);
         let right = Snapshot { index: 3, term: 2, kv, members };
+
         logs.on_snapshot(&mut board, AT, N1, &right);
-        // One that was taken earlier by a server that lags behind is right as well.
+        // An earlier snapshot from a lagging server is valid too.
         logs.on_snapshot(&mut board, AT, N2, &before);
         assert_eq!(board.status(&STATE_MACHINE_SAFETY, 0), Status::Holds);
         assert_eq!(without_session.values(), right.kv.values());
+
         let wrong = [
             Snapshot { kv: before.kv.clone(), ..right.clone() },
             Snapshot { kv: without_session, ..right.clone() },

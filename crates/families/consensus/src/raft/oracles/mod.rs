@@ -1,7 +1,7 @@
-//! What must hold of Raft, checked step by step.
+//! Raft's properties, checked at every step.
 //!
-//! The oracles look at what leaves a server, what it writes and what it says about itself, never at
-//! what it intended: a vote counts once a message that carries it is sent.
+//! The oracles observe a server's messages, disk writes and notes, never its intentions. For example, a vote counts
+//! once the message that carries it is sent.
 
 mod consistency;
 mod elections;
@@ -9,24 +9,25 @@ mod liveness;
 mod logs;
 #[cfg(test)]
 mod mutants;
+mod network;
 mod outages;
-mod stances;
-mod steady;
+mod stability;
+mod transitions;
 
 use check::linearizability::Witness;
 use check::operations::History;
 use check::{At, Board, Citations, Names, Oracle, Property, Verdict};
-use sim::{Metrics, NodeId, Observer, Record, World};
+use sim::{Command, Event, Metrics, NodeId, Observer, Outcome, Record, World};
 
-use super::{Config, KvOp, KvRet, Note, Raft, Term};
+use super::{Config, KvOp, KvRet, Note, Op, Raft, Term};
 
 pub use consistency::LINEARIZABILITY;
 pub use elections::{ELECTION_SAFETY, ONE_VOTE_PER_TERM, SPLIT_VOTE};
 pub use liveness::{EVENTUALLY_A_LEADER, HALF_CONNECTED, NO_MAJORITY, SLOW_MAJORITY};
 pub use logs::{CONFLICT, LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LOG_MATCHING, STATE_MACHINE_SAFETY};
-pub use stances::Stance;
+pub use transitions::ServerState;
 
-/// What is checked, in the order in which people read it.
+/// The properties, in display order.
 const PROPERTIES: [Property; 10] = [
     ELECTION_SAFETY,
     ONE_VOTE_PER_TERM,
@@ -59,7 +60,7 @@ pub struct RaftMetrics {
     pub downtime_ms: u64,
 }
 
-/// All oracles of Raft.
+/// All of Raft's oracles and statistics.
 #[derive(Clone, Debug)]
 pub struct RaftOracle {
     board: Board,
@@ -68,11 +69,11 @@ pub struct RaftOracle {
     liveness: liveness::Liveness,
     consistency: consistency::Consistency,
     outages: outages::Outages,
-    stances: stances::Stances,
+    transitions: transitions::Transitions,
 }
 
 impl RaftOracle {
-    /// The oracles for a cluster with this configuration, whose nodes are called by these names.
+    /// Creates the oracles for a cluster with these settings and node names.
     #[must_use]
     pub fn new(config: &Config, names: Names) -> Self {
         let mut board = Board::new(&PROPERTIES, names);
@@ -83,11 +84,11 @@ impl RaftOracle {
             board,
             consistency: consistency::Consistency::default(),
             outages: outages::Outages::default(),
-            stances: stances::Stances::default(),
+            transitions: transitions::Transitions::default(),
         }
     }
 
-    /// The metrics so far.
+    /// Returns the metrics so far.
     #[must_use]
     pub fn metrics(&self) -> RaftMetrics {
         let (operations_answered, operations) = self.operations();
@@ -103,86 +104,90 @@ impl RaftOracle {
         }
     }
 
-    /// The board with the commit deadline checked at `now_us`, which may be later than the last step.
+    /// Returns the board with the commit deadline checked at `now_us`, which may be later than the last step.
     fn board_at(&self, now_us: u64) -> Board {
         let mut board = self.board.clone();
         self.liveness.check_deadline(&mut board, self.board.moment(now_us));
         board
     }
 
-    /// How many leaders were elected.
+    /// Returns the number of leaders elected.
     #[must_use]
     pub const fn leaders_elected(&self) -> u64 {
-        self.elections.led()
+        self.elections.leader_count()
     }
 
-    /// Who led which term, in order of terms; of a long run the latest.
+    /// Returns each term's leader, in term order. A long run keeps only the latest terms.
     pub fn leaders(&self) -> impl Iterator<Item = (Term, NodeId)> {
         self.elections.leaders()
     }
 
-    /// How many elections were started.
+    /// Returns the number of elections started.
     #[must_use]
     pub const fn elections_started(&self) -> u64 {
-        self.elections.started()
+        self.elections.candidate_count()
     }
 
-    /// How long the first and the latest time without a leader lasted, in µs. A leader that is cut off or paused still counts.
+    /// Returns the lengths of the first and the latest period without a leader. A leader that is cut off or paused
+    /// still counts as one.
     #[must_use]
     pub const fn outages_us(&self) -> (u64, u64) {
         (self.outages.first_us, self.outages.latest_us)
     }
 
-    /// How many entries are known to be committed.
+    /// Returns the number of entries known to be committed.
     #[must_use]
     pub fn entries_committed(&self) -> u64 {
-        self.logs.committed()
+        self.logs.committed_count()
     }
 
-    /// How many client operations were answered, and how many were asked for.
+    /// Returns the number of client operations answered, and the number invoked.
     #[must_use]
     pub fn operations(&self) -> (u64, u64) {
         self.consistency.counts()
     }
 
-    /// What clients asked and were told.
+    /// Returns the history of client operations.
     #[must_use]
     pub const fn history(&self) -> &History<KvOp, KvRet> {
         self.consistency.history()
     }
 
-    /// Why no order of the operations explains all answers; none while there is one.
+    /// Returns the evidence that the history is not linearizable, if it is not.
     #[must_use]
     pub fn witness(&self) -> Option<&Witness> {
         self.consistency.witness()
     }
 
-    /// How often a server went from one state to another.
+    /// Returns the number of times that any server moved from one state to another.
     #[must_use]
-    pub fn transitions(&self, from: Stance, to: Stance) -> u64 {
-        self.stances.count(from, to)
+    pub fn transitions(&self, from: ServerState, to: ServerState) -> u64 {
+        self.transitions.count(from, to)
     }
 }
 
 impl Observer<Raft> for RaftOracle {
     fn observe(&mut self, record: &Record<Raft>, world: &World<Raft>) {
-        let (at, board) = (At::of(record), &mut self.board);
+        let at = At::of(record);
+        let board = &mut self.board;
         self.liveness.check_deadline(board, at);
         board.observe(at);
-        self.elections.sent(board, at, record, world);
+
+        self.elections.observe_messages(board, at, record, world);
         if let Some(node) = record.event.node() {
-            self.logs.wrote(board, at, node, record, world);
+            self.logs.observe_log_writes(board, at, node, record, world);
             for note in record.notes() {
-                self.elections.noted(board, at, node, note, world);
-                self.logs.noted(board, at, node, note, world);
-                self.consistency.noted(board, at, note, record);
+                self.elections.observe_note(board, at, node, note, world);
+                self.logs.observe_note(board, at, node, note, world);
+                self.consistency.observe_note(board, at, note, record);
             }
-            self.logs.saved(board, at, node, record);
-            self.logs.compare_map(board, at, node, world);
+            self.logs.observe_snapshots(board, at, node, record);
+            self.logs.check_state_machine(board, at, node, world);
         }
+
         self.consistency.observe(board, at, record);
-        self.outages.pass(record.time_us, self.stances.has_leader());
-        self.stances.observe(record, world);
+        self.outages.advance_to(record.time_us, self.transitions.has_leader());
+        self.transitions.observe(record, world);
         self.liveness.observe(board, at, record, world);
     }
 }
@@ -208,24 +213,31 @@ impl Oracle<Raft> for RaftOracle {
     }
 }
 
+/// Whether a server loses its disk in this step. A client refuses the request, and a crashed server never gets it.
+pub(super) fn wipes_disk(record: &Record<Raft>) -> bool {
+    matches!(record.event, Event::Command(Command::Request { op: Op::WipeDisk, .. }))
+        && record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Wrote { .. }))
+}
+
+/// Formats a count such as "3 votes checked".
 fn count_of(count: u64, (singular, plural): (&str, &str), verb: &str) -> String {
     format!("{count} {} {verb}", if count == 1 { singular } else { plural })
 }
 
-/// A board for tests of oracles: five servers.
+/// Returns a board for five servers, for the oracles' unit tests.
 #[cfg(test)]
-fn some_board() -> Board {
+fn test_board() -> Board {
     Board::new(&PROPERTIES, Names::servers(5))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use sim::{ClusterConfig, Command, LinkProfile};
+    use sim::{ClusterConfig, LinkProfile};
 
-    /// What the notes add up to is where the servers are, at every step, through crashes and cuts.
+    /// The state derived from notes matches each server's actual state at every step, through crashes and partitions.
     #[test]
-    fn transitions_lead_where_the_servers_are() {
+    fn tracked_states_match_the_servers_under_faults() {
         for pre_vote in [false, true] {
             let config = Config {
                 servers: 5,
@@ -238,6 +250,7 @@ mod tests {
             let cluster = ClusterConfig { link, disk_sync_us: (1_000, 1_000), ..ClusterConfig::of(5) };
             let mut oracle = RaftOracle::new(&config, Names::servers(5));
             let mut world = World::<Raft>::new(3, config, cluster, &mut oracle);
+
             for round in 0..40u32 {
                 let node = NodeId(round % 5);
                 let command = match round % 4 {
@@ -250,19 +263,30 @@ mod tests {
                     _ => Command::HealAll,
                 };
                 world.command(&command, &mut oracle);
+
                 let until_us = u64::from(round + 1) * 400_000;
                 while world.next_event_us().is_some_and(|due_us| due_us <= until_us) {
                     world.step(&mut oracle);
                     for id in world.node_ids() {
-                        let is = world.node(id).and_then(Raft::server).map_or(Stance::Crashed, Stance::of);
-                        assert_eq!(oracle.stances.now(id), Some(is), "{id:?} at step {}", world.step_count());
+                        let actual =
+                            world.node(id).and_then(Raft::server).map_or(ServerState::Crashed, ServerState::of);
+                        assert_eq!(
+                            oracle.transitions.state_of(id),
+                            Some(actual),
+                            "{id:?} at step {}",
+                            world.step_count()
+                        );
                     }
                 }
             }
-            assert_eq!(oracle.transitions(Stance::Candidate, Stance::Leader), oracle.leaders().count() as u64);
-            assert!(oracle.transitions(Stance::Leader, Stance::Follower) > 0, "nobody was deposed");
-            assert!(oracle.transitions(Stance::Crashed, Stance::Follower) > 0, "nobody came back");
-            assert_eq!(oracle.transitions(Stance::Follower, Stance::PreCandidate) > 0, pre_vote);
+
+            assert_eq!(
+                oracle.transitions(ServerState::Candidate, ServerState::Leader),
+                oracle.leaders().count() as u64
+            );
+            assert!(oracle.transitions(ServerState::Leader, ServerState::Follower) > 0, "no leader was deposed");
+            assert!(oracle.transitions(ServerState::Crashed, ServerState::Follower) > 0, "no server restarted");
+            assert_eq!(oracle.transitions(ServerState::Follower, ServerState::PreCandidate) > 0, pre_vote);
         }
     }
 }

@@ -1,23 +1,21 @@
-//! Figure 16: how long a cluster has no leader after its leader crashed, against the randomness of
-//! election timeouts.
+//! Figure 16: the downtime after a leader's crash, as a function of the randomness in election timeouts.
 //!
-//! The paper (§9.3): five servers, a broadcast time of roughly 15 ms, the leader crashed at a random
-//! moment of its heartbeat interval, which was half of the minimum election timeout; servers had
-//! different log lengths, so that some could not win; 1000 trials, and 100 for 150–150 ms. Found:
-//! without randomness "leader election consistently took longer than 10 seconds in our tests due to
-//! many split votes"; "adding just 5ms of randomness helps significantly, resulting in a median
-//! downtime of 287ms"; "with 50ms of randomness the worst-case completion time (over 1000 trials)
-//! was 513ms".
+//! The paper's setup (§9.3) has five servers and a broadcast time of roughly 15 ms. The leader crashes at a random
+//! point of its heartbeat interval, which is half of the minimum election timeout. The logs differ in length, so some
+//! servers cannot win. There are 1000 trials, or 100 for 150–150 ms. Its findings: without randomness "leader election
+//! consistently took longer than 10 seconds in our tests due to many split votes"; "adding just 5ms of randomness helps
+//! significantly, resulting in a median downtime of 287ms"; "with 50ms of randomness the worst-case completion time
+//! (over 1000 trials) was 513ms".
 //!
-//! Here: five servers, 1–6 ms one way and 1 ms to disk, which comes to a broadcast time of 10 ms on
-//! average and 15 ms for the slowest; the same heartbeats and crashes; a client that writes every
-//! 40 ms on average, and one server that is 15–30 ms away from the leader, so that logs differ in
-//! length. What differs: the paper does not say how its broadcast time divides into network and
-//! disk, and with so little randomness that is what the result hangs on, because two candidates
-//! divide the votes unless one's request arrives before the other's timeout runs out. (With 6–9 ms
-//! one way the median for 150–155 ms is 1.8 s here, with 4–10 ms 1.2 s, with 1–3 ms and 2 ms to disk
-//! 0.45 s; the other curves hardly move.) Latencies are drawn message by message. Downtime counts
-//! from the crash to the moment at which a new leader has its majority.
+//! The setup here has five servers, a one-way latency of 1–6 ms, drawn per message, and 1 ms per write. That gives a
+//! broadcast time of 10 ms on average and 15 ms at worst. Heartbeats and crashes are as in the paper. To make the logs
+//! differ, a client sends a request every 40 ms on average, and one server is 15–30 ms away from the leader. Downtime
+//! runs from the crash until a new leader has its majority.
+//!
+//! The paper does not say how its broadcast time divides into network and disk. With little randomness the result
+//! depends on that, because two candidates split the vote unless one's request arrives before the other times out. The
+//! median for 150–155 ms is 1.8 s with a latency of 6–9 ms, 1.2 s with 4–10 ms, and 0.45 s with 1–3 ms and 2 ms per
+//! write. The other curves hardly change.
 //!
 //! `raft_election/experiments/figure-16.json` has all curves of both plots, on the same network.
 
@@ -25,37 +23,46 @@ use sim::{Command, LinkChange};
 
 use super::*;
 
-/// The downtimes of so many trials, sorted, in ms; those beyond 10 s count as 10 s.
+/// Returns the sorted downtimes of a number of trials, in ms, capped at `GIVE_UP_MS`.
 fn downtimes(timeout_ms: (u64, u64), trials: u64) -> Vec<u64> {
-    let mut found: Vec<u64> = (0..trials).map(|seed| downtime(timeout_ms, seed)).collect();
-    found.sort_unstable();
-    found
+    let mut sorted_ms: Vec<u64> = (0..trials).map(|seed| downtime(timeout_ms, seed)).collect();
+    sorted_ms.sort_unstable();
+    sorted_ms
 }
 
+/// The downtime after which a trial is stopped.
 const GIVE_UP_MS: u64 = 10_000;
 
+/// Runs one trial, and returns its downtime in ms.
 fn downtime((low_ms, high_ms): (u64, u64), seed: u64) -> u64 {
-    let mut cluster = by_hand(5).with(|config| {
+    let mut cluster = manual_cluster(5).with(|config| {
         config.election_timeout_us = (low_ms * MS, high_ms * MS);
         config.heartbeat_us = low_ms * MS / 2;
-        (config.clients, config.workload_us) = (1, 40 * MS);
+        config.clients = 1;
+        config.workload_us = 40 * MS;
     });
-    (cluster.seed, cluster.latency_us) = (seed, (MS, 6 * MS));
+    cluster.seed = seed;
+    cluster.latency_us = (MS, 6 * MS);
     let link = LinkProfile { latency_us: cluster.latency_us, ..LinkProfile::default() };
     let machines = ClusterConfig { link, disk_sync_us: cluster.disk_sync_us, ..ClusterConfig::of(6) };
-    let mut driver = Driver::new(seed, cluster.config.clone(), machines, Watch::default());
-    // Without randomness nobody would ever lead; n1 is made to before the first timeout.
+    let mut driver = Driver::new(seed, cluster.config.clone(), machines, LatestElection::default());
+
+    // n5 is far from n1, so its log lags.
     let far = Command::Link {
         from: N1,
         to: N5,
         both: true,
         change: LinkChange { latency_us: Some((15 * MS, 30 * MS)), ..LinkChange::default() },
     };
-    // Any moment of a heartbeat interval, once the cluster has settled.
+
+    // Crash at an arbitrary point of a heartbeat interval, once the cluster has settled.
     let crash_us = 1_000 * MS + seed * 7_919 * 13 % cluster.config.heartbeat_us;
+
+    // Without randomness no server would ever win, so n1 is forced to campaign before the first timeout.
     let commands = [at(0, far), time_out(0, N1), Stamped::at(crash_us, Command::Crash(N1))];
     driver.run_until(&commands, crash_us);
     assert_eq!(driver.observer.elected.map(|(node, _)| node), Some(N1), "seed {seed}");
+
     while driver.observer.elected.is_some_and(|(node, _)| node == N1)
         && driver.step(&commands, crash_us + GIVE_UP_MS * MS)
     {}
@@ -65,13 +72,13 @@ fn downtime((low_ms, high_ms): (u64, u64), seed: u64) -> u64 {
     }
 }
 
-/// Who was elected last, and when.
+/// Records the latest leader and the time of its election.
 #[derive(Clone, Default)]
-struct Watch {
+struct LatestElection {
     elected: Option<(NodeId, u64)>,
 }
 
-impl Observer<Raft> for Watch {
+impl Observer<Raft> for LatestElection {
     fn observe(&mut self, record: &Record<Raft>, _world: &World<Raft>) {
         if let Some(node) = record.event.node()
             && record.notes().any(|note| matches!(note, Note::BecameLeader { .. }))
@@ -88,25 +95,31 @@ fn median(sorted: &[u64]) -> u64 {
 /// Figure 16, top. See above for the paper's findings.
 #[test]
 fn downtime_falls_with_randomness_until_the_timeout_itself_dominates() {
-    let none = downtimes((150, 150), 60);
-    let little = downtimes((150, 155), 400);
-    let more = downtimes((150, 200), 1_000);
-    let much = downtimes((150, 300), 400);
-    // Without randomness: split votes without end, "consistently … longer than 10 seconds". Drawn
-    // latencies are a little randomness of their own, so here it is most trials and not all.
-    assert_eq!(median(&none), GIVE_UP_MS, "most trials have no leader for 10 s");
-    // 5 ms: a median of 287 ms, within a factor of two: it lies between one round and two, so it hangs on
-    // details that the paper does not give (see above). And a long tail.
-    assert!((287 / 2..=287 * 2).contains(&median(&little)), "the median is {} ms", median(&little));
-    assert!(little[little.len() * 99 / 100] > 1_000, "a long tail");
-    // 50 ms: a worst case of 513 ms in 1000 trials, within 25 %, in 1000 trials.
-    let worst = more[more.len() - 1];
+    let spread_0 = downtimes((150, 150), 60);
+    let spread_5 = downtimes((150, 155), 400);
+    let spread_50 = downtimes((150, 200), 1_000);
+    let spread_150 = downtimes((150, 300), 400);
+
+    // Without randomness, votes split endlessly: "consistently … longer than 10 seconds". Random latencies add a little
+    // randomness of their own, so here that holds for most trials rather than all.
+    assert_eq!(median(&spread_0), GIVE_UP_MS, "most trials have no leader for 10 s");
+
+    // With 5 ms, the median is within a factor of two of the paper's 287 ms, and the tail is long. The median lies
+    // between one election round and two, so it depends on details that the paper does not give (see above).
+    assert!((287 / 2..=287 * 2).contains(&median(&spread_5)), "the median is {} ms", median(&spread_5));
+    assert!(spread_5[spread_5.len() * 99 / 100] > 1_000, "a long tail");
+
+    // With 50 ms, the worst case in 1000 trials is within 25 % of the paper's 513 ms.
+    let worst = spread_50[spread_50.len() - 1];
     assert!(worst.abs_diff(513) <= 513 / 4, "the worst case is {worst} ms");
-    // More randomness: no long tail, but the longer timeouts are waited for. Typically one round.
-    assert!(median(&much) > median(&more) && much[much.len() - 1] < 700);
-    for found in [&more, &much] {
-        assert!((100..=250).contains(&median(found)), "the median is {} ms", median(found));
-        // Half a heartbeat less than the shortest timeout is the least one can wait.
-        assert!(found[0] >= 75);
+
+    // With more randomness, one round is typical and there is no long tail, but the timeouts themselves are longer.
+    assert!(median(&spread_150) > median(&spread_50) && spread_150[spread_150.len() - 1] < 700);
+
+    for sorted_ms in [&spread_50, &spread_150] {
+        assert!((100..=250).contains(&median(sorted_ms)), "the median is {} ms", median(sorted_ms));
+
+        // The lower bound is the minimum timeout less one heartbeat interval.
+        assert!(sorted_ms[0] >= 75);
     }
 }

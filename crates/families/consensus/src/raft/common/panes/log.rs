@@ -9,28 +9,31 @@ use lab::names::Names;
 
 use super::super::log_source::{LogSource, conflict_view_end};
 use super::super::role_name;
-use super::super::words::sides;
-use super::words;
+use super::super::words::members_text;
+use super::op_text;
 
-/// What the servers' logs hold, and how far that is settled.
+/// The servers' logs, with each entry's commit status.
 pub const LOG: PaneInfo = PaneInfo { id: "log", title: "Log", heading: "Replicated log" };
 
-/// So many entries are shown at once.
+/// The number of entries on a page.
 const COLUMNS: u32 = 8;
 
-/// The pane [`LOG`]. A server that is down shows what its disk has.
+/// Builds the pane [`LOG`]. A crashed server shows the log on its disk.
 pub fn log(world: &World<Raft>, names: &Names, ask: &PaneAsk) -> Pane {
     let servers = || world.node_ids().filter(|&id| !world.config().is_client(id));
     let sources: Vec<(NodeId, LogSource<'_>)> = servers().map(|id| (id, LogSource::of(world, id))).collect();
-    let end = sources.iter().map(|(_, source)| source.last()).max().unwrap_or(0);
-    // What happens, happens at the end of the logs that are running; a server that is down may have a longer one.
-    let running = sources.iter().filter(|(id, _)| world.is_up(*id)).map(|(_, source)| source.last());
+    let end = sources.iter().map(|(_, source)| source.last_index()).max().unwrap_or(0);
+
+    // Open at the end of the running servers' logs, where entries change. A crashed server may have a longer log.
+    let running = sources.iter().filter(|(id, _)| world.is_up(*id)).map(|(_, source)| source.last_index());
     let page = Page::opened_at(conflict_view_end(world).or(running.max()).unwrap_or(end), ask, COLUMNS, end);
+
     let leader = newest_leader(world);
     let row = |(id, source): &(NodeId, LogSource<'_>)| Line {
         head: head(world, names, *id, leader),
-        cells: cells(world, names, (*id, source), page, known(leader, *id)),
+        cells: cells(world, names, (*id, source), page, progress_of(leader, *id)),
     };
+
     let sample = |text: &str, pattern| pane::Cell::new(Item::new(text).pattern(pattern));
     let grid = Grid {
         caption: format!("Entries {} to {} of {end}", page.first, page.last),
@@ -48,34 +51,37 @@ pub fn log(world: &World<Raft>, names: &Names, ask: &PaneAsk) -> Pane {
     Pane::of([Block::Grid(grid)]).with(page.tools("entries"))
 }
 
-/// The indices for which there are columns, also where no log has an entry yet.
+/// Returns the indexes that have a column, including those beyond the end of every log.
 fn columns(page: Page) -> std::ops::Range<u64> {
     page.first..page.first.saturating_add(u64::from(COLUMNS))
 }
 
-/// A server, what it is, and how far it is as the newest leader knows; for that leader, how far the others are.
+/// Returns a row's heading: the server, its role, and its progress according to the newest leader. A leader's row has
+/// the followers' progress instead.
 fn head(world: &World<Raft>, names: &Names, id: NodeId, leader: Option<&Server>) -> Item {
     let server = world.node(id).and_then(Raft::server);
-    let leads = server.is_some_and(Server::leads);
-    let about = |progress: &Progress| format!("matched {}, next {}", progress.match_index, progress.next_index);
-    let about = if leads {
-        let followed = leader.and_then(Server::leader).into_iter().flat_map(|leader| &leader.progress);
-        followed
-            .map(|(&node, progress)| format!("{} {}", names.of(node), about(progress)))
+    let is_leader = server.is_some_and(Server::is_leader);
+
+    let describe = |progress: &Progress| format!("matched {}, next {}", progress.match_index, progress.next_index);
+    let details = if is_leader {
+        let followers = leader.and_then(Server::leader_state).into_iter().flat_map(|leader| &leader.progress);
+        followers
+            .map(|(&node, progress)| format!("{} {}", names.of(node), describe(progress)))
             .collect::<Vec<_>>()
             .join("; ")
     } else {
-        known(leader, id).map(about).unwrap_or_default()
+        progress_of(leader, id).map(describe).unwrap_or_default()
     };
+
     let role = server.map_or("crashed", |server| role_name(&server.role));
-    let comma = if about.is_empty() { "" } else { ", " };
+    let comma = if details.is_empty() { "" } else { ", " };
     Item::node(names.of(id))
         .pattern(if server.is_some() { Pattern::Plain } else { Pattern::Down })
-        .mark(leads.then_some(Mark::Leads))
-        .full(format!("{} {role}{comma}{about}", names.of(id)))
+        .mark(is_leader.then_some(Mark::Leads))
+        .full(format!("{} {role}{comma}{details}", names.of(id)))
 }
 
-/// What a server has at the page's indices.
+/// Returns a server's cells on this page.
 fn cells(
     world: &World<Raft>,
     names: &Names,
@@ -92,6 +98,7 @@ fn cells(
         cells.push(pane::Cell { span: (last + 1 - columns.start) as u32, ..pane::Cell::new(item) });
         columns.start = last + 1;
     }
+
     let server = world.node(id).and_then(Raft::server);
     for index in columns {
         let entry = source.entry(index);
@@ -109,44 +116,46 @@ fn cells(
     cells
 }
 
-/// An entry as one server has it. The same entry lights up in all logs.
+/// Returns the item for one server's copy of an entry. All copies share an id, so they are highlighted together.
 fn item(world: &World<Raft>, names: &Names, id: NodeId, entry: &Entry) -> Item {
-    let (text, what) = match &entry.payload {
+    let (text, description) = match &entry.payload {
         Payload::Noop => ("·".to_owned(), "empty, the first of its term".to_owned()),
-        Payload::Command { op, .. } => (op.to_string(), words(op)),
+        Payload::Command { op, .. } => (op.to_string(), op_text(op)),
         Payload::Members(members) => {
-            let counts: Vec<String> = members.sides().map(|side| format!("{}n", side.len())).collect();
-            (counts.join("+"), format!("members {}", sides(members, names, " ", ", together with ")))
+            let counts: Vec<String> = members.voter_sets().map(|side| format!("{}n", side.len())).collect();
+            (counts.join("+"), format!("members {}", members_text(members, names, " ", ", together with ")))
         }
     };
-    let (pattern, standing) = match world.node(id).and_then(Raft::server) {
+
+    let (pattern, status) = match world.node(id).and_then(Raft::server) {
         None => (Pattern::Down, "on disk"),
         Some(server) if entry.index <= server.commit_index => (Pattern::Plain, "committed"),
-        Some(_) if on_disk(world, id, entry) => (Pattern::Tentative, "not committed"),
+        Some(_) if is_on_disk(world, id, entry) => (Pattern::Tentative, "not committed"),
         Some(_) => (Pattern::Tentative, "not committed, not on disk yet"),
     };
     let applied = world.node(id).and_then(Raft::server).is_some_and(|server| entry.index <= server.last_applied);
     let applied = if applied { ", applied" } else { "" };
+
     let term = entry.term;
     Item::new(text)
         .id(pane::Id::Own(format!("entry {} of term {term}", entry.index)))
         .hue(hue(term))
         .pattern(pattern)
-        .full(format!("{what}, term {term}, {standing}{applied}"))
+        .full(format!("{description}, term {term}, {status}{applied}"))
 }
 
-/// The leader of the newest term; an old one may still believe that it leads.
+/// Returns the leader of the newest term. An older one may still believe that it leads.
 fn newest_leader(world: &World<Raft>) -> Option<&Server> {
     let servers = world.node_ids().filter_map(|id| world.node(id)?.server());
-    servers.filter(|server| server.leads()).max_by_key(|server| server.term)
+    servers.filter(|server| server.is_leader()).max_by_key(|server| server.current_term)
 }
 
-/// What a leader knows of a server.
-fn known(leader: Option<&Server>, id: NodeId) -> Option<&Progress> {
-    leader?.leader()?.progress.get(&id)
+/// Returns a follower's progress, as the leader knows it.
+fn progress_of(leader: Option<&Server>, id: NodeId) -> Option<&Progress> {
+    leader?.leader_state()?.progress.get(&id)
 }
 
-fn on_disk(world: &World<Raft>, node: NodeId, entry: &Entry) -> bool {
+fn is_on_disk(world: &World<Raft>, node: NodeId, entry: &Entry) -> bool {
     let disk = LogSource { snapshot: 0, entries: world.disk(node).entries() };
     disk.entry(entry.index).is_some_and(|stored| stored.term == entry.term)
 }

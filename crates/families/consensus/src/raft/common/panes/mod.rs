@@ -1,4 +1,4 @@
-//! What the panes show of Raft.
+//! The panes of the Raft labs.
 
 mod history;
 mod log;
@@ -12,8 +12,8 @@ pub use states::{STATES, states};
 
 use crate::raft::KvOp;
 
-/// An operation in words: `put x=1`.
-fn words(op: &KvOp) -> String {
+/// Describes an operation: `put x=1`.
+fn op_text(op: &KvOp) -> String {
     match op {
         KvOp::Put { key, value } => format!("put {key}={value}"),
         KvOp::Get { key } => format!("get {key}"),

@@ -10,7 +10,8 @@ use super::{RaftScene, reaches_quorum, running_servers, server};
 use crate::raft::common::PACE;
 use crate::raft::{
     Bugs, ELECTION_SAFETY, KvOp, LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LINEARIZABILITY, LOG_MATCHING, Note,
-    ONE_VOTE_PER_TERM, Origin, Payload, Raft, Refusal, Role, STATE_MACHINE_SAFETY, Server, StepDown, wipes_disk,
+    ONE_VOTE_PER_TERM, Origin, Payload, Raft, Role, STATE_MACHINE_SAFETY, Server, StepDownReason, VoteRefusal,
+    wipes_disk,
 };
 
 /// A callout's title and text. `@` stands for the node and `#` for a number.
@@ -19,9 +20,11 @@ type Template = (&'static str, &'static str);
 const TRUNCATED: Template = ("@ dropped entries from index # on.", "The leader's log replaces a follower's.");
 const OLD_LEADER: Template =
     ("@ still thinks it is the leader.", "It has not heard that term # elected another leader.");
+const LEADER_CRASHED: Template = ("The leader crashed.", "Followers notice only when an election timer runs out.");
 const WIPED: Template = ("@ restarted with an empty disk.", "It forgot its log and its vote, but it can still vote.");
 
-/// The callout for each safety property, at the node whose step violated it. If a step violates several, the first is shown.
+/// The callout for each safety property, at the node whose step violated it. If a step violates several, the first is
+/// shown.
 const VIOLATIONS: [(&Property, Template); 7] = [
     (&ONE_VOTE_PER_TERM, ("@ voted twice in one term.", "Two candidates can now both win that term.")),
     (
@@ -35,17 +38,23 @@ const VIOLATIONS: [(&Property, Template); 7] = [
     (&LINEARIZABILITY, ("A request got a wrong answer.", "No single up-to-date copy of the data could have given it.")),
 ];
 
+/// A callout's template, with the values for its placeholders.
+#[derive(Clone, Copy)]
+struct Subject {
+    node: NodeId,
+    number: u64,
+    template: Template,
+}
+
 /// An event that keeps a callout for a while. Its title is in the past tense, so it stays true.
 #[derive(Clone, Copy)]
 pub(super) struct Moment {
     rank: Rank,
-    node: NodeId,
-    number: u64,
-    template: Template,
+    subject: Subject,
     until_us: u64,
 }
 
-/// The importance of a [`Moment`]. It is not replaced by a less important one, or by one in the background.
+/// The importance of a [`Moment`]. A moment is never replaced by a less important one, or by a background one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
     Background,
@@ -55,31 +64,39 @@ enum Rank {
 }
 
 impl RaftScene {
+    /// Expires the current moment, and records the step's new one if it has any.
     pub(super) fn observe_moments(&mut self, node: NodeId, record: &Record<Raft>, context: LabContext<'_, RaftLab>) {
         let LabContext { world, oracle, .. } = context;
         let crashed = matches!(record.event, Event::Command(Command::Crash(_)));
         let campaigns =
             record.notes().any(|note| matches!(note, Note::BecameCandidate { .. })) && reaches_quorum(world, node);
-        self.moment
-            .take_if(|it| it.until_us <= record.time_us || (it.rank < Rank::Violation && (crashed || campaigns)));
+        self.moment.take_if(|moment| {
+            moment.until_us <= record.time_us || (moment.rank < Rank::Violation && (crashed || campaigns))
+        });
+
         let mut remember = |(rank, number, template)| {
             if self.moment.is_none_or(|current| current.rank.max(Rank::Election) <= rank) {
-                self.moment = Some(Moment { rank, node, number, template, until_us: record.time_us + PACE.callout_us });
+                self.moment = Some(Moment {
+                    rank,
+                    subject: Subject { node, number, template },
+                    until_us: record.time_us + PACE.callout_us,
+                });
             }
         };
         if crashed && self.leader == Some(node) {
-            remember((
-                Rank::Change,
-                0,
-                ("The leader crashed.", "Followers notice only when an election timer runs out."),
-            ));
+            remember((Rank::Change, 0, LEADER_CRASHED));
         }
         if wipes_disk(record) {
             self.has_lost_disk = true;
             remember((Rank::Change, 0, WIPED));
         }
-        let leads = world.node(node).is_some_and(Raft::leads);
-        record.notes().filter_map(|note| describe(note, leads, self.shows_logs)).for_each(&mut remember);
+        let is_leader = world.node(node).is_some_and(Raft::is_leader);
+        for note in record.notes() {
+            if let Some(moment) = describe(note, is_leader, self.shows_logs) {
+                remember(moment);
+            }
+        }
+
         if let Some(board) = oracle.board().filter(|board| board.violated()) {
             for &(property, template) in VIOLATIONS.iter().rev() {
                 if board.evidence(property).is_some_and(|evidence| evidence.step == record.step) {
@@ -90,10 +107,11 @@ impl RaftScene {
     }
 
     pub(super) fn callout(&self, world: &World<Raft>, names: &Names) -> Option<Callout> {
-        let Some((node, number, (title, text))) = self.subject(world) else {
+        let Some(Subject { node, number, template }) = self.subject(world) else {
             return self.retry(world, names).or_else(|| self.commit_rule());
         };
-        if (title, text) == OLD_LEADER
+
+        if template == OLD_LEADER
             && let Some(op) = stuck_write(world, node)
         {
             let title = format!("{} still takes writes, but cannot commit them.", names.of(node));
@@ -101,7 +119,8 @@ impl RaftScene {
             let text = format!("What happens to {write} when the network heals?");
             return Some(Callout::new(Target::Node(node.index()), title, text));
         }
-        if (title, text) == TRUNCATED
+
+        if template == TRUNCATED
             && world.config().bugs == Bugs::default()
             && !self.has_lost_disk
             && let Some(write) = self.writes.overwritten(node, world.time_us())
@@ -110,6 +129,8 @@ impl RaftScene {
             let text = "It was uncommitted and conflicted with the new leader's log. A client may retry.";
             return Some(Callout::new(Target::Node(node.index()), title, text));
         }
+
+        let (title, text) = template;
         let fill = |template: &str| template.replace('@', names.of(node)).replace('#', &number.to_string());
         Some(Callout::new(Target::Node(node.index()), fill(title), fill(text)))
     }
@@ -134,10 +155,10 @@ impl RaftScene {
     }
 
     /// Picks the most important thing to explain.
-    fn subject(&self, world: &World<Raft>) -> Option<(NodeId, u64, Template)> {
-        let moment = |least: Rank| {
-            let moment = self.moment.filter(|it| it.rank >= least && world.time_us() < it.until_us)?;
-            Some((moment.node, moment.number, moment.template))
+    fn subject(&self, world: &World<Raft>) -> Option<Subject> {
+        let moment = |min_rank: Rank| {
+            let moment = self.moment?;
+            (moment.rank >= min_rank && world.time_us() < moment.until_us).then_some(moment.subject)
         };
         moment(Rank::Violation)
             .or_else(|| self.troubled_leader(world))
@@ -148,10 +169,13 @@ impl RaftScene {
     }
 
     /// Explains a leader that is deposed, cut off or too slow.
-    fn troubled_leader(&self, world: &World<Raft>) -> Option<(NodeId, u64, Template)> {
+    fn troubled_leader(&self, world: &World<Raft>) -> Option<Subject> {
         let config = world.config();
-        let (node, leader) = running_servers(world).filter(|(_, it)| it.leads()).min_by_key(|(_, it)| it.term)?;
+        let (node, leader) = running_servers(world)
+            .filter(|(_, server)| server.is_leader())
+            .min_by_key(|(_, server)| server.current_term)?;
         let in_minority = !reaches_quorum(world, node);
+
         let template = if in_minority && config.bugs.majority_of_reachable {
             ("@ cannot reach a majority.", "With this bug, it soon counts only the servers that it can reach.")
         } else if self.is_deposed(leader) && in_minority {
@@ -165,39 +189,41 @@ impl RaftScene {
         } else {
             return None;
         };
-        Some((node, self.led_term, template))
+        Some(Subject { node, number: self.leader_term, template })
     }
 }
 
 /// Returns the rank, number and callout of a note, if it deserves one.
-fn describe(note: &Note, leads: bool, shows_logs: bool) -> Option<(Rank, u64, Template)> {
+fn describe(note: &Note, is_leader: bool, shows_logs: bool) -> Option<(Rank, u64, Template)> {
     Some(match *note {
         Note::BecameLeader { term, .. } => (
             Rank::Election,
             term,
             ("@ won the election for term #.", "Each of its heartbeats resets a follower's timer."),
         ),
-        Note::RefusedVote { why, .. } => {
-            let text = match why {
-                Refusal::OldTerm => "The candidate's term is out of date.",
-                Refusal::VotedFor(_) => "It had already voted for another candidate.",
-                Refusal::LogBehind { .. } => "Its own log is more up to date than the candidate's.",
-                Refusal::HearsLeader => "It has heard from a leader too recently.",
+        Note::RefusedVote { reason, .. } => {
+            let text = match reason {
+                VoteRefusal::OldTerm => "The candidate's term is out of date.",
+                VoteRefusal::VotedFor(_) => "It had already voted for another candidate.",
+                VoteRefusal::LogBehind { .. } => "Its own log is more up to date than the candidate's.",
+                VoteRefusal::HearsLeader => "It has heard from a leader too recently.",
             };
             (Rank::Background, 0, ("@ refused a vote request.", text))
         }
-        Note::SteppedDown { led: true, term, why } => {
-            let text = match why {
-                StepDown::NewerTerm | StepDown::LeaderOfTerm => "It saw term #, which is newer than its own.",
-                StepDown::QuorumLost => "Check-quorum: it no longer heard from a majority.",
-                StepDown::Removed => "Its removal from the cluster has committed.",
-                StepDown::Wiped => return None,
+        Note::SteppedDown { was_leader: true, term, reason } => {
+            let text = match reason {
+                StepDownReason::NewerTerm | StepDownReason::LeaderOfTerm => {
+                    "It saw term #, which is newer than its own."
+                }
+                StepDownReason::QuorumLost => "Check-quorum: it no longer heard from a majority.",
+                StepDownReason::Removed => "Its removal from the cluster has committed.",
+                StepDownReason::Wiped => return None,
             };
             (Rank::Change, term, ("@ stepped down.", text))
         }
         Note::Truncated { from, .. } => (Rank::Change, from, TRUNCATED),
         Note::Applied { ref entry }
-            if leads && matches!(entry.payload, Payload::Command { origin: Origin::Direct(_), .. }) =>
+            if is_leader && matches!(entry.payload, Payload::Command { origin: Origin::Direct(_), .. }) =>
         {
             (
                 Rank::Election,
@@ -205,7 +231,7 @@ fn describe(note: &Note, leads: bool, shows_logs: bool) -> Option<(Rank, u64, Te
                 ("@ committed the write at index #.", "Followers learn that from its next message."),
             )
         }
-        Note::TookSnapshot { index } if leads && shows_logs => (
+        Note::TookSnapshot { index } if is_leader && shows_logs => (
             Rank::Background,
             index,
             ("@ took a snapshot up to index #.", "It holds the result of those entries, so nothing is lost."),
@@ -220,35 +246,44 @@ fn describe(note: &Note, leads: bool, shows_logs: bool) -> Option<(Rank, u64, Te
 }
 
 /// Explains an election with several candidates in the newest term, while it has no leader.
-fn split_vote(world: &World<Raft>) -> Option<(NodeId, u64, Template)> {
-    let term = running_servers(world).map(|(_, it)| it.term).max()?;
-    let (mut first, mut candidates) = (None, 0);
-    for (node, server) in running_servers(world).filter(|(_, it)| it.term == term) {
+fn split_vote(world: &World<Raft>) -> Option<Subject> {
+    let term = running_servers(world).map(|(_, server)| server.current_term).max()?;
+    let mut first = None;
+    let mut candidates = 0;
+    for (node, server) in running_servers(world).filter(|(_, server)| server.current_term == term) {
         match server.role {
             Role::Leader(_) => return None,
-            Role::Candidate { .. } => (first, candidates) = (first.or(Some(node)), candidates + 1),
+            Role::Candidate { .. } => {
+                first.get_or_insert(node);
+                candidates += 1;
+            }
             _ => {}
         }
     }
+
     let text = if world.config().bugs.fixed_timeout {
         "With equal timeouts, the vote can split again in every term."
     } else {
         "If the vote splits, nobody wins and the next timeout starts a new term."
     };
-    (candidates > 1).then_some((first?, term, ("Term # has several candidates.", text)))
+    (candidates > 1).then_some(Subject {
+        node: first?,
+        number: term,
+        template: ("Term # has several candidates.", text),
+    })
 }
 
 /// Explains the candidate with the highest term.
-fn candidate(world: &World<Raft>) -> Option<(NodeId, u64, Template)> {
-    let campaigning = |it: &Server| matches!(it.role, Role::Candidate { .. } | Role::PreCandidate { .. });
-    let (node, server) = running_servers(world).filter(|(_, it)| campaigning(it)).max_by_key(|(_, it)| it.term)?;
+fn candidate(world: &World<Raft>) -> Option<Subject> {
+    let campaigning = |server: &Server| matches!(server.role, Role::Candidate { .. } | Role::PreCandidate { .. });
+    let (node, server) = running_servers(world)
+        .filter(|(_, server)| campaigning(server))
+        .max_by_key(|(_, server)| server.current_term)?;
     if matches!(server.role, Role::PreCandidate { .. }) {
-        return Some((
-            node,
-            0,
-            ("@ asks whether it could win.", "With pre-vote, it raises its term only if a majority agrees."),
-        ));
+        let template = ("@ asks whether it could win.", "With pre-vote, it raises its term only if a majority agrees.");
+        return Some(Subject { node, number: 0, template });
     }
+
     let text = if world.config().bugs.votes_once_ever {
         "With this bug, a server that has ever voted keeps that vote."
     } else if reaches_quorum(world, node) {
@@ -256,10 +291,10 @@ fn candidate(world: &World<Raft>) -> Option<(NodeId, u64, Template)> {
     } else {
         "It cannot reach a majority, so it should not be able to win."
     };
-    Some((node, server.term, ("@ asks for votes in term #.", text)))
+    Some(Subject { node, number: server.current_term, template: ("@ asks for votes in term #.", text) })
 }
 
-/// A leader's newest uncommitted write, or else one that a client is sending it.
+/// Returns a leader's newest uncommitted write, or else one that a client is sending to it.
 fn stuck_write(world: &World<Raft>, node: NodeId) -> Option<&KvOp> {
     let leader = server(world, node)?;
     if let Some((entry, op)) = writes(leader).next_back()
@@ -267,6 +302,7 @@ fn stuck_write(world: &World<Raft>, node: NodeId) -> Option<&KvOp> {
     {
         return Some(op);
     }
+
     world.node_ids().filter(|&from| world.link_up(from, node)).find_map(|from| {
         let Raft::Client(client) = world.node(from)? else { return None };
         let (_, op) = client.current.as_ref()?;

@@ -8,7 +8,7 @@ use super::{RaftScene, reaches, reaches_quorum, server};
 use crate::raft::common::role_name;
 use crate::raft::{Client, KvOp, Origin, Raft, Role, Server, Timer};
 
-/// The longest row of a client: "Write x=128".
+/// The length of a client's longest row: "Write x=128".
 const CLIENT_CHARS: usize = 12;
 
 impl RaftScene {
@@ -19,7 +19,9 @@ impl RaftScene {
             None => Card { title: Some("Crashed"), ..card },
             Some(Raft::Client(client)) => {
                 let origin = Origin::Session { client: node, session: client.session, number: client.number };
-                let (was_lost, card) = (self.writes.was_lost(origin), card.role("client").small());
+                let was_lost = self.writes.was_lost(origin);
+                let card = card.role("client").small();
+
                 if was_lost && client.awaits_manual_retry(world.config()) {
                     let status = Some(Status::new(StatusKind::Trouble, "Lost"));
                     return Card { status, ..client_card(client, false, card) };
@@ -27,21 +29,22 @@ impl RaftScene {
                 client_card(client, was_lost, card)
             }
             Some(Raft::Server(server)) => {
-                let election = world.timers(node).find(|it| it.timer == Timer::Election && !server.leads());
+                let election =
+                    world.timers(node).find(|pending| pending.timer == Timer::Election && !server.is_leader());
                 Card {
                     role: role_name(&server.role),
                     title: Some(self.title(server)),
-                    label: format!("term {}", server.term),
+                    label: format!("term {}", server.current_term),
                     remark: remark(node, server, world, names),
-                    hue: hue(server.term),
-                    in_charge: server.leads(),
+                    hue: hue(server.current_term),
+                    in_charge: server.is_leader(),
                     contends: matches!(server.role, Role::Candidate { .. } | Role::PreCandidate { .. }),
-                    timer_us: election.map(|it| (it.set_us, it.due_us)),
+                    timer_us: election.map(|timer| (timer.set_us, timer.due_us)),
                     tally: self.tally(node, server),
                     status: self.status(node, server, world),
-                    token: server.leads().then(|| Token {
+                    token: server.is_leader().then(|| Token {
                         kind: TokenKind::Crown,
-                        label: format!("term {}", server.term),
+                        label: format!("term {}", server.current_term),
                         hue: None,
                         valid: !self.is_deposed(server),
                     }),
@@ -62,12 +65,13 @@ impl RaftScene {
         }
     }
 
-    /// A follower's vote while its candidate is still campaigning. Otherwise its uncommitted write.
+    /// Returns a follower's row: its vote while that candidate is still campaigning, or else its uncommitted write.
     fn follower_row(&self, node: NodeId, own: &Server, world: &World<Raft>, names: &Names) -> Row {
         let plain = |text| Row { mark: Mark::Running, ..Row::new("", text) };
         let campaigns = |peer| {
-            server(world, peer).is_some_and(|it| it.term == own.term && matches!(it.role, Role::Candidate { .. }))
+            server(world, peer).is_some_and(|other| other.current_term == own.current_term && other.is_candidate())
         };
+
         let row = match (&own.role, own.voted_for) {
             (Role::Follower { leader: None }, Some(vote)) if campaigns(vote) => {
                 Some(plain(format!("voted for {}", names.of(vote))))
@@ -84,27 +88,31 @@ impl RaftScene {
         if !members.contains(&node) {
             return Some(Status::new(StatusKind::Idle, "Non-member"));
         }
+
         if matches!(own.role, Role::Follower { .. }) {
             return None;
         }
-        if own.log.members().next().is_some() {
+        if own.log.members().new_members().is_some() {
             return Some(Status::new(StatusKind::Blocked, "Joint consensus"));
         }
         if reaches_quorum(world, node) {
             return None;
         }
+
         let reached = own.members().iter().filter(|&&peer| reaches(world, node, peer)).count();
         Some(Status::new(StatusKind::Trouble, format!("Isolated: {reached} of {}", own.members().len())))
     }
 }
 
+/// Returns a short note on a server's situation, if it needs one.
 fn remark(node: NodeId, own: &Server, world: &World<Raft>, names: &Names) -> Option<String> {
-    let leads_later_term = |peer| server(world, peer).is_some_and(|it| it.leads() && it.term > own.term);
+    let leads_later_term =
+        |peer| server(world, peer).is_some_and(|other| other.is_leader() && other.current_term > own.current_term);
     match &own.role {
         Role::Leader(_) if world.node_ids().any(leads_later_term) => Some("still believes it leads".into()),
-        Role::Leader(leader) => match leader.transfer {
+        Role::Leader(leader) => match leader.transfer_target {
             Some(to) => Some(format!("hands over to {}", names.of(to))),
-            None => own.log.members().next().map(|_| "needs old and new".into()),
+            None => own.log.members().new_members().map(|_| "needs old and new".into()),
         },
         Role::Follower { leader: None } if !own.members().contains(&node) => Some("not a member".into()),
         Role::Follower { leader: None } => own.voted_for.map(|vote| format!("voted for {}", names.of(vote))),
@@ -120,6 +128,7 @@ fn client_card(client: &Client, is_retry: bool, card: Card) -> Card {
         (None, Some((op, _))) => (op, Status::new(StatusKind::Done, "Committed")),
         (None, None) => return Card { rows: vec![Row::new("Request", "")], ..card },
     };
+
     let row = match op {
         KvOp::Get { key } => Row::new("Read", if key.len() <= SHORT_CHARS { key } else { "key" }),
         _ => Row::new(if is_retry { "Retry" } else { "Write" }, short_text(op)),
@@ -128,17 +137,20 @@ fn client_card(client: &Client, is_retry: bool, card: Card) -> Card {
     Card { rows: vec![Row { mark: Mark::Running, ..row }], status: Some(status), ..card.label(label) }
 }
 
-/// Links all servers to each other, and each client to the server that it last asked. The link from a leader to a follower has
-/// the hue of their term.
+/// Links all servers to each other, and each client to the server that it last asked. The link from a leader to a
+/// follower has the hue of their term.
 pub(super) fn wires(world: &World<Raft>) -> Vec<Wire> {
     let is_client = |node| world.config().is_client(node);
     let followed_term = |follower, leader| {
-        let term = server(world, follower)
-            .filter(|it| matches!(it.role, Role::Follower { leader: Some(known) } if known == leader))?
-            .term;
-        let leads = server(world, leader).is_some_and(|it| it.leads() && it.term == term);
+        let follower_state = server(world, follower)?;
+        if follower_state.role != (Role::Follower { leader: Some(leader) }) {
+            return None;
+        }
+        let term = follower_state.current_term;
+        let leads = server(world, leader).is_some_and(|server| server.is_leader() && server.current_term == term);
         (leads && reaches(world, leader, follower)).then_some(term)
     };
+
     let mut wires = Vec::new();
     for from in world.node_ids() {
         if let Some(Raft::Client(client)) = world.node(from)

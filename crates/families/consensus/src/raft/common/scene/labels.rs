@@ -5,7 +5,7 @@ use lab::prelude::*;
 use super::{ROUNDS_KEPT, RaftScene};
 use crate::raft::{AppendOutcome, KvOp, KvRet, Msg, Payload};
 
-/// The most characters in a label.
+/// The maximum length of a label.
 const LABEL_CHARS: usize = 18;
 
 impl RaftScene {
@@ -14,16 +14,16 @@ impl RaftScene {
         let text = match msg {
             Msg::PreVote { .. } => "pre-vote?",
             Msg::RequestVote { .. } => "vote?",
-            Msg::PreVoteReply { granted: true, .. } | Msg::RequestVoteReply { granted: true, .. } => "yes",
+            Msg::PreVoteReply { vote_granted: true, .. } | Msg::RequestVoteReply { vote_granted: true, .. } => "yes",
             Msg::PreVoteReply { .. } | Msg::RequestVoteReply { .. } => "no",
-            Msg::AppendEntries { entries, .. } => match entries.as_slice() {
+            Msg::AppendEntries(request) => match request.entries.as_slice() {
                 [] => return None,
                 [entry] => match &entry.payload {
                     Payload::Noop => "no-op",
                     Payload::Command { op, .. } => return Some(operation(op)),
                     Payload::Members(_) => "members",
                 },
-                _ => return Some(format!("{} entries", entries.len())),
+                entries => return Some(format!("{} entries", entries.len())),
             },
             Msg::AppendEntriesReply { term, round, outcome } => match outcome {
                 AppendOutcome::Matched(_) if self.rounds[*round as usize % ROUNDS_KEPT] == (*term, *round) => "ack",
@@ -44,6 +44,7 @@ impl RaftScene {
     }
 }
 
+/// Returns an operation's text, or only its verb if the text is too long.
 fn operation(op: &KvOp) -> String {
     let (text, verb) = match op {
         KvOp::Get { key } => (format!("read {key}"), "read"),

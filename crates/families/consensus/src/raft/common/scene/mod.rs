@@ -18,7 +18,7 @@ use self::callouts::Moment;
 use self::writes::WriteTracker;
 use super::{RaftLab, is_log_lab};
 use crate::raft::common::PACE;
-use crate::raft::{Bugs, Config, Msg, Note, Origin, Raft, Server, Term};
+use crate::raft::{AppendEntries, Bugs, Config, Msg, Note, Origin, Raft, Server, Term};
 
 /// The number of replication rounds whose acknowledgments get a label.
 const ROUNDS_KEPT: usize = 8;
@@ -31,7 +31,7 @@ pub struct RaftScene {
     shows_logs: bool,
     clients: Range<u32>,
     /// The newest term that has had a leader.
-    led_term: Term,
+    leader_term: Term,
     /// The leader of that term, until it steps down or crashes.
     leader: Option<NodeId>,
     /// The latest event that deserves a callout.
@@ -58,7 +58,7 @@ impl RaftScene {
         Self {
             shows_logs: is_log_lab(run),
             clients: servers..servers + clients,
-            led_term: 0,
+            leader_term: 0,
             leader: None,
             moment: None,
             slow_until_us: 0,
@@ -77,6 +77,7 @@ impl RaftScene {
         if let Some(server) = server(world, node) {
             self.writes.observe(node, server, note, record.time_us);
         }
+
         match *note {
             Note::BecameCandidate { .. } => {
                 self.elections.set(record.time_us, self.elections.get() + 1);
@@ -85,12 +86,15 @@ impl RaftScene {
             Note::Proposed { .. } if self.shows_logs => self.slow_for_round_trip(node, world),
             Note::Invoked { origin: Origin::Direct(_), .. } => self.slow_for_round_trip(node, world),
             Note::Answered { origin: Origin::Direct(_), .. } => self.slow_until_us = 0,
-            Note::BecameLeader { term, .. } if term >= self.led_term => {
-                (self.led_term, self.leader, self.slow_until_us) = (term, Some(node), 0);
+            Note::BecameLeader { term, .. } if term >= self.leader_term => {
+                self.leader_term = term;
+                self.leader = Some(node);
+                self.slow_until_us = 0;
             }
             Note::SteppedDown { .. } if self.leader == Some(node) => self.leader = None,
             Note::Appended { .. } => {
-                if let Event::Deliver { msg: Msg::AppendEntries { term, round, .. }, .. } = record.event {
+                if let Event::Deliver { msg: Msg::AppendEntries(AppendEntries { term, round, .. }), .. } = record.event
+                {
                     self.rounds[round as usize % ROUNDS_KEPT] = (term, round);
                 }
             }
@@ -116,24 +120,27 @@ impl RaftScene {
 
     /// Whether a server acts as the leader although a later term has had one.
     const fn is_deposed(&self, server: &Server) -> bool {
-        server.leads() && server.term < self.led_term
+        server.is_leader() && server.current_term < self.leader_term
     }
 
-    /// The members as the newest leader knows them. There is no single majority in a joint configuration, or while they
-    /// disagree about who is a member.
+    /// Returns the quorum of the newest leader's configuration. There is no single majority in a joint configuration,
+    /// or while the members disagree about the configuration.
     fn quorum(&self, world: &World<Raft>) -> Option<Quorum> {
-        let informed = self.leader.and_then(|leader| server(world, leader));
-        let informed =
-            informed.or_else(|| running_servers(world).map(|(_, it)| it).max_by_key(|it| it.commit_index))?;
-        let voters = informed.members().iter().map(|member| member.index()).collect();
-        let (with, without) = if world.config().bugs == Bugs::default() {
+        let reference = self.leader.and_then(|leader| server(world, leader));
+        let reference = reference
+            .or_else(|| running_servers(world).map(|(_, server)| server).max_by_key(|server| server.commit_index))?;
+
+        let voters = reference.members().iter().map(|member| member.index()).collect();
+        let (majority_text, minority_text) = if world.config().bugs == Bugs::default() {
             ("Can elect a leader and commit", "Cannot commit new writes")
         } else {
             ("Enough to elect a leader", "Should not commit new writes")
         };
-        let mut members = running_servers(world).filter(|(node, _)| informed.members().contains(node));
-        let is_agreed = members.all(|(_, member)| member.members() == informed.members());
-        (is_agreed && informed.log.members().next().is_none()).then(|| Quorum::majority(voters, with, without))
+
+        let mut members = running_servers(world).filter(|(node, _)| reference.members().contains(node));
+        let is_agreed = members.all(|(_, member)| member.members() == reference.members());
+        (is_agreed && !reference.log.members().is_joint())
+            .then(|| Quorum::majority(voters, majority_text, minority_text))
     }
 
     fn headlines(&self, context: LabContext<'_, RaftLab>) -> Vec<Headline> {
@@ -144,6 +151,7 @@ impl RaftScene {
                 self.elections.headline("Elections so far", now_us),
             ];
         }
+
         let mut wait_us = self.wait_us.clone();
         wait_us.set(now_us, longest_wait_us(context));
         let timeout_us = context.world.config().election_timeout_us.0;
@@ -162,11 +170,13 @@ impl SceneModel<RaftLab> for RaftScene {
             self.observe_note(node, note, record, world);
         }
         self.observe_moments(node, record, context);
+
         self.leader.take_if(|leader| !world.is_up(*leader));
         if self.shows_logs {
             self.wait_us.set(record.time_us, longest_wait_us(context));
         } else {
-            self.leaders.set(record.time_us, running_servers(world).filter(|(_, it)| it.leads()).count() as u64);
+            self.leaders
+                .set(record.time_us, running_servers(world).filter(|(_, server)| server.is_leader()).count() as u64);
         }
     }
 
@@ -215,10 +225,10 @@ fn reaches(world: &World<Raft>, node: NodeId, peer: NodeId) -> bool {
 
 /// Whether a running server reaches a majority of the members that it knows.
 fn reaches_quorum(world: &World<Raft>, node: NodeId) -> bool {
-    server(world, node).is_some_and(|it| it.log.members().quorum().agrees(|peer| reaches(world, node, peer)))
+    server(world, node).is_some_and(|server| server.log.members().quorum().is_met_by(|peer| reaches(world, node, peer)))
 }
 
-/// The age of the oldest request that has no answer yet, in µs.
+/// Returns the age of the oldest unanswered request.
 fn longest_wait_us(LabContext { world, ledger, .. }: LabContext<'_, RaftLab>) -> u64 {
     ledger.oldest_waiting_us(None).map_or(0, |since_us| world.time_us() - since_us)
 }

@@ -11,20 +11,22 @@ use crate::raft::{Entry, Payload, Raft, Server};
 impl RaftScene {
     pub(super) fn shelves(&self, world: &World<Raft>) -> Vec<Shelf> {
         let servers = || world.node_ids().filter(|&node| !world.config().is_client(node));
-        let longest = servers().map(|node| LogSource::of(world, node).last()).max().unwrap_or(0);
+        let longest = servers().map(|node| LogSource::of(world, node).last_index()).max().unwrap_or(0);
         let leader = self.leader.and_then(|leader| server(world, leader));
-        // A gap reaches to the end of the longest log, which means something only if that is the leader's.
-        let goal = if leader.is_none_or(|leader| leader.log.last_index() == longest) { longest } else { 0 };
-        servers().map(|node| self.shelf(node, leader, goal, world)).collect()
+        // A gap is measured to the end of the longest log, which makes sense only if that log is the leader's.
+        let gap_end = if leader.is_none_or(|leader| leader.log.last_index() == longest) { longest } else { 0 };
+        servers().map(|node| self.shelf(node, leader, gap_end, world)).collect()
     }
 
-    fn shelf(&self, node: NodeId, leader: Option<&Server>, goal: u64, world: &World<Raft>) -> Shelf {
+    fn shelf(&self, node: NodeId, leader: Option<&Server>, gap_end: u64, world: &World<Raft>) -> Shelf {
         let log = LogSource::of(world, node);
-        let last = log.last();
+        let last = log.last_index();
         let end = conflict_view_end(world).map_or(last, |end| end.min(last));
         let first = end.saturating_sub(Shelf::CELLS_MAX as u64) + 1;
+
         let before_crash = self.applied.get(node.index()).map_or(0, |&index| index.max(log.snapshot));
-        let commit = server(world, node).map_or(before_crash, |it| it.commit_index).min(last);
+        let commit = server(world, node).map_or(before_crash, |server| server.commit_index).min(last);
+
         let cell = |index| match log.entry(index) {
             _ if index == end && end < last => Cell::new(format!("+{}", last + 1 - end), None).state(CellState::Hollow),
             Some(entry) => {
@@ -38,6 +40,7 @@ impl RaftScene {
             }
             None => Cell { text: if index == log.snapshot { "snap" } else { "·" }.into(), ..Cell::default() },
         };
+
         Shelf {
             owner: node.index(),
             label: "Logs, colored by term",
@@ -45,7 +48,7 @@ impl RaftScene {
             cells: (first..end + 1).map(cell).collect(),
             cursors: vec![Cursor { label: "commit index", before: commit.min(end) + 1, hue: None }],
             // A follower is routinely one entry behind.
-            gap: (goal > last + 1).then(|| format!("{} behind", goal - last)),
+            gap: (gap_end > last + 1).then(|| format!("{} behind", gap_end - last)),
             ..Shelf::default()
         }
     }
@@ -53,7 +56,7 @@ impl RaftScene {
 
 /// Whether an entry of an earlier term is missing from the leader's log.
 fn will_overwrite(leader: &Server, entry: &Entry) -> bool {
-    entry.term < leader.term
+    entry.term < leader.current_term
         && entry.index >= leader.log.snapshot().index
         && leader.log.term_at(entry.index) != Some(entry.term)
 }

@@ -11,10 +11,12 @@ impl RaftScene {
     /// Returns a server's tally. There is none for a follower, a leader without writes, or a joint configuration.
     pub(super) fn tally(&self, node: NodeId, server: &Server) -> Option<Tally> {
         let members = server.members();
-        if server.log.members().next().is_some() {
+        if server.log.members().is_joint() {
             return None;
         }
-        let (of, needed) = (members.len(), members.len() / 2 + 1);
+
+        let of = members.len();
+        let needed = members.len() / 2 + 1;
         let (received, text) = match &server.role {
             Role::Follower { .. } => return None,
             Role::Candidate { votes } | Role::PreCandidate { votes } => {
@@ -22,11 +24,14 @@ impl RaftScene {
                 (votes, format!("Has {}, needs {needed}", count(votes, "vote")))
             }
             Role::Leader(_) => {
-                let own_writes = || writes(server).filter(|(entry, _)| entry.term == server.term);
+                let own_writes = || writes(server).filter(|(entry, _)| entry.term == server.current_term);
                 let pending = own_writes().find(|(entry, _)| entry.index > server.commit_index);
                 let (entry, op) = pending.or_else(|| own_writes().next_back())?;
-                let acks = members.iter().filter(|&&member| server.matched(node, member) >= Some(entry.index)).count();
-                let (write, acked) = (self.writes.name(entry, op), count(acks, "ack"));
+
+                let acks =
+                    members.iter().filter(|&&member| server.match_index_of(node, member) >= Some(entry.index)).count();
+                let write = self.writes.name(entry, op);
+                let acked = count(acks, "ack");
                 match pending {
                     Some(_) => (acks, format!("{write} has {acked}, needs {needed}")),
                     None => (acks, format!("{write} committed, {acked}")),

@@ -6,7 +6,7 @@ use lab::scene::{Mark, Row};
 use crate::raft::common::PACE;
 use crate::raft::{Entry, KvOp, Note, Origin, Payload, Server, Term};
 
-/// The most characters of a write in a log cell or a tally.
+/// The maximum length of a write's text in a log cell or a tally.
 pub(super) const SHORT_CHARS: usize = 5;
 
 /// Remembers writes, because a truncated log no longer has them.
@@ -35,7 +35,7 @@ impl WriteTracker {
         }
     }
 
-    /// The write that a server has just dropped, if any.
+    /// Returns the write that a server has just dropped, if any.
     pub(super) fn overwritten(&self, node: NodeId, time_us: u64) -> Option<String> {
         let (at_us, entry) = self.overwritten.get(&node)?;
         let (_, op) = request(entry)?;
@@ -47,7 +47,7 @@ impl WriteTracker {
         self.lost().chain(self.newest.values()).any(|entry| is_earlier_copy(entry, origin, term))
     }
 
-    /// The client of an entry that repeats an overwritten one in a later term.
+    /// Returns an entry's client, if the entry repeats an overwritten one in a later term.
     pub(super) fn retrying_client(&self, entry: &Entry) -> Option<NodeId> {
         let (origin @ Origin::Session { client, .. }, _) = request(entry)? else { return None };
         self.lost().any(|lost| is_earlier_copy(lost, origin, entry.term)).then_some(client)
@@ -73,6 +73,7 @@ impl WriteTracker {
         if let Some(write) = self.overwritten(node, time_us) {
             return Some(Row { mark: Mark::Wrong, ..Row::new("", format!("{write} overwritten")) });
         }
+
         let (entry, op) = writes(server).next_back()?;
         if shows_logs || entry.index <= server.commit_index {
             return None;
@@ -95,7 +96,7 @@ const fn request(entry: &Entry) -> Option<(Origin, &KvOp)> {
     }
 }
 
-/// The entries of a server's log that carry a client's operation, oldest first.
+/// Returns the entries in a server's log that carry a client's operation, oldest first.
 pub(super) fn writes(server: &Server) -> impl DoubleEndedIterator<Item = (&Entry, &KvOp)> {
     server.log.entries().iter().filter_map(|entry| Some((entry, request(entry)?.1)))
 }

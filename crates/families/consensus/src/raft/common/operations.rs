@@ -1,0 +1,49 @@
+//! The operations that the Raft labs offer, with their titles and arguments.
+
+use lab::prelude::*;
+
+use crate::raft::{KEY_BYTES_MAX, KvOp, Op};
+
+/// Returns a request to set `x`.
+pub fn put(node: impl Into<cmd::NodeRef>, value: i64) -> cmd::LabCommand {
+    cmd::request(node, Op::Kv(KvOp::Put { key: "x".into(), value }))
+}
+
+const KEY: ArgInfo = key("x", KEY_BYTES_MAX);
+
+pub const TIME_OUT: OpInfo = op(
+    "time-out",
+    "Time out now",
+    "The server's election timer fires now. Because you forced it, servers that still hear a leader vote too, unless \
+     lease reads rely on their refusal. With pre-vote the server asks first, so a healthy leader stays.",
+);
+pub const TRANSFER: OpInfo =
+    op("transfer", "Transfer leadership", "The leader hands over to another server.").with(&[node("To", "n2")]);
+pub const PUT: OpInfo =
+    op("put", "Write", "Sets a key.").with(&[KEY, ops::number("Value", 1, (-NUMBER_MAX, NUMBER_MAX))]).for_any_node();
+pub const GET: OpInfo = op("get", "Read", "Reads a key.").with(&[KEY]).for_any_node();
+pub const ADD: OpInfo =
+    op("add", "Add", "Adds to a key.").with(&[KEY, ops::number("Value", 1, (-NUMBER_MAX, NUMBER_MAX))]).for_any_node();
+pub const ADD_SERVER: OpInfo =
+    op("add-server", "Add a server", "A machine joins the cluster.").with(&[node("Server", "n6")]);
+pub const REMOVE_SERVER: OpInfo =
+    op("remove-server", "Remove a server", "A server leaves the cluster.").with(&[node("Server", "n2")]);
+pub const CHANGE_MEMBERS: OpInfo = op(
+    "change-members",
+    "Change the members",
+    "These become the members, in one change; a server named twice counts once. Until that is done, every decision needs \
+     a majority of the old members and one of the new ones.",
+)
+// The form replaces a missing server with the first one, and rejects the same server twice in a row. In this order, the
+// default is valid even before n6 and n7 exist.
+.with(&[nodes("Members", &["n1", "n2", "n6", "n3", "n7"], SERVERS_MAX)]);
+
+pub const WIPE_DISK: OpInfo = op(
+    "wipe-disk",
+    "Restart with an empty disk",
+    "The server forgets its log, term and vote, but stays a member. Raft does not tolerate this.",
+)
+.fault();
+
+/// The maximum number of servers in an operation's argument.
+const SERVERS_MAX: usize = 9;

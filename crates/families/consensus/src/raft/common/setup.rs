@@ -1,0 +1,105 @@
+//! A Raft lab's cluster, and the faults and operations that sweeps inject into it.
+
+use lab::prelude::*;
+
+use super::{CORRECT, RaftLab, is_log_lab};
+use crate::raft::{Bugs, Config, KvOp, Op, RaftOracle};
+
+/// Builds the cluster of a Raft lab.
+pub(super) fn setup(run: RunConfig<'_>) -> Setup<RaftLab> {
+    let has_membership_changes = is_log_lab(run);
+    let config = Config {
+        // The paper's basic algorithm has no vote guard, but removing servers needs one.
+        vote_guard: has_membership_changes && run.variant.id != "no-vote-guard",
+        bugs: run.bugs(),
+        ..run.config()
+    };
+
+    let Config { servers, clients, .. } = config;
+    let names = check::Names::servers_and_clients(servers, clients);
+    let oracle = RaftOracle::new(&config, names.clone());
+    let layout = layout::circle(servers as usize).into_iter().chain(layout::corners(clients as usize)).collect();
+
+    let mut planned_ops = if has_membership_changes {
+        vec![MEMBERSHIP_CHANGES, TRANSFERS, DIRECT_REQUESTS]
+    } else {
+        // The election lab has no membership changes, so sweeps plan only transfers.
+        vec![TRANSFERS]
+    };
+    // The other bugs need no joint changes, and sweeps find them sooner without.
+    if has_membership_changes && [CORRECT.id, Bugs::SKIPS_JOINT.name].contains(&run.variant.id) {
+        planned_ops.push(JOINT_CHANGES);
+    }
+
+    Setup { planned_ops, fault_model: fault_model(run.variant, &config), ..Setup::new(names, config, oracle, layout) }
+}
+
+/// Returns the faults that Raft tolerates: all but extreme clock drift and the loss of synced writes. Safety does not
+/// depend on clocks, except that leases need the drift to stay within their margin.
+fn fault_model(variant: &VariantInfo, config: &Config) -> FaultModel {
+    // A drift of 4 % per clock is within the lease's margin. This variant shows what happens far beyond it.
+    let exceeds_lease_margin = variant.id == "lease-reads-with-drift";
+    FaultModel {
+        servers: config.servers,
+        interval_us: 60_000,
+        drift_ppm_max: if exceeds_lease_margin { 400_000 } else { 40_000 },
+        ..FaultModel::of(&FaultKind::ALL, 4_000_000, 25 * config.election_timeout_us.1)
+    }
+}
+
+/// The time until which sweeps send operations, which is as long as they inject faults.
+const OPS_UNTIL_US: u64 = 4_000_000;
+
+/// Asks a random server to add or remove a random server. Only a leader accepts, so most requests are refused.
+const MEMBERSHIP_CHANGES: PlannedOps<Op> = PlannedOps {
+    interval_us: 60_000,
+    until_us: OPS_UNTIL_US,
+    swarm: true,
+    next: |stream, nodes| {
+        let server = draw_node(stream, nodes);
+        let op = if stream.happens(500_000) { Op::AddServer(server) } else { Op::RemoveServer(server) };
+        Some(Command::Request { node: draw_node(stream, nodes), op })
+    },
+};
+
+/// Asks a random server to make up to four of the first five nodes the members.
+const JOINT_CHANGES: PlannedOps<Op> = PlannedOps {
+    interval_us: 60_000,
+    until_us: OPS_UNTIL_US,
+    swarm: true,
+    next: |stream, nodes| {
+        let mut members: Vec<_> = (0..stream.range(2, 4)).map(|_| draw_node(stream, nodes.min(5))).collect();
+        // A run that names a node twice in a row could not be read back.
+        members.dedup();
+        Some(Command::Request { node: draw_node(stream, nodes), op: Op::ChangeMembers(members) })
+    },
+};
+
+/// Asks a random server to transfer leadership to a random server.
+const TRANSFERS: PlannedOps<Op> = PlannedOps {
+    interval_us: 200_000,
+    until_us: OPS_UNTIL_US,
+    swarm: true,
+    next: |stream, nodes| {
+        let to = draw_node(stream, nodes);
+        Some(Command::Request { node: draw_node(stream, nodes), op: Op::Transfer(to) })
+    },
+};
+
+/// Sends a read or write directly to a random server, without a session or retries.
+const DIRECT_REQUESTS: PlannedOps<Op> = PlannedOps {
+    interval_us: 100_000,
+    until_us: OPS_UNTIL_US,
+    swarm: true,
+    next: |stream, nodes| {
+        let key = String::from(if stream.happens(500_000) { "x" } else { "y" });
+        // Values that no client writes, so that a read tells whose write it saw.
+        let value = stream.range(1_000_000, 2_000_000) as i64;
+        let op = if stream.happens(500_000) { KvOp::Put { key, value } } else { KvOp::Get { key } };
+        Some(Command::Request { node: draw_node(stream, nodes), op: Op::Kv(op) })
+    },
+};
+
+fn draw_node(stream: &mut Stream, nodes: u32) -> NodeId {
+    NodeId(stream.range(0, u64::from(nodes) - 1) as u32)
+}

@@ -1,0 +1,123 @@
+//! Client requests (§8; diss. §6): accepting them, and answering them.
+//!
+//! A request comes from a client's session, which retries it, or directly from the user, who sends it once.
+
+use sim::{Fx, NodeId, RequestId};
+
+use super::{LeaderState, Role, Server};
+use crate::raft::{KvOp, KvRet, Msg, Note, Origin, Payload, Raft, RefusalReason, Ret};
+
+/// The number of uncommitted entries at which a leader refuses new requests.
+const UNCOMMITTED_MAX: u64 = 256;
+
+/// The number of waiting reads at which a leader refuses new requests.
+const READS_MAX: usize = 256;
+
+impl Server {
+    /// Leaders: appends a client's command to the log (§5.3). Other servers redirect the client to the leader (§8).
+    pub(super) fn on_client_request(&mut self, client: NodeId, origin: Origin, op: KvOp, fx: &mut Fx<'_, Raft>) {
+        if self.check_accepts_requests().is_err() {
+            let hint = match self.role {
+                Role::Follower { leader } => leader,
+                _ => None,
+            };
+            return fx.send(client, Msg::NotLeader { origin, hint });
+        }
+
+        if op.is_read() {
+            self.start_read(origin, op, fx);
+        } else if let Some(ret) = self.kv.cached_result(origin).cloned() {
+            // A retry of a command that was already applied gets the saved result (§8).
+            fx.send(client, Msg::ClientReply { origin, ret });
+        } else {
+            if fx.config().manual_retry {
+                fx.send(client, Msg::Received { origin });
+            }
+            self.propose(Payload::Command { origin, op }, fx);
+        }
+    }
+
+    /// Handles a read or write that was submitted to this server directly, without a session.
+    pub(super) fn on_direct_request(
+        &mut self,
+        id: RequestId,
+        op: KvOp,
+        fx: &mut Fx<'_, Raft>,
+    ) -> Result<(), RefusalReason> {
+        self.check_accepts_requests()?;
+
+        let origin = Origin::Direct(id);
+        fx.note(Note::Invoked { origin, op: op.clone() });
+        if op.is_read() {
+            self.start_read(origin, op, fx);
+        } else {
+            let index = self.propose(Payload::Command { origin, op }, fx);
+            self.answer_when_applied(index, id);
+        }
+        Ok(())
+    }
+
+    /// Only a leader accepts requests, and not during a leadership transfer or while it is overloaded.
+    fn check_accepts_requests(&self) -> Result<(), RefusalReason> {
+        let leader = self.leader_state().ok_or(RefusalReason::NotLeader)?;
+        if leader.transfer_target.is_some() {
+            return Err(RefusalReason::Transferring);
+        }
+
+        let waiting_reads = leader.pending_reads.len() + leader.early_reads.len();
+        if self.log.last_index() >= self.commit_index + UNCOMMITTED_MAX || waiting_reads >= READS_MAX {
+            return Err(RefusalReason::Busy);
+        }
+        Ok(())
+    }
+
+    /// Registers a direct request to be answered when the entry at `index` is applied.
+    pub(super) fn answer_when_applied(&mut self, index: u64, id: RequestId) {
+        if let Role::Leader(leader) = &mut self.role {
+            leader.pending_requests.insert(index, id);
+        }
+    }
+
+    /// Removes and returns the direct request that waits for the entry at `index`, if any.
+    pub(super) fn take_pending_request(&mut self, index: u64) -> Option<RequestId> {
+        let Role::Leader(leader) = &mut self.role else { return None };
+        leader.pending_requests.remove(&index)
+    }
+
+    /// Leaders: returns the result of a command once its entry is applied (§5.3).
+    pub(super) fn answer_write(&mut self, index: u64, origin: Origin, ret: KvRet, fx: &mut Fx<'_, Raft>) {
+        if !self.is_leader() {
+            return;
+        }
+
+        match origin {
+            Origin::Session { client, .. } => fx.send(client, Msg::ClientReply { origin, ret }),
+            Origin::Direct(_) => {
+                if let Some(id) = self.take_pending_request(index) {
+                    fx.note(Note::Answered { origin, ret: ret.clone() });
+                    fx.reply(id, Ret::Kv(ret));
+                }
+            }
+        }
+    }
+}
+
+impl LeaderState {
+    /// Ends the requests that are still waiting when the leader steps down.
+    pub(super) fn abandon_requests(self, fx: &mut Fx<'_, Raft>) {
+        // These entries may still commit under another leader, or never.
+        for id in self.pending_requests.into_values() {
+            fx.reply(id, Ret::Unknown);
+        }
+
+        let pending_reads = self.pending_reads.into_iter().map(|read| read.origin);
+        let early_reads = self.early_reads.into_iter().map(|(origin, _)| origin);
+        for origin in pending_reads.chain(early_reads) {
+            match origin {
+                // The client retries at another server.
+                Origin::Session { client, .. } => fx.send(client, Msg::NotLeader { origin, hint: None }),
+                Origin::Direct(id) => fx.reply(id, Ret::Unknown),
+            }
+        }
+    }
+}
