@@ -99,7 +99,7 @@ test("a keep-it-up challenge works in an embed", async ({ page }) => {
 
 test("an unknown challenge is reported with the closest id", async ({ page }) => {
   await open(page, "?challenge=race/end-at-too");
-  await expect(page.getByRole("alert")).toContainText('there is no challenge "race/end-at-too"; there are race/end-at-two');
+  await expect(page.getByRole("alert")).toContainText('unknown challenge "race/end-at-too"; expected one of race/end-at-two');
 });
 
 test("progress shows on the pages of paths and challenges, and an import adds to it or changes nothing", async ({ page }) => {

@@ -160,7 +160,7 @@ test("by keyboard: choose a clock, skew one, delay a message and cut", async ({ 
   await expect(orders(page)).toContainText(QUESTION_FIRST);
   for (let press = 0; press < 3; press += 1) await page.keyboard.press("Shift+ArrowLeft");
   await expect(orders(page)).toContainText("Wall clock order: Yes, at noon");
-  await expect(page.getByText("not there any more")).toHaveCount(0);
+  await expect(page.getByText("messages that no longer exist")).toHaveCount(0);
 
   await page.locator(".stage .st-badge").first().press("Enter");
   await page.getByRole("button", { name: "Cut off", exact: true }).press("Enter");

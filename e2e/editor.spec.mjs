@@ -77,7 +77,7 @@ test("the preview follows the caret and the typing, and an error leads to its li
   await expect(card(page)).toContainText("First words.");
 
   await replaceTourText(page, TOUR.replace("n1", "n9"));
-  const error = editor(page).getByRole("button", { name: 'Line 16, step 2: try.do[0].node: there is no node "n9"' });
+  const error = editor(page).getByRole("button", { name: 'Line 16, step 2: try.do[0].node: unknown node "n9"' });
   await expect(error).toBeVisible();
   await expect(card(page)).toContainText("First words.");
   await page.keyboard.press("Tab");

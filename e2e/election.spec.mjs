@@ -236,17 +236,17 @@ test("bad input is an error that names the field, and the run stays", async ({ p
       return error instanceof Error ? error.message : "not an Error";
     }
   }, code);
-  expect(await attempt("node")).toBe('node: there is no node "n9"; there are n1, n2, n3, n4, n5, c1, c2');
-  expect(await attempt("unknown")).toMatch(/^do: there is no command "explode"/);
-  expect(await attempt("field")).toMatch(/^at_us: is not a known field/);
-  expect(await attempt("lab")).toMatch(/^lab: there is no lab "raft"/);
+  expect(await attempt("node")).toBe('node: unknown node "n9"; expected one of n1, n2, n3, n4, n5, c1, c2');
+  expect(await attempt("unknown")).toMatch(/^do: unknown command "explode"/);
+  expect(await attempt("field")).toMatch(/^at_us: unknown field/);
+  expect(await attempt("lab")).toMatch(/^lab: unknown lab "raft"/);
   expect(await attempt("set")).toMatch(/^set\.nodes: 99 is out of range/);
   expect(await attempt("link")).toMatch(/^link: is damaged/);
-  expect(await attempt("seek")).toMatch(/^us: is a whole number/);
-  expect(await attempt("step")).toMatch(/^n: is a whole number/);
-  expect(await attempt("speed")).toMatch(/^speed: is a number from/);
+  expect(await attempt("seek")).toMatch(/^us: expected a whole number/);
+  expect(await attempt("step")).toMatch(/^n: expected a whole number/);
+  expect(await attempt("speed")).toMatch(/^speed: expected a number from/);
   expect(await attempt("branch")).toMatch(/^branch: there is no branch "z"/);
-  expect(await attempt("topic")).toMatch(/^event: is /);
+  expect(await attempt("topic")).toMatch(/^event: expected /);
   expect(await state(page)).toEqual(before);
 });
 
@@ -254,8 +254,8 @@ test("a damaged address is reported on the page, which still works", async ({ pa
   await open(page, "?lab=nope&seed=x&paused=1#v1.broken");
   const alert = page.getByRole("alert");
   await expect(alert).toContainText("link: is damaged");
-  await expect(alert).toContainText('lab: there is no lab "nope"');
-  await expect(alert).toContainText("seed: is a whole number");
+  await expect(alert).toContainText('lab: unknown lab "nope"');
+  await expect(alert).toContainText("seed: expected a whole number");
   expect((await state(page)).lab).toBe("raft-election");
   await alert.getByRole("button", { name: "Dismiss" }).click();
   await expect(alert).toHaveCount(0);

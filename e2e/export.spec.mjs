@@ -56,9 +56,9 @@ test("wrong options are refused by name", async ({ page }) => {
   await open(page, "?lab=raft-election&paused=1");
   for (const [options, problem] of [
     [{ lens: "ring" }, 'lens: "ring" cannot be drawn here'],
-    [{ format: "pdf" }, "format: is svg"],
+    [{ format: "pdf" }, "format: expected svg"],
     [{ format: "otlp" }, "format: raft-election has no data to write as otlp"],
-    [{ theme: "blue" }, "theme: is light"],
+    [{ theme: "blue" }, "theme: expected light"],
     [{ at_us: -1 }, "at_us: "],
     [{ format: "jsonl", at_us: [] }, "at_us: "],
     [{ colour: 1 }, "colour"],

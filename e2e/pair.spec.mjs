@@ -123,7 +123,7 @@ test("on a phone they stand below each other", async ({ page }) => {
 
 test("a bad comparison in the address is reported", async ({ page }) => {
   await open(page, "?lab=raft-election&compare=nothing&paused=1");
-  await expect(page.getByRole("alert")).toContainText(/^compare\.variant: raft-election has no variant "nothing"/);
+  await expect(page.getByRole("alert")).toContainText(/^compare\.variant: unknown variant "nothing"/);
   await expect(page.getByRole("region", { name: "Second stage" })).toHaveCount(0);
 });
 

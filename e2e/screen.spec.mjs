@@ -102,7 +102,7 @@ summary = "One node."
 lab = "raft-election"
 step = [{ words = "Near.", zoom = ["n2"] }, { words = "Far." }]`;
   await open(page, "?lab=raft-election&paused=1");
-  await expect(loadTour(page, tour(3), 0)).rejects.toThrow(/zoom.*is new in format 4/);
+  await expect(loadTour(page, tour(3), 0)).rejects.toThrow(/zoom.*needs format 4 or later/);
   await loadTour(page, tour(4), 0);
   await expect(node(page, "n5")).not.toBeInViewport();
   await expect(node(page, "n2")).toBeInViewport({ ratio: 1 });

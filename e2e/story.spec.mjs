@@ -74,7 +74,7 @@ test("a command that others need cannot be removed, and the page says why", asyn
   const { digest } = await state(page);
   await use(page, "Commands");
   await button(page, "Remove: add n6").click();
-  await expect(page.getByRole("alert")).toContainText('there is no node "n6"');
+  await expect(page.getByRole("alert")).toContainText('unknown node "n6"');
   await expect(commands(page)).toHaveCount(2);
   expect(await state(page)).toMatchObject({ branch: "a", digest });
 });
@@ -159,7 +159,7 @@ test("what the tab has kept may be damaged", async ({ page }) => {
   for (const [kept, said] of [
     ["{", "it is damaged"],
     ['{"open":{"run":{"lab":"gone"},"branches":[]}}', "gone"],
-    ["3", "a kept run"],
+    ["3", "a saved run"],
   ]) {
     // What is kept when the page is left comes before this.
     await page.evaluate((kept) => {

@@ -97,7 +97,7 @@ test("the schema and the command line both refuse wrong tours", () => {
 });
 
 test("the schema has the fields and commands that the reader lists in its errors", () => {
-  const listed = (text) => new Set(/(?:known|there) are (.*)/.exec(check(text).stderr)[1].split(", "));
+  const listed = (text) => new Set(/expected one of (.*)/.exec(check(text).stderr)[1].split(", "));
   const { definitions } = schema;
   expect(listed(`zzz = 1\n${step()}`)).toEqual(new Set(Object.keys(schema.properties)));
   expect(listed(step(`${STEP}variant = "correct"\nzzz = 1`))).toEqual(new Set(Object.keys(definitions.step.properties)));

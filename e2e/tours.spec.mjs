@@ -412,17 +412,17 @@ test("what is wrong with a tour is said by line, step and field", async ({ page,
   const text = source("cut-the-leader-off");
   const alert = page.getByRole("alert");
   const cases = [
-    [fragment(text.replace('candidate", node = "n3"', 'candidate", node = "n9"')), /tour: line \d+, step 1: predict\.answers\[1\]\.when\.node: there is no node "n9"/],
-    [fragment(text.replace("[[step]]", "[[step]]\ncolour = 1")), /tour: line \d+, step 1: colour: is not a known field/],
+    [fragment(text.replace('candidate", node = "n3"', 'candidate", node = "n9"')), /tour: line \d+, step 1: predict\.answers\[1\]\.when\.node: unknown node "n9"/],
+    [fragment(text.replace("[[step]]", "[[step]]\ncolour = 1")), /tour: line \d+, step 1: colour: unknown field/],
     [fragment("<img src=x onerror=alert(1)>"), /tour: line 1: there is no lab "<img src=x/],
     [fragment("title = <img src=x onerror=alert(1)>"), /tour: line 1: is not TOML/],
     ["#tour1.broken!", /tour: is damaged/],
-    ["#tour7.abc", /tour: starts with "tour7"/],
+    ["#tour7.abc", /tour: expected the prefix "tour1\.", found "tour7"/],
     [fragment("#".repeat(300_000)), /tour: is too large: it inflates to more than 256 KiB/],
-    ["?tour=nope", /tour: there is no tour "nope"; there are cut-the-leader-off/],
+    ["?tour=nope", /tour: unknown tour "nope"; expected one of cut-the-leader-off/],
     ["?tour=gone.toml", /tour: gone\.toml cannot be fetched: the server says 404 for http.*\/gone\.toml/],
-    ["?tour=https://example.org/a.toml", /is a path on this site/],
-    ["?tour=//example.org/a.toml", /is a path on this site/],
+    ["?tour=https://example.org/a.toml", /must be a path on this site/],
+    ["?tour=//example.org/a.toml", /must be a path on this site/],
   ];
   for (const [address, wanted] of cases) {
     await page.goto("about:blank");
@@ -434,6 +434,6 @@ test("what is wrong with a tour is said by line, step and field", async ({ page,
   // What else is wrong with the address is said together with a tour that is fine.
   await page.goto("about:blank");
   await open(page, "?tour=cut-the-leader-off&theme=blue");
-  await expect(alert).toContainText("theme: is light, dark or auto");
+  await expect(alert).toContainText("theme: expected light, dark or auto");
   await expect(card(page)).toBeVisible();
 });

@@ -4,6 +4,7 @@
 use formats::export::{self, FRAMES_MAX, Subject, TraceFormat};
 use lab::InputError;
 use lab::command::TIME_US_MAX;
+use lab::error::Quoted;
 use lab::json::{self, Fields};
 use render::reveal::Reveal;
 use serde_json::Value;
@@ -37,7 +38,7 @@ fn check_size(bytes: usize) -> Result<(), InputError> {
 /// Reads the width or height of a picture, in pixels.
 fn read_side(fields: &mut Fields<'_>, key: &'static str) -> Result<Option<f64>, InputError> {
     match fields.whole(key, 4_000)? {
-        Some(..300) => Err(InputError::new(key, "is at least 300")),
+        Some(pixels @ ..300) => Err(InputError::expected(key, "at least 300", pixels)),
         pixels => Ok(pixels.map(|pixels| pixels as f64)),
     }
 }
@@ -45,7 +46,7 @@ fn read_side(fields: &mut Fields<'_>, key: &'static str) -> Result<Option<f64>, 
 /// Parses the name of a theme. `auto` gives `None`.
 pub fn parse_theme(name: &str) -> Result<Option<Theme>, InputError> {
     match Theme::parse(name) {
-        None if name != "auto" => Err(InputError::new("theme", "is light, dark or auto")),
+        None if name != "auto" => Err(InputError::expected("theme", "light, dark or auto", Quoted(name))),
         theme => Ok(theme),
     }
 }
@@ -79,13 +80,14 @@ impl ExportRequest {
         let mut fields = Fields::of(options, "a set of options")?;
         let mut text = |key, otherwise| match fields.get(key) {
             None | Some(Value::Null) => Ok(otherwise),
-            Some(value) => value.as_str().ok_or_else(|| InputError::new(key, "is a text")),
+            Some(value) => value.as_str().ok_or_else(|| InputError::expected(key, "a string", json::kind_of(value))),
         };
-        let unknown = || InputError::new("format", "is svg, caption, jsonl, shiviz, mermaid or otlp");
+        let unknown =
+            |name| InputError::expected("format", "svg, caption, jsonl, shiviz, mermaid or otlp", Quoted(name));
         let format = match text("format", "svg")? {
             "svg" => Format::Svg,
             "caption" => Format::Caption,
-            other => Format::Trace(TraceFormat::parse(other).ok_or_else(unknown)?),
+            other => Format::Trace(TraceFormat::parse(other).ok_or_else(|| unknown(other))?),
         };
         let lens = text("lens", "stage")?;
         let subject = Subject::find(run.entry.info, lens).map_err(|error| error.within("lens"))?;
@@ -151,8 +153,9 @@ impl ExportRequest {
         let (mut frames, mut bytes) = (Vec::new(), 0);
         for &at_us in &self.times_us {
             session.seek(at_us);
-            let frame =
-                self.draw(&session).ok_or_else(|| InputError::new("lens", "needs other labs: open it first"))?;
+            let frame = self
+                .draw(&session)
+                .ok_or_else(|| InputError::new("lens", "needs the code of other labs; open the lens first"))?;
             bytes += frame.len();
             check_size(bytes)?;
             frames.push(Value::from(frame));

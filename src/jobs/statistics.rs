@@ -15,7 +15,7 @@ pub fn answer(request: &str) -> Result<String, InputError> {
         "list" => experiments(text(&request["lab"])),
         "measure" => measure(&request)?,
         "draw" => draw(&request),
-        _ => return Err(InputError::new("do", "is list, measure or draw")),
+        _ => return Err(InputError::expected("do", "list, measure or draw", &request["do"])),
     };
     Ok(answer.to_string())
 }

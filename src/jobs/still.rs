@@ -72,7 +72,7 @@ pub fn answer(mut request: Request) -> Result<String, Problems> {
     let info = still.run.entry.info;
     if let Some(unknown) = options.lenses.iter().flatten().find(|name| info.lens(name).is_none()) {
         let known: Vec<_> = info.lenses.iter().map(|lens| lens.id()).collect();
-        return Err(Problems(format!("lens: there is no lens {unknown}; there are {}", known.join(", "))));
+        return Err(Problems(format!("lens: unknown lens {unknown}; expected one of {}", known.join(", "))));
     }
     still.time_us = fields["at_us"].as_u64().unwrap_or(still.time_us);
     if let Some(caption) = fields["caption"].as_str() {

@@ -34,7 +34,7 @@ pub async fn fetch_tour(tour: &TourEntry) -> Result<(), String> {
         return Ok(());
     }
     match tour_text(tour.id).await {
-        Ok(text) => text.as_string().map(|text| tour.keep(text)).ok_or_else(|| "it is no text".to_owned()),
+        Ok(text) => text.as_string().map(|text| tour.keep(text)).ok_or_else(|| "it is not a string".to_owned()),
         Err(error) => {
             Err(error.dyn_into::<js_sys::Error>().map_or("it failed".to_owned(), |error| error.message().into()))
         }

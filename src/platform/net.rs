@@ -10,7 +10,7 @@ use super::window;
 pub fn fetch_text(path: &str, then: impl FnOnce(Result<String, String>) + 'static) {
     let elsewhere = path.contains([':', '\\', '?', '#']) || path.trim_start().starts_with("//");
     if elsewhere || path.chars().any(char::is_control) {
-        return then(Err("is a path on this site, such as lessons/mine.toml or /handbook/mine.toml".into()));
+        return then(Err("must be a path on this site, such as lessons/mine.toml or /handbook/mine.toml".into()));
     }
     let promise = window().fetch_with_str(path);
     wasm_bindgen_futures::spawn_local(async move { then(response_text(promise).await) });

@@ -425,7 +425,7 @@ impl Page {
                         lines.push(format!("    <script type=\"module\" src=\"./{name}\"></script>"));
                     }
                 }
-                Some(other) => return Err(format!("index.html: nobody knows what rel=\"{other}\" is")),
+                Some(other) => return Err(format!("index.html: unknown rel=\"{other}\"")),
             }
         }
         for (named, plain) in fonts {

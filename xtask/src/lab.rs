@@ -39,13 +39,15 @@ pub fn remove(args: &[String]) -> Result<(), String> {
     let all = systems::all()?;
     let known = || all.iter().map(|system| system.id.as_str()).collect::<Vec<_>>().join(", ");
     let system = all.iter().find(|system| system.id == *id);
-    let system = system.ok_or_else(|| format!("there is no lab `{id}`; there are {}", known()))?;
+    let system = system.ok_or_else(|| format!("unknown lab `{id}`; expected one of {}", known()))?;
     let mut git = proc::command("git");
     git.args(["status", "--porcelain", "--ignored", "--"]).arg(&system.folder);
     match proc::quiet(git) {
         Some(changes) if changes.is_empty() => {}
         Some(changes) => {
-            return Err(format!("what is not committed would be lost; commit it, or remove it by hand:\n{changes}"));
+            return Err(format!(
+                "uncommitted changes would be lost; commit them, or remove the lab by hand:\n{changes}"
+            ));
         }
         None => return Err("git does not say whether everything is committed, so nothing is removed".into()),
     }
@@ -75,7 +77,7 @@ fn write(template: &Path, families: &Path, family: &str, id: &str) -> Result<Pat
     check_id(id)?;
     let known = systems::families(families)?;
     if !known.iter().any(|name| name == family) {
-        return Err(format!("there is no family `{family}`; there are {}", known.join(", ")));
+        return Err(format!("unknown family `{family}`; expected one of {}", known.join(", ")));
     }
     let module = id.replace('-', "_");
     for other in &known {
@@ -86,7 +88,7 @@ fn write(template: &Path, families: &Path, family: &str, id: &str) -> Result<Pat
     }
     let tours = systems::below(families)?.iter().map(systems::System::tours).collect::<Result<Vec<_>, _>>()?.concat();
     if tours.iter().any(|(tour, _)| tour == id) {
-        return Err(format!("`{id}` is taken: a tour is called so"));
+        return Err(format!("`{id}` is taken: a tour has this id"));
     }
     let source = families.join(family).join("src");
     let lib = read(&source.join("lib.rs"))?;
@@ -120,16 +122,22 @@ fn check_id(id: &str) -> Result<(), String> {
     };
     let begins = id.starts_with(|letter: char| letter.is_ascii_lowercase());
     if !begins || !id.split('-').all(word) {
-        return Err(format!("`{id}` is no identifier: it is made of words in a–z and 0–9, like two-phase-commit"));
+        return Err(format!(
+            "`{id}` is not a valid id; expected words of a–z and 0–9 joined by hyphens, like two-phase-commit"
+        ));
     }
     if id.len() > ID_MAX {
-        return Err(format!("`{id}` is too long: {ID_MAX} letters are the most"));
+        return Err(format!("`{id}` is too long; the limit is {ID_MAX} characters"));
     }
     let taken = ["lib", "main", "lab", "sim", "check", "algorithms", "view", "testkit"]
         .iter()
         .chain(&KEYWORDS)
         .any(|word| *word == id);
-    if taken { Err(format!("`{id}` means something in Rust; take another word")) } else { Ok(()) }
+    if taken {
+        Err(format!("`{id}` is a reserved name in Rust or in this workspace; choose another id"))
+    } else {
+        Ok(())
+    }
 }
 
 /// `two-phase-commit` as a title: Two phase commit.
@@ -260,20 +268,20 @@ mod tests {
         let families = Families::new("refused");
         let before = families.all();
         for (family, id, why) in [
-            ("time", "", "is no identifier"),
-            ("time", "Two-Clocks", "is no identifier"),
-            ("time", "two--clocks", "is no identifier"),
-            ("time", "two-clocks-", "is no identifier"),
-            ("time", "2-clocks", "is no identifier"),
-            ("time", "../clocks", "is no identifier"),
-            ("time", "two_clocks", "is no identifier"),
+            ("time", "", "is not a valid id"),
+            ("time", "Two-Clocks", "is not a valid id"),
+            ("time", "two--clocks", "is not a valid id"),
+            ("time", "two-clocks-", "is not a valid id"),
+            ("time", "2-clocks", "is not a valid id"),
+            ("time", "../clocks", "is not a valid id"),
+            ("time", "two_clocks", "is not a valid id"),
             ("time", "a-name-that-is-longer-than-any-may-be", "is too long"),
-            ("time", "match", "means something"),
-            ("time", "lib", "means something"),
+            ("time", "match", "is a reserved name"),
+            ("time", "lib", "is a reserved name"),
             ("time", "clocks", "is taken: time has a module clocks"),
             ("storage", "clocks", "is taken: time has a module clocks"),
             ("time", "four-clocks", "is taken: a tour"),
-            ("space", "two-clocks", "there is no family `space`; there are storage, time"),
+            ("space", "two-clocks", "unknown family `space`; expected one of storage, time"),
             // This one has no title that the template could take.
             ("storage", "two-clocks", "does not say what the family is called"),
         ] {

@@ -92,7 +92,7 @@ impl ServeOptions {
                 }
                 "--watch" if watchable => options.watch = true,
                 other => {
-                    return Err(format!("`{command}` does not know `{other}`; `cargo xtask help` lists what it knows"));
+                    return Err(format!("`{command}` does not take `{other}`; `cargo xtask help` lists its options"));
                 }
             }
         }

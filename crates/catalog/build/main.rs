@@ -228,7 +228,7 @@ fn tours_of(dir: &Path) -> Vec<(String, PathBuf)> {
     let tour = |path: PathBuf| {
         let stem = path.file_stem().and_then(|stem| stem.to_str()).and_then(|stem| stem.split_once('-'));
         let numbered = stem.filter(|(number, _)| number.bytes().all(|byte| byte.is_ascii_digit()));
-        let (_, id) = numbered.unwrap_or_else(|| panic!("{}: tours are called N-ID.toml", path.display()));
+        let (_, id) = numbered.unwrap_or_else(|| panic!("{}: expected a tour file named N-ID.toml", path.display()));
         (id.to_owned(), path)
     };
     files.into_iter().map(tour).collect()

@@ -29,7 +29,7 @@ fn opening_scene(entry: &'static Entry) -> Result<Scene, InputError> {
 }
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let out = PathBuf::from(std::env::args_os().nth(1).ok_or("it takes the folder to write to")?);
+    let out = PathBuf::from(std::env::args_os().nth(1).ok_or("expected the output folder as an argument")?);
     fs::create_dir_all(&out)?;
     let mut listing = Vec::new();
     for lab in catalog::catalog().iter() {

@@ -101,6 +101,8 @@ fn end_of_step(
         plans.insert(id.to_owned(), (tour, plan));
     }
     let (tour, Plan { stops }) = &plans[id];
-    let stop = stops.get(step.wrapping_sub(1)).ok_or_else(|| format!("step: is from 1 to {}", stops.len()))?;
+    let stop = stops
+        .get(step.wrapping_sub(1))
+        .ok_or_else(|| format!("step: expected a number from 1 to {}, found {step}", stops.len()))?;
     Ok((stop.full().clone(), stop.end_us, tour.steps[step - 1].reveal.clone()))
 }

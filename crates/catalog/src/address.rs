@@ -7,6 +7,7 @@
 //! run once that lab's code has loaded.
 
 use lab::command::{TIME_US_MAX, parse_duration};
+use lab::error::Quoted;
 use lab::{InputError, json};
 use session::run::check_seed;
 use session::{LabListing, Run, link};
@@ -179,7 +180,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         let mut seed = DEFAULT_SEED;
         if let Some(text) = value("seed") {
             let number = text.parse();
-            let number = number.map_err(|_| InputError::new("seed", format!("is a whole number, not \"{text}\"")));
+            let number = number.map_err(|_| InputError::expected("seed", "a whole number", Quoted(text)));
             match number.and_then(check_seed) {
                 Ok(number) => seed = number,
                 Err(error) => report(error),
@@ -193,17 +194,15 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
     let time_us = value("t").and_then(|text| {
         let time_us = parse_duration(text).filter(|&us| us <= TIME_US_MAX);
         if time_us.is_none() {
-            report(InputError::new("t", format!("is a time like 250ms or 3.2s, not \"{text}\"")));
+            report(InputError::expected("t", "a time like 250ms or 3.2s", Quoted(text)));
         }
         time_us
     });
     let speed = value("speed").and_then(|text| match json::number(text).filter(|&speed| check_speed(speed).is_ok()) {
         Some(speed) => Some(speed),
         None => {
-            report(InputError::new(
-                "speed",
-                format!("is a number from {} to {}, not \"{text}\"", SPEED_RANGE.0, SPEED_RANGE.1),
-            ));
+            let (slowest, fastest) = SPEED_RANGE;
+            report(InputError::expected("speed", format!("a number from {slowest} to {fastest}"), Quoted(text)));
             None
         }
     });
@@ -212,7 +211,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         Some("light") => Some("light"),
         Some("dark") => Some("dark"),
         Some(other) => {
-            report(InputError::new("theme", format!("is light, dark or auto, not \"{other}\"")));
+            report(InputError::expected("theme", "light, dark or auto", Quoted(other)));
             None
         }
     };
@@ -220,7 +219,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         let picture = Picture::parse(name);
         if picture.is_none() {
             let known: Vec<_> = Picture::ALL.into_iter().map(Picture::id).collect();
-            report(InputError::new("stage", format!("is one of {}, not \"{name}\"", known.join(", "))));
+            report(InputError::expected("stage", format!("one of {}", known.join(", ")), Quoted(name)));
         }
         picture
     });
@@ -228,7 +227,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         None | Some("0") => false,
         Some("1") => true,
         Some(other) => {
-            report(InputError::new(key, format!("is 0 or 1, not \"{other}\"")));
+            report(InputError::expected(key, "0 or 1", Quoted(other)));
             false
         }
     };
@@ -239,7 +238,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         Some("minimal") => Chrome::Minimal,
         Some("none") => Chrome::None,
         Some(other) => {
-            report(InputError::new("chrome", format!("is full, minimal or none, not \"{other}\"")));
+            report(InputError::expected("chrome", "full, minimal or none", Quoted(other)));
             if embedded { Chrome::Minimal } else { Chrome::Full }
         }
     };
@@ -375,7 +374,7 @@ pub fn check_speed(speed: f64) -> Result<f64, InputError> {
     if speed.is_finite() && (slowest..=fastest).contains(&speed) {
         return Ok(speed);
     }
-    Err(InputError::new("speed", format!("is a number from {slowest} to {fastest}, not {speed}")))
+    Err(InputError::expected("speed", format!("a number from {slowest} to {fastest}"), speed))
 }
 
 #[cfg(test)]

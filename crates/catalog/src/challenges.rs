@@ -3,7 +3,6 @@
 use std::sync::OnceLock;
 
 use lab::InputError;
-use lab::error::alternatives;
 use tours::challenge::ChallengeEntry;
 
 /// The title and the file of each level, from easy to hard.
@@ -45,7 +44,7 @@ pub fn all() -> impl Iterator<Item = &'static ChallengeEntry> + Clone {
 pub fn find(id: &str) -> Result<&'static ChallengeEntry, InputError> {
     all().find(|entry| entry.id == id).ok_or_else(|| {
         let known: Vec<_> = all().map(|entry| entry.id.as_str()).collect();
-        InputError::new("challenge", format!("there is no challenge \"{id}\"; there are {}", alternatives(id, &known)))
+        InputError::unknown("challenge", "challenge", id, &known)
     })
 }
 

@@ -35,7 +35,7 @@ impl Still {
         let count = tour.steps.len();
         let index = number.map_or(count, |number| usize::try_from(number).unwrap_or(0)).wrapping_sub(1);
         let (Some(step), Some(stop)) = (tour.steps.get(index), plan.stops.get(index)) else {
-            return Err(InputError::new("step", format!("is from 1 to {count}")));
+            return Err(InputError::expected("step", format!("a number from 1 to {count}"), number.unwrap_or(0)));
         };
         let caption = words::plain(if step.slide.is_empty() { &step.words } else { &step.slide });
         Ok(Self { run: stop.full().clone(), time_us: stop.end_us, reveal: step.reveal.clone(), caption })

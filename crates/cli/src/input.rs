@@ -80,7 +80,7 @@ pub fn check_runnable(run: Run) -> Result<Run, Failure> {
 
 /// The lab with this id or alias.
 pub fn lab(id: &str) -> Result<&'static LabListing, Failure> {
-    catalog::catalog().find(id).map_err(|_| Failure::Input(format!("there is no lab \"{id}\"; {}", lab_hint(id))))
+    catalog::catalog().find(id).map_err(|_| Failure::Input(format!("unknown lab \"{id}\"; {}", lab_hint(id))))
 }
 
 /// Suggests the lab that a wrong name may have meant.

@@ -36,7 +36,7 @@ impl Subject {
         let all = Self::all(lab);
         all.iter().find(|(known, _)| *known == id).map(|(_, subject)| *subject).ok_or_else(|| {
             let known: Vec<&str> = all.iter().map(|(known, _)| *known).collect();
-            InputError::new("", format!("\"{id}\" cannot be drawn here; {} can", known.join(", ")))
+            InputError::new("", format!("\"{id}\" cannot be drawn here; expected one of {}", known.join(", ")))
         })
     }
 }

@@ -373,7 +373,7 @@ mod tests {
     #[test]
     fn what_does_not_fit_the_run_is_an_error() {
         for (command, problem) in [
-            (crash("n4"), "there is no node \"n4\""),
+            (crash("n4"), "unknown node \"n4\""),
             (crash(OLD_LEADER), "no node has this role now"),
             (crash("n1").one_way(), "only a command on a link has a direction"),
             (set(DISTANCE, 1), "is not a parameter of this lab"),

@@ -60,6 +60,19 @@ impl InputError {
         Self { place: place.into(), problem: problem.into() }
     }
 
+    /// Creates the error for a value of the wrong type, form or range: `expected an object, found a list`.
+    pub fn expected(place: impl Into<String>, expected: impl fmt::Display, found: impl fmt::Display) -> Self {
+        Self::new(place, format!("expected {expected}, found {found}"))
+    }
+
+    /// Creates the error for a name that is not among the `known` ones: `unknown node "n9"; expected one of n1, n2`.
+    pub fn unknown(place: impl Into<String>, noun: &str, given: &str, known: &[&str]) -> Self {
+        if known.is_empty() {
+            return Self::new(place, format!("unknown {noun} \"{given}\"; none are available"));
+        }
+        Self::new(place, format!("unknown {noun} \"{given}\"; expected one of {}", alternatives(given, known)))
+    }
+
     /// Prefixes the location with its parent: `node` within `commands[2]` becomes
     /// `commands[2].node`.
     #[must_use]
@@ -83,6 +96,16 @@ impl fmt::Display for InputError {
     }
 }
 
+/// Displays a string in double quotes, as the found value of an error.
+#[derive(Clone, Copy, Debug)]
+pub struct Quoted<'a>(pub &'a str);
+
+impl fmt::Display for Quoted<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "\"{}\"", self.0)
+    }
+}
+
 /// Displays text that may contain user input as part of one line: truncated, and with control
 /// characters replaced by spaces.
 #[derive(Clone, Copy, Debug)]
@@ -102,3 +125,26 @@ impl fmt::Display for OneLine<'_> {
 }
 
 impl std::error::Error for InputError {}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wrong_value_gives_the_expected_and_the_found_value() {
+        let error = InputError::expected("at", "a time", Quoted("soon"));
+        assert_eq!(error.to_string(), "at: expected a time, found \"soon\"");
+    }
+
+    #[test]
+    fn unknown_name_lists_the_known_ones() {
+        let error = InputError::unknown("to", "node", "n9", &["n1", "n2"]);
+        assert_eq!(error.to_string(), "to: unknown node \"n9\"; expected one of n1, n2");
+    }
+
+    #[test]
+    fn unknown_name_without_known_ones_has_no_empty_list() {
+        let error = InputError::unknown("", "metric", "x", &[]);
+        assert_eq!(error.to_string(), "unknown metric \"x\"; none are available");
+    }
+}

@@ -5,7 +5,7 @@ use view::lens::LensKind;
 use view::{PaneInfo, Picture};
 
 use crate::cmd::TimedCommand;
-use crate::error::{InputError, alternatives};
+use crate::error::InputError;
 use crate::hints::{Action, Hint};
 use crate::ops::OpInfo;
 use crate::params::{ParamInfo, Setting};
@@ -246,10 +246,13 @@ impl LabInfo {
         live().chain(self.retired).find(|param| param.key == key).ok_or_else(|| {
             let known: Vec<_> = live().map(|param| param.key).collect();
             let problem = match (known.is_empty(), self.params.iter().any(|param| param.key == key)) {
-                (true, _) => "this lab has no parameter that can be changed while it runs".to_owned(),
-                (_, true) => format!("{key} cannot be changed while it runs; {} can", known.join(", ")),
+                (true, _) => "this lab has no parameter that can be changed during a run".to_owned(),
+                (_, true) => format!("{key} cannot be changed during a run; expected one of {}", known.join(", ")),
                 (_, false) => {
-                    format!("there is no parameter \"{key}\" to change while it runs; there is {}", known.join(", "))
+                    format!(
+                        "unknown parameter \"{key}\"; those that can be changed during a run are {}",
+                        known.join(", ")
+                    )
                 }
             };
             InputError::new("key", problem)
@@ -274,10 +277,7 @@ impl LabInfo {
     pub fn variant(&'static self, id: &str) -> Result<&'static VariantInfo, InputError> {
         self.variants.iter().find(|variant| variant.id == id).ok_or_else(|| {
             let known: Vec<_> = self.variants.iter().map(|variant| variant.id).collect();
-            InputError::new(
-                "variant",
-                format!("{} has no variant \"{id}\"; it has {}", self.id, alternatives(id, &known)),
-            )
+            InputError::unknown("variant", "variant", id, &known)
         })
     }
 }

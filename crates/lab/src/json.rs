@@ -135,7 +135,7 @@ impl<'a> Fields<'a> {
     pub fn of(value: &'a Value, what: &str) -> Result<Self, InputError> {
         match value {
             Value::Object(map) => Ok(Self { map, known: Vec::new() }),
-            other => Err(InputError::new("", format!("{what} is an object, not {}", kind_of(other)))),
+            other => Err(InputError::expected("", format!("{what} (an object)"), kind_of(other))),
         }
     }
 
@@ -153,7 +153,7 @@ impl<'a> Fields<'a> {
     /// Reads a required string.
     pub fn text(&mut self, key: &'static str) -> Result<&'a str, InputError> {
         let value = self.need(key)?;
-        value.as_str().ok_or_else(|| InputError::new(key, format!("is a text, not {}", kind_of(value))))
+        value.as_str().ok_or_else(|| InputError::expected(key, "a string", kind_of(value)))
     }
 
     /// Reads an optional unsigned integer of at most `max`.
@@ -166,7 +166,7 @@ impl<'a> Fields<'a> {
         self.get(key)
             .map(|value| match value.as_i64() {
                 Some(number) if (min..=max).contains(&number) => Ok(number),
-                _ => Err(InputError::new(key, format!("is a whole number between {min} and {max}, not {value}"))),
+                _ => Err(InputError::expected(key, format!("a whole number from {min} to {max}"), value)),
             })
             .transpose()
     }
@@ -176,7 +176,7 @@ impl<'a> Fields<'a> {
         match self.get(key) {
             None => Ok(default),
             Some(Value::Bool(flag)) => Ok(*flag),
-            Some(other) => Err(InputError::new(key, format!("is true or false, not {}", kind_of(other)))),
+            Some(other) => Err(InputError::expected(key, "true or false", kind_of(other))),
         }
     }
 
@@ -185,7 +185,7 @@ impl<'a> Fields<'a> {
         match self.map.keys().find(|key| !self.known.contains(&key.as_str())) {
             None => Ok(()),
             Some(key) => {
-                Err(InputError::new(key.as_str(), format!("is not a known field; known are {}", self.known.join(", "))))
+                Err(InputError::new(key.as_str(), format!("unknown field; expected one of {}", self.known.join(", "))))
             }
         }
     }
@@ -221,7 +221,7 @@ pub fn number(text: &str) -> Option<f64> {
 pub fn whole(value: &Value, max: u64) -> Result<u64, InputError> {
     match value.as_u64() {
         Some(number) if number <= max => Ok(number),
-        _ => Err(InputError::new("", format!("is a whole number of at most {max}, not {value}"))),
+        _ => Err(InputError::expected("", format!("a whole number from 0 to {max}"), value)),
     }
 }
 
@@ -244,9 +244,9 @@ pub fn one_line(value: &Value) -> String {
 pub const fn kind_of(value: &Value) -> &'static str {
     match value {
         Value::Null => "null",
-        Value::Bool(_) => "true or false",
+        Value::Bool(_) => "a boolean",
         Value::Number(_) => "a number",
-        Value::String(_) => "a text",
+        Value::String(_) => "a string",
         Value::Array(_) => "a list",
         Value::Object(_) => "an object",
     }

@@ -4,7 +4,7 @@ use std::ops::Deref;
 
 use sim::NodeId;
 
-use crate::error::{InputError, alternatives};
+use crate::error::InputError;
 
 /// Names for servers without roles, short enough to fit into a circle. See [`LabInfo::plain_names`](crate::info::LabInfo::plain_names).
 pub const CITIES: &[&str] = &[
@@ -52,7 +52,7 @@ impl Names {
     pub fn find(&self, name: &str) -> Result<NodeId, InputError> {
         self.all.find(name).filter(|node| node.index() < self.len).ok_or_else(|| {
             let known: Vec<&str> = (0..self.len as u32).map(|index| self.of(NodeId(index))).collect();
-            InputError::new("", format!("there is no node \"{name}\"; there are {}", alternatives(name, &known)))
+            InputError::unknown("", "node", name, &known)
         })
     }
 

@@ -227,7 +227,7 @@ impl ArgInfo {
             ArgKind::Number(_, (min, max)) if (min, max) == (-NUMBER_MAX, NUMBER_MAX) => "a whole number".into(),
             ArgKind::Number(_, (min, max)) => format!("a whole number from {min} to {max}"),
             ArgKind::Key(_, most) => format!("a key of 1 to {most} bytes"),
-            ArgKind::Text(_, most) => format!("a text of 1 to {most} characters"),
+            ArgKind::Text(_, most) => format!("a string of 1 to {most} characters"),
         }
     }
 
@@ -290,19 +290,20 @@ fn read_args(value: &Value, names: &Names, known: &[OpInfo]) -> Result<(&'static
             Some((word, argument)) if map.len() == 1 => (word.as_str(), argument),
             _ => {
                 let example = known.first().map_or_else(String::new, OpInfo::form);
-                let problem = format!("has {} fields; an operation has one, such as {example}", map.len());
-                return Err(InputError::new("", problem));
+                let expected = format!("an object with one field, such as {example}");
+                return Err(InputError::expected("", expected, format!("{} fields", map.len())));
             }
         },
         other => {
-            let problem = format!("is a text or an object, not {}; there are {}", kind_of(other), list());
-            return Err(InputError::new("", problem));
+            let mut error = InputError::expected("", "a string or an object", kind_of(other));
+            error.problem += &format!("; the operations are {}", list());
+            return Err(error);
         }
     };
     let info = known
         .iter()
         .find(|op| op.id == word)
-        .ok_or_else(|| InputError::new("", format!("there is no operation \"{word}\"; there are {}", list())))?;
+        .ok_or_else(|| InputError::new("", format!("unknown operation \"{word}\"; expected one of {}", list())))?;
     let one = std::slice::from_ref(argument);
     let values: &[Value] = match (info.args, argument) {
         ([], Value::Null) => &[],

@@ -6,7 +6,7 @@ use serde_json::Value;
 pub use sim::params::ParamKind as Shape;
 use sim::{Map, ParamKey, ParamSpec};
 
-use crate::error::{InputError, alternatives};
+use crate::error::{InputError, Quoted, alternatives};
 
 /// The value of a parameter: `low == high` for a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -183,7 +183,7 @@ impl ParamInfo {
                     format!("one of {}", words.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(", "))
                 }
             };
-            self.error(&format!("takes {expected}, not \"{text}\""))
+            self.expected(&expected, Quoted(text))
         })?;
         self.check(setting)
     }
@@ -193,7 +193,7 @@ impl ParamInfo {
         match value {
             Value::String(text) => self.parse(text),
             Value::Number(number) => self.parse(&number.to_string()),
-            other => Err(self.error(&format!("takes a number or a text, not {}", crate::json::kind_of(other)))),
+            other => Err(self.expected("a number or a string", crate::json::kind_of(other))),
         }
     }
 
@@ -215,6 +215,10 @@ impl ParamInfo {
             return Err(self.error(&format!("{given} is out of range; it takes {min} to {max}{unit}")));
         }
         Ok(setting)
+    }
+
+    fn expected(&self, expected: &str, found: impl std::fmt::Display) -> InputError {
+        InputError::expected(format!("set.{}", self.key), expected, found)
     }
 
     fn error(&self, problem: &str) -> InputError {
@@ -314,7 +318,7 @@ pub(crate) fn find<'a>(params: &'a [ParamInfo], key: &str) -> Result<&'a ParamIn
         let known: Vec<_> = params.iter().map(|param| param.key).collect();
         InputError::new(
             format!("set.{key}"),
-            format!("is not a parameter of this lab; it has {}", alternatives(key, &known)),
+            format!("unknown parameter; expected one of {}", alternatives(key, &known)),
         )
     })
 }
@@ -357,14 +361,14 @@ mod tests {
         let on = switch("pre-vote", "Pre-vote", false);
         assert_eq!((on.parse("on"), on.parse("1")), (Ok(Setting::number(1)), Ok(Setting::number(1))));
         assert_eq!((on.to_json(Setting::number(0)), on.kind()), (Value::from("off"), "switch"));
-        assert_eq!(on.parse("2").unwrap_err().to_string(), "set.pre-vote: takes on or off, not \"2\"");
+        assert_eq!(on.parse("2").unwrap_err().to_string(), "set.pre-vote: expected on or off, found \"2\"");
         let way = choice("way", "Way", &[("this", "This"), ("that", "That one")]).by_default(1);
         assert_eq!((way.parse("this"), way.parse("1")), (Ok(Setting::number(0)), Ok(Setting::number(1))));
         assert_eq!(way.from_json(&Value::from(0)), Ok(Setting::number(0)));
         assert_eq!((way.to_json(way.default), way.kind()), (Value::from("that"), "choice"));
         for text in ["2", "0..1", "This", ""] {
             let problem = way.parse(text).unwrap_err().to_string();
-            assert_eq!(problem, format!("set.way: takes one of this, that, not \"{text}\""));
+            assert_eq!(problem, format!("set.way: expected one of this, that, found \"{text}\""));
         }
     }
 
@@ -372,14 +376,14 @@ mod tests {
     fn what_is_wrong_is_named() {
         let error = |param: ParamInfo, text: &str| param.parse(text).unwrap_err().to_string();
         assert_eq!(error(NODES, "12"), "set.nodes: 12 is out of range; it takes 3 to 9");
-        assert_eq!(error(NODES, "3..5"), "set.nodes: takes a whole number, not \"3..5\"");
+        assert_eq!(error(NODES, "3..5"), "set.nodes: expected a whole number, found \"3..5\"");
         assert_eq!(error(LATENCY, "15..5"), "set.latency-ms: 15..5 is empty; the smaller number comes first");
         assert_eq!(error(LATENCY, "0..2000"), "set.latency-ms: 0..2000 is out of range; it takes 0 to 1000 ms");
-        assert_eq!(error(LATENCY, "-5"), "set.latency-ms: takes a whole number or a range like 5..15, not \"-5\"");
+        assert_eq!(error(LATENCY, "-5"), "set.latency-ms: expected a whole number or a range like 5..15, found \"-5\"");
         let mut settings = Settings::default();
         assert_eq!(
             settings.set(&[NODES, LATENCY], "loss", "1").unwrap_err().to_string(),
-            "set.loss: is not a parameter of this lab; it has nodes, latency-ms"
+            "set.loss: unknown parameter; expected one of nodes, latency-ms"
         );
     }
 }

@@ -106,7 +106,10 @@ impl Display {
             return Ok(());
         }
         let known: Vec<_> = lab.lenses.iter().map(|kind| kind.id()).collect();
-        Err(InputError::new("lens", format!("there is no lens {}; there are {}", unknown.join(", "), known.join(", "))))
+        Err(InputError::new(
+            "lens",
+            format!("unknown lens {}; expected one of {}", unknown.join(", "), known.join(", ")),
+        ))
     }
 
     pub(crate) fn take_lens_request(&mut self) -> bool {

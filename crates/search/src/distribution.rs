@@ -4,7 +4,7 @@ use check::Status;
 use serde_json::{Value, json};
 
 use lab::erased::{Core, Opened};
-use lab::error::{InputError, alternatives};
+use lab::error::InputError;
 use lab::names::Names;
 use session::run::Run;
 use view::lens::system::{self, Figures, System};
@@ -54,10 +54,9 @@ pub fn metric_names(run: &Run) -> Result<Vec<String>, InputError> {
 
 /// Looks up the index of a metric by name.
 pub fn metric_index(run: &Run, name: &str) -> Result<usize, InputError> {
-    let (lab, names) = (run.entry.info.id, metric_names(run)?);
+    let names = metric_names(run)?;
     let known: Vec<&str> = names.iter().map(String::as_str).collect();
-    let unknown =
-        || InputError::new("metric", format!("{lab} has no metric \"{name}\"; it has {}", alternatives(name, &known)));
+    let unknown = || InputError::unknown("metric", "metric", name, &known);
     known.iter().position(|metric| *metric == name).ok_or_else(unknown)
 }
 

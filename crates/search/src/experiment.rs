@@ -69,7 +69,8 @@ impl Curve {
     fn read(value: &Value, mut run: Run, probe: Probe) -> Result<Self, InputError> {
         let mut fields = Fields::of(value, "a curve")?;
         if let Some(set) = fields.get("set") {
-            for (key, value) in set.as_object().ok_or_else(|| InputError::new("set", "is an object"))? {
+            let wrong = || InputError::expected("set", "an object", json::kind_of(set));
+            for (key, value) in set.as_object().ok_or_else(wrong)? {
                 run.settings.set_json(run.entry.info.params, key, value)?;
             }
         }
@@ -119,7 +120,8 @@ fn read_each(
     key: &'static str,
     read: &mut dyn FnMut(&Value) -> Result<(), InputError>,
 ) -> Result<(), InputError> {
-    let list = fields.need(key)?.as_array().ok_or_else(|| InputError::new(key, "is a list"))?;
+    let value = fields.need(key)?;
+    let list = value.as_array().ok_or_else(|| InputError::expected(key, "a list", json::kind_of(value)))?;
     let mut list = list.iter().enumerate();
     list.try_for_each(|(index, value)| read(value).map_err(|error| error.within(&format!("{key}[{index}]"))))
 }
@@ -138,5 +140,5 @@ fn whole(fields: &mut Fields<'_>, key: &'static str, max: u64) -> Result<u64, In
 
 fn duration(value: &Value, key: &str) -> Result<u64, InputError> {
     let time_us = value.as_str().and_then(parse_duration).filter(|&time_us| time_us <= TIME_US_MAX);
-    time_us.ok_or_else(|| InputError::new(key, "is a duration such as 250ms or 10s"))
+    time_us.ok_or_else(|| InputError::expected(key, "a duration such as 250ms or 10s", value))
 }

@@ -10,7 +10,7 @@ use std::sync::OnceLock;
 use serde_json::{Value, json};
 
 use lab::entry::Entry;
-use lab::error::{InputError, alternatives};
+use lab::error::InputError;
 use lab::info::{Card, VariantInfo};
 use lab::ops::OpInfo;
 use lab::params::ParamInfo;
@@ -162,7 +162,7 @@ impl Catalog {
     pub fn find(&self, id: &str) -> Result<&'static LabListing, InputError> {
         self.iter().find(|lab| lab.card.is_called(id)).ok_or_else(|| {
             let known: Vec<_> = self.iter().map(|lab| lab.card.id).collect();
-            InputError::new("lab", format!("there is no lab \"{id}\"; there are {}", alternatives(id, &known)))
+            InputError::unknown("lab", "lab", id, &known)
         })
     }
 
@@ -175,7 +175,7 @@ impl Catalog {
     pub fn find_tour(&self, id: &str) -> Result<&'static TourEntry, InputError> {
         self.tours.iter().find(|tour| tour.id == id).ok_or_else(|| {
             let known: Vec<_> = self.tours.iter().map(|tour| tour.id).collect();
-            InputError::new("tour", format!("there is no tour \"{id}\"; there are {}", alternatives(id, &known)))
+            InputError::unknown("tour", "tour", id, &known)
         })
     }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use lab::error::Quoted;
 use lab::params::ParamInfo;
 use lab::summary::{Severity, SummaryLine};
 use lab::{InputError, LabInfo};
@@ -126,7 +127,7 @@ impl Contrast {
 fn parse_setting(item: &str) -> Result<(String, String), InputError> {
     match item.strip_prefix("set.").and_then(|item| item.split_once(':')) {
         Some((key, value)) => Ok((key.to_owned(), value.to_owned())),
-        None => Err(InputError::new("compare", format!("is a variant or set.KEY:VALUE[,…], not \"{item}\""))),
+        None => Err(InputError::expected("compare", "a variant or set.KEY:VALUE[,…]", Quoted(item))),
     }
 }
 

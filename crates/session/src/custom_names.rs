@@ -29,7 +29,7 @@ impl CustomNames {
         let (name, length) = (name.trim(), name.trim().chars().count());
         let is_control = |it: char| it.is_control() || matches!(it, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
         let problem = if !(1..=NAME_CHARS_MAX).contains(&length) {
-            format!("has {length} characters; a name has 1 to {NAME_CHARS_MAX}")
+            format!("has {length} characters; expected 1 to {NAME_CHARS_MAX}")
         } else if name.chars().any(is_control) {
             "has a line break or a control character".to_owned()
         } else if let Some((other, _)) = self.0.iter().find(|(other, known)| other != id && known == name) {
@@ -45,11 +45,11 @@ impl CustomNames {
     /// Reads a table of ids and names.
     pub fn from_json(ids: &Names, value: &Value) -> Result<Self, InputError> {
         let Value::Object(table) = value else {
-            return Err(InputError::new("names", format!("is an object, not {}", kind_of(value))));
+            return Err(InputError::expected("names", "an object", kind_of(value)));
         };
         let mut names = Self::default();
         for (id, name) in table {
-            let wrong = || InputError::new(format!("names.{id}"), format!("is a text, not {}", kind_of(name)));
+            let wrong = || InputError::expected(format!("names.{id}"), "a string", kind_of(name));
             names.set(ids, id, name.as_str().ok_or_else(wrong)?)?;
         }
         Ok(names)

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::catalog::{Catalog, LabListing};
 use crate::run::Run;
-use lab::error::InputError;
+use lab::error::{InputError, Quoted};
 use lab::json::{self, parse};
 use lab::state::End;
 use lab::text::normalize;
@@ -60,7 +60,7 @@ pub fn encode(run: &Run) -> Result<String, InputError> {
     let json = run.to_json().to_string();
     if json.len() > INFLATED_MAX {
         let problem = format!(
-            "the run is too large for a link: {} KiB, and {} KiB are the most; it has {} commands",
+            "the run is too large for a link: {} KiB, and the limit is {} KiB; it has {} commands",
             json.len().div_ceil(1024),
             INFLATED_MAX / 1024,
             run.commands.len()
@@ -123,7 +123,7 @@ impl Run {
         match runs_in(text)?.first() {
             Some(Value::String(link)) => decode(catalog, link),
             Some(data) => Self::from_json(catalog, data),
-            None => Err(InputError::new("", "is the output of a search, and has no run of a violation in it")),
+            None => Err(InputError::new("", "the search found no violation, so its output contains no run")),
         }
     }
 
@@ -168,7 +168,7 @@ pub fn runs_in(text: &str) -> Result<Vec<Value>, InputError> {
         |record: &Value| record["kind"].is_string() || record["digest"].is_string() && record["steps"].is_u64();
     if !records.first().is_some_and(is_output) {
         return match parse(text.trim_end().as_bytes(), "neither a link nor JSON")? {
-            Value::String(_) => Err(InputError::new("", "a run is an object, not a text")),
+            Value::String(_) => Err(InputError::expected("", "a run (an object)", "a string")),
             data => Ok(vec![data]),
         };
     }
@@ -202,7 +202,7 @@ pub fn data_of(text: &str) -> Result<Value, InputError> {
     };
     let Some(payload) = fragment.strip_prefix(PREFIX) else {
         let version = fragment.split('.').next().unwrap_or_default();
-        return Err(wrong(format!("starts with \"{}\"; links that are known here start with v1.", shorten(version))));
+        return Err(InputError::expected("link", format!("the prefix {}", Quoted(PREFIX)), Quoted(&shorten(version))));
     };
     let json = inflate(payload, INFLATED_MAX).map_err(wrong)?;
     parse(&json, "does not hold a run").map_err(|error| error.within("link"))

@@ -27,7 +27,7 @@ pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputE
     }
     let message = (event["what"] == "deliver").then(|| event["message"].as_str().unwrap_or_default().to_owned());
     if message.is_none() && event["what"] != "command" {
-        let problem = "happened of its own accord; what can be moved are receipts and what was asked for";
+        let problem = "only message deliveries and commands can be moved";
         return Err(InputError::new("", problem));
     }
     let act = |id: &str, act: &str| json!({"do": "message", "id": id, "act": act});
@@ -38,7 +38,7 @@ pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputE
             session.seek(at_us);
             if !is_in_flight(session, id) {
                 restore_position(session, here, here_us);
-                return Err(InputError::new("", format!("{id} is not under way then")));
+                return Err(InputError::new("", format!("{id} is not in flight at that time")));
             }
             timed.push((at_us, act(id, "deliver")));
         }
@@ -46,7 +46,7 @@ pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputE
             session.seek_step(step - 1);
             if !is_in_flight(session, id) {
                 restore_position(session, here, here_us);
-                return Err(InputError::new("", format!("{id} is not under way before that")));
+                return Err(InputError::new("", format!("{id} is not in flight before that step")));
             }
             timed.push((0, act(id, "hold")));
             timed.push((at_us, act(id, "deliver")));
@@ -88,7 +88,7 @@ pub fn retime(session: &mut Session, step: u64, at_us: u64) -> Result<(), InputE
     }
     session.seek(here_us.max(at_us));
     if failed > 0 {
-        let problem = format!("{failed} of what was done later is about messages that are not there any more");
+        let problem = format!("{failed} of the later commands referred to messages that no longer exist");
         return Err(InputError::new("", problem));
     }
     Ok(())

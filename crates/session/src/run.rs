@@ -12,7 +12,7 @@ use lab::cmd::Resolver;
 use lab::command::{self, COMMANDS_MAX, FAR, TIME_US_MAX};
 use lab::definition::RunConfig;
 use lab::entry::Entry;
-use lab::error::InputError;
+use lab::error::{InputError, Quoted};
 use lab::info::{VariantInfo, VariantKind};
 use lab::json::{Fields, check_depth, kind_of};
 use lab::names::Names;
@@ -197,7 +197,7 @@ impl Run {
             self.retired.contains(key.key) || self.commands.iter().any(|stamped| sets(&stamped.command))
         };
         for param in self.entry.info.retired.iter().filter(|param| sets(param)) {
-            remarks.push(format!("{} is no longer a parameter; what the run sets it to changes nothing", param.key));
+            remarks.push(format!("{} is no longer a parameter, so setting it has no effect", param.key));
         }
         remarks
     }
@@ -254,7 +254,7 @@ impl Run {
             return Err(InputError::new(
                 "format",
                 format!(
-                    "{format} is not known here; this netsplit reads formats {FORMAT_VERSION} to {SYSTEM_FORMAT_VERSION}"
+                    "unknown format {format}; this netsplit reads formats {FORMAT_VERSION} to {SYSTEM_FORMAT_VERSION}"
                 ),
             ));
         }
@@ -263,15 +263,13 @@ impl Run {
         run.engine = engine.unwrap_or(run.engine);
         run.revision = revision.unwrap_or(run.revision);
         if let Some(variant) = fields.get("variant") {
-            let id = variant
-                .as_str()
-                .ok_or_else(|| InputError::new("variant", format!("is a text, not {}", kind_of(variant))))?;
+            let id = variant.as_str().ok_or_else(|| InputError::expected("variant", "a string", kind_of(variant)))?;
             run.variant = run.entry.info.variant(id)?;
         }
         run.set_seed(fields.whole("seed", SEED_MAX)?.unwrap_or(1))?;
         if let Some(set) = fields.get("set") {
             let Value::Object(set) = set else {
-                return Err(InputError::new("set", format!("is an object, not {}", kind_of(set))));
+                return Err(InputError::expected("set", "an object", kind_of(set)));
             };
             let info = run.entry.info;
             for (key, value) in set {
@@ -283,7 +281,7 @@ impl Run {
         }
         match fields.get("script") {
             Some(Value::String(source)) => run.set_script(source)?,
-            Some(other) => return Err(InputError::new("script", format!("is a text, not {}", kind_of(other)))),
+            Some(other) => return Err(InputError::expected("script", "a string", kind_of(other))),
             None if format == SCRIPT_FORMAT_VERSION => {
                 return Err(InputError::new(
                     "format",
@@ -366,14 +364,14 @@ pub(crate) fn checked_source(text: &str, place: &str) -> Result<Arc<str>, InputE
 /// Rejects a seed above [`SEED_MAX`].
 pub fn check_seed(seed: u64) -> Result<u64, InputError> {
     if seed > SEED_MAX {
-        return Err(InputError::new("seed", format!("{seed} is too large; {SEED_MAX} is the largest")));
+        return Err(InputError::new("seed", format!("{seed} is too large; the limit is {SEED_MAX}")));
     }
     Ok(seed)
 }
 
 fn read_layout(value: &Value, names: &Names) -> Result<sim::Map<NodeId, Point>, InputError> {
     let Value::Object(map) = value else {
-        return Err(InputError::new("", format!("is an object, not {}", kind_of(value))));
+        return Err(InputError::expected("", "an object", kind_of(value)));
     };
     let mut layout = sim::Map::new();
     for (name, position) in map {
@@ -382,20 +380,19 @@ fn read_layout(value: &Value, names: &Names) -> Result<sim::Map<NodeId, Point>, 
             Some([x, y]) => x.as_i64().zip(y.as_i64()).filter(|(x, y)| x.abs() <= FAR && y.abs() <= FAR),
             _ => None,
         };
-        let (x, y) = point
-            .ok_or_else(|| InputError::new(name.as_str(), format!("is a pair of whole numbers, not {position}")))?;
+        let (x, y) = point.ok_or_else(|| InputError::expected(name.as_str(), "a pair of whole numbers", position))?;
         layout.insert(node, Point { x: x as i32, y: y as i32 });
     }
     Ok(layout)
 }
 
 fn read_end(value: &Value) -> Result<End, InputError> {
-    let mut fields = Fields::of(value, "the end")?;
+    let mut fields = Fields::of(value, "the recorded end")?;
     let step = fields.whole("step", u64::MAX)?.ok_or_else(|| InputError::new("step", "is missing"))?;
     let time_us = fields.whole("time_us", TIME_US_MAX)?.ok_or_else(|| InputError::new("time_us", "is missing"))?;
     let digest = fields.text("digest")?;
     if digest.len() != 16 || !digest.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f')) {
-        return Err(InputError::new("digest", format!("is 16 lowercase hexadecimal digits, not \"{digest}\"")));
+        return Err(InputError::expected("digest", "16 lowercase hexadecimal digits", Quoted(digest)));
     }
     let end = End { step, time_us, digest: digest.to_owned() };
     fields.finish()?;

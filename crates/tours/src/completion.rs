@@ -53,7 +53,7 @@ impl IdSet {
     fn read(fields: &mut Fields<'_>, key: &'static str) -> Result<Self, InputError> {
         let items = match fields.need(key)? {
             Value::Array(items) => items,
-            other => return Err(InputError::new(key, format!("must be a list of ids, not {}", kind_of(other)))),
+            other => return Err(InputError::expected(key, "a list of ids", kind_of(other))),
         };
         let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || matches!(byte, b'-' | b'/');
         let read = |(index, item): (usize, &Value)| match item.as_str() {
@@ -88,7 +88,10 @@ impl Completion {
     /// an invalid file changes nothing.
     pub fn import(&mut self, text: &str) -> Result<usize, InputError> {
         if text.len() > FILE_BYTES_MAX {
-            return Err(InputError::new("", format!("a progress file has at most {} KiB", FILE_BYTES_MAX / 1024)));
+            return Err(InputError::new(
+                "",
+                format!("the file is too large; the limit is {} KiB", FILE_BYTES_MAX / 1024),
+            ));
         }
         let value = json::parse(text.as_bytes(), "it is not JSON")?;
         let mut fields = Fields::of(&value, "a progress file")?;
@@ -147,7 +150,7 @@ mod tests {
         let file = completion("saga/new", "three-of-five").export();
         for (text, expected) in [
             (file.replace("three-of-five", "<b>"), "tours[0]: must be an id"),
-            (file.replace(r#"["paxos"]"#, "7"), "labs: must be a list"),
+            (file.replace(r#"["paxos"]"#, "7"), "labs: expected a list"),
             (file.replace(":1,", ":2,"), "format 2 needs a newer version"),
             (r#"{"format":1,"lab":"paxos"}"#.to_owned(), "not a progress file"),
         ] {

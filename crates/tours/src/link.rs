@@ -2,7 +2,7 @@
 //! deflate, such as the script of a fence, writes `#scenario=` and the percent-encoded text.
 
 use crate::{BYTES_MAX, TourError};
-use lab::error::InputError;
+use lab::error::{InputError, Quoted};
 use session::link::{deflate, fragment, inflate};
 
 const PREFIX: &str = "tour1.";
@@ -31,7 +31,7 @@ pub fn decode(text: &str) -> Result<String, InputError> {
     let fragment = fragment(text).unwrap_or(text);
     let Some(payload) = fragment.strip_prefix(PREFIX) else {
         let version: String = fragment.split('.').next().unwrap_or_default().chars().take(16).collect();
-        return Err(InputError::new("tour", format!("starts with \"{version}\"; known here is {PREFIX}")));
+        return Err(InputError::expected("tour", format!("the prefix {}", Quoted(PREFIX)), Quoted(&version)));
     };
     utf8(inflate(payload, BYTES_MAX).map_err(|problem| InputError::new("tour", problem))?)
 }
@@ -44,7 +44,7 @@ fn utf8(bytes: Vec<u8>) -> Result<String, InputError> {
 pub fn check_size(text: &str) -> Result<(), TourError> {
     if text.len() > BYTES_MAX {
         let kib = text.len().div_ceil(1024);
-        return Err(TourError::whole(format!("has {kib} KiB; {} KiB are the most", BYTES_MAX / 1024)));
+        return Err(TourError::whole(format!("has {kib} KiB; the limit is {} KiB", BYTES_MAX / 1024)));
     }
     Ok(())
 }
@@ -70,7 +70,7 @@ mod tests {
         let (head, tail) = fragment[1..].split_at(12);
         assert_eq!(decode(&format!("<https://example.org/%23{head}\n> {tail}>.")).unwrap(), "title = \"ä\"");
         let problem = |text: &str| decode(text).unwrap_err().to_string();
-        assert!(problem("#tour2.abc").starts_with("tour: starts with \"tour2\""));
+        assert!(problem("#tour2.abc").starts_with("tour: expected the prefix \"tour1.\", found \"tour2\""));
         assert!(problem("#tour1.%%%").contains("is damaged"));
         assert!(problem(&fragment[..fragment.len() - 4]).contains("is damaged"));
         let bomb = deflate(&vec![b'#'; BYTES_MAX + 1]);

@@ -98,7 +98,8 @@ fn plan_step(
     if let Some(previous) = previous
         && start_us < previous.start_us
     {
-        let problem = format!("is before the step above, which begins at {} ms", previous.start_us as f64 / 1_000.0);
+        let problem =
+            format!("is earlier than the previous step, which begins at {} ms", previous.start_us as f64 / 1_000.0);
         return Err(wrong("at", problem));
     }
     let mut run = previous.map_or_else(|| step.base.clone(), |previous| previous.full().clone());
@@ -133,7 +134,7 @@ fn plan_step(
             Some(end.map_err(|missed| match missed {
                 PlayError::TimedOut(goal) => {
                     let field = if step.goals.is_empty() { "wait".to_owned() } else { format!("goal[{goal}]") };
-                    wrong(&field, format!("never comes true: {} was expected", expected(goals[goal])))
+                    wrong(&field, format!("never comes true: expected {}", expected(goals[goal])))
                 }
                 PlayError::OutOfBudget => too_long(),
             })?)
@@ -162,11 +163,11 @@ fn check_prediction(step: &Step, session: &Session, stop: &StepPlan) -> Result<(
     let true_indices: Vec<usize> = true_answers(step, session, stop).collect();
     match true_indices.as_slice() {
         [only] if *only == prediction.right => Ok(()),
-        [] => Err(format!("none comes true; \"{right}\" is marked as right")),
+        [] => Err(format!("no answer comes true; \"{right}\" is marked as right")),
         [only] => Err(format!("\"{right}\" is marked as right, but \"{}\" comes true", prediction.answers[*only].says)),
         several => {
             let says = several.iter().map(|index| format!("\"{}\"", prediction.answers[*index].says));
-            Err(format!("only one may come true, not {}", says.collect::<Vec<_>>().join(" and ")))
+            Err(format!("only one answer may come true, but {} do", says.collect::<Vec<_>>().join(" and ")))
         }
     }
 }

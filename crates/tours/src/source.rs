@@ -116,7 +116,7 @@ impl Reader<'_> {
                 let number = number.as_str().parse().ok().and_then(Number::from_f64);
                 number.map(Value::Number).ok_or_else(|| error("is not a finite number"))
             }
-            DeValue::Datetime(_) => Err(error("is a date; tours have none")),
+            DeValue::Datetime(_) => Err(error("is a date, which tours do not support")),
             DeValue::Array(items) => items
                 .iter()
                 .enumerate()

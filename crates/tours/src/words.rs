@@ -90,7 +90,7 @@ fn spans(text: &str) -> Result<Paragraph, InputError> {
                 continue;
             }
             let shown: String = text[at..].chars().take(20).collect();
-            return Err(InputError::new("", format!("has a {mark} without its partner, at \"{shown}\"")));
+            return Err(InputError::new("", format!("has an unmatched {mark} at \"{shown}\"")));
         };
         if at > plain_from {
             spans.push(Span::Plain(text[plain_from..at].to_owned()));
@@ -166,7 +166,7 @@ mod tests {
     fn unmatched_delimiter_is_an_error() {
         for text in ["a *b", "a `b", "**a", "a*\n\n*b", "*ü"] {
             let problem = parse(text).unwrap_err().problem;
-            assert!(problem.contains("without its partner"), "{text}: {problem}");
+            assert!(problem.contains("has an unmatched"), "{text}: {problem}");
         }
     }
 }

@@ -129,7 +129,7 @@ impl Tours {
                 return Ok((location::base_url() + &link).into());
             }
             TourCall::GoTo(step) if step < count => self.enter(step),
-            TourCall::GoTo(_) => return Err(InputError::new("step", format!("is at most {}", count - 1))),
+            TourCall::GoTo(step) => return Err(InputError::expected("step", format!("at most {}", count - 1), step)),
             TourCall::Next if self.reveal() => {}
             TourCall::Next if index + 1 < count => self.enter(index + 1),
             TourCall::Previous if index > 0 => self.enter(index - 1),

@@ -2,6 +2,7 @@
 
 use js_sys::{Array, Object, Symbol};
 use lab::InputError;
+use lab::error::Quoted;
 use lab::json::DEPTH_MAX;
 use serde::Serialize;
 use serde_json::Value;
@@ -59,11 +60,30 @@ fn check_shape(value: &JsValue) -> Result<(), InputError> {
 pub fn whole(value: &JsValue, field: &str, max: u64) -> Result<u64, InputError> {
     match value.as_f64() {
         Some(number) if number >= 0.0 && number <= max as f64 && number.fract() == 0.0 => Ok(number as u64),
-        _ => Err(InputError::new(field, format!("is a whole number of at most {max}"))),
+        _ => Err(InputError::expected(field, format!("a whole number from 0 to {max}"), describe(value))),
     }
 }
 
 /// Reads a string.
 pub fn text(value: &JsValue, field: &str) -> Result<String, InputError> {
-    value.as_string().ok_or_else(|| InputError::new(field, "is a text"))
+    value.as_string().ok_or_else(|| InputError::expected(field, "a string", describe(value)))
+}
+
+/// Describes a value for an error: a number or a string as written, and anything else by its type.
+pub fn describe(value: &JsValue) -> String {
+    if let Some(number) = value.as_f64() {
+        return number.to_string();
+    }
+    if let Some(text) = value.as_string() {
+        return Quoted(&text).to_string();
+    }
+    if value.is_null() {
+        return "null".to_owned();
+    }
+
+    match value.js_typeof().as_string().unwrap_or_default().as_str() {
+        "undefined" => "undefined".to_owned(),
+        "object" => "an object".to_owned(),
+        other => format!("a {other}"),
+    }
 }

@@ -4,11 +4,12 @@ use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 
 use js_sys::{Error, Function};
+use lab::InputError;
 use serde_json::Value;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::convert::to_js;
+use super::convert::{describe, to_js};
 use crate::platform::timers;
 
 /// The most [`Topic::Step`] events within [`STEP_WINDOW_MS`].
@@ -72,9 +73,12 @@ pub(super) fn subscribe_method() -> Function {
 }
 
 fn subscribe(topic: JsValue, function: JsValue) -> Result<JsValue, JsValue> {
-    let topic = topic.as_string().and_then(|name| Topic::parse(&name));
-    let topic = topic.ok_or_else(|| Error::new("event: is step, note, verdict, branch, tour or error"))?;
-    let function = function.dyn_into().map_err(|_| Error::new("fn: is a function"))?;
+    let wrong = |place: &str, expected: &str, found: &JsValue| {
+        Error::new(&InputError::expected(place, expected, describe(found)).to_string())
+    };
+    let known = topic.as_string().and_then(|name| Topic::parse(&name));
+    let topic = known.ok_or_else(|| wrong("event", "step, note, verdict, branch, tour or error", &topic))?;
+    let function = function.dyn_into().map_err(|other| wrong("fn", "a function", &other))?;
     let id = LAST_ID.get() + 1;
     LAST_ID.set(id);
     LISTENERS.with_borrow_mut(|listeners| listeners.push(Listener { id, topic, function }));

@@ -18,7 +18,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use super::timers;
 
 pub use convert::placed;
-use convert::{from_js, text, to_js, whole};
+use convert::{describe, from_js, text, to_js, whole};
 pub use events::{Topic, emit, emit_step, has_listener};
 pub use ready::{delay_ready, is_starting, set_ready};
 
@@ -128,7 +128,8 @@ pub fn install(api: impl Api, tours: impl TourApi) {
             if speed.as_string().as_deref() == Some("auto") {
                 return api.set_speed(None);
             }
-            api.set_speed(Some(speed.as_f64().ok_or_else(|| InputError::new("speed", "is a number or \"auto\""))?))
+            let wrong = || InputError::expected("speed", "a number or \"auto\"", describe(&speed));
+            api.set_speed(Some(speed.as_f64().ok_or_else(wrong)?))
         })),
     );
     method("apply", own!(api => act_on(move |command| api.apply(&from_js(&command, "command")?))));

@@ -113,7 +113,7 @@ pub fn lab(report: &mut Report, id: &str, expectations: Expectations) -> Result<
     let all = systems::all()?;
     let system = all.iter().find(|system| system.id == id).ok_or_else(|| {
         let known = all.iter().map(|system| system.id.as_str()).collect::<Vec<_>>().join(", ");
-        format!("there is no lab `{id}`; there are {known}")
+        format!("unknown lab `{id}`; expected one of {known}")
     })?;
     let family = system.family_name();
     sandbox::build()?;

@@ -120,13 +120,13 @@ fn long_runs_with_messages_under_way_for_ever_are_still_judged() {
 fn operations_are_read_strictly_and_written_as_they_are_read() {
     for (op, wanted) in [
         (json!("send"), "send: takes the name of a node, as in {\"send\": \"n2\"}, not null"),
-        (json!("jump"), "there is no operation \"jump\"; there are \"local\", {\"send\": \"n2\"}"),
+        (json!("jump"), "unknown operation \"jump\"; expected one of \"local\", {\"send\": \"n2\"}"),
         (json!({"send": 2}), "takes the name of a node"),
         (json!({"local": 1}), "local: takes no arguments; write it as a string"),
-        (json!({"send": "x1"}), "there is no node \"x1\""),
-        (json!({"send": "n1", "local": 1}), "has 2 fields"),
-        (json!({}), "has 0 fields"),
-        (json!(7), "is a text or an object, not a number"),
+        (json!({"send": "x1"}), "unknown node \"x1\""),
+        (json!({"send": "n1", "local": 1}), "found 2 fields"),
+        (json!({}), "found 0 fields"),
+        (json!(7), "expected a string or an object, found a number"),
     ] {
         let mut run = Run::of_lab(catalog::catalog(), "clocks").unwrap();
         let error = run.set_commands(&json!([ask(1, "n1", op.clone())])).expect_err("it is wrong").to_string();

@@ -37,10 +37,10 @@ fn other_settings_label_both_runs_by_their_values() {
 #[test]
 fn a_contrast_that_cannot_be_derived_is_refused() {
     let error = |text| second(text).map(drop).unwrap_err().to_string();
-    assert_eq!(error("set.nodes:7,loss"), "compare: is a variant or set.KEY:VALUE[,…], not \"loss\"");
+    assert_eq!(error("set.nodes:7,loss"), "compare: expected a variant or set.KEY:VALUE[,…], found \"loss\"");
     assert!(error("no-such-variant").starts_with("compare"));
-    assert!(error("set.color:1").starts_with("set.color: is not a parameter"));
-    assert!(error("set.nodes:3").contains("there is no node \"n5\""));
+    assert!(error("set.color:1").starts_with("set.color: unknown parameter"));
+    assert!(error("set.nodes:3").contains("unknown node \"n5\""));
 }
 
 /// The difference between a run and its contrast at a time.

@@ -60,12 +60,12 @@ fn names_survive_a_link_and_other_runs_keep_their_format() {
 #[test]
 fn a_bad_name_is_refused_with_its_place() {
     for (names, wanted) in [
-        (json!({"n2": "x".repeat(25)}), "names.n2: has 25 characters; a name has 1 to 24"),
+        (json!({"n2": "x".repeat(25)}), "names.n2: has 25 characters; expected 1 to 24"),
         (json!({"n2": " "}), "names.n2: has 0 characters"),
         (json!({"n2": "a\nb"}), "names.n2: has a line break"),
-        (json!({"n2": 7}), "names.n2: is a text"),
+        (json!({"n2": 7}), "names.n2: expected a string"),
         (json!({"n1": "A", "n2": "A"}), "names.n2: is already the name of n1"),
-        (json!({"x1": "A"}), "names.x1: there is no node \"x1\"; there are n1"),
+        (json!({"x1": "A"}), "names.x1: unknown node \"x1\"; expected one of n1"),
     ] {
         let error = raft(names).unwrap_err().to_string();
         assert!(error.starts_with(wanted), "{error}");

@@ -126,7 +126,7 @@ fn what_others_are_about_stays() {
     session.apply(&json!({"do": "crash", "node": "n6"})).unwrap();
     let before = session.digest();
     let error = session.edit(Edit::Remove(0)).unwrap_err();
-    assert!(error.to_string().starts_with("commands[0].node: there is no node \"n6\""), "{error}");
+    assert!(error.to_string().starts_with("commands[0].node: unknown node \"n6\""), "{error}");
     assert_eq!((session.digest(), session.branch()), (before, "a".into()));
     assert!(session.edit(Edit::Mute(7)).is_err());
 }
@@ -148,8 +148,8 @@ fn branches_come_back_from_data() {
         assert_eq!((again.time_us(), again.digest()), (session.time_us(), session.digest()), "{branch}");
     }
     for (damage, wanted) in [
-        (json!(3), "a kept run"),
-        (json!({"run": {"lab": "raft-election"}, "branches": 1}), "branches: is a list"),
+        (json!(3), "a saved run"),
+        (json!({"run": {"lab": "raft-election"}, "branches": 1}), "branches: expected a list"),
         (json!({"run": {"lab": "gone"}, "branches": []}), "run.lab"),
         (
             json!({"run": {"lab": "raft-election"}, "branches": [{"commands": []}, {"parent": 0, "commands": [{}]}]}),

@@ -98,9 +98,9 @@ fn a_token_goes_where_it_is_told() {
 fn operations_are_read_strictly() {
     for (op, wanted) in [
         (json!("put"), "takes a key of 1 to 32 bytes"),
-        (json!(7), "is a text or an object, not a number"),
-        (json!({"put": ["x", 1], "get": "x"}), "has 2 fields"),
-        (json!({"fetch": "x"}), "there is no operation \"fetch\""),
+        (json!(7), "expected a string or an object, found a number"),
+        (json!({"put": ["x", 1], "get": "x"}), "found 2 fields"),
+        (json!({"fetch": "x"}), "unknown operation \"fetch\""),
         (json!({"put": ["x"]}), "takes a key of 1 to 32 bytes"),
         (
             json!({"put": ["x", 1.5]}),
@@ -108,7 +108,7 @@ fn operations_are_read_strictly() {
         ),
         (json!({"get": ""}), "takes a key of 1 to"),
         (json!({"get": 5}), "takes a key of 1 to"),
-        (json!({"add-server": "n999"}), "there is no node \"n999\""),
+        (json!({"add-server": "n999"}), "unknown node \"n999\""),
         (json!({"weight": ["n1", 0]}), "takes the name of a node and a whole number from 1 to 16"),
         (json!({"weight": "n1"}), "as in {\"weight\": [\"n2\", 3]}, not"),
         (json!({"token": ["n1", 0, 4_294_967_296u64]}), "and a whole number from 0 to 4294967295"),

@@ -38,12 +38,12 @@ fn broken_links_say_what_is_wrong() {
     let error = |text: &str| decode(catalog::catalog(), text).unwrap_err().to_string();
     assert!(error(&link[..link.len() / 2]).contains("was it copied whole?"));
     assert!(error("#v1.%%%").starts_with("link: is damaged"));
-    assert!(error("#v9.abc").starts_with("link: starts with \"v9\""));
+    assert!(error("#v9.abc").starts_with("link: expected the prefix \"v1.\", found \"v9\""));
     assert!(error("https://example.org/").contains("no part after #"));
     let bomb = URL_SAFE_NO_PAD.encode(compress_to_vec(&vec![b' '; INFLATED_MAX + 1], 9));
     assert!(error(&format!("#v1.{bomb}")).contains("more than 256 KiB"));
     let unknown = URL_SAFE_NO_PAD.encode(compress_to_vec(br#"{"lab":"raft-election","colour":1}"#, 9));
-    assert!(error(&format!("#v1.{unknown}")).starts_with("link.colour: is not a known field"));
+    assert!(error(&format!("#v1.{unknown}")).starts_with("link.colour: unknown field"));
     let twice = URL_SAFE_NO_PAD.encode(compress_to_vec(br#"{"lab":"raft-election","seed":1,"seed":2}"#, 9));
     assert!(error(&format!("#v1.{twice}")).starts_with("link: the field \"seed\" is given twice"));
     let text = URL_SAFE_NO_PAD.encode(compress_to_vec(b"hello", 9));

@@ -87,7 +87,7 @@ fn what_cannot_be_moved_says_why_and_nothing_changes() {
     let before = session.digest();
     let (step, _) = receipts(&session)[0];
     let error = retime(&mut session, step, 90_000).unwrap_err();
-    assert!(error.to_string().contains("not under way"), "{error}");
+    assert!(error.to_string().contains("not in flight"), "{error}");
     assert!(retime(&mut session, 99_999, 1).unwrap_err().to_string().contains("no step"));
     let mut restless = {
         let run = Run::of_lab(catalog::catalog(), "clocks").unwrap();
@@ -95,6 +95,6 @@ fn what_cannot_be_moved_says_why_and_nothing_changes() {
     };
     restless.seek(1_000_000);
     let timer = steps(&restless, |event| event["what"] == "timer")[0].0;
-    assert!(retime(&mut restless, timer, 5).unwrap_err().to_string().contains("of its own accord"));
+    assert!(retime(&mut restless, timer, 5).unwrap_err().to_string().contains("only message deliveries and commands"));
     assert_eq!((session.digest(), session.time_us(), session.branch().as_str()), (before, 500_000, "a"));
 }

@@ -54,7 +54,7 @@ fn a_retired_parameter_is_read_and_changes_nothing() {
     let set = |at_us: u64| json!({"at_us": at_us, "do": "set", "key": "jitter-ms", "value": 3});
     let value = json!({"lab": "raft-election", "set": {"jitter-ms": 4, "nodes": 3}, "commands": [set(5)]});
     let run = read(&value);
-    assert_eq!(run.remarks(), ["jitter-ms is no longer a parameter; what the run sets it to changes nothing"]);
+    assert_eq!(run.remarks(), ["jitter-ms is no longer a parameter, so setting it has no effect"]);
     // The command stays, because a command is a step.
     assert_eq!((&run.to_json()["set"], &run.to_json()["commands"]), (&json!({"nodes": 3}), &json!([set(5)])));
     let mut session = run.open().unwrap();
@@ -117,40 +117,38 @@ fn without_a_labs_code_its_runs_are_not_read_and_say_so() {
 
 #[test]
 fn what_is_wrong_with_a_run_is_named() {
-    assert!(error(json!({"lab": "raft"})).starts_with("lab: there is no lab \"raft\""));
+    assert!(error(json!({"lab": "raft"})).starts_with("lab: unknown lab \"raft\""));
     assert_eq!(error(json!({})), "lab: is missing");
-    assert_eq!(error(json!([])), "a run is an object, not a list");
+    assert_eq!(error(json!([])), "expected a run (an object), found a list");
     assert_eq!(
         error(json!({"format": 2, "lab": "raft-election"})),
         "format: 2 is for a run with a script, and this has none"
     );
     assert_eq!(
         error(json!({"format": 5, "lab": "raft-election"})),
-        "format: 5 is not known here; this netsplit reads formats 1 to 4"
+        "format: unknown format 5; this netsplit reads formats 1 to 4"
     );
+    assert!(error(json!({"lab": "raft-election", "variant": "x"})).starts_with("variant: unknown variant \"x\""));
     assert!(
-        error(json!({"lab": "raft-election", "variant": "x"}))
-            .starts_with("variant: raft-election has no variant \"x\"")
+        error(json!({"lab": "raft-election", "seed": 9_007_199_254_740_992u64}))
+            .starts_with("seed: expected a whole number")
     );
-    assert!(
-        error(json!({"lab": "raft-election", "seed": 9_007_199_254_740_992u64})).starts_with("seed: is a whole number")
-    );
-    assert!(error(json!({"lab": "raft-election", "seed": 1.5})).starts_with("seed: is a whole number"));
-    assert!(error(json!({"lab": "raft-election", "sed": 1})).starts_with("sed: is not a known field"));
+    assert!(error(json!({"lab": "raft-election", "seed": 1.5})).starts_with("seed: expected a whole number"));
+    assert!(error(json!({"lab": "raft-election", "sed": 1})).starts_with("sed: unknown field"));
     assert_eq!(
         error(
             json!({"lab": "raft-election", "set": {"nodes": 3}, "commands": [{"at_us": 1, "do": "crash", "node": "n4"}]})
         ),
-        "commands[0].node: there is no node \"n4\"; there are n1, n2, n3, c1"
+        "commands[0].node: unknown node \"n4\"; expected one of n1, n2, n3, c1"
     );
     assert_eq!(
         error(json!({"lab": "raft-election", "commands": [{"at_us": 1, "do": "request", "node": "n1", "op": "sing"}]})),
-        "commands[0].op: there is no operation \"sing\"; there are \"time-out\", {\"transfer\": \"n2\"}, \
+        "commands[0].op: unknown operation \"sing\"; expected one of \"time-out\", {\"transfer\": \"n2\"}, \
          {\"put\": [\"x\", 1]}, {\"get\": \"x\"}, {\"add\": [\"x\", 1]}"
     );
     assert!(
         error(json!({"lab": "raft-election", "end": {"step": 1, "time_us": 1, "digest": "XYZ"}}))
             .starts_with("end.digest: ")
     );
-    assert!(error(json!({"lab": "raft-election", "layout": {"n1": [1]}})).starts_with("layout.n1: is a pair"));
+    assert!(error(json!({"lab": "raft-election", "layout": {"n1": [1]}})).starts_with("layout.n1: expected a pair"));
 }

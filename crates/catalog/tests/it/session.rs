@@ -416,7 +416,7 @@ fn machines_come_and_go_on_the_stage() {
     let mut session = fresh(4);
     session.seek(500_000);
     let error = session.apply(&json!({"do": "crash", "node": "n6"})).unwrap_err().to_string();
-    assert_eq!(error, "node: there is no node \"n6\"; there are n1, n2, n3, n4, n5, c1");
+    assert_eq!(error, "node: unknown node \"n6\"; expected one of n1, n2, n3, n4, n5, c1");
     let add = json!({"do": "add-node", "node": "n6"});
     assert!(session.would_change(&add).unwrap());
     session.apply(&add).unwrap();

@@ -280,8 +280,8 @@ fn what_cannot_be_read_is_named_by_its_line() {
     };
     assert_eq!(said(&format!("{FIVE}something else\n"), 11, "belongs to no event"), 1);
     assert_eq!(said(&format!("not a log\nnor this\n{FIVE}"), 1, "belongs to no event"), 2);
-    assert_eq!(said(&format!("{FIVE}x\nA {{\"A\":three}}\n"), 11, "the clock of A is no JSON"), 1);
-    assert_eq!(said(&format!("{FIVE}x\nA {{\"A\":-3}}\n"), 11, "the clock.A: counts events"), 1);
+    assert_eq!(said(&format!("{FIVE}x\nA {{\"A\":three}}\n"), 11, "the clock of A is not JSON"), 1);
+    assert_eq!(said(&format!("{FIVE}x\nA {{\"A\":-3}}\n"), 11, "the clock.A: expected a whole number of events"), 1);
     assert_eq!(said(&format!("{FIVE}x\nA {{\"A\":2.5}}\n"), 11, "whole number"), 1);
     assert_eq!(said(&format!("{FIVE}x\nA {{\"B\":1}}\n"), 11, "does not count its own events"), 1);
     assert_eq!(said(&format!("{FIVE}x\n {{\"B\":1}}\n"), 11, "has no host"), 1);
@@ -301,7 +301,11 @@ fn what_cannot_be_read_is_named_by_its_line() {
         (FIVE, Some("(?<host>x"), "the regular expression: has no group (?<clock>"),
         (FIVE, Some("(?<host>x)(?<clock>y)(?<event>z"), "the regular expression: cannot be read"),
         (FIVE, Some("(?<host>x)(?<clock>y)(?<event>z)"), "there is no event in the log"),
-        ("(?<host>x)(?<clock>y)(?<event>z)\n=== (?<trace>.*)\n", None, "line 2: separates executions"),
+        (
+            "(?<host>x)(?<clock>y)(?<event>z)\n=== (?<trace>.*)\n",
+            None,
+            "line 2: defines a delimiter between executions",
+        ),
     ] {
         let error = import(text, regex).expect_err(wanted).to_string();
         assert!(error.contains(wanted), "{wanted}: {error}");
@@ -365,10 +369,10 @@ fn clocks_are_compared_and_nonsense_is_not() {
         assert_eq!(shiviz::compare(second, first), Ok(order.reversed()));
     }
     for (first, second, wanted) in [
-        ("A", "{}", "the first clock: is no JSON"),
-        ("{}", "[1]", "the second clock: a clock is written like {\"A\":1}, not as a list"),
-        (r#"{"A":1.5}"#, "{}", "the first clock.A: counts events with a whole number, not with 1.5"),
-        ("{}", r#"{"A":"1"}"#, "the second clock.A: counts events"),
+        ("A", "{}", "the first clock: is not JSON"),
+        ("{}", "[1]", "the second clock: expected an object like {\"A\":1}, found a list"),
+        (r#"{"A":1.5}"#, "{}", "the first clock.A: expected a whole number of events, found 1.5"),
+        ("{}", r#"{"A":"1"}"#, "the second clock.A: expected a whole number of events"),
     ] {
         let error = shiviz::compare(first, second).unwrap_err().to_string();
         assert!(error.contains(wanted), "{error}");

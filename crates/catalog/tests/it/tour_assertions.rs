@@ -35,5 +35,5 @@ fn a_false_assertion_fails_with_its_line_and_the_actual_value() {
 
 #[test]
 fn assertions_need_format_3() {
-    assert!(play(2, "{ metric = 'leaders', is = 1 }").unwrap_err().contains("is new in format 3"));
+    assert!(play(2, "{ metric = 'leaders', is = 1 }").unwrap_err().contains("needs format 3 or later"));
 }

@@ -841,69 +841,85 @@ fn the_guides_example_comes_true() {
 fn what_is_wrong_is_named_by_line_step_and_field() {
     let deep = format!("x = {}1{}", "[".repeat(60), "]".repeat(60));
     let cases: &[(&str, &str, &str)] = &[
-        ("format = 1", "format = 7", "line 1: format: 7 is not known here"),
+        ("format = 1", "format = 7", "line 1: format: unknown format 7; this netsplit reads"),
         ("format = 1\n", "", "line 1: format: is missing"),
         ("format = 1", "format = 1\nformat = 1", "line 2: is not TOML: the key format is given twice"),
-        ("id = \"mine\"", "id = \"Mine!\"", "line 2: id: is made of"),
-        ("title = \"Mine\"", "title = \"\"", "line 3: title: has 0 characters"),
-        ("title = \"Mine\"", "title = \"a\\nb\"", "line 3: title: is one line"),
-        ("title = \"Mine\"", "title = 5", "line 3: title: is a text, not a number"),
+        ("id = \"mine\"", "id = \"Mine!\"", "line 2: id: expected 1 to 64 lowercase letters"),
+        ("title = \"Mine\"", "title = \"\"", "line 3: title: expected 1 to 80 characters, found 0"),
+        ("title = \"Mine\"", "title = \"a\\nb\"", "line 3: title: expected a single line"),
+        ("title = \"Mine\"", "title = 5", "line 3: title: expected a string, found a number"),
         ("title = \"Mine\"", "titel = \"Mine\"", "title: is missing"),
-        ("seed = 1", "seed = 1\ncolour = \"red\"", "line 7: colour: is not a known field"),
+        ("seed = 1", "seed = 1\ncolour = \"red\"", "line 7: colour: unknown field"),
         ("seed = 1", &deep, "line 6: is nested more than 32 levels deep"),
-        ("seed = 1", "seed = -1", "line 6: seed: is a whole number"),
+        ("seed = 1", "seed = -1", "line 6: seed: expected a whole number"),
         ("seed = 1", "seed = 99999999999999999999", "line 6: seed: is too large"),
         ("seed = 1", "seed = 1979-05-27", "line 6: seed: is a date"),
         ("seed = 1", "seed = nan", "line 6: seed: is not a finite number"),
         ("seed = 1", "seed = [1", "is not TOML"),
         ("seed = 1", "[set]\nnodes = 99", "line 7: set.nodes: 99 is out of range"),
-        ("seed = 1", "set = 3", "line 6: set: is a table"),
-        ("seed = 1", "[set]\nnoes = 3", "line 7: set.noes: is not a parameter"),
-        ("seed = 1", "variant = \"x\"", "line 6: variant: raft-election has no variant"),
-        ("lab = \"raft-election\"", "lab = \"raft\"", "line 5: lab: there is no lab"),
+        ("seed = 1", "set = 3", "line 6: set: expected a table"),
+        ("seed = 1", "[set]\nnoes = 3", "line 7: set.noes: unknown parameter"),
+        ("seed = 1", "variant = \"x\"", "line 6: variant: unknown variant"),
+        ("lab = \"raft-election\"", "lab = \"raft\"", "line 5: lab: unknown lab"),
         ("words = \"Two.\"", "", "line 12, step 2: words: is missing"),
-        ("words = \"Two.\"", "words = \"\"\"\nTwo\n*open\"\"\"", "line 13, step 2: words: has a * without its partner"),
+        ("words = \"Two.\"", "words = \"\"\"\nTwo\n*open\"\"\"", "line 13, step 2: words: has an unmatched *"),
         ("words = \"Two.\"", "words = \"a\\u0007b\"", "line 13, step 2: words: has a control character"),
-        ("words = \"Two.\"", "words = \"Two.\"\nwrods = \"\"", "line 14, step 2: wrods: is not a known field"),
-        ("words = \"Two.\"", "words = \"Two.\"\nat = \"100ms\"", "line 14, step 2: at: 100 ms is before 200 ms"),
-        ("words = \"Two.\"", "words = \"Two.\"\nat = \"soon\"", "line 14, step 2: at: is a time like"),
-        ("words = \"Two.\"", "words = \"Two.\"\nat = 3", "line 14, step 2: at: is a text like"),
+        ("words = \"Two.\"", "words = \"Two.\"\nwrods = \"\"", "line 14, step 2: wrods: unknown field"),
+        (
+            "words = \"Two.\"",
+            "words = \"Two.\"\nat = \"100ms\"",
+            "line 14, step 2: at: 100 ms is earlier than a previous step, which begins at 200 ms",
+        ),
+        ("words = \"Two.\"", "words = \"Two.\"\nat = \"soon\"", "line 14, step 2: at: expected a time like"),
+        ("words = \"Two.\"", "words = \"Two.\"\nat = 3", "line 14, step 2: at: expected a string like"),
         ("words = \"Two.\"", "words = \"Two.\"\nat = \"10m\"", "line 14, step 2: at: 10m is too late"),
-        ("words = \"One.\"", "words = \"One.\"\nvariant = \"correct\"", "line 10, step 1: variant: stands above"),
-        ("node = \"n3\"", "node = \"n9\"", "line 14, step 2: do[0].node: there is no node \"n9\""),
+        (
+            "words = \"One.\"",
+            "words = \"One.\"\nvariant = \"correct\"",
+            "line 10, step 1: variant: cannot be set in the first step",
+        ),
+        ("node = \"n3\"", "node = \"n9\"", "line 14, step 2: do[0].node: unknown node \"n9\""),
         ("node = \"n3\"", "node = \"n3\", at = \"1ms\"", "line 14, step 2: do[0].at: is before the step begins"),
-        ("node = \"n3\"", "node = \"n3\", at_us = 1", "line 14, step 2: do[0].at_us: is not a known field"),
-        ("do = \"crash\"", "do = \"explode\"", "line 14, step 2: do[0].do: there is no command \"explode\""),
-        ("{ do = \"crash\", node = \"n3\" }", "5", "line 14, step 2: do[0]: is a table such as"),
+        ("node = \"n3\"", "node = \"n3\", at_us = 1", "line 14, step 2: do[0].at_us: unknown field"),
+        ("do = \"crash\"", "do = \"explode\"", "line 14, step 2: do[0].do: unknown command \"explode\""),
+        ("{ do = \"crash\", node = \"n3\" }", "5", "line 14, step 2: do[0]: expected a table such as"),
         (
             "{ do = \"crash\", node = \"n3\" }",
             "{ do = \"request\", node = \"n1\", op = \"sing\" }",
-            "do[0].op: there is no operation",
+            "do[0].op: unknown operation",
         ),
-        ("highlight = [\"n1\", ", "highlight = [\"n7\", ", "line 15, step 2: highlight[0]: \"n7\" is no node"),
-        ("\"n1-n2\"", "\"n1-n8\"", "line 15, step 2: highlight[1]: there is no node \"n8\""),
-        ("highlight = [", "lens = [\"x-ray\"]\nhighlight = [", "line 15, step 2: lens[0]: there is no lens \"x-ray\""),
-        ("highlight = [\"n1\"", "highlight = [7", "line 15, step 2: highlight[0]: is a name, not a number"),
-        ("speed = 0.05", "speed = 0", "line 16, step 2: speed: is a number from"),
+        (
+            "highlight = [\"n1\", ",
+            "highlight = [\"n7\", ",
+            "line 15, step 2: highlight[0]: unknown name \"n7\"; expected a node",
+        ),
+        ("\"n1-n2\"", "\"n1-n8\"", "line 15, step 2: highlight[1]: unknown node \"n8\""),
+        ("highlight = [", "lens = [\"x-ray\"]\nhighlight = [", "line 15, step 2: lens[0]: unknown lens \"x-ray\""),
+        ("highlight = [\"n1\"", "highlight = [7", "line 15, step 2: highlight[0]: expected a name, found a number"),
+        ("speed = 0.05", "speed = 0", "line 16, step 2: speed: expected a number from"),
         ("speed = 0.05", "speed = inf", "line 16, step 2: speed: is not a finite number"),
-        ("speed = 0.05", "go_on = 1", "line 16, step 2: go_on: is true or false"),
+        ("speed = 0.05", "go_on = 1", "line 16, step 2: go_on: expected true or false"),
         ("note = \"became-leader\", within = \"2s\"", "", "line 17, step 2: wait: takes exactly one of"),
         ("note = \"became-leader\"", "note = \"x\", time = \"1s\"", "line 17, step 2: wait: takes exactly one of"),
         ("note = \"became-leader\"", "note = \"became-king\"", "line 17, step 2: wait: never comes true"),
         ("within = \"2s\"", "within = \"1ms\"", "line 17, step 2: wait: never comes true"),
         (", within = \"2s\"", "", "line 17, step 2: wait.within: is missing"),
-        ("within = \"2s\"", "within = \"2s\", node = \"x\"", "line 17, step 2: wait.node: there is no node \"x\""),
-        ("within = \"2s\"", "within = \"2s\", whithin = 2", "line 17, step 2: wait.whithin: is not a known field"),
+        ("within = \"2s\"", "within = \"2s\", node = \"x\"", "line 17, step 2: wait.node: unknown node \"x\""),
+        ("within = \"2s\"", "within = \"2s\", whithin = 2", "line 17, step 2: wait.whithin: unknown field"),
         (
             "note = \"became-leader\"",
             "property = \"safety\", status = \"holds\"",
-            "wait.property: there is no property \"safety\"",
+            "wait.property: unknown property \"safety\"",
         ),
-        ("note = \"became-leader\"", "property = \"election-safety\", status = \"bad\"", "wait.status: is one of"),
+        (
+            "note = \"became-leader\"",
+            "property = \"election-safety\", status = \"bad\"",
+            "wait.status: unknown status \"bad\"; expected one of",
+        ),
         (
             "note = \"became-leader\", within = \"2s\"",
             "time = \"0s\"",
-            "line 17, step 2: wait.time: is a time above zero",
+            "line 17, step 2: wait.time: expected a time above zero",
         ),
         (
             "note = \"became-leader\", within = \"2s\"",
@@ -972,16 +988,16 @@ fn a_prediction_that_the_run_refutes_is_refused() {
         (
             "\"n1\", field = \"role\", is = \"leader\" }",
             "\"n1\", field = \"role\", is = \"follower\" }",
-            "line 14, step 1: predict.answers: only one may come true, not \"n1\" and \"n3\"",
+            "line 14, step 1: predict.answers: only one answer may come true, but \"n1\" and \"n3\" do",
         ),
-        ("\"n3\", field = \"role\"", "\"n4\", field = \"role\"", "none comes true; \"n3\" is marked as right"),
+        ("\"n3\", field = \"role\"", "\"n4\", field = \"role\"", "no answer comes true; \"n3\" is marked as right"),
         (
             "is = \"leader\" } },\n  { says = \"n3\", when = { node = \"n3\", field = \"role\", is = \"leader\" }, right = true }",
             "is = \"follower\" } },\n  { says = \"n3\", when = { node = \"n3\", field = \"up\", is = false }, right = true }",
             "\"n3\" is marked as right, but \"n1\" comes true",
         ),
-        (", right = true", "", "step 1: predict.answers: have 0 marked `right = true`"),
-        ("format = 2", "format = 1", "step 1: predict: is new in format 2, and this text says format 1"),
+        (", right = true", "", "step 1: predict.answers: expected exactly one answer with `right = true`, found 0"),
+        ("format = 2", "format = 1", "step 1: predict: needs format 2 or later, but the file declares format 1"),
         (wait, "", "step 1: predict: needs a `wait` as well"),
         ("reveal = \"It was n3.\"", "", "step 1: predict.reveal: is missing"),
         (
@@ -990,12 +1006,12 @@ fn a_prediction_that_the_run_refutes_is_refused() {
             "predict.answers[0].when: needs either `is` or a range",
         ),
         ("field = \"role\"", "note = \"x\", field = \"role\"", "predict.answers[0].when: takes exactly one of note,"),
-        ("node = \"n1\"", "node = \"n9\"", "predict.answers[0].when.node: there is no node \"n9\""),
-        ("metric = \"leaders\"", "metric = \"kings\"", "step 2: goal[0].when.metric: there is no metric \"kings\""),
+        ("node = \"n1\"", "node = \"n9\"", "predict.answers[0].when.node: unknown node \"n9\""),
+        ("metric = \"leaders\"", "metric = \"kings\"", "step 2: goal[0].when.metric: unknown metric \"kings\""),
         (
             "at_least = 2",
             "at_least = 7",
-            "step 2: goal[0]: never comes true: that leaders is at least 7 within 1000 ms",
+            "step 2: goal[0]: never comes true: expected that leaders is at least 7 within 1000 ms",
         ),
         (
             "[step.try]\nlabel = \"Show me\"\ndo = [{ do = \"crash\", node = \"n3\" }]",
@@ -1049,19 +1065,19 @@ fn everything_has_a_limit() {
     let head = &GOOD[..GOOD.find("[[step]]").unwrap()];
     let tour = |steps: &str| format!("{head}{steps}");
     assert!(Tour::read(catalog::catalog(), &tour(&step.repeat(40))).is_ok());
-    assert!(problem(&tour(&step.repeat(41))).contains("step: has 41 entries"));
-    assert!(problem(&format!("{head}step = []")).contains("step: has 0 entries"));
+    assert!(problem(&tour(&step.repeat(41))).contains("step: expected 1 to 40 steps, found 41"));
+    assert!(problem(&format!("{head}step = []")).contains("step: expected 1 to 40 steps, found 0"));
     let long = |count: usize| tour(&format!("[[step]]\nwords = \"{}\"\n", "x".repeat(count)));
-    assert!(problem(&long(1_201)).contains("step 1: words: has 1201 characters"));
-    assert!(problem(&format!("#{}", "x".repeat(256 * 1024))).contains("256 KiB are the most"));
+    assert!(problem(&long(1_201)).contains("step 1: words: expected 1 to 1200 characters, found 1201"));
+    assert!(problem(&format!("#{}", "x".repeat(256 * 1024))).contains("the limit is 256 KiB"));
     let commands = |count: usize| {
         let list = "{ do = \"heal-all\" },\n".repeat(count);
         tour(&format!("[[step]]\nwords = \"x\"\ndo = [\n{list}]\n"))
     };
     assert!(Tour::read(catalog::catalog(), &commands(400)).is_ok());
-    assert!(problem(&commands(401)).contains("400 commands at most"));
+    assert!(problem(&commands(401)).contains("too many commands; the limit is 400"));
     let names = format!("[[step]]\nwords = \"x\"\nhighlight = [{}]\n", "\"n1\",".repeat(21));
-    assert!(problem(&tour(&names)).contains("highlight: has 21 names"));
+    assert!(problem(&tour(&names)).contains("highlight: expected at most 20 names, found 21"));
     // A tour that would take too long to play is refused in bounded time.
     let busy = format!(
         "{}\n[set]\nnodes = 9\nheartbeat-ms = 1\nlatency-ms = \"0..1\"\n{}",

@@ -60,9 +60,9 @@ fn unknown_command(error: &Error, root: &Command) -> String {
     } else if let Some(similar) = closest(&name, &command_names(root)) {
         format!("did you mean {similar}?")
     } else {
-        format!("there are {}; try netsplit --help", command_names(root).join(", "))
+        format!("expected one of {}; try netsplit --help", command_names(root).join(", "))
     };
-    format!("there is no command \"{name}\"; {hint}")
+    format!("unknown command \"{name}\"; {hint}")
 }
 
 fn unexpected_argument(error: &Error, command: &str, argument: &str) -> String {
@@ -86,7 +86,7 @@ fn missing_argument(command: &Command, option: &str) -> String {
         && !arg.get_possible_values().is_empty()
     {
         let values: Vec<String> = arg.get_possible_values().iter().map(|value| value.get_name().to_owned()).collect();
-        return format!("{option}: is missing; there are {}", values.join(", "));
+        return format!("{option}: is missing; expected one of {}", values.join(", "));
     }
     match command.get_positionals().next().and_then(|arg| arg.get_help()) {
         Some(help) if long.is_none() => {
@@ -101,11 +101,11 @@ fn missing_argument(command: &Command, option: &str) -> String {
 fn invalid_value(error: &Error, option: &str) -> String {
     let (value, valid) = (context(error, ContextKind::InvalidValue).concat(), context(error, ContextKind::ValidValue));
     let valid: Vec<&str> = valid.iter().map(String::as_str).collect();
-    let choices = if valid.is_empty() { String::new() } else { format!("; there are {}", valid.join(", ")) };
+    let choices = if valid.is_empty() { String::new() } else { format!("; expected one of {}", valid.join(", ")) };
     if value.is_empty() {
         return format!("{option}: its value is missing{choices}");
     }
     let noun = option.trim_matches(['-', '<', '>']).to_lowercase();
     let hint = closest(&value, &valid).map_or(choices, |similar| format!("; did you mean {similar}?"));
-    format!("{option}: there is no {noun} \"{value}\"{hint}")
+    format!("{option}: unknown {noun} \"{value}\"{hint}")
 }

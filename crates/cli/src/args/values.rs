@@ -28,7 +28,7 @@ pub fn within(min: u64, max: u64) -> impl Fn(&str) -> Result<u64, String> + Clon
 pub fn duration(text: &str) -> Result<u64, String> {
     match parse_duration(text) {
         None | Some(0) => Err(format!("takes a time above zero such as 12us, 250ms, 3.2s or 1m, not \"{text}\"")),
-        Some(us) if us > TIME_US_MAX => Err(format!("{text} is too long; a day is the most")),
+        Some(us) if us > TIME_US_MAX => Err(format!("{text} is too long; the limit is one day")),
         Some(us) => Ok(us),
     }
 }

@@ -42,7 +42,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("An election in slow motion", "netsplit render raft-election --frames 150ms..200ms@200 -o raft.gif"),
 ];
 
-const NO_MOMENT: &str = "--at: is missing; it says which moment, such as 3.2s";
+const NO_MOMENT: &str = "--at: is missing; give the time to draw, such as 3.2s";
 
 const THEMES: [(&str, Theme); 2] = [("light", Theme::Light), ("dark", Theme::Dark)];
 
@@ -142,7 +142,7 @@ fn frames(text: &str) -> Result<Frames, String> {
     let (from_us, to_us, rate) = read().ok_or_else(wrong)?;
     let count = ((to_us - from_us) * rate).div_ceil(1_000_000);
     if count > FRAMES_MAX as u64 {
-        return Err(format!("{text} is {count} frames; {FRAMES_MAX} is the most"));
+        return Err(format!("{text} is {count} frames; the limit is {FRAMES_MAX}"));
     }
     Ok(Frames { times_us: (0..count).map(|frame| from_us + frame * 1_000_000 / rate).collect(), rate })
 }
@@ -191,7 +191,9 @@ pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
             }
         }
         (None, Some(_), None) => return Err(Failure::input("-o: is missing; --frames needs a folder, not stdout")),
-        (Some(_), Some(_), _) => return Err(Failure::input("--frames: takes the place of --at; give one of them")),
+        (Some(_), Some(_), _) => {
+            return Err(Failure::input("--frames: cannot be combined with --at; give one of them"));
+        }
         (None, None, _) => return Err(Failure::input(NO_MOMENT)),
     }
     Ok(exit::OK)
@@ -237,11 +239,11 @@ impl Renderer {
     fn new(args: &Args, run: &Run, still: Option<Still>) -> Result<Self, Failure> {
         let subject = Subject::find(run.entry.info, &args.lens).map_err(|error| error.within("--lens"))?;
         if args.json && matches!(subject, Subject::Stage(_)) {
-            return Err(Failure::input("--json: prints a pane as data; --lens says which"));
+            return Err(Failure::input("--json: prints a pane as data; choose the pane with --lens"));
         }
         let is_png = args.format() == Format::Png;
         if args.scale.is_some() && args.format() == Format::Svg {
-            return Err(Failure::input("--scale: is for PNG output or a GIF"));
+            return Err(Failure::input("--scale: applies only to PNG and GIF output"));
         }
         let rasterizer = is_png.then(|| png::Rasterizer::new(args.scale.unwrap_or(2) as f32));
         let mut ask = PaneAsk::default();
@@ -303,7 +305,7 @@ impl Renderer {
             },
             Subject::Pane(info) => {
                 let pane = self.session.whole_pane(catalog::catalog(), info.id, &self.ask);
-                let pane = pane.ok_or_else(|| Failure::Input(format!("--lens: {} cannot be worked out", info.id)))?;
+                let pane = pane.ok_or_else(|| Failure::Input(format!("--lens: {} cannot be computed", info.id)))?;
                 if self.json {
                     return Ok(format!("{}\n", serde_json::json!(pane)));
                 }

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::io::Write;
 
 use clap::ArgMatches;
+use lab::InputError;
 use lab::hashing::{HashKind, Node, jump};
 
 use crate::args::{first_given, values};
@@ -192,7 +193,7 @@ fn read_node(given: &str) -> Result<Node, String> {
             Ok(number) if number <= WEIGHT_MAX && weight.bytes().all(|byte| byte.is_ascii_digit()) => (name, number),
             _ => {
                 let what = format!(
-                    "a weight is a whole number from 0 to {WEIGHT_MAX}, not \"{weight}\" as in \"{given}\"; \
+                    "expected a weight from 0 to {WEIGHT_MAX}, found \"{weight}\" in \"{given}\"; \
                      a name with a port is written {given}:1"
                 );
                 return Err(what);
@@ -203,7 +204,7 @@ fn read_node(given: &str) -> Result<Node, String> {
         && name.len() <= NAME_BYTES_MAX
         && !name.contains(|c: char| c.is_control() || c.is_whitespace());
     if !fits {
-        let what = format!("a name has 1 to {NAME_BYTES_MAX} bytes without blanks, unlike \"{name}\"");
+        let what = format!("expected a name of 1 to {NAME_BYTES_MAX} bytes without spaces, found \"{name}\"");
         return Err(what);
     }
     Ok(Node::new(name, weight))
@@ -236,14 +237,14 @@ impl Request {
 
     fn check(&mut self, matches: &ArgMatches) -> Result<(), Failure> {
         if let Some(option) = first_given(matches, &["buckets", "key_u64"]) {
-            return Err(Failure::input(format!("{option}: is for --algorithm jump")));
+            return Err(Failure::input(format!("{option}: applies only to --algorithm jump")));
         }
         let names: BTreeSet<&str> = self.nodes.iter().map(|node| node.name.as_str()).collect();
         if names.is_empty() {
             return Err(Failure::input("--node: is missing; a ring needs a node"));
         }
         if self.nodes.len() > NODES_MAX {
-            return Err(Failure::input(format!("--node: there are {}; {NODES_MAX} is the most", self.nodes.len())));
+            return Err(InputError::expected("--node", format!("at most {NODES_MAX} nodes"), self.nodes.len()).into());
         }
         if names.len() < self.nodes.len() {
             let twice =
@@ -264,7 +265,7 @@ impl Request {
         if points > POINTS_MAX {
             let hint = self.port_hint().map(|hint| format!(" ({hint})")).unwrap_or_default();
             return Err(Failure::input(format!(
-                "--vnodes: {points} virtual nodes are too many; {POINTS_MAX} is the most{hint}"
+                "--vnodes: {points} virtual nodes are too many; the limit is {POINTS_MAX}{hint}"
             )));
         }
         // A key that is named twice is still one key.
@@ -277,14 +278,14 @@ impl Request {
         let owners = keys * nodes.min(self.replicas as u64);
         if owners > OWNERS_MAX {
             return Err(Failure::input(format!(
-                "--replicas: {keys} keys would have {owners} owners; {OWNERS_MAX} is the most"
+                "--replicas: {keys} keys would have {owners} owners; the limit is {OWNERS_MAX}"
             )));
         }
         if self.algorithm == Algorithm::Rendezvous && keys * nodes > SCORES_MAX {
             let scores = keys * nodes;
             return Err(Failure::input(format!(
                 "--algorithm: rendezvous scores each of {nodes} nodes for each of {keys} keys; {scores} scores are too \
-                 many, {SCORES_MAX} is the most"
+                 many, the limit is {SCORES_MAX}"
             )));
         }
         Ok(())
@@ -293,7 +294,7 @@ impl Request {
     fn check_jump(&mut self, matches: &ArgMatches) -> Result<(), Failure> {
         if let Some(option) = first_given(matches, NODE_OPTIONS) {
             return Err(Failure::input(format!(
-                "{option}: jump has buckets with numbers; it takes --buckets and --key-u64"
+                "{option}: does not apply to jump, which has numbered buckets; use --buckets and --key-u64"
             )));
         }
         if self.buckets == 0 {

@@ -110,7 +110,7 @@ pub fn run(args: &Args, matches: &ArgMatches, out: &mut impl Write) -> Result<u8
 fn measure(source: &str, args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
     let run = RunOptions { seed: None, lab: args.options.clone(), commands: args.commands.clone() }.run(source)?;
     let known = distribution::metric_names(&run)?;
-    let missing = || Failure::input(format!("--metric: is missing; there are {}", known.join(", ")));
+    let missing = || Failure::input(format!("--metric: is missing; expected one of {}", known.join(", ")));
     let metric = args.metric.as_deref().ok_or_else(missing)?;
     let time_us = args.horizon_us.unwrap_or_else(|| default_horizon_us(&run));
     warnings::before_seeds(&run, time_us)?;

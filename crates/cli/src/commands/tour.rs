@@ -84,7 +84,7 @@ fn read(source: &str) -> Result<(&str, String), Failure> {
     } else {
         let known: Vec<_> = catalog::catalog().tours.iter().map(|tour| tour.id).collect();
         let known = alternatives(source, &known);
-        Err(Failure::Input(format!("\"{source}\" is neither a file nor a tour; tours are {known}")))
+        Err(Failure::Input(format!("\"{source}\" is neither a file nor a tour; the tours are {known}")))
     }
 }
 

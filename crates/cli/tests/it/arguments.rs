@@ -48,8 +48,8 @@ fn a_typo_gets_a_suggestion() {
         ("run canery", "did you mean canary?"),
         ("list two-phase-comit", "did you mean two-phase-commit?"),
         // These two lists are too long to print in full.
-        ("run arguments-lab.json", "there are canary, raft-election"),
-        ("tour same-unlucky-peple", "tours are same-unlucky-people, cut-the-leader-off"),
+        ("run arguments-lab.json", "expected one of canary, raft-election"),
+        ("tour same-unlucky-peple", "the tours are same-unlucky-people, cut-the-leader-off"),
         ("tour zzz", " more\n"),
         ("copy site", "npx netsplit copy DIR"),
         ("--port 8000", "npx netsplit"),
@@ -103,5 +103,5 @@ fn completions_offer_commands_options_and_labs() {
     for shell in ["bash", "zsh"] {
         assert!(call(&format!("completions {shell}")).1.contains("raft-election"), "{shell}");
     }
-    refused("completions csh", "there is no shell \"csh\"");
+    refused("completions csh", "unknown shell \"csh\"");
 }

@@ -394,7 +394,7 @@ fn a_field_that_is_there_twice_is_bad_input() {
 fn wrong_usage_is_one_clear_line() {
     for (line, wanted) in [
         ("", "a command is missing"),
-        ("lits", "there is no command \"lits\""),
+        ("lits", "unknown command \"lits\""),
         ("list raft-election paxos", "list does not know what to do with \"paxos\""),
         ("list --seed 1", "list does not take --seed"),
         ("run", "run needs a lab"),
@@ -409,14 +409,14 @@ fn wrong_usage_is_one_clear_line() {
         ("run raft-election --keep-going", "run does not take --keep-going"),
         ("run raft-elections", "neither a lab, nor a link, nor a file"),
         ("replay raft-election", "is a lab"),
-        ("explore raft-elections", "there is no lab \"raft-elections\"; did you mean raft-election?"),
-        ("run raft-election --variant corect", "variant: raft-election has no variant \"corect\""),
-        ("explore raft-election --variant corect", "variant: raft-election has no variant \"corect\""),
-        ("run raft-election --set knodes=3", "set.knodes: is not a parameter of this lab"),
+        ("explore raft-elections", "unknown lab \"raft-elections\"; did you mean raft-election?"),
+        ("run raft-election --variant corect", "variant: unknown variant \"corect\""),
+        ("explore raft-election --variant corect", "variant: unknown variant \"corect\""),
+        ("run raft-election --set knodes=3", "set.knodes: unknown parameter"),
         ("run raft-election --set nodes", "--set: takes key=value"),
         ("run raft-election --set nodes=10", "set.nodes: 10 is out of range; it takes 3 to 9"),
         ("run raft-election --set nodes=2", "set.nodes: 2 is out of range"),
-        ("run raft-election --set nodes=", "set.nodes: takes a whole number"),
+        ("run raft-election --set nodes=", "set.nodes: expected a whole number"),
         ("run raft-election --set latency-ms=15..5", "set.latency-ms: 15..5 is empty"),
         ("run raft-election --set latency-ms=5..99999", "set.latency-ms: 5..99999 is out of range"),
         ("run raft-election --seed x", "--seed: takes a whole number"),
@@ -430,7 +430,7 @@ fn wrong_usage_is_one_clear_line() {
         ("run raft-election --for -1s", "--for: takes a time"),
         ("run raft-election --for 1.5us", "--for: takes a time"),
         ("run raft-election --for 0.0000001s", "--for: takes a time"),
-        ("run raft-election --for 1441m", "a day is the most"),
+        ("run raft-election --for 1441m", "the limit is one day"),
         ("run raft-election --for 99999999999999999999s", "--for: takes a time"),
         ("run raft-election --digests 0", "--digests: takes a whole number above zero"),
         ("run raft-election --digests x", "--digests: takes a whole number"),
@@ -446,13 +446,13 @@ fn wrong_usage_is_one_clear_line() {
         ("explore raft-election --shard 2", "--shard: takes k/n"),
         ("explore raft-election --for 3s", "explore does not take --for"),
         ("trace", "trace needs a lab"),
-        ("trace raft-election", "--format: is missing; there are jsonl, shiviz, mermaid"),
-        ("trace raft-election --format csv", "--format: there is no format \"csv\""),
+        ("trace raft-election", "--format: is missing; expected one of jsonl, shiviz, mermaid"),
+        ("trace raft-election --format csv", "--format: unknown format \"csv\""),
         ("trace raft-election --format jsonl --json", "trace does not take --json"),
         ("run raft-election --format jsonl", "run does not take --format"),
         ("explore raft-election --seed 3", "explore does not take --seed"),
-        ("explore v1.AAAA", "there is no lab"),
-        ("run #v9.AAAA", "links that are known here start with v1."),
+        ("explore v1.AAAA", "unknown lab"),
+        ("run #v9.AAAA", "expected the prefix \"v1.\", found \"v9\""),
         ("run v1.%%%", "link: is damaged"),
         ("run https://example.org/", "no part after #"),
         ("run v1.AAAA --seed 3", "a recorded run does not take --seed"),
@@ -474,36 +474,28 @@ fn what_is_wrong_with_a_file_of_commands_is_named_by_index_and_field() {
         (
             "node",
             r#"[{"at_us":1,"do":"heal-all"},{"at_us":2,"do":"crash","node":"n9"}]"#,
-            "commands[1].node: there is no node \"n9\"",
+            "commands[1].node: unknown node \"n9\"",
         ),
         ("syntax", r#"[{"at_us":1,]"#, "not JSON"),
         ("empty", "", "not JSON"),
-        ("object", "{}", "commands: is a list, not an object"),
-        ("many", many.as_str(), "commands: has 10001 entries; 10000 are the most"),
+        ("object", "{}", "commands: expected a list, found an object"),
+        ("many", many.as_str(), "commands: expected at most 10000 entries, found 10001"),
         (
             "unordered",
             r#"[{"at_us":5,"do":"heal-all"},{"at_us":4,"do":"heal-all"}]"#,
-            "commands[1].at_us: 4 µs is before",
+            "commands[1].at_us: 4 µs is earlier than",
         ),
-        ("field", r#"[{"at_us":5,"do":"heal-all","nodes":3}]"#, "commands[0].nodes: is not a known field"),
-        ("do", r#"[{"at_us":5,"do":"explode"}]"#, "commands[0].do: there is no command \"explode\""),
+        ("field", r#"[{"at_us":5,"do":"heal-all","nodes":3}]"#, "commands[0].nodes: unknown field"),
+        ("do", r#"[{"at_us":5,"do":"explode"}]"#, "commands[0].do: unknown command \"explode\""),
         ("time", r#"[{"do":"heal-all"}]"#, "commands[0].at_us: is missing"),
         (
             "early",
             r#"[{"at_us":1,"do":"crash","node":"n6"},{"at_us":2,"do":"add-node","node":"n6"}]"#,
-            "commands[0].node: there is no node \"n6\"; there are n1, n2, n3, n4, n5",
+            "commands[0].node: unknown node \"n6\"; expected one of n1, n2, n3, n4, n5",
         ),
         ("live", r#"[{"at_us":1,"do":"set","key":"nodes","value":3}]"#, "commands[0].key: "),
-        (
-            "op",
-            r#"[{"at_us":5,"do":"request","node":"n1","op":"sing"}]"#,
-            "commands[0].op: there is no operation \"sing\"",
-        ),
-        (
-            "lines",
-            "[{\"at_us\":1,\"do\":\"crash\",\"node\":\"n\\n1\\u001b[2J\"}]",
-            "commands[0].node: there is no node",
-        ),
+        ("op", r#"[{"at_us":5,"do":"request","node":"n1","op":"sing"}]"#, "commands[0].op: unknown operation \"sing\""),
+        ("lines", "[{\"at_us\":1,\"do\":\"crash\",\"node\":\"n\\n1\\u001b[2J\"}]", "commands[0].node: unknown node"),
     ] {
         let path = file(&format!("commands-{name}.json"), contents);
         refused(binary().args(["run", "raft-election", "--commands", &path]), wanted);
@@ -529,7 +521,7 @@ fn what_cannot_be_read_is_said() {
     refused(binary().args(["replay", &file("no-end.json", r#"{"lab":"raft-election"}"#)]), "end: is missing");
     refused(
         binary().args(["run", &file("colour.json", r#"{"lab":"raft-election","colour":1}"#)]),
-        "colour: is not a known field",
+        "colour: unknown field",
     );
     let whole = session::link::encode(&session::Run::of_lab(catalog::catalog(), "raft-election").unwrap()).unwrap();
     refused(binary().args(["run", &whole[..whole.len() / 2]]), "was it copied whole?");
@@ -539,7 +531,7 @@ fn what_cannot_be_read_is_said() {
         std::fs::read_to_string(path).unwrap()
     };
     refused(binary().args(["run", &corpus("bomb-of-spaces")]), "more than 256 KiB");
-    refused(binary().args(["replay", &corpus("unknown-field-with-breaks")]), "is not a known field");
+    refused(binary().args(["replay", &corpus("unknown-field-with-breaks")]), "unknown field");
 }
 
 #[cfg(unix)]
@@ -828,16 +820,16 @@ fn render_says_what_is_wrong() {
         ("render raft-election --at 25h", "--at: "),
         ("render raft-election --at 2000m", "--at: 2000m is too long"),
         ("render raft-election --at 5s --for 2s", "--at: 5s lies beyond the end of the run that --for sets"),
-        ("render raft-election --at 1s --theme blue", "--theme: there is no theme \"blue\"; there are light, dark"),
+        ("render raft-election --at 1s --theme blue", "--theme: unknown theme \"blue\"; expected one of light, dark"),
         (
             "render raft-election --at 1s --lens ring",
-            "--lens: \"ring\" cannot be drawn here; stage, network, space-time, states, log, history can",
+            "--lens: \"ring\" cannot be drawn here; expected one of stage, network, space-time, states, log, history",
         ),
         (
             "render raft-log --at 1s --lens ring",
-            "--lens: \"ring\" cannot be drawn here; stage, network, space-time, log, progress, states, history can",
+            "--lens: \"ring\" cannot be drawn here; expected one of stage, network, space-time, log, progress, states, history",
         ),
-        ("render raft-election --at 1s --json", "--json: prints a pane as data; --lens says which"),
+        ("render raft-election --at 1s --json", "--json: prints a pane as data; choose the pane with --lens"),
         ("render raft-election --at 1s --at 2s", "--at is given twice"),
         ("render raft-election --at 1s -o a.svg -o b.svg", "--output is given twice"),
         ("render raft-election --at 1s -o /nowhere/at/all.svg", "-o: /nowhere/at/all.svg: "),
@@ -870,10 +862,10 @@ fn tours_are_read_checked_and_made_links() {
     assert!(link.out.starts_with("#tour1.") && link.out.lines().count() == 1, "{}", link.out);
     assert_eq!(finish(&mut tour("--check")).code, 0);
     file("at = \"soon\"\n");
-    refused(&mut tour(""), "mine.toml: line 8, step 1: at: is a time like");
+    refused(&mut tour(""), "mine.toml: line 8, step 1: at: expected a time like");
     file("wait = { note = \"became-king\", within = \"1s\" }\n");
     refused(&mut tour("--check"), "mine.toml: line 8, step 1: wait: never comes true");
-    refused(binary().args(["tour", "no-such-tour"]), "neither a file nor a tour; tours are cut-the-leader-off");
+    refused(binary().args(["tour", "no-such-tour"]), "neither a file nor a tour; the tours are cut-the-leader-off");
     refused(binary().arg("tour"), "tour needs a file");
     refused(binary().args(["tour", "cut-the-leader-off", "--json"]), "tour does not take --json");
     refused(binary().args(["list", "--check"]), "list does not take --check");

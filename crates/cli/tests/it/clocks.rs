@@ -143,7 +143,7 @@ fn diagrams_for_mermaid_say_when_they_stop() {
         code == 0 && out.len() < 50_000 && err.contains("messages and notes out; --for ends the run sooner"),
         "{err}"
     );
-    refused(&["trace", "raft-log", "--format", "dot"], "there are jsonl, shiviz, mermaid");
+    refused(&["trace", "raft-log", "--format", "dot"], "expected one of jsonl, shiviz, mermaid");
 }
 
 #[test]

@@ -24,12 +24,12 @@ fn a_history_is_linearizable_or_not_or_too_hard() {
     assert!(call(check).1.contains(&lines[1]));
     refused("check-history", "needs a file");
     assert!(call("check-history history.jsonl").1.contains("Nothing had written 5"));
-    refused("check-history history.jsonl --model map", "there is no model \"map\"; there are register, ");
+    refused("check-history history.jsonl --model map", "unknown model \"map\"; expected one of register, ");
     refused("check-history history.jsonl --model mutex", "history.jsonl: line 1: f: ");
     refused("check-history history.jsonl --model set", "looks like a counter");
     write("set.txt", "0 :invoke :read nil\n0 :ok :read []");
     refused("check-history set.txt --model set --init 1", "--init: must be a list");
-    refused(&format!("{check} --format csv"), "there is no format \"csv\"");
+    refused(&format!("{check} --format csv"), "unknown format \"csv\"");
 }
 
 #[test]

@@ -87,7 +87,7 @@ fn each_message_names_the_cause() {
         ("ring --node a --key k\u{1b}[2J", 0, "k\\u001b[2J  a"),
         ("trace vector-clocks --commands text-mermaid.json --for 5s --format mermaid", 0, "#37;#37;{init"),
         ("run Paxos --seed 3", 2, "\"Paxos\" is neither a lab, nor a link, nor a file; did you mean paxos?"),
-        ("run ?lab=paxos&seed=x", 2, "address: seed: is a whole number"),
+        ("run ?lab=paxos&seed=x", 2, "address: seed: expected a whole number"),
         ("tour tour-stars.toml", 0, "2 * f + 1 servers, liars 3 * f + 1"),
     ] {
         let (got, out, err) = in_folder(line);
@@ -116,7 +116,7 @@ fn the_output_of_run_and_explore_is_replayed() {
     let first: Value = serde_json::from_str(found.lines().next().unwrap()).unwrap();
     assert_eq!((code, &data("replay inputs-found.jsonl", 1)["seed"]), (1, &first["seed"]));
     write("inputs-none.jsonl", found.lines().last().unwrap());
-    refused("replay inputs-none.jsonl", "has no run of a violation");
+    refused("replay inputs-none.jsonl", "the search found no violation");
 }
 
 #[test]

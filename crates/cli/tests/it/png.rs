@@ -30,7 +30,7 @@ fn the_format_can_be_named() {
     assert!(fs::read(folder.join("0000.png")).unwrap() == piped);
     assert_eq!(call(&format!("{RENDER} --format svg -o png-format/b.png")).0, 0);
     assert_eq!(fs::read_to_string(folder.join("b.png")).unwrap(), call(RENDER).1);
-    refused(&format!("{RENDER} --scale 3"), "--scale: is for PNG output");
+    refused(&format!("{RENDER} --scale 3"), "--scale: applies only to PNG and GIF output");
 }
 
 #[test]

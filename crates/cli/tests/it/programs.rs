@@ -114,8 +114,8 @@ fn bad_flags_and_programs_are_refused() {
     for (flags, words) in [
         ("--bin unusable-node/node", "chmod +x"),
         ("--bin unusable-node/missing", "--bin: cannot start unusable-node/missing"),
-        ("--bin x -w gossip", "there are echo, "),
-        ("--bin x --concurrency 100n", "that is 500 clients"),
+        ("--bin x -w gossip", "expected one of echo, "),
+        ("--bin x --concurrency 100n", "clients, found 500"),
         ("--bin x --nodes a,../b", "\"../b\" is not made of"),
         ("--bin x --nodes a,c1", "\"c1\" is the name of a client"),
         ("--bin x --time-limit NaN", "takes a number of seconds"),

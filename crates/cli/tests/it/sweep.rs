@@ -18,7 +18,7 @@ fn the_figures_are_those_of_single_runs() {
     assert!((report["mean"].as_f64().unwrap() * 21.0 - values.iter().sum::<u64>() as f64).abs() < 1e-6);
     let histogram: Value = values.chunk_by(u64::eq).map(|same| json!([same[0], same.len()])).collect();
     assert_eq!([&report["histogram"], &report["n"], &report["seeds"]], [&histogram, &json!(21), &json!("3..24")]);
-    refused("sweep raft-election --metric speed", "has no metric \"speed\"; it has elections");
+    refused("sweep raft-election --metric speed", "unknown metric \"speed\"; expected one of elections");
     refused("sweep raft-election", "--metric: is missing");
 }
 
@@ -45,7 +45,7 @@ fn merged_shards_equal_one_run() {
 #[test]
 fn a_merge_refuses_a_metric_that_the_lab_lacks() {
     write("shard-metric", &call(&format!("{SWEEP} --json")).1.replace("first-leader-ms", "speed"));
-    refused("sweep --merge shard-metric", "shard-metric: line 1: metric: raft-election has no metric \"speed\"");
+    refused("sweep --merge shard-metric", "shard-metric: line 1: metric: unknown metric \"speed\"");
 }
 
 #[test]
@@ -96,6 +96,9 @@ fn experiments_are_read_strictly() {
         let error = read(&file.text.replace("\"label\"", "\"colour\": 1, \"label\"")).unwrap_err().to_string();
         assert!(error.starts_with("plots[0].curves[0]") && error.contains("colour"), "{error}");
     }
-    refused("sweep raft-election --experiment figure-17", "has no experiment \"figure-17\"; it has figure-16");
+    refused(
+        "sweep raft-election --experiment figure-17",
+        "unknown experiment \"figure-17\"; expected one of figure-16",
+    );
     refused("sweep raft-election --experiment figure-16 --seeds 0..5", "takes only a lab, --jobs and --json");
 }

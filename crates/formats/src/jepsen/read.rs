@@ -96,7 +96,8 @@ impl Pairing {
     fn add(&mut self, line: usize, entry: Value) -> Result<(), InputError> {
         let refuse = |problem: String| Err(at_line(line, problem));
         let Value::Object(mut entry) = entry else {
-            return refuse(format!("an operation has process, type, f and value; this is {}", json::kind_of(&entry)));
+            let expected = "an operation with process, type, f and value";
+            return Err(InputError::expected(format!("line {line}"), expected, json::kind_of(&entry)));
         };
         let [value, key, time] = ["value", "key", "time"].map(|name| take(&mut entry, name));
         // Elle's histories may leave out the process and the function.

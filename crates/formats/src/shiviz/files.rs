@@ -44,7 +44,7 @@ pub struct Log {
 pub fn import(text: &str, regex: Option<&str>) -> Result<Imported, InputError> {
     let source = Source::new("", text);
     if regex.is_none() && Header::of(&source.text).delimiter.is_some() {
-        let problem = "separates executions; a log with several is not read, take them apart";
+        let problem = "defines a delimiter between executions, but only one execution can be read; split the log";
         return Err(InputError::new("line 2", problem));
     }
     Ok(read_sources(&[source], regex, None)?.executions.swap_remove(0).log)

@@ -240,7 +240,7 @@ impl Reader {
             return Err(InputError::new("", "has another host and clock in place of the event's text"));
         }
         // TLA+ escapes its quotes with backslashes.
-        let problem = format!("the clock of {host} is no JSON");
+        let problem = format!("the clock of {host} is not JSON");
         let value = parse(clock.as_bytes(), &problem)
             .or_else(|error| parse(clock.replace("\\\"", "\"").as_bytes(), "").map_err(|_| error))?;
         let number = self.hosts.number(host)?;

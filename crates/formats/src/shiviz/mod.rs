@@ -38,7 +38,7 @@ pub fn compare(first: &str, second: &str) -> Result<Order, InputError> {
     let are_lists = is_list(first) && is_list(second);
     let mut hosts = Hosts::default();
     let mut read = |text: &str, which: &str| -> Result<VectorClock, InputError> {
-        let problem = "is no JSON; a clock is written like {\"A\":1}";
+        let problem = "is not JSON; expected a clock like {\"A\":1}";
         let value = lab::json::parse(text.as_bytes(), problem).map_err(|error| error.within(which))?;
         let value = match value {
             Value::Array(counts) if are_lists => {
@@ -75,8 +75,7 @@ impl Hosts {
 
     fn clock(&mut self, value: &Value) -> Result<VectorClock, InputError> {
         let Value::Object(map) = value else {
-            let problem = format!("a clock is written like {{\"A\":1}}, not as {}", kind_of(value));
-            return Err(InputError::new("", problem));
+            return Err(InputError::expected("", "an object like {\"A\":1}", kind_of(value)));
         };
         self.entries(map)
     }
@@ -84,9 +83,8 @@ impl Hosts {
     fn entries(&mut self, map: &Map<String, Value>) -> Result<VectorClock, InputError> {
         let mut entries = Vec::with_capacity(map.len());
         for (name, count) in map {
-            let count = count.as_u64().ok_or_else(|| {
-                InputError::new(name.as_str(), format!("counts events with a whole number, not with {count}"))
-            })?;
+            let count =
+                count.as_u64().ok_or_else(|| InputError::expected(name.as_str(), "a whole number of events", count))?;
             entries.push((self.number(name)?, count));
         }
         Ok(VectorClock::of(entries))

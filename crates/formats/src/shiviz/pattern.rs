@@ -49,7 +49,10 @@ impl<'a> Header<'a> {
 pub(super) fn compile(pattern: &str) -> Result<Regex, InputError> {
     for name in ["host", "clock", "event"] {
         if !pattern.contains(&format!("(?<{name}>")) && !pattern.contains(&format!("(?P<{name}>")) {
-            return Err(InputError::new("", format!("has no group (?<{name}>…); it takes host, clock and event")));
+            return Err(InputError::new(
+                "",
+                format!("has no group (?<{name}>…); it needs the groups host, clock and event"),
+            ));
         }
     }
     // Without the anchor, the empty rest of a clock's line would match as an event whenever the

@@ -94,7 +94,7 @@ fn check_shape(operation: &Operation, object: Object) -> Result<(), Malformed> {
         }
         ("cas", _) if operation.is_relevant() => call.pair("[from, to]").map(drop),
         ("enqueue", _) if operation.is_relevant() && call.value.is_null() => {
-            Err(Malformed::at(call.line, "value: null stands for an empty queue"))
+            Err(Malformed::at(call.line, "value: cannot enqueue null, which stands for an empty queue"))
         }
         _ => Ok(()),
     }

@@ -4,11 +4,13 @@
 mod named;
 mod request;
 
+use std::fmt::Display;
+
 use serde_json::{Map, Value, json};
 use sim::clock::DRIFT_PPM_MAX;
 use sim::{Command, MessageId, Named, NodeId, ParamKey, Stamped};
 
-use crate::error::{InputError, alternatives};
+use crate::error::{InputError, Quoted};
 use crate::info::LabInfo;
 use crate::json::{Fields, check_depth, kind_of, whole};
 use crate::names::Names;
@@ -33,6 +35,29 @@ const PPM_MAX: u64 = 1_000_000;
 const OFFSET_US_MAX: i64 = TIME_US_MAX as i64;
 const SPAN_US_MAX: u64 = 3_600 * 1_000_000;
 const BANDWIDTH_BPS_MAX: u64 = 1_000_000_000_000;
+
+/// The valid values of a command's `do` field.
+const COMMAND_WORDS: &[&str] = &[
+    "request",
+    "crash",
+    "restart",
+    "pause",
+    "resume",
+    "cut",
+    "heal",
+    "partition",
+    "heal-all",
+    "link",
+    "hold",
+    "release",
+    "message",
+    "clock",
+    "disk",
+    "add-node",
+    "remove-node",
+    "set",
+    "move",
+];
 
 /// The names that commands may use: current and former machines, and the lab's parameters.
 #[derive(Clone, Debug)]
@@ -83,7 +108,7 @@ impl Roster {
         found.ok_or_else(|| {
             let known = self.known.iter().zip(0u32..).filter(|(known, _)| **known);
             let known: Vec<&str> = known.map(|(_, index)| self.names.of(NodeId(index))).collect();
-            InputError::new("", format!("there is no node \"{name}\"; there are {}", alternatives(name, &known)))
+            InputError::unknown("", "node", name, &known)
         })
     }
 
@@ -133,10 +158,10 @@ pub fn read_commands<Op>(
     check_depth(value).map_err(|error| error.within("commands"))?;
     let mut roster = roster.clone();
     let Value::Array(items) = value else {
-        return Err(InputError::new("commands", format!("is a list, not {}", kind_of(value))));
+        return Err(InputError::expected("commands", "a list", kind_of(value)));
     };
     if items.len() > COMMANDS_MAX {
-        return Err(InputError::new("commands", format!("has {} entries; {COMMANDS_MAX} are the most", items.len())));
+        return Err(InputError::expected("commands", format!("at most {COMMANDS_MAX} entries"), items.len()));
     }
     let mut commands: Vec<Stamped<Op>> = Vec::with_capacity(items.len());
     for (index, item) in items.iter().enumerate() {
@@ -145,7 +170,7 @@ pub fn read_commands<Op>(
         if let Some(before) = commands.last()
             && stamped.at_us < before.at_us
         {
-            let problem = format!("{} µs is before the command above, at {} µs", stamped.at_us, before.at_us);
+            let problem = format!("{} µs is earlier than the previous command, at {} µs", stamped.at_us, before.at_us);
             return Err(InputError::new(format!("{place}.at_us"), problem));
         }
         if let Command::AddNode(node) = stamped.command {
@@ -166,12 +191,12 @@ fn read_stamped<Op>(
         (Some(at_us), None) => at_us,
         (None, Some(Value::String(text))) => parse_duration(text)
             .filter(|&at_us| at_us <= TIME_US_MAX)
-            .ok_or_else(|| InputError::new("at", format!("is a time like 12us, 250ms, 3.2s or 1m, not \"{text}\"")))?,
+            .ok_or_else(|| InputError::expected("at", "a time like 12us, 250ms, 3.2s or 1m", Quoted(text)))?,
         (None, Some(other)) => {
-            return Err(InputError::new("at", format!("is a text like 250ms, not {}", kind_of(other))));
+            return Err(InputError::expected("at", "a string like \"250ms\"", kind_of(other)));
         }
         (None, None) => return Err(InputError::new("at_us", "is missing")),
-        (Some(_), Some(_)) => return Err(InputError::new("at", "is given together with at_us; one of them is enough")),
+        (Some(_), Some(_)) => return Err(InputError::new("at", "cannot be combined with at_us; remove one of them")),
     };
     let after = fields.whole("after", u64::from(u32::MAX))?.unwrap_or(0) as u32;
     let command = read_command(&mut fields, roster, op)?;
@@ -247,8 +272,11 @@ fn read_command<Op>(
                 "duplicate" => MessageAct::Duplicate,
                 "deliver" => MessageAct::Deliver,
                 other => {
-                    let problem = format!("is drop, hold, release, duplicate or deliver, not \"{other}\"");
-                    return Err(InputError::new("act", problem));
+                    return Err(InputError::expected(
+                        "act",
+                        "drop, hold, release, duplicate or deliver",
+                        Quoted(other),
+                    ));
                 }
             };
             Command::Message { id, act }
@@ -268,8 +296,11 @@ fn read_command<Op>(
                 "slow" => DiskMode::Slow,
                 "full" => DiskMode::Full,
                 other => {
-                    let problem = format!("is normal, lose-unsynced, torn, slow or full, not \"{other}\"");
-                    return Err(InputError::new("mode", problem));
+                    return Err(InputError::expected(
+                        "mode",
+                        "normal, lose-unsynced, torn, slow or full",
+                        Quoted(other),
+                    ));
                 }
             };
             Command::Disk { node, mode, sync_us: span_field(fields, "sync_us")? }
@@ -297,13 +328,7 @@ fn read_command<Op>(
             };
             Command::Move { node, x: axis("x")?, y: axis("y")? }
         }
-        other => {
-            let problem = format!(
-                "there is no command \"{other}\"; there are request, crash, restart, pause, resume, cut, heal, \
-                 partition, heal-all, link, hold, release, message, clock, disk, add-node, remove-node, set, move"
-            );
-            return Err(InputError::new("do", problem));
-        }
+        other => return Err(InputError::unknown("do", "command", other, COMMAND_WORDS)),
     })
 }
 
@@ -321,7 +346,7 @@ fn link_fields(fields: &mut Fields<'_>, roster: &Roster) -> Result<(NodeId, Node
 
 fn check_ends(from: NodeId, to: NodeId) -> Result<(), InputError> {
     if from == to {
-        return Err(InputError::new("to", "is the same node as from; a link joins two"));
+        return Err(InputError::new("to", "is the same node as `from`; a link needs two different nodes"));
     }
     Ok(())
 }
@@ -330,16 +355,15 @@ fn groups_field(fields: &mut Fields<'_>, roster: &Roster) -> Result<Vec<Vec<Node
     let value = fields.need("groups")?;
     let list = |value: &Value, place: &str| match value {
         Value::Array(items) => Ok(items.clone()),
-        other => Err(InputError::new(place, format!("is a list, not {}", kind_of(other)))),
+        other => Err(InputError::expected(place, "a list", kind_of(other))),
     };
     let mut groups: Vec<Vec<NodeId>> = Vec::new();
     for (index, group) in list(value, "groups")?.iter().enumerate() {
         let place = format!("groups[{index}]");
         groups.push(Vec::new());
         for name in list(group, &place)? {
-            let name = name
-                .as_str()
-                .ok_or_else(|| InputError::new(place.as_str(), format!("lists names, not {}", kind_of(&name))))?;
+            let name =
+                name.as_str().ok_or_else(|| InputError::expected(place.as_str(), "a node name", kind_of(&name)))?;
             add_to_group(&mut groups, index, name, roster)?;
         }
     }
@@ -351,7 +375,7 @@ fn add_to_group(groups: &mut [Vec<NodeId>], index: usize, name: &str, roster: &R
     let place = format!("groups[{index}]");
     let node = roster.find(name).map_err(|error| error.within(&place))?;
     if groups.iter().any(|group| group.contains(&node)) {
-        return Err(InputError::new(place, format!("names {name} a second time")));
+        return Err(InputError::new(place, format!("{name} is listed twice")));
     }
     groups[index].push(node);
     Ok(())
@@ -359,14 +383,14 @@ fn add_to_group(groups: &mut [Vec<NodeId>], index: usize, name: &str, roster: &R
 
 /// Reads a duration or a range of durations, in µs.
 fn span_field(fields: &mut Fields<'_>, key: &'static str) -> Result<Option<(u64, u64)>, InputError> {
-    let wrong = || span_error(key);
-    let range = match fields.get(key) {
-        None => return Ok(None),
-        Some(Value::String(text)) => {
+    let Some(value) = fields.get(key) else { return Ok(None) };
+    let wrong = || span_error(key, value);
+    let range = match value {
+        Value::String(text) => {
             let (low, high) = text.split_once("..").unwrap_or((text, text));
             low.parse::<u64>().ok().zip(high.parse::<u64>().ok()).ok_or_else(wrong)?
         }
-        Some(value) => {
+        _ => {
             let number = whole(value, SPAN_US_MAX).map_err(|_| wrong())?;
             (number, number)
         }
@@ -376,13 +400,16 @@ fn span_field(fields: &mut Fields<'_>, key: &'static str) -> Result<Option<(u64,
 
 fn check_span(key: &str, span: Option<(u64, u64)>) -> Result<Option<(u64, u64)>, InputError> {
     match span {
-        Some((low, high)) if low > high || high > SPAN_US_MAX => Err(span_error(key)),
+        Some((low, high)) if low > high || high > SPAN_US_MAX => {
+            Err(span_error(key, Quoted(&format!("{low}..{high}"))))
+        }
         _ => Ok(span),
     }
 }
 
-fn span_error(key: &str) -> InputError {
-    InputError::new(key, format!("is a number of µs or a range like \"5000..15000\", at most {SPAN_US_MAX}"))
+fn span_error(key: &str, found: impl Display) -> InputError {
+    let expected = format!("a number of µs or a range like \"5000..15000\", at most {SPAN_US_MAX}");
+    InputError::expected(key, expected, found)
 }
 
 /// Serializes a command with its time. `names` must include every machine that the run adds.
@@ -524,7 +551,7 @@ pub fn write_message_id(id: MessageId, names: &Names) -> String {
 }
 
 fn read_message_id(text: &str, roster: &Roster) -> Result<MessageId, InputError> {
-    let wrong = || InputError::new("", format!("is a message like n1>n2#17, not \"{text}\""));
+    let wrong = || InputError::expected("", "a message id like n1>n2#17", Quoted(text));
     let (from, rest) = text.split_once('>').ok_or_else(wrong)?;
     let (to, rest) = rest.split_once('#').ok_or_else(wrong)?;
     let (number, copy) = rest.split_once('.').unwrap_or((rest, "0"));
@@ -589,7 +616,7 @@ mod tests {
 
     fn read(value: &Value) -> Result<Vec<Stamped<String>>, InputError> {
         read_commands(value, &Roster::new(&names(), &INFO), |op| {
-            op.as_str().map(str::to_owned).ok_or_else(|| InputError::new("", "is a text"))
+            op.as_str().map(str::to_owned).ok_or_else(|| InputError::expected("", "a string", kind_of(op)))
         })
     }
 
@@ -642,47 +669,47 @@ mod tests {
         let error = |command: Value| read(&json!([{"at_us": 0, "do": "heal-all"}, command])).unwrap_err().to_string();
         assert_eq!(
             error(json!({"at_us": 1, "do": "crash", "node": "n9"})),
-            "commands[1].node: there is no node \"n9\"; there are n1, n2, n3"
+            "commands[1].node: unknown node \"n9\"; expected one of n1, n2, n3"
         );
         assert_eq!(error(json!({"do": "heal-all"})), "commands[1].at_us: is missing");
         assert_eq!(
             error(json!({"at_us": 1, "do": "crash", "node": "n1", "nodes": 3})),
-            "commands[1].nodes: is not a known field; known are at_us, at, after, do, node"
+            "commands[1].nodes: unknown field; expected one of at_us, at, after, do, node"
         );
-        assert_eq!(error(json!(7)), "commands[1]: a command is an object, not a number");
+        assert_eq!(error(json!(7)), "commands[1]: expected a command (an object), found a number");
         assert_eq!(
             error(json!({"at_us": 1, "do": "cut", "from": "n1", "to": "n1"})),
-            "commands[1].to: is the same node as from; a link joins two"
+            "commands[1].to: is the same node as `from`; a link needs two different nodes"
         );
         assert_eq!(
             error(json!({"at_us": 1, "do": "partition", "groups": [["n1"], ["n1"]]})),
-            "commands[1].groups[1]: names n1 a second time"
+            "commands[1].groups[1]: n1 is listed twice"
         );
         assert_eq!(
             error(json!({"at": "soon", "do": "heal-all"})),
-            "commands[1].at: is a time like 12us, 250ms, 3.2s or 1m, not \"soon\""
+            "commands[1].at: expected a time like 12us, 250ms, 3.2s or 1m, found \"soon\""
         );
         assert_eq!(
             error(json!({"at_us": 1, "do": "message", "id": "n1-n2", "act": "drop"})),
-            "commands[1].id: is a message like n1>n2#17, not \"n1-n2\""
+            "commands[1].id: expected a message id like n1>n2#17, found \"n1-n2\""
         );
+        assert!(error(json!({"at_us": 1, "do": "explode"})).starts_with("commands[1].do: unknown command \"explode\""));
         assert!(
-            error(json!({"at_us": 1, "do": "explode"})).starts_with("commands[1].do: there is no command \"explode\"")
+            error(json!({"at_us": -1, "do": "heal-all"})).starts_with("commands[1].at_us: expected a whole number")
         );
-        assert!(error(json!({"at_us": -1, "do": "heal-all"})).starts_with("commands[1].at_us: is a whole number"));
         for (command, wanted) in [
-            (json!({"do": "crash", "node": "n4"}), "node: there is no node \"n4\"; there are n1, n2, n3"),
+            (json!({"do": "crash", "node": "n4"}), "node: unknown node \"n4\"; expected one of n1, n2, n3"),
             (
                 json!({"do": "add-node", "node": "n204"}),
                 "node: \"n204\" is not a valid name for a new node; use n4 to n203",
             ),
             (json!({"do": "add-node"}), "node: is missing"),
-            (json!({"do": "remove-node", "node": "n4"}), "node: there is no node \"n4\""),
+            (json!({"do": "remove-node", "node": "n4"}), "node: unknown node \"n4\""),
             (
                 json!({"do": "set", "key": "nodes", "value": 4}),
-                "key: nodes cannot be changed while it runs; latency-ms can",
+                "key: nodes cannot be changed during a run; expected one of latency-ms",
             ),
-            (json!({"do": "set", "key": "colour", "value": 4}), "key: there is no parameter \"colour\""),
+            (json!({"do": "set", "key": "colour", "value": 4}), "key: unknown parameter \"colour\""),
             (
                 json!({"do": "set", "key": "latency-ms", "value": 1_001}),
                 "value: 1001 is out of range; it takes 0 to 1000 ms",
@@ -691,21 +718,27 @@ mod tests {
             (json!({"do": "move", "node": "n1", "x": 1}), "y: is missing"),
             (
                 json!({"do": "move", "node": "n1", "x": 100_001, "y": 0}),
-                "x: is a whole number between -100000 and 100000",
+                "x: expected a whole number from -100000 to 100000",
             ),
-            (json!({"do": "move", "node": "n1", "x": 1.5, "y": 0}), "x: is a whole number between"),
-            (json!({"do": "disk", "node": "n1", "mode": "wet"}), "mode: is normal, lose-unsynced, torn, slow or full"),
+            (json!({"do": "move", "node": "n1", "x": 1.5, "y": 0}), "x: expected a whole number from -100000 to"),
+            (
+                json!({"do": "disk", "node": "n1", "mode": "wet"}),
+                "mode: expected normal, lose-unsynced, torn, slow or full",
+            ),
             (
                 json!({"do": "disk", "node": "n1", "mode": "slow", "sync_us": "9..3"}),
-                "sync_us: is a number of µs or a range",
+                "sync_us: expected a number of µs or a range",
             ),
             (json!({"do": "disk", "node": "n1", "sync_us": 5}), "mode: is missing"),
             (
                 json!({"do": "link", "from": "n1", "to": "n2", "reorder_ppm": 1_000_001}),
-                "reorder_ppm: is a whole number",
+                "reorder_ppm: expected a whole number",
             ),
-            (json!({"do": "link", "from": "n1", "to": "n2", "bandwidth_bps": -1}), "bandwidth_bps: is a whole number"),
-            (json!({"do": "link", "from": "n1", "to": "n2", "bandwidth": 1}), "bandwidth: is not a known field"),
+            (
+                json!({"do": "link", "from": "n1", "to": "n2", "bandwidth_bps": -1}),
+                "bandwidth_bps: expected a whole number",
+            ),
+            (json!({"do": "link", "from": "n1", "to": "n2", "bandwidth": 1}), "bandwidth: unknown field"),
         ] {
             let mut command = command;
             command["at_us"] = 1.into();

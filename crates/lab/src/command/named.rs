@@ -245,7 +245,7 @@ fn check_link_change(change: &LinkChange) -> Result<(), InputError> {
 fn check_at_most(field: &str, value: Option<u64>, max: u64) -> Result<(), InputError> {
     match value {
         Some(value) if value > max => {
-            Err(InputError::new(field, format!("is a whole number of at most {max}, not {value}")))
+            Err(InputError::expected(field, format!("a whole number from 0 to {max}"), value))
         }
         _ => Ok(()),
     }
@@ -255,7 +255,7 @@ fn check_magnitude(field: &str, value: i64, max: i64) -> Result<(), InputError> 
     if (-max..=max).contains(&value) {
         return Ok(());
     }
-    Err(InputError::new(field, format!("is a whole number between -{max} and {max}, not {value}")))
+    Err(InputError::expected(field, format!("a whole number from -{max} to {max}"), value))
 }
 
 #[cfg(test)]

@@ -71,7 +71,7 @@ fn the_picture_and_the_lenses_stay_until_the_lab_changes() {
 fn an_unknown_lens_is_named_and_the_others_open() {
     let mut page = Page::raft();
     let error = page.error_of(Event::RequestNamedLenses(vec!["x-ray".into(), "checks".into()]));
-    assert!(error.starts_with("lens: there is no lens x-ray; there are "), "{error}");
+    assert!(error.starts_with("lens: unknown lens x-ray; expected one of "), "{error}");
     assert_eq!(page.player.display().requested_lenses, [LensKind::Checks]);
 }
 

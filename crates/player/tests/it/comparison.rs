@@ -62,9 +62,9 @@ fn one_visible_stage_keeps_both_playing() {
 #[test]
 fn a_bad_comparison_is_refused_with_its_place() {
     for (text, expected) in [
-        ("nothing", "compare.variant: raft-election has no variant \"nothing\""),
+        ("nothing", "compare.variant: unknown variant \"nothing\""),
         ("set.nodes:99", "compare.set.nodes: 99 is out of range"),
-        ("set.nodes", "compare: is a variant or set.KEY:VALUE"),
+        ("set.nodes", "compare: expected a variant or set.KEY:VALUE"),
     ] {
         let mut page = Page::raft();
         let error = page.error_of(Event::CompareWith(text.into()));

@@ -250,11 +250,11 @@ impl Session {
     ///
     /// If the data is invalid or the lab's code is not loaded.
     pub fn of_kept(catalog: &Catalog, kept: &Value) -> Result<Self, InputError> {
-        let mut fields = Fields::of(kept, "a kept run")?;
+        let mut fields = Fields::of(kept, "a saved run")?;
         let run = Run::from_json(catalog, fields.need("run")?).map_err(|error| error.within("run"))?;
         let branches = fields.need("branches")?;
         let Value::Array(branches) = branches else {
-            return Err(InputError::new("branches", format!("is a list, not {}", kind_of(branches))));
+            return Err(InputError::expected("branches", "a list", kind_of(branches)));
         };
         let shown = fields.whole("shown", u64::MAX)?.unwrap_or(0);
         let time_us = fields.whole("time_us", TIME_US_MAX)?.unwrap_or(0);
@@ -273,14 +273,15 @@ impl Session {
 
     fn restore_branch(&mut self, index: usize, branch: &Value, steps: &mut u32) -> Result<(), InputError> {
         let mut fields = Fields::of(branch, "a branch")?;
-        let parent = fields.get("parent").and_then(Value::as_u64);
+        let parent = fields.get("parent").unwrap_or(&Value::Null);
         let at_us = fields.whole("at_us", TIME_US_MAX)?.unwrap_or(0);
         let explored_us = fields.whole("explored_us", TIME_US_MAX)?.unwrap_or(0);
         let commands = fields.need("commands")?;
         fields.finish()?;
         if index > 0 {
-            let parent = parent.and_then(|parent| u32::try_from(parent).ok());
-            let parent = parent.ok_or_else(|| InputError::new("parent", "is the number of an earlier branch"))?;
+            let number = parent.as_u64().and_then(|number| u32::try_from(number).ok());
+            let parent =
+                number.ok_or_else(|| InputError::expected("parent", "the number of an earlier branch", parent))?;
             self.seek(0);
             self.set_branch(&branch_name(parent))?;
             let mut run = self.run();

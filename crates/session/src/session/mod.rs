@@ -70,7 +70,7 @@ impl Run {
     pub fn play_for(&self, need: view::pane::RunAt) -> Result<(), InputError> {
         let mut session = self.open()?;
         session.seek(need.at_us);
-        let transcript = session.transcript().ok_or_else(|| InputError::new("lab", "has no history of clients"))?;
+        let transcript = session.transcript().ok_or_else(|| InputError::new("lab", "records no client history"))?;
         lab::history::keep(need, transcript);
         Ok(())
     }
@@ -376,7 +376,7 @@ impl Session {
         self.sync_spans();
         let (reached, reached_us) = (self.step_count(), self.time_us());
         if reached != step {
-            let what = format!("the replay has {reached} steps up to {time_us} µs, recorded were {step}");
+            let what = format!("the replay has {reached} steps up to {time_us} µs, but the recording has {step}");
             return Err(Divergence { step: reached.min(step) + 1, what });
         }
         if reached_us > time_us {
@@ -385,7 +385,7 @@ impl Session {
         }
         // Digests differ between engine versions and lab revisions, even for the same events.
         if self.run.is_current() && self.digest() != digest {
-            let what = format!("after step {step} the digest is {}, recorded was {digest}", self.digest());
+            let what = format!("after step {step} the digest is {}, but the recording has {digest}", self.digest());
             return Err(Divergence { step, what });
         }
         if let Some(next_us) = self.core.next_us()

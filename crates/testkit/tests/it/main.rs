@@ -117,7 +117,7 @@ fn a_changed_digest_a_wrong_case_and_a_broken_button_are_reported() {
     write("cases/idle.json", &case(&["monotonic"]).to_string());
     let problems = lab_problems(&BROKEN, &folder);
     assert_eq!(problems.len(), 3, "{problems:?}");
-    for (problem, part) in problems.iter().zip(["no node \"n9\"", "golden.txt has", "expected [\"monotonic\"]"]) {
+    for (problem, part) in problems.iter().zip(["unknown node \"n9\"", "golden.txt has", "expected [\"monotonic\"]"]) {
         assert!(problem.contains(part), "{problem}");
     }
 }

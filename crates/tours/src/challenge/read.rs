@@ -11,8 +11,8 @@ use super::{Challenge, ChangedSetting, Goal, Outage, Solution};
 use crate::read::{Reader, identifier, line, list, read_run, read_speed, text, time};
 use crate::words::{self, Paragraph};
 use crate::{Condition, FORMAT_VERSION, TourError, source};
-use lab::error::{InputError, alternatives};
-use lab::json::Fields;
+use lab::error::InputError;
+use lab::json::{Fields, kind_of};
 use lab::params::{ParamInfo, Shape};
 
 const CHALLENGES_MAX: usize = 100;
@@ -189,15 +189,18 @@ fn read_goal(reader: &Reader, value: &Value) -> Result<Goal, InputError> {
     let says = line(&mut fields, "says", GOAL_MAX)?;
     let when = reader.conditions(fields.need("when")?).map_err(|error| error.within("when"))?;
     if when.iter().any(|condition| matches!(condition, Condition::Note { .. })) {
-        return Err(InputError::new("when", "takes a property, a metric or a field, but no note"));
+        return Err(InputError::expected("when", "a property, a metric or a field", "a note"));
     }
     fields.finish()?;
     Ok(Goal { says, when })
 }
 
 fn read_hint(value: &Value) -> Result<Paragraph, InputError> {
-    let text = value.as_str().filter(|text| text.chars().count() <= TEXT_MAX);
-    let text = text.ok_or_else(|| InputError::new("", format!("is a text of up to {TEXT_MAX} characters")))?;
+    let text = value.as_str().ok_or_else(|| InputError::expected("", "a string", kind_of(value)))?;
+    let count = text.chars().count();
+    if count > TEXT_MAX {
+        return Err(InputError::expected("", format!("at most {TEXT_MAX} characters"), count));
+    }
     Ok(words::parse(text)?.concat())
 }
 
@@ -205,7 +208,7 @@ fn find_param(run: &Run, key: &str) -> Result<&'static ParamInfo, InputError> {
     let params = run.entry.info.params;
     params.iter().find(|param| param.key == key).ok_or_else(|| {
         let known: Vec<_> = params.iter().map(|param| param.key).collect();
-        InputError::new("", format!("there is no setting \"{key}\"; there are {}", alternatives(key, &known)))
+        InputError::unknown("", "setting", key, &known)
     })
 }
 
@@ -239,7 +242,7 @@ fn read_fix(start: &Run, value: Option<&Value>) -> Result<Option<Vec<ChangedSett
         }
         Some(Value::Bool(false)) => Ok(None),
         Some(Value::Object(_)) => read_settings(start, value).map(Some),
-        Some(_) => Err(InputError::new("", "is a table of settings, or false")),
+        Some(other) => Err(InputError::expected("", "a table of settings or false", other)),
     }
 }
 

@@ -46,7 +46,10 @@ impl Reader {
             return Ok(());
         }
         let parts: Vec<&str> = Part::ALL.iter().map(|(id, _)| *id).collect();
-        Err(InputError::new("", format!("\"{name}\" is neither a node nor a part: {}", alternatives(name, &parts))))
+        Err(InputError::new(
+            "",
+            format!("\"{name}\" is neither a node nor a part; the parts are {}", alternatives(name, &parts)),
+        ))
     }
 
     pub(super) fn gesture(&self, value: &Value) -> Result<GestureHint, InputError> {
@@ -85,7 +88,7 @@ impl Reader {
         if when.iter().any(|condition| matches!(condition, Condition::Note { .. })) {
             return Err(InputError::new(
                 "when",
-                "describes the present: use a field, a metric or a property, not a note",
+                "must describe the current state; use a field, a metric or a property, not a note",
             ));
         }
         fields.finish()?;

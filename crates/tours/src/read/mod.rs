@@ -12,7 +12,7 @@ use crate::{
     STEPS_MAX, Step, StepCommand, TIME_US_MAX, Tour, TourError, Wait, link, scenario, source,
 };
 use lab::command::{self, Roster, parse_duration};
-use lab::error::{InputError, alternatives};
+use lab::error::{InputError, Quoted};
 use lab::json::{Fields, check_depth, kind_of};
 use session::catalog::{Catalog, LabListing};
 use session::custom_names::CustomNames;
@@ -80,7 +80,7 @@ fn read_tour(catalog: &Catalog, value: &Value, lines: source::Lines) -> Result<T
     let mut fields = Fields::of(value, "a tour")?;
     let format = fields.whole("format", u64::MAX)?.ok_or_else(|| InputError::new("format", "is missing"))?;
     if !(1..=FORMAT_VERSION).contains(&format) {
-        let problem = format!("{format} is not known here; this is netsplit's format {FORMAT_VERSION} of tours");
+        let problem = format!("unknown format {format}; this netsplit reads tour formats 1 to {FORMAT_VERSION}");
         return Err(InputError::new("format", problem));
     }
     let id = identifier(&mut fields, "id")?;
@@ -88,11 +88,12 @@ fn read_tour(catalog: &Catalog, value: &Value, lines: source::Lines) -> Result<T
     let summary = line(&mut fields, "summary", SUMMARY_MAX)?;
     let saw = if fields.get("saw").is_some() { line(&mut fields, "saw", SUMMARY_MAX)? } else { String::new() };
     let run = read_run(catalog, &mut fields)?;
-    let Value::Array(items) = fields.need("step")? else {
-        return Err(InputError::new("step", "is a list: each step starts with [[step]]"));
+    let items = match fields.need("step")? {
+        Value::Array(items) => items,
+        other => return Err(InputError::expected("step", "a list of [[step]] tables", kind_of(other))),
     };
     if items.is_empty() || items.len() > STEPS_MAX {
-        return Err(InputError::new("step", format!("has {} entries; 1 to {STEPS_MAX} are fine", items.len())));
+        return Err(InputError::expected("step", format!("1 to {STEPS_MAX} steps"), items.len()));
     }
     let is_explainer = fields.flag("explainer", false)?;
     fields.finish()?;
@@ -140,7 +141,7 @@ fn read_settings(fields: &mut Fields<'_>, run: &mut Run) -> Result<(), InputErro
             let params = run.entry.info.params;
             set.iter().try_for_each(|(key, value)| run.settings.set_json(params, key, value))
         }
-        Some(other) => Err(InputError::new("set", format!("is a table, not {}", kind_of(other)))),
+        Some(other) => Err(InputError::expected("set", "a table", kind_of(other))),
     }
 }
 
@@ -172,7 +173,10 @@ impl Reader {
         let anew = fields.get("variant").is_some();
         if anew {
             if !later {
-                return Err(InputError::new("variant", "stands above the first step, for the whole tour"));
+                return Err(InputError::new(
+                    "variant",
+                    "cannot be set in the first step; set it at the top of the tour",
+                ));
             }
             self.start_run(&mut fields)?;
         }
@@ -181,7 +185,8 @@ impl Reader {
         let at_us = time(&mut fields, "at")?;
         if let Some(at_us) = at_us {
             if at_us < self.at_us {
-                let problem = format!("{} ms is before {} ms, where a step above begins", ms(at_us), ms(self.at_us));
+                let problem =
+                    format!("{} ms is earlier than a previous step, which begins at {} ms", ms(at_us), ms(self.at_us));
                 return Err(InputError::new("at", problem));
             }
             self.at_us = at_us;
@@ -238,7 +243,7 @@ impl Reader {
         };
         let go_on = fields.flag("go_on", false)?;
         if go_on && wait.is_none() {
-            return Err(InputError::new("go_on", "means something only together with wait"));
+            return Err(InputError::new("go_on", "has no effect without `wait`"));
         }
         let notes = if fields.get("notes").is_some() { text(&mut fields, "notes", NOTES_MAX)? } else { String::new() };
         fields.finish()?;
@@ -292,7 +297,7 @@ impl Reader {
         if self.format < format {
             return Err(InputError::new(
                 "",
-                format!("is new in format {format}, and this text says format {}", self.format),
+                format!("needs format {format} or later, but the file declares format {}", self.format),
             ));
         }
         Ok(())
@@ -305,7 +310,8 @@ impl Reader {
         let reveal = line(&mut fields, "reveal", REVEAL_MAX)?;
         let items = list(&mut fields, "answers", *ANSWERS.end())?;
         if !ANSWERS.contains(&items.len()) {
-            return Err(InputError::new("answers", "are two to four"));
+            let expected = format!("{} to {} answers", ANSWERS.start(), ANSWERS.end());
+            return Err(InputError::expected("answers", expected, items.len()));
         }
         let (mut answers, mut marked) = (Vec::with_capacity(items.len()), Vec::new());
         for (index, item) in items.iter().enumerate() {
@@ -314,7 +320,7 @@ impl Reader {
             marked.extend(right.then_some(index));
         }
         let [right] = marked[..] else {
-            return Err(InputError::new("answers", format!("have {} marked `right = true`; it is one", marked.len())));
+            return Err(InputError::expected("answers", "exactly one answer with `right = true`", marked.len()));
         };
         fields.finish()?;
         disambiguate_conceded(&mut answers);
@@ -339,7 +345,10 @@ impl Reader {
         self.require_format(2).map_err(|error| error.within("goal"))?;
         let items = match value {
             Value::Array(items) if (1..=GOALS_MAX).contains(&items.len()) => items,
-            _ => return Err(InputError::new("goal", format!("is a list of one to {GOALS_MAX}: [[step.goal]]"))),
+            Value::Array(items) => {
+                return Err(InputError::expected("goal", format!("1 to {GOALS_MAX} goals"), items.len()));
+            }
+            other => return Err(InputError::expected("goal", "a list of [[step.goal]] tables", kind_of(other))),
         };
         let read = |(index, item)| self.goal(item).map_err(|error| error.within(&format!("goal[{index}]")));
         items.iter().enumerate().map(read).collect()
@@ -368,7 +377,9 @@ impl Reader {
                 let read = |(index, item)| one(item).map_err(|error: InputError| error.within(&format!("[{index}]")));
                 items.iter().enumerate().map(read).collect()
             }
-            Value::Array(_) => Err(InputError::new("", format!("has one to {CONDITIONS_MAX} conditions"))),
+            Value::Array(items) => {
+                Err(InputError::expected("", format!("1 to {CONDITIONS_MAX} conditions"), items.len()))
+            }
             single => Ok(vec![one(single)?]),
         }
     }
@@ -386,8 +397,7 @@ impl Reader {
                 let property = known_name(fields, "property", &self.properties)?;
                 let status = fields.text("status")?;
                 if !STATUSES.contains(&status) {
-                    let problem = format!("is one of {}, not \"{status}\"", STATUSES.join(", "));
-                    return Err(InputError::new("status", problem));
+                    return Err(InputError::unknown("status", "status", status, &STATUSES));
                 }
                 let or_conceded = self.format < 3 && status == "violated";
                 Ok(Condition::Property { property, status: status.into(), or_conceded })
@@ -409,7 +419,7 @@ impl Reader {
     }
 
     fn attempt(&mut self, value: &Value) -> Result<Attempt, InputError> {
-        let mut fields = Fields::of(value, "what the reader is asked to do")?;
+        let mut fields = Fields::of(value, "a task for the reader")?;
         let label = line(&mut fields, "label", LABEL_MAX)?;
         let commands = self.commands(fields.need("do")?).map_err(|error| error.within("do"))?;
         if commands.is_empty() {
@@ -424,11 +434,11 @@ impl Reader {
 
     pub(crate) fn commands(&mut self, value: &Value) -> Result<Vec<StepCommand>, InputError> {
         let Value::Array(items) = value else {
-            return Err(InputError::new("", format!("is a list, not {}", kind_of(value))));
+            return Err(InputError::expected("", "a list", kind_of(value)));
         };
         self.commands += items.len();
         if self.commands > COMMANDS_MAX {
-            return Err(InputError::new("", format!("is too much: a tour takes {COMMANDS_MAX} commands at most")));
+            return Err(InputError::new("", format!("the tour has too many commands; the limit is {COMMANDS_MAX}")));
         }
         let read = |(index, item)| self.command(item).map_err(|error| error.within(&format!("[{index}]")));
         items.iter().enumerate().map(read).collect()
@@ -436,10 +446,7 @@ impl Reader {
 
     fn command(&mut self, value: &Value) -> Result<StepCommand, InputError> {
         let Value::Object(map) = value else {
-            return Err(InputError::new(
-                "",
-                format!("is a table such as {{ do = \"crash\", node = \"n1\" }}, not {}", kind_of(value)),
-            ));
+            return Err(InputError::expected("", "a table such as { do = \"crash\", node = \"n1\" }", kind_of(value)));
         };
         let at_us = match map.get("at") {
             Some(at) => Some(read_time(at).map_err(|error| error.within("at"))?),
@@ -462,11 +469,11 @@ impl Reader {
     }
 
     fn wait(&self, value: &Value) -> Result<Wait, InputError> {
-        let mut fields = Fields::of(value, "what a step waits for")?;
+        let mut fields = Fields::of(value, "a wait condition")?;
         let kind = condition_kind(value, &WAITS)?;
         let wait = match kind {
             "time" => match time(&mut fields, "time")? {
-                None | Some(0) => return Err(InputError::new("time", "is a time above zero")),
+                None | Some(0) => return Err(InputError::expected("time", "a time above zero", "0ms")),
                 Some(time_us) => Wait::Time { time_us },
             },
             "command" => Wait::Command { word: identifier(&mut fields, "command")? },
@@ -494,17 +501,15 @@ impl Reader {
         let items = match fields.get(key) {
             None => return Ok(Vec::new()),
             Some(Value::Array(items)) => items,
-            Some(other) => return Err(InputError::new(key, format!("is a list of names, not {}", kind_of(other)))),
+            Some(other) => return Err(InputError::expected(key, "a list of names", kind_of(other))),
         };
         if items.len() > NAMES_MAX {
-            return Err(InputError::new(key, format!("has {} names; {NAMES_MAX} are the most", items.len())));
+            return Err(InputError::expected(key, format!("at most {NAMES_MAX} names"), items.len()));
         }
         let mut names = Vec::with_capacity(items.len());
         for (index, item) in items.iter().enumerate() {
             let path = format!("{key}[{index}]");
-            let name = item
-                .as_str()
-                .ok_or_else(|| InputError::new(path.as_str(), format!("is a name, not {}", kind_of(item))))?;
+            let name = item.as_str().ok_or_else(|| InputError::expected(path.as_str(), "a name", kind_of(item)))?;
             check(self, name).map_err(|error| error.within(&path))?;
             names.push(name.to_owned());
         }
@@ -522,7 +527,7 @@ impl Reader {
             return self.node(b).map(|_| ());
         }
         let problem = format!(
-            "\"{name}\" is no node, no link such as n1-n2, no control ({}) and no lens ({})",
+            "unknown name \"{name}\"; expected a node, a link such as n1-n2, a control ({}) or a lens ({})",
             CONTROLS.join(", "),
             lenses.join(", ")
         );
@@ -534,7 +539,7 @@ impl Reader {
         if lenses.contains(&name) {
             return Ok(());
         }
-        Err(InputError::new("", format!("there is no lens \"{name}\"; there are {}", lenses.join(", "))))
+        Err(InputError::unknown("", "lens", name, &lenses))
     }
 }
 
@@ -567,10 +572,7 @@ fn condition_kind(value: &Value, kinds: &[&'static str]) -> Result<&'static str,
 fn known_name(fields: &mut Fields<'_>, key: &'static str, names: &[&'static str]) -> Result<String, InputError> {
     let name = fields.text(key)?;
     if !names.contains(&name) {
-        return Err(InputError::new(
-            key,
-            format!("there is no {key} \"{name}\"; there are {}", alternatives(name, names)),
-        ));
+        return Err(InputError::unknown(key, key, name, names));
     }
     Ok(name.to_owned())
 }
@@ -593,8 +595,8 @@ fn constraint(fields: &mut Fields<'_>) -> Result<Constraint, InputError> {
 pub(crate) fn list<'a>(fields: &mut Fields<'a>, key: &'static str, most: usize) -> Result<&'a [Value], InputError> {
     match fields.need(key)? {
         Value::Array(items) if items.len() <= most => Ok(items),
-        Value::Array(items) => Err(InputError::new(key, format!("has {} entries; {most} are the most", items.len()))),
-        other => Err(InputError::new(key, format!("is a list, not {}", kind_of(other)))),
+        Value::Array(items) => Err(InputError::expected(key, format!("at most {most} entries"), items.len())),
+        other => Err(InputError::expected(key, "a list", kind_of(other))),
     }
 }
 
@@ -607,7 +609,7 @@ pub(crate) fn read_speed(fields: &mut Fields<'_>) -> Result<Option<f64>, InputEr
     let (slowest, fastest) = SPEED_RANGE;
     match value.as_f64() {
         Some(speed) if (slowest..=fastest).contains(&speed) => Ok(Some(speed)),
-        _ => Err(InputError::new("speed", format!("is a number from {slowest} to {fastest}, not {value}"))),
+        _ => Err(InputError::expected("speed", format!("a number from {slowest} to {fastest}"), value)),
     }
 }
 
@@ -616,7 +618,7 @@ pub(crate) fn text(fields: &mut Fields<'_>, key: &'static str, most: usize) -> R
     let text = fields.text(key)?.trim();
     let count = text.chars().count();
     if count == 0 || count > most {
-        return Err(InputError::new(key, format!("has {count} characters; 1 to {most} are fine")));
+        return Err(InputError::expected(key, format!("1 to {most} characters"), count));
     }
     if text.chars().any(|character| character.is_control() && !matches!(character, '\n' | '\r' | '\t')) {
         return Err(InputError::new(key, "has a control character"));
@@ -628,7 +630,7 @@ pub(crate) fn text(fields: &mut Fields<'_>, key: &'static str, most: usize) -> R
 pub(crate) fn line(fields: &mut Fields<'_>, key: &'static str, most: usize) -> Result<String, InputError> {
     let text = text(fields, key, most)?;
     if text.chars().any(char::is_control) {
-        return Err(InputError::new(key, "is one line"));
+        return Err(InputError::expected(key, "a single line", "a line break or a tab"));
     }
     Ok(text)
 }
@@ -637,16 +639,19 @@ pub(crate) fn identifier(fields: &mut Fields<'_>, key: &'static str) -> Result<S
     let text = fields.text(key)?;
     let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     if text.is_empty() || text.len() > ID_MAX || !text.bytes().all(is_allowed) {
-        let problem = format!("is made of 1 to {ID_MAX} of a–z, 0–9 and -, not \"{text}\"");
-        return Err(InputError::new(key, problem));
+        return Err(InputError::expected(
+            key,
+            format!("1 to {ID_MAX} lowercase letters, digits or hyphens"),
+            Quoted(text),
+        ));
     }
     Ok(text.to_owned())
 }
 
 fn within(fields: &mut Fields<'_>) -> Result<u64, InputError> {
     match time(fields, "within")? {
-        None => Err(InputError::new("within", "is missing: how long the reader waits at most, such as \"2s\"")),
-        Some(0) => Err(InputError::new("within", "is a time above zero")),
+        None => Err(InputError::new("within", "is missing; give the longest time to wait, such as \"2s\"")),
+        Some(0) => Err(InputError::expected("within", "a time above zero", "0ms")),
         Some(within_us) => Ok(within_us),
     }
 }
@@ -657,12 +662,12 @@ pub(crate) fn time(fields: &mut Fields<'_>, key: &'static str) -> Result<Option<
 
 fn read_time(value: &Value) -> Result<u64, InputError> {
     let Value::String(text) = value else {
-        return Err(InputError::new("", format!("is a text like \"250ms\" or \"1.2s\", not {}", kind_of(value))));
+        return Err(InputError::expected("", "a string like \"250ms\" or \"1.2s\"", kind_of(value)));
     };
     match parse_duration(text) {
-        None => Err(InputError::new("", format!("is a time like \"250ms\" or \"1.2s\", not \"{text}\""))),
+        None => Err(InputError::expected("", "a time like \"250ms\" or \"1.2s\"", Quoted(text))),
         Some(time_us) if time_us > TIME_US_MAX => {
-            Err(InputError::new("", format!("{text} is too late; {} s are the most", TIME_US_MAX / 1_000_000)))
+            Err(InputError::new("", format!("{text} is too late; the limit is {} s", TIME_US_MAX / 1_000_000)))
         }
         Some(time_us) => Ok(time_us),
     }

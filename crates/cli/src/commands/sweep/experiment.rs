@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::ops::ControlFlow;
 
-use lab::error::OneLine;
+use lab::InputError;
 use search::distribution::Distribution;
 use search::experiment::{self, Curve};
 use serde_json::Value;
@@ -44,9 +44,8 @@ fn find(lab: &str, id: &str) -> Result<Vec<Curve>, Failure> {
     let lab = input::lab(lab)?.card.id;
     let files = || catalog::EXPERIMENTS.iter().filter(|file| file.lab == lab);
     let Some(file) = files().find(|file| file.id == id) else {
-        let known = files().map(|file| file.id).collect::<Vec<_>>().join(", ");
-        let (id, known) = (OneLine(id), if known.is_empty() { "none" } else { &known });
-        return Err(Failure::Input(format!("--experiment: {lab} has no experiment \"{id}\"; it has {known}")));
+        let known: Vec<&str> = files().map(|file| file.id).collect();
+        return Err(InputError::unknown("--experiment", "experiment", id, &known).into());
     };
     Ok(experiment::curves(catalog::catalog(), &lab::json::parse(file.text.as_bytes(), "not JSON")?)?)
 }

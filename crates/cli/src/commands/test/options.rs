@@ -1,6 +1,7 @@
 //! Maelstrom's flags, and the test that they describe.
 
 use histories::Isolation;
+use lab::InputError;
 use maelstrom::{Test, Topology, Workload};
 
 use crate::args::values;
@@ -184,7 +185,7 @@ impl Options {
             Concurrency::PerNode(count) => count.saturating_mul(nodes.len() as u64),
         };
         if clients > CLIENTS_MAX {
-            return Err(Failure::input(format!("--concurrency: that is {clients} clients; the most is {CLIENTS_MAX}")));
+            return Err(InputError::expected("--concurrency", format!("at most {CLIENTS_MAX} clients"), clients).into());
         }
         let mean_us = self.latency * 1_000;
         Ok(Test {

@@ -41,7 +41,7 @@ pub(super) fn read_routes<'a>(components: &mut [Component], index: usize, table:
             let first = values.len() as CallId;
             for value in step.as_list().unwrap_or_else(|| vec![step.clone()]) {
                 if values.len() == CALLS_MAX {
-                    return Err(value.error(format!("a component has at most {CALLS_MAX} calls")));
+                    return Err(value.error(format!("a component may have at most {CALLS_MAX} calls")));
                 }
                 let mut call = read_call(components, &value)?;
                 let caller = &mut components[index];
@@ -180,7 +180,7 @@ fn read_failure_rate(table: &Table<'_>) -> Result<Option<FailureRate>> {
     let window = table.read("window", |value| value.count(1, BREAKER_WINDOW_MAX))?.unwrap_or(DEFAULT_BREAKER_WINDOW);
     table.read("rate", |value| match value.share_ppm()? {
         _ if table.get("failures").is_some() => {
-            Err(value.error("a breaker has either `failures` or `rate`; remove one of them"))
+            Err(value.error("a breaker cannot have both `failures` and `rate`; remove one of them"))
         }
         0 => Err(value.expected("above \"0%\"")),
         ppm => Ok(FailureRate { ppm, window }),

@@ -11,7 +11,8 @@ const EVENTS_MAX: usize = 100;
 const KEYS: &[&str] = &["at", "until", "on", "replica", "takes", "errors", "rate", "users", "down", "cut", "flush"];
 
 pub(super) fn read(system: &System, value: &Value<'_>) -> Result<Vec<Event>> {
-    let tables = value.as_list().ok_or_else(|| value.error("each event starts with [[event]], in double brackets"))?;
+    let tables =
+        value.as_list().ok_or_else(|| value.error("each event must start with [[event]], in double brackets"))?;
     if let Some(extra) = tables.get(EVENTS_MAX) {
         return Err(extra.error(format!("the system has {} events; the limit is {EVENTS_MAX}", tables.len())));
     }

@@ -97,7 +97,7 @@ fn declarations<'a>(root: &Table<'a>) -> Result<Vec<(Kind, &'a str, Value<'a>)>>
 
 fn check_name(name: &str, others: &[Component], value: &Value<'_>) -> Result<()> {
     if name.trim().is_empty() || name.chars().count() > NAME_CHARS_MAX || name.chars().any(char::is_control) {
-        return Err(value.error(format!("a name is one line of 1 to {NAME_CHARS_MAX} characters")));
+        return Err(value.error(format!("a name must be one line of 1 to {NAME_CHARS_MAX} characters")));
     }
     match others.iter().find(|other| other.name == name) {
         Some(other) => Err(value.error(format!("a {} already has this name", other.kind.name()))),
@@ -142,7 +142,7 @@ fn read_component(index: usize, kind: Kind, name: &str, table: &Table<'_>) -> Re
     for (name, value) in table.read("route", Value::entries)?.unwrap_or_default() {
         check_name(name, &[], &value)?;
         if routes.len() > ROUTES_MAX {
-            return Err(value.error(format!("a service has at most {ROUTES_MAX} routes")));
+            return Err(value.error(format!("a service may have at most {ROUTES_MAX} routes")));
         }
         routes.push(Route { name: name.to_owned(), steps: Vec::new() });
     }

@@ -30,7 +30,7 @@ pub(super) fn explain(text: &str, error: &toml::de::Error) -> InputError {
     } else if unquoted(line).any(|it| it == '%') {
         "a percentage needs quotes, as in \"99.9%\"".to_owned()
     } else if line.contains(TYPOGRAPHIC_QUOTES) {
-        format!("is not TOML: {message}; a typographic quote does not end a text")
+        format!("is not TOML: {message}; a typographic quote does not end a string")
     } else {
         format!("is not TOML: {message}")
     };

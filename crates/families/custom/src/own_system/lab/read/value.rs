@@ -109,7 +109,7 @@ impl<'a> Value<'a> {
     }
 
     pub fn text(&self) -> Result<&'a str> {
-        self.as_text().ok_or_else(|| self.expected("a text in quotes"))
+        self.as_text().ok_or_else(|| self.expected("a string in quotes"))
     }
 
     pub fn flag(&self) -> Result<bool> {

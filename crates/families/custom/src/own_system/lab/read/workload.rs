@@ -13,7 +13,7 @@ pub(super) fn read_users(table: &Table<'_>) -> Result<Option<ClosedLoop>> {
     table.require("think", table.get("users").is_some(), "`users`")?;
     table.read("users", |users| {
         if table.get("rate").is_some() {
-            return Err(users.error("a client has either `rate` or `users`; remove one of them"));
+            return Err(users.error("a client cannot have both `rate` and `users`; remove one of them"));
         }
         let value = table
             .get("think")

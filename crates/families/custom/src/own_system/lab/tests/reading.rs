@@ -125,7 +125,7 @@ fn a_key_that_cannot_have_an_effect_is_refused() {
     for (text, expected) in [
         (call("wait = '1s'").as_str(), "wait: has no effect without `limit`"),
         (&call("breaker = { window = 10 }"), "window: has no effect without `rate`"),
-        (&call("breaker = { rate = '50%', failures = 3 }"), "either `failures` or `rate`"),
+        (&call("breaker = { rate = '50%', failures = 3 }"), "cannot have both `failures` and `rate`"),
         (&call("breaker = { retries-only = true }"), "has no effect without `retries`"),
         (&(call("retries = 1") + ";workers = 1;drop-expired = true"), "without a `timeout` or a `deadline`"),
         ("[service.A];order = 'lifo'", "order: has no effect without `workers`"),
@@ -138,7 +138,7 @@ fn a_key_that_cannot_have_an_effect_is_refused() {
         ("[cache.A];keys = 1;skew = 1", "at least two `keys`"),
         ("[queue.A];objective = { age = '1s' }", "has no effect without `calls`"),
         ("[client.A];rate = 1;think = '1s'", "think: has no effect without `users`"),
-        ("[client.A];rate = 1;users = 1", "either `rate` or `users`"),
+        ("[client.A];rate = 1;users = 1", "cannot have both `rate` and `users`"),
         ("[client.A];users = 1;think = '0s'", "at least 1 ms"),
         ("[client.A];users = 1;think = '1s';[[event]];at = '1s';on = 'A';rate = 5", "change `users` instead"),
         ("[service.A];[[event]];at = '1s';on = 'A';down = false", "changes nothing"),

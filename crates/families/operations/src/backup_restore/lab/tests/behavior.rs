@@ -123,7 +123,7 @@ fn bad_settings_and_operations_are_refused() {
         ("n3", json!("restore"), "n1"),
         ("n1", json!({"rewind": -1}), "whole number"),
         ("n1", json!({"restore": 1}), "takes no arguments"),
-        ("n1", json!("truncate"), "no operation"),
+        ("n1", json!("truncate"), "unknown operation"),
     ] {
         let error = session.apply(&json!({"do": "request", "node": node, "op": op})).unwrap_err().to_string();
         assert!(error.contains(words), "{error}");

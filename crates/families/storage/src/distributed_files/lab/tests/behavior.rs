@@ -116,7 +116,7 @@ fn bad_input_is_refused_and_leaves_the_run_unchanged() {
     for (command, message) in [
         (json!({"do": "request", "node": "c1", "op": {"write": 0}}), "from 1 to 10240000"),
         (json!({"do": "request", "node": "c1", "op": {"read": -1}}), "from 0 to 10239999"),
-        (json!({"do": "request", "node": "c1", "op": "format"}), "there is no operation"),
+        (json!({"do": "request", "node": "c1", "op": "format"}), "unknown operation"),
         (json!({"do": "set", "key": "write-every-ms", "value": 60_001}), "60000"),
     ] {
         let error = session.apply(&command).unwrap_err().to_string();

@@ -95,7 +95,7 @@ fn bad_input_is_refused_and_changes_nothing() {
         (op(json!({"probe": 0})), "from 1 to 1000000"),
         (op(json!({"get": "pomegranate"})), "1 to 10 bytes"),
         (op(json!({"put": ["fig", -1]})), "from 0 to 999999"),
-        (op(json!("vacuum")), "there is no operation"),
+        (op(json!("vacuum")), "unknown operation"),
         (json!({"do": "set", "key": "compaction", "value": "fifo"}), "tiered"),
         (json!({"do": "set", "key": "size-ratio", "value": 4}), "cannot be changed"),
     ] {
