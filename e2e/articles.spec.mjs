@@ -135,7 +135,7 @@ test("a mistake in an article names its file and line", () => {
     ["summary =", "summary:", "mine.md:3: "],
     [":replay", ":heal", "mine.md:7: #netsplit:crash:heal: there is no such"],
     ['id = "crash"', "", "mine.md:9: a figure in an article needs an id"],
-    ["240ms", "soon", "mine.md:14: at: is a time"],
+    ["240ms", "soon", "mine.md:14: at: expected a time"],
   ];
   for (const [right, wrong, message] of mistakes) expect(() => render(EXAMPLE.replace(right, wrong))).toThrow(message);
 });

@@ -201,7 +201,7 @@ test("the dialog previews a figure, and its fence and its HTML give the same run
   const html = await readDialog(page, choices);
   const markdown = await readDialog(page, { ...choices, "Your site": "Markdown fence" }, async (dialog) => {
     await dialog.getByRole("textbox", { name: "Loop" }).fill("1s");
-    await expect(dialog).toContainText("loop: is a range");
+    await expect(dialog).toContainText("loop: expected a range");
     await dialog.getByRole("textbox", { name: "Loop" }).fill("");
     await dialog.getByRole("textbox", { name: "Caption" }).fill('A "crash"');
     await expect(dialog.frameLocator("iframe").locator(".figure-row p")).toHaveText('A "crash"');

@@ -95,7 +95,7 @@ test("render spares the input and foreign pictures, and refuses what is past a l
     ["render a.md -o mine.md", "not netsplit's picture"],
     ["render large.md", "larger than 4 MiB"],
     ["render - --step 9", "from 1 to 3", STORY],
-    ["check -", "200 is the most", fence(STORY).repeat(201)],
+    ["check -", "the limit is 200", fence(STORY).repeat(201)],
   ]) {
     const { status, stderr } = cli(args, input);
     expect(stderr).toContain(message);

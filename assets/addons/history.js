@@ -131,7 +131,7 @@ export async function start(page) {
 
   function tryExample(id) {
     const example = EXAMPLES.find((known) => known.id === id);
-    if (!example) return id && say(`There is no example “${id}”; there are ${EXAMPLES.map((known) => known.id).join(", ")}.`, "history-problem");
+    if (!example) return id && say(`Unknown example “${id}”; expected one of ${EXAMPLES.map((known) => known.id).join(", ")}.`, "history-problem");
     format.value = model.value = init.value = "";
     load(example.title, example.text);
     examples.value = id;

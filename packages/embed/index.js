@@ -123,7 +123,7 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
   }
 
   on(event, listener) {
-    if (!EVENTS.includes(event)) throw Error(`event: is one of ${EVENTS.join(", ")}`);
+    if (!EVENTS.includes(event)) throw Error(`event: expected ${EVENTS.join(", ")}`);
     const entry = { event, listener };
     this.#listeners.add(entry);
     this.#subscribe();
@@ -134,7 +134,7 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
   }
 
   setTheme(theme) {
-    if (!["light", "dark", "auto"].includes(theme)) throw Error("theme: is light, dark or auto");
+    if (!["light", "dark", "auto"].includes(theme)) throw Error("theme: expected light, dark or auto");
     this.setAttribute("theme", theme);
   }
 

@@ -48,7 +48,7 @@ async function runFence(fence, options) {
 export async function readDocument(path) {
   const { text, encode } = await readText(path);
   const { fences, ignored } = /\.netsplit$/i.test(path) ? { fences: [], ignored: [] } : findFences(text, /\.mdx$/i.test(path));
-  if (fences.length > FENCES_MAX) throw new Error(`has ${fences.length} fences; ${FENCES_MAX} is the most`);
+  if (fences.length > FENCES_MAX) throw new Error(`has ${fences.length} fences; the limit is ${FENCES_MAX}`);
   const isMarkdown = fences.length + ignored.length > 0 || /\.(mdx?|markdown|[qr]md)$/i.test(path);
   if (!isMarkdown && !text.trim()) throw new Error("is empty");
   return { text, encode, isMarkdown, ignored, fences: isMarkdown ? fences : [{ text, start: -1, end: Infinity, isClosed: true }] };

@@ -30,8 +30,8 @@ async function replayPlainLab(name) {
 }
 
 async function exportImage({ format = "svg", caption = false, ...view } = {}) {
-  if (format !== "svg" && format !== "png") throw new Error("format: is svg or png");
-  if (typeof caption !== "boolean" || (caption && format !== "png")) throw new Error("caption: is true or false, and only a png has one");
+  if (format !== "svg" && format !== "png") throw new Error(`format: expected svg or png, found ${JSON.stringify(format)}`);
+  if (typeof caption !== "boolean" || (caption && format !== "png")) throw new Error("caption: expected true or false, and true only with the format png");
   // The run may be playing, and picture and caption have to be of one moment.
   const at_us = view.at_us ?? netsplit.getState().time_us;
   const svg = await netsplit.export({ ...view, at_us });
@@ -39,7 +39,7 @@ async function exportImage({ format = "svg", caption = false, ...view } = {}) {
 }
 
 function readArguments(text) {
-  const malformed = new Error(`args: is JSON text with a list of at most ${ARGS_MAX} values`);
+  const malformed = new Error(`args: expected JSON text with a list of at most ${ARGS_MAX} values`);
   if (typeof text !== "string") throw malformed;
   if (text.length > ARGS_LENGTH_MAX) throw new Error(`args: is longer than ${ARGS_LENGTH_MAX} characters`);
   let args;
@@ -69,7 +69,7 @@ export async function serve(port, figure) {
   let subscriptions = [];
   const listen = ({ events }) => {
     if (!Array.isArray(events) || events.length > EVENTS.length || ![...events].every((event) => EVENTS.includes(event))) {
-      throw new Error(`events: is a list of ${EVENTS.join(", ")}`);
+      throw new Error(`events: expected a list of ${EVENTS.join(", ")}`);
     }
     subscriptions.forEach((off) => off());
     subscriptions = events.map((event) => (event === "navigate" ? onNavigate(tell(event)) : netsplit.on(event, tell(event))));
@@ -78,8 +78,8 @@ export async function serve(port, figure) {
   let queue = Promise.resolve();
   let waiting = 0;
   const call = (id, { method, args }) => {
-    if (id === undefined) throw new Error("id: is a whole number");
-    if (!METHODS.has(method)) throw new Error(`method: is one of ${[...METHODS.keys()].join(", ")}`);
+    if (id === undefined) throw new Error("id: expected a whole number");
+    if (!METHODS.has(method)) throw new Error(`method: expected one of ${[...METHODS.keys()].join(", ")}`);
     if (waiting >= WAITING_MAX) throw new Error(`call: ${WAITING_MAX} calls are already waiting`);
     const values = readArguments(args);
     waiting += 1;
@@ -93,11 +93,11 @@ export async function serve(port, figure) {
   port.onmessage = ({ data }) => {
     const id = Number.isSafeInteger(data?.id) ? data.id : undefined;
     try {
-      if (data?.ns !== ENVELOPE.ns) throw new Error(`ns: is "${ENVELOPE.ns}"`);
+      if (data?.ns !== ENVELOPE.ns) throw new Error(`ns: expected "${ENVELOPE.ns}"`);
       if (data.v !== ENVELOPE.v) throw new Error(`version: this channel speaks version ${ENVELOPE.v}`);
       if (data.type === "call") call(id, data);
       else if (data.type === "listen") listen(data);
-      else throw new Error("type: is call or listen");
+      else throw new Error("type: expected call or listen");
     } catch ({ message }) {
       send("error", { id, message });
     }

@@ -16,7 +16,7 @@ function parseJson(text, place) {
 
 /** @type {(value: any, place: string) => Command[]} */
 function commandList(value, place) {
-  if (!Array.isArray(value) || !value.every((command) => command?.do)) throw new Error(`${place}: is a list of commands`);
+  if (!Array.isArray(value) || !value.every((command) => command?.do)) throw new Error(`${place}: expected a list of commands`);
   return value;
 }
 
@@ -44,13 +44,13 @@ function parseActions(text) {
 
 /** @param {string} text */
 function parseStep(text) {
-  if (!/^[1-9]\d*$/.test(text)) throw new Error(`step: is a whole number from 1, not "${text}"`);
+  if (!/^[1-9]\d*$/.test(text)) throw new Error(`step: expected a whole number from 1, found "${text}"`);
   return Number(text);
 }
 
 /** @param {string} text */
 function parseGuide(text) {
-  if (!["0", "1", "false", "true"].includes(text)) throw new Error(`guide: is 0 or 1, not "${text}"`);
+  if (!["0", "1", "false", "true"].includes(text)) throw new Error(`guide: expected 0 or 1, found "${text}"`);
   return text === "1" || text === "true";
 }
 

@@ -183,7 +183,7 @@ export class Playback {
     }
     const { actions } = this.#options;
     const action = actions.find((action) => action.name === name);
-    if (!action) throw new Error(`action: is one of ${["replay", ...actions.map(({ name }) => name)].join(", ")}`);
+    if (!action) throw new Error(`action: expected one of ${["replay", ...actions.map(({ name }) => name)].join(", ")}, found "${name}"`);
     if (action.at_us === undefined) {
       // Otherwise "restart" could come before the crash that it answers.
       const last_us = lastTime(currentCommands());

@@ -14,7 +14,7 @@ function targetOf(button) {
   const labs = [...document.querySelectorAll("netsplit-lab")].filter((lab) => lab.id === id);
   if (labs.length !== 1) throw new Error(`${labs.length > 1 ? "more than one" : "no"} figure has the id "${id}"`);
   const known = actionsOf(labs[0])?.concat(BUILT_IN_ACTIONS);
-  if (known && !known.includes(action)) throw new Error(`no action "${action}"; there are ${known.join(", ")}`);
+  if (known && !known.includes(action)) throw new Error(`unknown action "${action}"; expected one of ${known.join(", ")}`);
   return { lab: labs[0], action };
 }
 

@@ -72,8 +72,8 @@ export class FenceError extends Error {
 
 /** @type {(value: unknown, shape: Shape, place: string) => void} */
 function check(value, [description, accepts], place) {
-  if (value === undefined) throw new Error(`${place}: is missing; it is ${description}`);
-  if (!accepts(value)) throw new Error(`${place}: is ${description}, not ${JSON.stringify(value)}`);
+  if (value === undefined) throw new Error(`${place}: is missing; expected ${description}`);
+  if (!accepts(value)) throw new Error(`${place}: expected ${description}, found ${JSON.stringify(value)}`);
 }
 
 /** @type {(fields: object, shapes: Record<string, Shape>, prefix: string) => void} */
@@ -81,7 +81,7 @@ function checkFields(fields, shapes, prefix) {
   for (const [key, value] of Object.entries(fields)) {
     if (Object.hasOwn(shapes, key)) check(value, shapes[key], prefix + key);
     else if (Object.hasOwn(FIELDS, key)) throw new Error(`${prefix}${key}: move this line above the first [table]`);
-    else throw new Error(`${prefix}${key}: is not a field; there are ${Object.keys(shapes).join(", ")}`);
+    else throw new Error(`${prefix}${key}: unknown field; expected one of ${Object.keys(shapes).join(", ")}`);
   }
 }
 

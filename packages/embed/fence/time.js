@@ -10,16 +10,16 @@ const TIME_US_MAX = 24 * UNITS_US.h;
  */
 export function parseTime(text, place) {
   const [, whole, fraction = "", unit] = (typeof text === "string" && /^(\d+)(?:\.(\d{1,9}))?\s?([uµμm]?s|m|min|h)$/.exec(text.trim())) || [];
-  if (!unit) throw new Error(`${place}: is a time like "250ms" or "3.2s", not ${JSON.stringify(text)}`);
+  if (!unit) throw new Error(`${place}: expected a time like "250ms" or "3.2s", found ${JSON.stringify(text)}`);
   const time_us = Number(whole) * UNITS_US[unit] + (Number(fraction) * UNITS_US[unit]) / 10 ** fraction.length;
-  if (!Number.isInteger(time_us) || time_us > TIME_US_MAX) throw new Error(`${place}: is a whole number of microseconds, up to 24 hours`);
+  if (!Number.isInteger(time_us) || time_us > TIME_US_MAX) throw new Error(`${place}: expected a whole number of microseconds up to 24 hours, found ${JSON.stringify(text)}`);
   return time_us;
 }
 
 /** @param {unknown} text A range such as `1s..5s`. */
 export function parseLoop(text) {
   const ends = typeof text === "string" ? text.split("..") : [];
-  if (ends.length !== 2) throw new Error(`loop: is a range like "1s..5s", not ${JSON.stringify(text)}`);
+  if (ends.length !== 2) throw new Error(`loop: expected a range like "1s..5s", found ${JSON.stringify(text)}`);
   const [from_us, to_us] = ends.map((end) => parseTime(end, "loop"));
   if (to_us <= from_us) throw new Error("loop: must end after it begins");
   return { from_us, to_us };
