@@ -14,7 +14,7 @@ pub enum Clock {
 }
 
 impl Clock {
-    /// Its name in sentences.
+    /// The clock's name, as used in sentences.
     #[must_use]
     pub const fn title(self) -> &'static str {
         match self {

@@ -18,13 +18,14 @@ pub struct CutPreview {
 }
 
 impl CutPreview {
-    /// A lasso around some of the nodes partitions them. So does a line right through the cluster. Any other stroke
-    /// cuts the working links that it visibly crosses.
+    /// Previews a stroke. A lasso around some of the nodes partitions them, and so does a line right through the
+    /// cluster. Any other stroke cuts the working links that it visibly crosses.
     #[must_use]
     pub fn of_stroke(stage: &Stage, stroke: &[Spot], links_drawn: bool) -> Self {
-        if geometry::is_slip(stroke) {
+        if geometry::is_too_short(stroke) {
             return Self::default();
         }
+
         if let Some(lasso) = geometry::lasso(stroke) {
             let inside = |node: &Node| geometry::encloses(lasso, (node.position.x.into(), node.position.y.into()));
             let nodes: Vec<usize> = stage.shown_nodes().filter(|&index| inside(&stage.nodes[index])).collect();
@@ -32,50 +33,55 @@ impl CutPreview {
                 return Self::partition(stage, nodes);
             }
         }
+
         let crossed = |link: &&Link| {
             links_drawn
                 && route(stage, link.a, link.b)
                     .windows(2)
                     .any(|piece| geometry::stroke_crosses(stroke, [piece[0], piece[1]]))
         };
-        let links: Vec<_> = cuttable(stage).filter(crossed).map(|link| (link.a, link.b)).collect();
-        let is_aimed = links.len() <= 1 && geometry::stroke_length(stroke) < DIVIDING_LENGTH_MIN;
-        match divided(stage, stroke) {
-            Some(nodes) if !is_aimed => Self::partition(stage, nodes),
+        let links: Vec<_> = cuttable_links(stage).filter(crossed).map(|link| (link.a, link.b)).collect();
+
+        let targets_one_link = links.len() <= 1 && geometry::stroke_length(stroke) < DIVIDING_LENGTH_MIN;
+        match smaller_side(stage, stroke) {
+            Some(nodes) if !targets_one_link => Self::partition(stage, nodes),
             _ => Self { links, nodes: Vec::new() },
         }
     }
 
     fn partition(stage: &Stage, nodes: Vec<usize>) -> Self {
-        let parted = |link: &&Link| nodes.contains(&link.a) != nodes.contains(&link.b);
-        Self { links: cuttable(stage).filter(parted).map(|link| (link.a, link.b)).collect(), nodes }
+        let is_severed = |link: &&Link| nodes.contains(&link.a) != nodes.contains(&link.b);
+        Self { links: cuttable_links(stage).filter(is_severed).map(|link| (link.a, link.b)).collect(), nodes }
     }
 }
 
-/// The working links that can be seen: those that are drawn, and those under a labeled message.
-fn cuttable(stage: &Stage) -> impl Iterator<Item = &Link> {
+/// Returns the working links that are visible: those that are drawn, and those under a labeled message.
+fn cuttable_links(stage: &Stage) -> impl Iterator<Item = &Link> {
     let carries_label = |link: &Link| {
         let mut labeled = stage.messages.iter().filter(|message| message.label.is_some());
-        labeled.any(|it| (it.from.min(it.to), it.from.max(it.to)) == (link.a, link.b))
+        labeled.any(|message| (message.from.min(message.to), message.from.max(message.to)) == (link.a, link.b))
     };
     stage.links.iter().filter(move |link| link.up() && (stage.shows_link(link) || carries_label(link)))
 }
 
-/// The smaller of two groups of nodes, if a stroke passes between every node of one and every node of the other. It need not
-/// reach between two clients.
-fn divided(stage: &Stage, stroke: &[Spot]) -> Option<Vec<usize>> {
+/// Returns the smaller of two groups of nodes, if the stroke passes between every node of one and every node of the
+/// other. The stroke need not reach between two clients.
+fn smaller_side(stage: &Stage, stroke: &[Spot]) -> Option<Vec<usize>> {
     let center = |node: usize| (stage.nodes[node].position.x.into(), stage.nodes[node].position.y.into());
     let is_client = |node: usize| stage.nodes[node].identity.kind == NodeKind::Client;
-    let parts = |a: usize, b: usize| geometry::crossings(stroke, [center(a), center(b)]) % 2 == 1;
+    let separates = |a: usize, b: usize| geometry::crossings(stroke, [center(a), center(b)]) % 2 == 1;
+
     let server = stage.shown_nodes().find(|&node| !is_client(node));
-    let (far, near): (Vec<usize>, Vec<usize>) = stage.shown_nodes().partition(|&node| parts(server.unwrap_or(0), node));
+    let (far, near): (Vec<usize>, Vec<usize>) =
+        stage.shown_nodes().partition(|&node| separates(server.unwrap_or(0), node));
+
     let is_exempt = |a, b| server.is_some() && is_client(a) && is_client(b);
-    let is_complete = far.iter().all(|&a| near.iter().all(|&b| is_exempt(a, b) || parts(a, b)));
+    let is_complete = far.iter().all(|&a| near.iter().all(|&b| is_exempt(a, b) || separates(a, b)));
     (is_complete && !far.is_empty()).then_some(if far.len() < near.len() { far } else { near })
 }
 
-/// The target of "Cut off the leader": the running leader with the most working links. A leader that is already isolated
-/// still believes that it leads, and is skipped.
+/// Returns the target of "Cut off the leader": the running leader with the most working links. A leader that is already
+/// isolated still believes that it leads, and is skipped.
 #[must_use]
 pub fn connected_leader(stage: &Stage) -> Option<&Node> {
     let degree = |index| stage.links.iter().filter(|link| (link.a == index || link.b == index) && link.up()).count();
@@ -102,11 +108,15 @@ mod tests {
 
     #[test]
     fn a_stroke_cuts_the_working_links_that_it_crosses() {
-        let (mut stage, stroke) = (row(), [(200.0, 50.0), (200.0, 150.0)]);
+        let mut stage = row();
+        let stroke = [(200.0, 50.0), (200.0, 150.0)];
+
         assert_eq!(CutPreview::of_stroke(&stage, &stroke, true), CutPreview { links: vec![(0, 1)], nodes: vec![] });
         assert_eq!(CutPreview::of_stroke(&stage, &stroke, false), CutPreview::default(), "links are not drawn");
-        let slip = [(200.0, 97.0), (200.0, 103.0)];
-        assert_eq!(CutPreview::of_stroke(&stage, &slip, true), CutPreview::default());
+
+        let too_short = [(200.0, 97.0), (200.0, 103.0)];
+        assert_eq!(CutPreview::of_stroke(&stage, &too_short, true), CutPreview::default());
+
         stage.links[0].forward = false;
         assert_eq!(CutPreview::of_stroke(&stage, &stroke, true), CutPreview::default(), "already cut");
     }
@@ -115,6 +125,7 @@ mod tests {
     fn a_stroke_leaves_hidden_links_alone() {
         let mut stage = Stage { links: vec![link(0, 1), link(0, 2)], ..row() };
         stage.scene = Some(Scene { wires: vec![Wire::new(0, 1)], ..Scene::default() });
+
         assert_eq!(CutPreview::of_stroke(&stage, &[(200.0, 50.0), (200.0, 150.0)], true).links, [(0, 1)]);
     }
 
@@ -123,17 +134,19 @@ mod tests {
         let mut stage = row();
         stage.nodes[0].position.y = 500;
         let down_to = |y| CutPreview::of_stroke(&stage, &[(400.0, -100.0), (400.0, 100.0), (400.0, y)], true);
+
         assert_eq!(down_to(150.0), CutPreview { links: vec![(1, 2)], nodes: vec![] });
         assert_eq!(down_to(400.0), CutPreview { links: vec![(1, 2)], nodes: vec![2] });
+
         let without_links = CutPreview::of_stroke(&stage, &[(400.0, -100.0), (400.0, 400.0)], false);
         assert_eq!(without_links.nodes, [2]);
     }
 
     #[test]
     fn a_lasso_partitions_the_nodes_inside_unless_that_is_all_of_them() {
-        let two = CutPreview { links: vec![(1, 2)], nodes: vec![0, 1] };
+        let two_inside = CutPreview { links: vec![(1, 2)], nodes: vec![0, 1] };
         for links_drawn in [true, false] {
-            assert_eq!(CutPreview::of_stroke(&row(), &lasso(20.0, 400.0), links_drawn), two);
+            assert_eq!(CutPreview::of_stroke(&row(), &lasso(20.0, 400.0), links_drawn), two_inside);
             assert_eq!(CutPreview::of_stroke(&row(), &lasso(20.0, 600.0), links_drawn), CutPreview::default());
         }
     }
@@ -143,10 +156,14 @@ mod tests {
         let leader = |stage: &Stage| connected_leader(stage).map(|node| node.id.clone());
         let mut stage = row();
         assert_eq!(leader(&stage), None);
-        (stage.nodes[1].in_charge, stage.nodes[2].in_charge) = (true, true);
+
+        stage.nodes[1].in_charge = true;
+        stage.nodes[2].in_charge = true;
         assert_eq!(leader(&stage).as_deref(), Some("n2"));
+
         stage.nodes[1].condition = Condition::Paused;
         assert_eq!(leader(&stage).as_deref(), Some("n3"));
+
         stage.links[1].backward = false;
         assert_eq!(leader(&stage), None, "n3 is isolated");
     }

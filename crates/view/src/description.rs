@@ -7,6 +7,7 @@ use crate::stage::{Link, Stage};
 pub fn describe(stage: &Stage) -> String {
     let mut parts: Vec<String> = stage.scene.iter().flat_map(|scene| scene.spoken()).collect();
     parts.extend(stage.shown_nodes().map(|index| stage.spoken_node(index)));
+
     let name = |node: usize| stage.stack(node).map_or(stage.nodes[node].short_name(), |stack| &stack.name);
     let ends = |link: &Link| (name(link.a), name(link.b));
     for link in &stage.links {
@@ -21,6 +22,7 @@ pub fn describe(stage: &Stage) -> String {
             parts.push(format!("link {a}–{b} held"));
         }
     }
+
     parts.push(match stage.messages.len() {
         0 => "no message under way".to_owned(),
         1 => "1 message under way".to_owned(),

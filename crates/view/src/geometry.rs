@@ -1,14 +1,14 @@
-//! Plane geometry of gestures: what a stroke crosses, what a lasso encloses, what a finger hits.
+//! Plane geometry for gestures: segment intersection, lasso detection and point-in-polygon tests.
 
-/// A point, in units of the stage.
+/// A point, in stage units.
 pub type Spot = (f64, f64);
 
-/// How near the end of a stroke has to come to its beginning to count as a lasso, in units of the stage.
-const CLOSING: f64 = 48.0;
-/// A shorter stroke is a slip of the hand, in units of the stage.
-const STROKE_MIN: f64 = 12.0;
+/// The largest gap between the ends of a stroke that still closes a lasso, in stage units.
+const LASSO_GAP_MAX: f64 = 48.0;
+/// The length below which a stroke counts as accidental, in stage units.
+const STROKE_LENGTH_MIN: f64 = 12.0;
 
-/// The distance of a point from a segment.
+/// Returns the distance from a point to a segment.
 #[must_use]
 pub fn distance_to_segment((x, y): Spot, [(x1, y1), (x2, y2)]: [Spot; 2]) -> f64 {
     let (dx, dy) = (x2 - x1, y2 - y1);
@@ -26,6 +26,7 @@ pub fn segments_cross([a, b]: [Spot; 2], [c, d]: [Spot; 2]) -> bool {
     let within = |p: Spot, q: Spot, r: Spot| {
         (p.0.min(q.0)..=p.0.max(q.0)).contains(&r.0) && (p.1.min(q.1)..=p.1.max(q.1)).contains(&r.1)
     };
+
     ((d1 > 0.0) != (d2 > 0.0) && (d3 > 0.0) != (d4 > 0.0) && d1 != 0.0 && d2 != 0.0 && d3 != 0.0 && d4 != 0.0)
         || (d1 == 0.0 && within(c, d, a))
         || (d2 == 0.0 && within(c, d, b))
@@ -39,14 +40,17 @@ pub fn stroke_crosses(stroke: &[Spot], segment: [Spot; 2]) -> bool {
     stroke.windows(2).any(|piece| segments_cross([piece[0], piece[1]], segment))
 }
 
-/// The number of times that a stroke passes from one side of a segment to the other.
+/// Counts how often a stroke passes from one side of a segment to the other.
 #[must_use]
 pub fn crossings(stroke: &[Spot], segment @ [a, b]: [Spot; 2]) -> usize {
     let is_left = |point: Spot| (b.0 - a.0) * (point.1 - a.1) > (b.1 - a.1) * (point.0 - a.0);
-    stroke.windows(2).filter(|it| is_left(it[0]) != is_left(it[1]) && segments_cross([it[0], it[1]], segment)).count()
+    stroke
+        .windows(2)
+        .filter(|ends| is_left(ends[0]) != is_left(ends[1]) && segments_cross([ends[0], ends[1]], segment))
+        .count()
 }
 
-/// How long a stroke is.
+/// Returns the length of a stroke.
 #[must_use]
 pub fn stroke_length(stroke: &[Spot]) -> f64 {
     stroke.windows(2).map(|piece| (piece[1].0 - piece[0].0).hypot(piece[1].1 - piece[0].1)).sum()
@@ -57,13 +61,16 @@ pub fn stroke_length(stroke: &[Spot]) -> f64 {
 pub fn evenly_spaced(points: &[Spot], segments: usize) -> Vec<Spot> {
     let length = |index: usize| stroke_length(&points[index..index + 2]);
     let total = stroke_length(points);
-    let (mut index, mut passed) = (0, 0.0);
+
+    let mut index = 0;
+    let mut passed = 0.0;
     let at = |step: usize| {
         let distance = total * step as f64 / segments as f64;
         while index + 2 < points.len() && passed + length(index) < distance {
             passed += length(index);
             index += 1;
         }
+
         let (from, to) = (points[index], points[index + 1]);
         let share = ((distance - passed) / length(index).max(1e-6)).min(1.0);
         (from.0 + (to.0 - from.0) * share, from.1 + (to.1 - from.1) * share)
@@ -71,25 +78,26 @@ pub fn evenly_spaced(points: &[Spot], segments: usize) -> Vec<Spot> {
     (0..=segments).map(at).collect()
 }
 
-/// Whether a stroke is too short to have been meant.
+/// Whether a stroke is too short to be intentional.
 #[must_use]
-pub fn is_slip(stroke: &[Spot]) -> bool {
-    stroke_length(stroke) < STROKE_MIN
+pub fn is_too_short(stroke: &[Spot]) -> bool {
+    stroke_length(stroke) < STROKE_LENGTH_MIN
 }
 
-/// The loop that a stroke closes, if it does: by ending where it began, or by crossing itself.
+/// Returns the loop that a stroke closes, either by ending near its start or by crossing itself.
 #[must_use]
 pub fn lasso(stroke: &[Spot]) -> Option<&[Spot]> {
     let (&first, &last) = (stroke.first()?, stroke.last()?);
     let gap = (last.0 - first.0).hypot(last.1 - first.1);
-    if gap <= CLOSING && stroke_length(stroke) > 4.0 * CLOSING {
+    if gap <= LASSO_GAP_MAX && stroke_length(stroke) > 4.0 * LASSO_GAP_MAX {
         return Some(stroke);
     }
-    // The newest piece that crosses an older one closes the loop between them.
+
+    // The newest segment that crosses an older one closes the loop between them.
     (2..stroke.len()).rev().find_map(|end| {
         let newest = [stroke[end - 1], stroke[end]];
         let start = (1..end - 1).find(|&start| segments_cross([stroke[start - 1], stroke[start]], newest))?;
-        (stroke_length(&stroke[start..end]) > 3.0 * CLOSING).then_some(&stroke[start..end])
+        (stroke_length(&stroke[start..end]) > 3.0 * LASSO_GAP_MAX).then_some(&stroke[start..end])
     })
 }
 
@@ -107,7 +115,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_point_is_as_far_from_a_segment_as_from_its_nearest_point() {
+    fn the_distance_to_a_segment_is_measured_to_its_nearest_point() {
         let segment = [(0.0, 0.0), (10.0, 0.0)];
         assert_eq!(distance_to_segment((5.0, 3.0), segment), 3.0);
         assert_eq!(distance_to_segment((14.0, 3.0), segment), 5.0);
@@ -115,37 +123,39 @@ mod tests {
     }
 
     #[test]
-    fn segments_cross_touch_or_miss() {
-        let across = [(0.0, 0.0), (10.0, 10.0)];
-        assert!(segments_cross(across, [(0.0, 10.0), (10.0, 0.0)]));
-        assert!(segments_cross(across, [(5.0, 5.0), (9.0, 0.0)]), "an end on the other counts");
-        assert!(!segments_cross(across, [(0.0, 1.0), (4.0, 5.0)]), "parallel");
-        assert!(!segments_cross(across, [(20.0, 20.0), (30.0, 30.0)]), "on one line, but apart");
-        assert!(!segments_cross(across, [(6.0, 0.0), (6.0, 5.0)]), "too short to reach");
+    fn segments_cross_only_if_they_share_a_point() {
+        let diagonal = [(0.0, 0.0), (10.0, 10.0)];
+        assert!(segments_cross(diagonal, [(0.0, 10.0), (10.0, 0.0)]));
+        assert!(segments_cross(diagonal, [(5.0, 5.0), (9.0, 0.0)]), "touching at an endpoint counts");
+        assert!(!segments_cross(diagonal, [(0.0, 1.0), (4.0, 5.0)]), "parallel");
+        assert!(!segments_cross(diagonal, [(20.0, 20.0), (30.0, 30.0)]), "collinear, but disjoint");
+        assert!(!segments_cross(diagonal, [(6.0, 0.0), (6.0, 5.0)]), "too short to reach");
     }
 
     #[test]
-    fn a_stroke_that_comes_back_is_a_lasso_and_one_that_does_not_is_none() {
-        let round: Vec<Spot> = (0..20)
+    fn only_a_closed_or_self_crossing_stroke_is_a_lasso() {
+        let circle: Vec<Spot> = (0..20)
             .map(|step| f64::from(step) / 20.0 * 6.2)
             .map(|angle| (100.0 * angle.cos(), 100.0 * angle.sin()))
             .collect();
-        assert_eq!(lasso(&round).map(<[Spot]>::len), Some(20));
-        assert!(encloses(&round, (10.0, -20.0)));
-        assert!(!encloses(&round, (120.0, 0.0)));
+        assert_eq!(lasso(&circle).map(<[Spot]>::len), Some(20));
+        assert!(encloses(&circle, (10.0, -20.0)));
+        assert!(!encloses(&circle, (120.0, 0.0)));
+
         assert_eq!(lasso(&[(0.0, 0.0), (100.0, 0.0), (200.0, 10.0)]), None);
         assert_eq!(lasso(&[]), None);
-        // Like the letter alpha: the ends stick out, and the loop counts.
+
+        // A stroke shaped like the letter alpha: only the loop counts, not the ends that stick out.
         let alpha = [(0.0, 0.0), (100.0, 100.0), (200.0, 50.0), (100.0, 0.0), (0.0, 100.0)];
-        let inside = lasso(&alpha).expect("it crosses itself");
+        let inside = lasso(&alpha).expect("the stroke crosses itself");
         assert!(encloses(inside, (140.0, 50.0)));
         assert!(!encloses(inside, (10.0, 50.0)));
     }
 
     #[test]
-    fn a_twitch_is_no_stroke() {
-        assert!(is_slip(&[(0.0, 0.0), (3.0, 4.0)]));
-        assert!(!is_slip(&[(0.0, 0.0), (30.0, 4.0)]));
+    fn only_a_tiny_stroke_is_too_short() {
+        assert!(is_too_short(&[(0.0, 0.0), (3.0, 4.0)]));
+        assert!(!is_too_short(&[(0.0, 0.0), (30.0, 4.0)]));
         assert!(stroke_crosses(&[(0.0, 0.0), (30.0, 4.0)], [(15.0, -5.0), (15.0, 9.0)]));
     }
 }

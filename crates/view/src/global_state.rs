@@ -5,11 +5,11 @@ use serde::Serialize;
 /// A line across all processes. The reader can drag it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Cut {
-    /// Its place on each line, or `None` where a snapshot has yet to arrive.
+    /// The cut's point on each process line, or `None` where a snapshot has yet to arrive.
     pub points: Vec<Option<CutPoint>>,
     /// Each process's balance at the start of the run, in dollars.
     pub opening_balance: i64,
-    /// The algorithm's figures. A cut made by hand has none, and is added up from the diagram.
+    /// The state that the algorithm recorded. A cut made by hand has none, and is added up from the diagram.
     pub recorded: Option<RecordedState>,
 }
 
@@ -24,7 +24,7 @@ pub struct CutPoint {
 }
 
 impl CutPoint {
-    /// The point after all events of an instant.
+    /// Creates the point after all events of an instant.
     #[must_use]
     pub const fn after(time_us: u64) -> Self {
         Self { time_us, step: u64::MAX }

@@ -13,42 +13,48 @@ pub const EASE_MS: f64 = 150.0;
 /// The radius around a link's midpoint that belongs to the link, in stage units.
 const MIDPOINT_REACH: f64 = 7.0;
 
-/// A message that passed a spot.
+/// A message that passed near the pointer.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Passing<'a> {
     /// The message.
     pub message: &'a Message,
-    /// When it was nearest, in simulated µs.
+    /// The time of its closest approach, in simulated µs.
     pub at_us: f64,
 }
 
-/// Of the messages that come within `within` units of a spot between two moments, in simulated µs, the one that is nearest
-/// to it at the end.
+/// Finds the messages that come within `radius` of a spot between two times, in simulated µs, and returns the one that
+/// is nearest to the spot at the end.
 #[must_use]
-pub fn passing(stage: &Stage, spot: Spot, [from_us, until_us]: [f64; 2], within: f64) -> Option<Passing<'_>> {
+pub fn passing(stage: &Stage, spot: Spot, [from_us, until_us]: [f64; 2], radius: f64) -> Option<Passing<'_>> {
+    let distance = |x: f64, y: f64| (x - spot.0).hypot(y - spot.1);
+
     let mut best = None;
     for message in &stage.messages {
         let from_us = from_us.max(message.sent_us as f64).min(until_us);
-        let (start, end) = (message_position(stage, message, from_us), message_position(stage, message, until_us));
+        let start = message_position(stage, message, from_us);
+        let end = message_position(stage, message, until_us);
+
+        // Project the spot onto the path from `start` to `end`.
         let (dx, dy) = (end.0 - start.0, end.1 - start.1);
-        let length = dx * dx + dy * dy;
-        let share = if length > 0.0 {
-            (((spot.0 - start.0) * dx + (spot.1 - start.1) * dy) / length).clamp(0.0, 1.0)
+        let length_squared = dx * dx + dy * dy;
+        let share = if length_squared > 0.0 {
+            (((spot.0 - start.0) * dx + (spot.1 - start.1) * dy) / length_squared).clamp(0.0, 1.0)
         } else {
             1.0
         };
-        let far = |x: f64, y: f64| (x - spot.0).hypot(y - spot.1);
-        if far(start.0 + dx * share, start.1 + dy * share) > within {
+        if distance(start.0 + dx * share, start.1 + dy * share) > radius {
             continue;
         }
-        let left = far(end.0, end.1);
-        if best.is_none_or(|(nearest, _)| left < nearest) {
-            // It may have arrived before the end.
+
+        let final_distance = distance(end.0, end.1);
+        if best.is_none_or(|(nearest, _)| final_distance < nearest) {
+            // The message may have arrived before `until_us`.
             let until_us = until_us.min((message.due_us as f64).max(from_us));
-            best = Some((left, Passing { message, at_us: from_us + (until_us - from_us) * share }));
+            best = Some((final_distance, Passing { message, at_us: from_us + (until_us - from_us) * share }));
         }
     }
-    best.map(|(_, passing)| passing)
+
+    best.map(|(_, hit)| hit)
 }
 
 /// Whether a spot is on a node, which takes precedence over messages.
@@ -66,25 +72,28 @@ pub fn on_link_midpoint(stage: &Stage, (x, y): Spot) -> bool {
     })
 }
 
-/// The slowdown after another `elapsed_ms`, from 0 to 1.
+/// Returns the slowdown, from 0 to 1, after another `elapsed_ms`. It grows while the pointer is near a message, and
+/// shrinks otherwise.
 #[must_use]
-pub fn ease(slowed: f64, near: bool, elapsed_ms: f64) -> f64 {
+pub fn ease(slowdown: f64, is_near_message: bool, elapsed_ms: f64) -> f64 {
     let step = elapsed_ms / EASE_MS;
-    (if near { slowed + step } else { slowed - step }).clamp(0.0, 1.0)
+    (if is_near_message { slowdown + step } else { slowdown - step }).clamp(0.0, 1.0)
 }
 
-/// Applies a slowdown to a speed. It brakes early and recovers late, so that few messages slip past.
+/// Applies a slowdown to a speed. Playback brakes early and recovers late, so that few messages slip past.
 #[must_use]
-pub fn pace(speed: f64, slowed: f64) -> f64 {
-    let (set, slowest) = (1.0 / speed, 1.0 / speed.min(SLOWEST));
-    1.0 / (set + (slowest - set) * slowed)
+pub fn pace(speed: f64, slowdown: f64) -> f64 {
+    let normal_period = 1.0 / speed;
+    let slowest_period = 1.0 / speed.min(SLOWEST);
+    1.0 / (normal_period + (slowest_period - normal_period) * slowdown)
 }
 
-/// The tooltip of a message at `time_us`: `n2 → n3 · vote granted · lands in 4 ms`.
+/// Returns the tooltip of a message at `time_us`: `n2 → n3 · vote granted · lands in 4 ms`.
 #[must_use]
 pub fn words(stage: &Stage, message: &Message, time_us: f64) -> String {
     let (from, to) = (stage.nodes[message.from].short_name(), stage.nodes[message.to].short_name());
     let kind = message.kind.replace('-', " ");
+
     let left_us = (message.due_us as f64 - time_us).max(0.0);
     let lands = match left_us {
         _ if message.held_at_ppm.is_some() => "held".to_owned(),
@@ -125,7 +134,8 @@ pub(crate) mod tests {
         }
     }
 
-    /// From rim to rim it is 300 units; the first message goes there within 10 ms, the second one back.
+    /// Two nodes whose rims are 300 units apart. The first message goes from n2 to n3 in 10 ms, and the second goes
+    /// back.
     pub(crate) fn stage() -> Stage {
         let message = |from: usize, sent_us: u64| Message {
             id: format!("{from}"),
@@ -140,6 +150,7 @@ pub(crate) mod tests {
             held_at_ppm: None,
             label: None,
         };
+
         Stage {
             nodes: vec![node("n2", 0), node("n3", 384)],
             messages: vec![message(0, 0), message(1, 6_000)],
@@ -147,33 +158,34 @@ pub(crate) mod tests {
         }
     }
 
-    fn found(stage: &Stage, spot: Spot, span: [f64; 2]) -> Option<(&str, f64)> {
-        passing(stage, spot, span, 16.0).map(|passing| (passing.message.id.as_str(), passing.at_us.round()))
+    fn hit_at(stage: &Stage, spot: Spot, span: [f64; 2]) -> Option<(&str, f64)> {
+        passing(stage, spot, span, 16.0).map(|hit| (hit.message.id.as_str(), hit.at_us.round()))
     }
 
     #[test]
-    fn a_late_hand_means_what_has_just_passed() {
+    fn a_late_click_hits_the_message_that_has_just_passed() {
         let stage = stage();
-        // The first message is 240 units on its way at 8 ms; it was under this spot at 2 ms.
+        // At 8 ms the first message has traveled 240 units. It was under this spot at 2 ms.
         let spot = (42.0 + 60.0, 104.0);
-        assert_eq!(found(&stage, spot, [8_000.0, 8_000.0]), None);
-        assert_eq!(found(&stage, spot, [1_000.0, 8_000.0]), Some(("0", 2_000.0)));
-        assert_eq!(found(&stage, spot, [4_000.0, 8_000.0]), None, "too long ago");
-        assert_eq!(found(&stage, (102.0, 130.0), [1_000.0, 8_000.0]), None, "beside its way");
+
+        assert_eq!(hit_at(&stage, spot, [8_000.0, 8_000.0]), None);
+        assert_eq!(hit_at(&stage, spot, [1_000.0, 8_000.0]), Some(("0", 2_000.0)));
+        assert_eq!(hit_at(&stage, spot, [4_000.0, 8_000.0]), None, "too long ago");
+        assert_eq!(hit_at(&stage, (102.0, 130.0), [1_000.0, 8_000.0]), None, "too far from its path");
     }
 
     #[test]
-    fn of_several_the_nearest_now_is_meant() {
+    fn among_several_hits_the_currently_nearest_message_wins() {
         let stage = stage();
-        // At 8.2 ms they have just met, and both have passed either spot.
-        assert_eq!(found(&stage, (285.0, 100.0), [0.0, 8_200.0]).map(|(id, _)| id), Some("0"));
-        assert_eq!(found(&stage, (275.0, 100.0), [0.0, 8_200.0]).map(|(id, _)| id), Some("1"));
+        // At 8.2 ms the two messages have just met, and both have passed both spots.
+        assert_eq!(hit_at(&stage, (285.0, 100.0), [0.0, 8_200.0]).map(|(id, _)| id), Some("0"));
+        assert_eq!(hit_at(&stage, (275.0, 100.0), [0.0, 8_200.0]).map(|(id, _)| id), Some("1"));
     }
 
     #[test]
-    fn what_has_arrived_was_nearest_before_that() {
+    fn a_click_at_the_receiver_hits_a_message_at_its_arrival_time() {
         let stage = stage();
-        assert_eq!(found(&stage, (342.0, 100.0), [5_000.0, 10_000.0]), Some(("0", 10_000.0)));
+        assert_eq!(hit_at(&stage, (342.0, 100.0), [5_000.0, 10_000.0]), Some(("0", 10_000.0)));
     }
 
     #[test]
@@ -184,22 +196,24 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn play_slows_within_its_time_and_comes_back() {
-        let slowed = ease(ease(0.0, true, 100.0), true, 100.0);
-        assert_eq!(slowed, 1.0);
-        assert!((pace(0.05, slowed) - SLOWEST).abs() < 1e-12);
-        assert!((pace(0.05, ease(slowed, false, EASE_MS)) - 0.05).abs() < 1e-12);
-        assert!((pace(0.001, 1.0) - 0.001).abs() < 1e-12, "what is slower stays as it is");
-        assert!(pace(0.05, 0.2) < 0.02, "it brakes early");
+    fn playback_slows_down_and_recovers_within_the_easing_time() {
+        let slowdown = ease(ease(0.0, true, 100.0), true, 100.0);
+        assert_eq!(slowdown, 1.0);
+        assert!((pace(0.05, slowdown) - SLOWEST).abs() < 1e-12);
+        assert!((pace(0.05, ease(slowdown, false, EASE_MS)) - 0.05).abs() < 1e-12);
+        assert!((pace(0.001, 1.0) - 0.001).abs() < 1e-12, "a speed below the limit is unchanged");
+        assert!(pace(0.05, 0.2) < 0.02, "playback brakes early");
     }
 
     #[test]
-    fn a_message_is_told_with_the_time_that_it_has_left() {
+    fn a_tooltip_shows_the_time_until_arrival() {
         let mut stage = stage();
         assert_eq!(words(&stage, &stage.messages[0], 6_000.0), "n2 → n3 · vote granted · lands in 4 ms");
         assert_eq!(words(&stage, &stage.messages[0], 9_700.0), "n2 → n3 · vote granted · lands in 0.3 ms");
+
         stage.messages[0].held_at_ppm = Some(1);
         assert_eq!(words(&stage, &stage.messages[0], 0.0), "n2 → n3 · vote granted · held");
+
         assert!(on_node(&stage, (30.0, 110.0)) && !on_node(&stage, (60.0, 100.0)));
     }
 }

@@ -1,43 +1,44 @@
-//! Where nodes stand when nobody has moved them.
+//! Default node positions.
 //!
-//! The stage is a plane of [`WIDTH`] × [`HEIGHT`] units, whatever the size of the window; the
-//! origin is its top left corner. Positions are integers because they are part of a run's data.
+//! The stage is a plane of [`WIDTH`] × [`HEIGHT`] units, regardless of the window size. The origin is its top left
+//! corner. Positions are integers because they are part of a run's data.
 
-/// Width of the stage, in its own units.
+/// The width of the stage, in stage units.
 pub const WIDTH: i32 = 640;
-/// Height of the stage, in its own units.
+/// The height of the stage, in stage units.
 pub const HEIGHT: i32 = 600;
 
-/// A point of the stage.
+/// A point on the stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Point {
-    /// To the right.
+    /// The distance from the left edge.
     pub x: i32,
-    /// Downwards.
+    /// The distance from the top edge.
     pub y: i32,
 }
 
-/// `count` nodes evenly on a circle, clockwise, the first at the top.
+/// Spaces `count` nodes evenly on a circle, clockwise from the top.
 #[must_use]
 pub fn circle(count: usize) -> Vec<Point> {
-    let (centre_x, centre_y) = (f64::from(WIDTH) / 2.0, f64::from(HEIGHT) / 2.0);
+    let (center_x, center_y) = (f64::from(WIDTH) / 2.0, f64::from(HEIGHT) / 2.0);
     let radius = 215.0;
+
     (0..count)
         .map(|index| {
             let angle = std::f64::consts::TAU * index as f64 / count.max(1) as f64;
-            // A pentagon stands on its base: its middle lies below the circle's.
-            let sag =
+            // A polygon with an odd number of corners has a flat base. Shift it down to center it vertically.
+            let shift =
                 if count % 2 == 1 { radius * (1.0 - (std::f64::consts::PI / count as f64).cos()) / 2.0 } else { 0.0 };
             Point {
-                x: (centre_x + radius * angle.sin()).round() as i32,
-                y: (centre_y + sag - radius * angle.cos()).round() as i32,
+                x: (center_x + radius * angle.sin()).round() as i32,
+                y: (center_y + shift - radius * angle.cos()).round() as i32,
             }
         })
         .collect()
 }
 
-/// One node above, and the others in half a circle below it, clockwise: the first is about all of them, and what stands
-/// below a node is in nobody's way.
+/// Places the first node at the top and the others clockwise on a semicircle below it. This suits a node that deals
+/// with all the others, and leaves room for the labels below each node.
 #[must_use]
 pub fn fan(count: usize) -> Vec<Point> {
     let radius = 215.0;
@@ -50,33 +51,34 @@ pub fn fan(count: usize) -> Vec<Point> {
             y: (f64::from(HEIGHT) / 2.0 + radius * angle.sin()).round() as i32,
         }
     };
+
     let above = Point { x: WIDTH / 2, y: HEIGHT / 2 - 215 };
     std::iter::once(above).chain((0..others).map(below)).take(count).collect()
 }
 
-/// Machines that come later: at the sides, from the bottom up, and then in the middle.
+/// Returns the position of a machine that is added during the run: at the sides from the bottom up, then in the middle.
 #[must_use]
 pub fn late(index: usize) -> Point {
     let sides = [(WIDTH - 50, 420), (50, 420), (WIDTH - 50, 130), (50, 130)];
     let (x, y) = sides.get(index).copied().unwrap_or_else(|| {
-        let place = (index - sides.len()) as i32;
-        (WIDTH / 2 + (place % 5 - 2) * 50, HEIGHT / 2 + place / 5 * 50)
+        let slot = (index - sides.len()) as i32;
+        (WIDTH / 2 + (slot % 5 - 2) * 50, HEIGHT / 2 + slot / 5 * 50)
     });
     Point { x, y }
 }
 
-/// Up to four bystanders in the corners, the lower ones first: they watch the circle.
+/// Places up to four bystanders, such as clients, in the corners around the circle, the lower corners first.
 #[must_use]
 pub fn corners(count: usize) -> Vec<Point> {
-    let (near, far) = (50, 55);
+    let (margin_x, margin_y) = (50, 55);
     let corner = |index: usize| Point {
-        x: if index.is_multiple_of(2) { near } else { WIDTH - near },
-        y: if index % 4 < 2 { HEIGHT - far } else { far },
+        x: if index.is_multiple_of(2) { margin_x } else { WIDTH - margin_x },
+        y: if index % 4 < 2 { HEIGHT - margin_y } else { margin_y },
     };
     (0..count).map(corner).collect()
 }
 
-/// The radius of each of this many peers, if they are too many to be drawn at full size.
+/// Returns the reduced node radius for `count` peers, or `None` if they fit at full size.
 #[must_use]
 pub const fn crowd_radius(count: usize) -> Option<u32> {
     match count {
@@ -90,20 +92,22 @@ pub const fn crowd_radius(count: usize) -> Option<u32> {
 #[must_use]
 pub fn crowd(count: usize) -> Vec<Point> {
     use std::f64::consts::TAU;
+
     let pitch = f64::from(2 * crowd_radius(count).unwrap_or(0) + 6);
-    let mut places = Vec::with_capacity(count);
+
+    let mut points = Vec::with_capacity(count);
     let mut radius = 225.0;
-    while places.len() < count {
-        let fit = ((TAU * radius / pitch) as usize).clamp(1, count - places.len());
-        places.extend((0..fit).map(|place| {
-            let angle = TAU * place as f64 / fit as f64;
+    while points.len() < count {
+        let on_circle = ((TAU * radius / pitch) as usize).clamp(1, count - points.len());
+        points.extend((0..on_circle).map(|slot| {
+            let angle = TAU * slot as f64 / on_circle as f64;
             let (x, y) =
                 (f64::from(WIDTH) / 2.0 + radius * angle.sin(), f64::from(HEIGHT) / 2.0 - radius * angle.cos());
             Point { x: x.round() as i32, y: y.round() as i32 }
         }));
         radius = (radius - pitch).max(pitch);
     }
-    places
+    points
 }
 
 #[cfg(test)]
@@ -113,25 +117,28 @@ mod tests {
     #[test]
     fn a_crowd_fits_without_overlap() {
         for count in 14..=100 {
-            let (radius, places) = (crowd_radius(count).unwrap() as i32, crowd(count));
-            for (index, a) in places.iter().enumerate() {
+            let radius = crowd_radius(count).unwrap() as i32;
+            let points = crowd(count);
+
+            for (index, a) in points.iter().enumerate() {
                 assert!((radius..=WIDTH - radius).contains(&a.x) && (radius..=HEIGHT - radius).contains(&a.y));
                 let is_clear = |b: &Point| (a.x - b.x).pow(2) + (a.y - b.y).pow(2) >= (2 * radius).pow(2);
-                assert!(places[..index].iter().all(is_clear), "{count}: {a:?}");
+                assert!(points[..index].iter().all(is_clear), "{count}: {a:?}");
             }
         }
     }
 
     #[test]
-    fn a_fan_of_four_is_a_circle_and_nobody_stands_on_another() {
+    fn a_fan_of_four_is_a_circle_and_fans_never_overlap() {
         assert_eq!(fan(4), circle(4));
         assert_eq!((fan(0), fan(1).len(), fan(2)[1]), (Vec::new(), 1, Point { x: 320, y: 515 }));
+
         for count in 2..=8 {
             let points = fan(count);
             assert_eq!(points.len(), count);
             for (index, a) in points.iter().enumerate() {
-                let apart = |b: &Point| (a.x - b.x).pow(2) + (a.y - b.y).pow(2);
-                assert!(points[index + 1..].iter().all(|b| apart(b) >= 100 * 100), "{count}: {points:?}");
+                let distance_squared = |b: &Point| (a.x - b.x).pow(2) + (a.y - b.y).pow(2);
+                assert!(points[index + 1..].iter().all(|b| distance_squared(b) >= 100 * 100), "{count}: {points:?}");
             }
             assert!(points[1..].iter().all(|point| point.y >= HEIGHT / 2));
         }

@@ -1,5 +1,5 @@
-//! Narration as data, and the story made of it: nodes that do the same thing share a line, and so do the steps between two
-//! turning points. Text is rendered from a [`Statement`] and never parsed.
+//! Narration as data, and its folding into the lines of a story. Nodes that do the same thing share a line, and so do
+//! the steps between two turning points. Text is rendered from a [`Statement`] and never parsed.
 
 use serde::Serialize;
 
@@ -14,12 +14,12 @@ pub struct Statement {
     pub action: String,
     /// The action for several subjects: `vote for n5`. Without it a group reads `Each of n1 and n2 votes for n5`.
     pub plural: Option<String>,
-    /// Why, or with what result. It follows a colon, and short forms leave it out.
+    /// The cause or the result. It follows a colon, and short forms leave it out.
     pub reason: Option<String>,
 }
 
 impl Statement {
-    /// A clause with no separate subject.
+    /// Creates a clause with no separate subject.
     #[must_use]
     pub fn clause(text: String, reason: Option<String>) -> Self {
         Self { action: text, reason, ..Self::default() }
@@ -46,8 +46,8 @@ impl Statement {
         self.headline() + &self.tail()
     }
 
-    /// Whether the two differ at most in their subject.
-    fn is_like(&self, other: &Self) -> bool {
+    /// Whether two statements differ at most in their subject.
+    fn equals_except_subject(&self, other: &Self) -> bool {
         (self.possessive, &self.action, &self.reason) == (other.possessive, &other.action, &other.reason)
     }
 }
@@ -59,7 +59,7 @@ pub enum SentenceKind {
     Step,
     /// A step that applied a command. It is never folded, so that readers find their own actions.
     Command,
-    /// A violation that showed at that step.
+    /// A violation that was detected at that step.
     Violation,
 }
 
@@ -68,22 +68,22 @@ pub enum SentenceKind {
 pub struct Sentence {
     /// The step.
     pub step: u64,
-    /// When, in simulated µs.
+    /// The time, in simulated µs.
     pub time_us: u64,
     /// `statement`, rendered for display.
     pub text: String,
-    /// How much it matters.
+    /// The importance of the step.
     pub weight: Weight,
-    /// What it reports.
+    /// Whether the sentence reports a step, a command or a violation.
     #[serde(skip)]
     pub kind: SentenceKind,
-    /// Its parts.
+    /// The parts that `text` is rendered from.
     #[serde(skip)]
     pub statement: Statement,
 }
 
 impl Sentence {
-    /// The sentence for a step.
+    /// Creates the sentence for a step.
     #[must_use]
     pub fn new(step: u64, time_us: u64, weight: Weight, statement: Statement) -> Self {
         Self { step, time_us, text: statement.text(), weight, kind: SentenceKind::Step, statement }
@@ -93,17 +93,17 @@ impl Sentence {
         self.weight == Weight::Milestone || self.kind == SentenceKind::Command
     }
 
-    /// A summary that starts at the same step.
+    /// Creates a summary that starts at the same step.
     fn summary(&self, text: String) -> Self {
         Self::new(self.step, self.time_us, self.weight, Statement::clause(text, None))
     }
 }
 
-/// How much an event matters to somebody who follows along.
+/// The importance of an event to the reader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Weight {
-    /// Heartbeats, disk syncs: folded away unless asked for.
+    /// Background activity such as heartbeats and disk syncs, which is hidden by default.
     Routine,
     /// Part of the story.
     Event,
@@ -111,23 +111,23 @@ pub enum Weight {
     Milestone,
 }
 
-/// How much of a story is told.
+/// The level of detail of a story.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Detail {
-    /// Milestones; what lies between two of them is one line.
+    /// Milestones only. The steps between two of them are folded into one line.
     TurningPoints,
-    /// Events as well; what several nodes do alike is one line.
+    /// Milestones and events. Nodes that do the same thing share a line.
     Steps,
-    /// Each event by itself, for whoever tells of routine between them.
+    /// One line per event, so that the caller can insert routine steps between them.
     All,
 }
 
 /// A line of a story.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
-    /// What it says, and when that began.
+    /// The line's sentence, with the step at which the line begins.
     pub told: Sentence,
-    /// What it stands for, oldest first; nothing where it is one sentence.
+    /// The lines that are folded into this one, oldest first. Empty for a single sentence.
     pub parts: Vec<Line>,
 }
 
@@ -137,40 +137,44 @@ impl Line {
     }
 }
 
-/// So many lines may lie between two nodes that do the same, for both to be told in one.
-const NEAR_LINES: usize = 16;
-/// Longer lists of nodes only count the others.
+/// The number of recent lines that are searched for a group that a sentence can join.
+const LOOKBACK_LINES: usize = 16;
+/// The most nodes that a list names. A longer list ends in "and 3 more".
 const NAMED_MAX: usize = 4;
 
-/// The lines of a story, oldest first. `names` are those of the nodes. A story without a turning point tells its steps.
+/// Folds a story into lines, oldest first. `names` are the names of the nodes. A story without a turning point is shown
+/// as steps at every level of detail but [`Detail::All`].
 #[must_use]
 pub fn lines(story: &[Sentence], names: &[String], detail: Detail) -> Vec<Line> {
     if detail == Detail::All {
         return story.iter().map(Line::single).collect();
     }
-    let steps = steps(story, names);
+
+    let steps = group_steps(story, names);
     if detail != Detail::TurningPoints || steps.iter().all(|line| line.told.weight < Weight::Milestone) {
         return steps;
     }
+
     let mut lines: Vec<Line> = Vec::new();
     let mut between = Vec::new();
     for line in steps {
         if line.told.stands_alone() {
-            lines.extend(in_short(std::mem::take(&mut between)));
+            lines.extend(summarize(std::mem::take(&mut between)));
             lines.push(line);
         } else {
             between.push(line);
         }
     }
-    lines.extend(in_short(between));
+    lines.extend(summarize(between));
     lines
 }
 
 /// Folds the lines between two turning points into the one that the most nodes share, with the time of that line.
-fn in_short(mut parts: Vec<Line>) -> Option<Line> {
+fn summarize(mut parts: Vec<Line>) -> Option<Line> {
     if parts.len() < 2 {
         return parts.pop();
     }
+
     let common = parts.iter().max_by_key(|line| line.parts.len())?;
     let more = parts.len() - 1;
     let steps = if more == 1 { "step" } else { "steps" };
@@ -185,13 +189,13 @@ struct Group<'a> {
     sentences: Vec<&'a Sentence>,
 }
 
-/// One line per event, except that nodes that do the same thing for the same reason share one.
-fn steps(story: &[Sentence], names: &[String]) -> Vec<Line> {
+/// Returns one line per event, except that nodes that do the same thing for the same reason share one.
+fn group_steps(story: &[Sentence], names: &[String]) -> Vec<Line> {
     let mut groups: Vec<Group<'_>> = Vec::new();
     for sentence in story {
         let node = groupable_node(sentence, names);
-        let near = groups.iter_mut().rev().take(NEAR_LINES);
-        let mut since_milestone = near.take_while(|group| !group.sentences[0].stands_alone());
+        let recent = groups.iter_mut().rev().take(LOOKBACK_LINES);
+        let mut since_milestone = recent.take_while(|group| !group.sentences[0].stands_alone());
         match node.and_then(|node| since_milestone.find(|group| group.accepts(node, sentence))) {
             Some(group) => {
                 group.nodes.extend(node);
@@ -200,10 +204,11 @@ fn steps(story: &[Sentence], names: &[String]) -> Vec<Line> {
             None => groups.push(Group { nodes: Vec::from_iter(node), sentences: vec![sentence] }),
         }
     }
-    groups.into_iter().map(|group| group.line(names)).collect()
+
+    groups.into_iter().map(|group| group.into_line(names)).collect()
 }
 
-/// The index of the node that is the sentence's subject. Milestones and commands are never grouped.
+/// Returns the index of the node that is the sentence's subject. Milestones and commands are never grouped.
 fn groupable_node(sentence: &Sentence, names: &[String]) -> Option<usize> {
     if sentence.stands_alone() {
         return None;
@@ -216,46 +221,50 @@ impl Group<'_> {
     fn accepts(&self, node: usize, sentence: &Sentence) -> bool {
         !self.nodes.is_empty()
             && !self.nodes.contains(&node)
-            && self.sentences[0].statement.is_like(&sentence.statement)
+            && self.sentences[0].statement.equals_except_subject(&sentence.statement)
     }
 
-    fn line(mut self, names: &[String]) -> Line {
+    fn into_line(mut self, names: &[String]) -> Line {
         let first = self.sentences[0];
         if self.sentences.len() == 1 {
             return Line::single(first);
         }
+
         self.nodes.sort();
-        let text = together(&self.nodes, &first.statement, names);
+        let text = group_sentence(&self.nodes, &first.statement, names);
         Line { told: first.summary(text), parts: self.sentences.into_iter().map(Line::single).collect() }
     }
 }
 
-/// What several nodes do, in one sentence: `All five apply entry 2`.
-fn together(nodes: &[usize], statement: &Statement, names: &[String]) -> String {
+/// Describes an action of several nodes in one sentence: `All five apply entry 2`.
+fn group_sentence(nodes: &[usize], statement: &Statement, names: &[String]) -> String {
     let action = &statement.action;
-    let named = |ending: &str| list(&nodes.iter().map(|&node| format!("{}{ending}", names[node])).collect::<Vec<_>>());
+    let named =
+        |ending: &str| join_names(&nodes.iter().map(|&node| format!("{}{ending}", names[node])).collect::<Vec<_>>());
     if statement.possessive.is_some() {
         return format!("{} {}", named("’s"), statement.plural.as_ref().unwrap_or(action));
     }
+
     // Node ids of one kind share a prefix: n1 and n2, c1 and c2.
     let prefix = |node: usize| names[node].trim_end_matches(|digit: char| digit.is_ascii_digit());
     let peers = (0..names.len()).filter(|&node| prefix(node) == prefix(nodes[0]));
-    let all = nodes.len() > 2 && peers.eq(nodes.iter().copied());
+    let is_all_peers = nodes.len() > 2 && peers.eq(nodes.iter().copied());
+
     match &statement.plural {
-        Some(plural) if all => format!("All {} {plural}", number(nodes.len())),
+        Some(plural) if is_all_peers => format!("All {} {plural}", number_word(nodes.len())),
         Some(plural) => format!("{} {plural}", named("")),
-        None if all => format!("Each of the {} {action}", number(nodes.len())),
+        None if is_all_peers => format!("Each of the {} {action}", number_word(nodes.len())),
         None => format!("Each of {} {action}", named("")),
     }
 }
 
-fn number(count: usize) -> String {
+fn number_word(count: usize) -> String {
     const WORDS: [&str; 7] = ["three", "four", "five", "six", "seven", "eight", "nine"];
-    let word = count.checked_sub(3).and_then(|place| WORDS.get(place));
+    let word = count.checked_sub(3).and_then(|index| WORDS.get(index));
     word.map_or_else(|| count.to_string(), |word| (*word).to_owned())
 }
 
-fn list(items: &[String]) -> String {
+fn join_names(items: &[String]) -> String {
     let (named, more) = items.split_at(if items.len() > NAMED_MAX { NAMED_MAX - 1 } else { items.len() });
     match (named, more.len()) {
         ([.., _], more @ 1..) => format!("{} and {more} more", named.join(", ")),
@@ -268,8 +277,9 @@ fn list(items: &[String]) -> String {
 mod tests {
     use super::*;
 
-    fn says(subject: &str, action: &str, plural: Option<&str>, reason: Option<&str>) -> Statement {
-        let (plural, reason) = (plural.map(str::to_owned), reason.map(str::to_owned));
+    fn statement(subject: &str, action: &str, plural: Option<&str>, reason: Option<&str>) -> Statement {
+        let plural = plural.map(str::to_owned);
+        let reason = reason.map(str::to_owned);
         Statement { subject: Some(subject.into()), possessive: None, action: action.into(), plural, reason }
     }
 
@@ -288,14 +298,15 @@ mod tests {
 
     #[test]
     fn nodes_that_do_the_same_share_a_line() {
-        let applies = |node| event(says(node, "applies entry 2", Some("apply entry 2"), Some("it is committed")));
-        let answered = |node| event(says(node, "gets its answer", Some("get their answer"), Some("done")));
-        let locks = |node| event(says(node, "votes yes and locks its account", None, None));
-        let vote = |node| event(Statement { possessive: Some("'s"), ..says(node, "vote reaches n2", None, None) });
+        let applies = |node| event(statement(node, "applies entry 2", Some("apply entry 2"), Some("it is committed")));
+        let answered = |node| event(statement(node, "gets its answer", Some("get their answer"), Some("done")));
+        let locks = |node| event(statement(node, "votes yes and locks its account", None, None));
+        let vote = |node| event(Statement { possessive: Some("'s"), ..statement(node, "vote reaches n2", None, None) });
         assert_eq!(
             [applies("n2").text, vote("n1").text],
             ["n2 applies entry 2: it is committed", "n1's vote reaches n2"]
         );
+
         let story = [
             applies("n2"),
             answered("c1"),
@@ -314,6 +325,7 @@ mod tests {
             "n1’s and n3’s vote reaches n2",
         ];
         assert_eq!(texts(&story, Detail::Steps), lines);
+
         assert_eq!(
             texts(&["n1", "n2", "n3"].map(locks), Detail::Steps),
             ["Each of the three votes yes and locks its account"]
@@ -323,32 +335,34 @@ mod tests {
     }
 
     #[test]
-    fn another_reason_is_another_line() {
-        let refuses = |node, reason| event(says(node, "refuses to vote for n2", None, Some(reason)));
+    fn sentences_with_different_reasons_are_not_grouped() {
+        let refuses = |node, reason| event(statement(node, "refuses to vote for n2", None, Some(reason)));
         let story = [refuses("n1", "it hears a leader"), refuses("n3", "it has voted")];
         assert_eq!(texts(&story, Detail::Steps), story.clone().map(|sentence| sentence.text));
     }
 
     #[test]
-    fn the_text_is_not_parsed() {
+    fn grouping_uses_the_statement_and_never_parses_the_text() {
         let clause = |text: &str| event(Statement::clause(text.into(), None));
         assert_eq!(texts(&[clause("n1 boots"), clause("n2 boots")], Detail::Steps), ["n1 boots", "n2 boots"]);
-        let stores = |node| event(says(node, "stores {x: 1}", Some("store {x: 1}"), None));
+
+        let stores = |node| event(statement(node, "stores {x: 1}", Some("store {x: 1}"), None));
         assert_eq!(texts(&["n1", "n2"].map(stores), Detail::Steps), ["n1 and n2 store {x: 1}"]);
     }
 
     #[test]
     fn turning_points_stand_alone_and_the_rest_is_summarized() {
-        let appends = |node| event(says(node, "appends entry 1", Some("append entry 1"), Some("it is the first")));
+        let appends = |node| event(statement(node, "appends entry 1", Some("append entry 1"), Some("it is the first")));
         let story = [
-            event(says("n1", "votes for n2", None, None)),
-            milestone(says("n2", "leads term 1", None, Some("it has a majority"))),
-            event(says("c1", "requests x=1", None, None)),
+            event(statement("n1", "votes for n2", None, None)),
+            milestone(statement("n2", "leads term 1", None, Some("it has a majority"))),
+            event(statement("c1", "requests x=1", None, None)),
             appends("n1"),
             appends("n3"),
-            milestone(says("n1", "crashes", None, None)),
-            milestone(says("n3", "crashes", None, None)),
+            milestone(statement("n1", "crashes", None, None)),
+            milestone(statement("n3", "crashes", None, None)),
         ];
+
         let lines = [
             "n1 votes for n2",
             "n2 leads term 1: it has a majority",
@@ -361,12 +375,14 @@ mod tests {
     }
 
     #[test]
-    fn a_command_is_never_folded_and_a_folded_line_has_the_time_of_its_words() {
-        let at = |time_us, action| Sentence { time_us, ..event(says("n1", action, None, None)) };
+    fn a_command_is_never_folded_and_a_summary_has_the_time_of_the_step_it_quotes() {
+        let at = |time_us, action| Sentence { time_us, ..event(statement("n1", action, None, None)) };
         let command = Sentence { kind: SentenceKind::Command, ..at(2, "hangs") };
         let story =
-            [milestone(says("n1", "leads", None, None)), at(1, "reads"), command, at(3, "waits"), at(4, "fails")];
+            [milestone(statement("n1", "leads", None, None)), at(1, "reads"), command, at(3, "waits"), at(4, "fails")];
+
         let lines = lines(&story, &[], Detail::TurningPoints);
+
         let dated: Vec<_> = lines.iter().map(|line| (line.told.time_us, &*line.told.text)).collect();
         assert_eq!(dated[1..], [(1, "n1 reads"), (2, "n1 hangs"), (4, "n1 fails, and 1 more step")]);
     }

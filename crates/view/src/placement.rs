@@ -24,7 +24,7 @@ pub struct Placement {
     /// Evenly spaced points along links, from the lower node index to the higher, sorted by that pair. A link without a
     /// route is straight.
     pub routes: Vec<((usize, usize), Vec<Spot>)>,
-    /// The node whose card and routes each node uses, in a picture that stacks replicas. Otherwise it is empty.
+    /// For each node, the node whose card and routes it uses. Empty unless the picture stacks replicas.
     pub stack_tops: Vec<usize>,
 }
 

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-/// A table of words and their replacements. It is cheap to clone.
+/// A table of words and their replacements, which is cheap to clone.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Renames(Arc<Vec<(String, String)>>);
 
@@ -21,7 +21,7 @@ impl Renames {
         self.0.is_empty()
     }
 
-    /// The custom name of the node with this id, or else the id.
+    /// Returns the custom name of the node with this id, or else the id.
     #[must_use]
     pub fn name<'a>(&'a self, id: &'a str) -> &'a str {
         self.0.iter().find(|(old, _)| old == id).map_or(id, |(_, new)| new)
@@ -33,8 +33,11 @@ impl Renames {
         if self.is_empty() || self.name(text) != text {
             return self.name(text).to_owned();
         }
+
         replace_words(text, &|rest| {
-            let ends_word = |after: &str| !after.starts_with(|it: char| it.is_ascii_alphanumeric()) && !joins(after);
+            let ends_word = |after: &str| {
+                !after.starts_with(|next: char| next.is_ascii_alphanumeric()) && !starts_with_joiner(after)
+            };
             // Ids without a number, such as `registry`, are ordinary words too.
             let is_name = |old: &str| !old.bytes().all(|byte| byte.is_ascii_lowercase());
             let matches =
@@ -51,9 +54,13 @@ impl Renames {
     }
 }
 
-/// Calls `replace` with the rest of the text at the start of each unquoted word. It returns how many bytes to replace, and with what.
+/// Replaces words in a text. `replace` is called with the rest of the text at the start of each unquoted word, and
+/// returns the number of bytes to replace and their replacement.
 pub fn replace_words<'a>(text: &str, replace: &dyn Fn(&str) -> Option<(usize, &'a str)>) -> String {
-    let (mut out, mut is_quoted, mut rest) = (String::with_capacity(text.len()), false, text);
+    let mut out = String::with_capacity(text.len());
+    let mut is_quoted = false;
+    let mut rest = text;
+
     while let Some(first) = rest.chars().next() {
         is_quoted = match first {
             '“' | '\u{2068}' => true,
@@ -61,6 +68,7 @@ pub fn replace_words<'a>(text: &str, replace: &dyn Fn(&str) -> Option<(usize, &'
             '"' => !is_quoted,
             _ => is_quoted,
         };
+
         let word = &rest[..word_length(rest).max(first.len_utf8())];
         let replacement = if is_quoted { None } else { replace(rest) };
         let (length, new) = replacement.unwrap_or((word.len(), word));
@@ -70,15 +78,16 @@ pub fn replace_words<'a>(text: &str, replace: &dyn Fn(&str) -> Option<(usize, &'
     out
 }
 
-/// The length of the word at the start of a text, with any punctuation that joins its parts.
+/// Returns the length of the word at the start of a text, including any punctuation that joins its parts.
 #[must_use]
 pub fn word_length(text: &str) -> usize {
-    let is_inside = |&at: &usize| text.as_bytes()[at].is_ascii_alphanumeric() || (at > 0 && joins(&text[at..]));
+    let is_inside =
+        |&at: &usize| text.as_bytes()[at].is_ascii_alphanumeric() || (at > 0 && starts_with_joiner(&text[at..]));
     (0..text.len()).take_while(is_inside).count()
 }
 
 /// Whether a text starts with punctuation that joins two parts of a word.
-fn joins(text: &str) -> bool {
+fn starts_with_joiner(text: &str) -> bool {
     matches!(text.as_bytes(), [mark, next, ..] if b"=:./_-#@".contains(mark) && next.is_ascii_alphanumeric())
 }
 
@@ -91,6 +100,7 @@ mod tests {
         let pairs =
             [("n1", "Bob"), ("Alice", "Bob"), ("Bob", "東京"), ("Bob’s bank", "Bob’s bank"), ("registry", "etcd")];
         let renames = Renames::new(pairs.map(|(old, new)| (old.to_owned(), new.to_owned())).to_vec());
+
         assert_eq!(renames.text("Alice pays Bob at Bob’s bank: n1→n2."), "Bob pays 東京 at Bob’s bank: Bob→n2.");
         assert_eq!(renames.text("registry"), "etcd");
         for data in ["n12 on1 n1=5 x=n1 n1:3 Bobby", "the key “n1”", "ask the registry"] {

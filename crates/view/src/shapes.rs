@@ -5,18 +5,19 @@ use std::f64::consts::{FRAC_PI_2, TAU};
 use crate::placement::Outline;
 use crate::stage::{Condition, Message, Node, Stage};
 
-/// Radius of a node, in units of the stage.
+/// The radius of a node, in stage units.
 pub const NODE_RADIUS: f64 = 38.0;
-/// Radius of a node that is drawn small.
+/// The radius of a node that is drawn small.
 pub const SMALL_RADIUS: f64 = 24.0;
-/// Hues repeat after this many terms: the Okabe–Ito palette without black and grey.
+/// The number of ordinary hues, after which they repeat: the Okabe–Ito palette without black and gray.
 pub const HUES: u32 = 7;
 /// The number of further colors, which only [`distinct_hue`] gives out.
 pub const EXTRA_HUES: u32 = 6;
-/// The first of them. Labs use counters as hues, and none gets this far.
+/// The first extra hue. Labs use counters as hues, and no counter gets this far.
 const FIRST_EXTRA_HUE: u32 = u32::MAX - EXTRA_HUES + 1;
 
-/// The hue of one of up to twelve things that are seen side by side. It skips the last ordinary hue, which is a second blue.
+/// Returns the hue for one of up to twelve things that are shown side by side. Skips the last ordinary hue, which is a
+/// second blue.
 #[must_use]
 pub const fn distinct_hue(index: u32) -> u32 {
     let ordinary = HUES - 1;
@@ -24,24 +25,24 @@ pub const fn distinct_hue(index: u32) -> u32 {
     if index < ordinary { index } else { FIRST_EXTRA_HUE + (index - ordinary) }
 }
 
-/// The position of a hue's color in the palette.
+/// Returns the index of a hue's color in the palette.
 #[must_use]
 pub const fn palette_index(hue: u32) -> usize {
     (if hue < FIRST_EXTRA_HUE { hue % HUES } else { HUES + (hue - FIRST_EXTRA_HUE) }) as usize
 }
 
-/// Where a text stands against its point.
+/// The horizontal alignment of a text relative to its anchor point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Anchor {
-    /// It starts there.
+    /// The text starts at the point.
     Start,
-    /// It is centred there.
+    /// The text is centered on the point.
     Middle,
-    /// It ends there.
+    /// The text ends at the point.
     End,
 }
 
-/// The radius of a node, in units of the stage.
+/// Returns the radius of a node, in stage units.
 #[must_use]
 pub fn radius(node: &Node) -> f64 {
     match node.outline {
@@ -49,6 +50,7 @@ pub fn radius(node: &Node) -> f64 {
         Some(Outline::Card(half_width, half_height)) => return half_width.min(half_height),
         None => {}
     }
+
     match node.crowd {
         Some(radius) => f64::from(radius),
         None if node.small => SMALL_RADIUS,
@@ -56,7 +58,7 @@ pub fn radius(node: &Node) -> f64 {
     }
 }
 
-/// How far from its centre a node is hit: a little beyond its rim, and in a crowd no further than halfway to the next.
+/// Returns a node's hit radius: a little beyond its rim, and in a crowd at most halfway to its neighbor.
 #[must_use]
 pub fn reach(node: &Node) -> f64 {
     radius(node) + if node.crowd.is_some() { 1.5 } else { 4.0 }
@@ -68,6 +70,7 @@ pub fn hits(node: &Node, (x, y): (f64, f64)) -> bool {
     if !node.is_drawn() {
         return false;
     }
+
     let (dx, dy) = (x - f64::from(node.position.x), y - f64::from(node.position.y));
     match node.outline {
         Some(Outline::Card(half_width, half_height)) => dx.abs() <= half_width + 2.0 && dy.abs() <= half_height + 2.0,
@@ -75,8 +78,8 @@ pub fn hits(node: &Node, (x, y): (f64, f64)) -> bool {
     }
 }
 
-/// The share of a node's timer that is left at `time_us`, as start and end angle in radians,
-/// clockwise from the top; `None` without a timer.
+/// Returns the arc that shows the time left on a node's timer at `time_us`, as start and end angles in radians. The arc
+/// runs clockwise from the top. Returns `None` if no timer is running.
 #[must_use]
 pub fn timer_arc(node: &Node, time_us: f64) -> Option<(f64, f64)> {
     let (set_us, due_us) = node.timer_us?;
@@ -84,20 +87,21 @@ pub fn timer_arc(node: &Node, time_us: f64) -> Option<(f64, f64)> {
     (node.condition == Condition::Up && left > 0.0).then_some((-FRAC_PI_2, -FRAC_PI_2 + TAU * left))
 }
 
-/// How strongly the arc of a timer beats, from 0 to 1, in the last fifth of its time; `None` before.
+/// Returns the strength of a timer arc's pulse, from 0 to 1, during the last fifth of the timer. Returns `None` before
+/// that.
 #[must_use]
 pub fn pulse((start, end): (f64, f64)) -> Option<f64> {
     let left = (end - start) / TAU;
     (left < 0.2).then(|| (left / 0.2 * 3.0 * std::f64::consts::PI).sin().powi(2))
 }
 
-/// Where a message is at `time_us`: on the way from rim to rim, in units of the stage.
+/// Returns a message's position at `time_us` on its path from rim to rim, in stage units.
 #[must_use]
 pub fn message_position(stage: &Stage, message: &Message, time_us: f64) -> (f64, f64) {
     on_way(stage, (message.from, message.to), message.progress(time_us))
 }
 
-/// The point at `share` of the way from one node to another, from 0 to 1.
+/// Returns the point at a fraction `share`, from 0 to 1, of the path from one node to another.
 #[must_use]
 pub fn on_way(stage: &Stage, (from, to): (usize, usize), share: f64) -> (f64, f64) {
     match stage.placement.as_ref().and_then(|placement| placement.route(from, to)) {
@@ -106,16 +110,17 @@ pub fn on_way(stage: &Stage, (from, to): (usize, usize), share: f64) -> (f64, f6
     }
 }
 
-/// The point at `share` of a line through two or more evenly spaced points.
+/// Returns the point at a fraction `share` of a polyline through two or more evenly spaced points.
 #[must_use]
 pub fn along(points: &[(f64, f64)], share: f64) -> (f64, f64) {
     let position = share.clamp(0.0, 1.0) * (points.len() - 1) as f64;
     let index = (position as usize).min(points.len() - 2);
-    let (start, end, rest) = (points[index], points[index + 1], position - index as f64);
-    (start.0 + (end.0 - start.0) * rest, start.1 + (end.1 - start.1) * rest)
+    let (start, end) = (points[index], points[index + 1]);
+    let fraction = position - index as f64;
+    (start.0 + (end.0 - start.0) * fraction, start.1 + (end.1 - start.1) * fraction)
 }
 
-/// The evenly spaced points of a link, from the rim of one node to the rim of the other.
+/// Returns the evenly spaced points of a link, from the rim of one node to the rim of the other.
 #[must_use]
 pub fn route(stage: &Stage, from: usize, to: usize) -> Vec<(f64, f64)> {
     match stage.placement.as_ref().and_then(|placement| placement.route(from, to)) {
@@ -125,15 +130,17 @@ pub fn route(stage: &Stage, from: usize, to: usize) -> Vec<(f64, f64)> {
     }
 }
 
-/// The part of the line between two nodes that lies outside both of them.
+/// Returns the part of the line between two nodes that lies outside both of them.
 #[must_use]
 pub fn rim_to_rim(from: &Node, to: &Node) -> [(f64, f64); 2] {
     let (a, b) = (from.position, to.position);
     let (dx, dy) = (f64::from(b.x - a.x), f64::from(b.y - a.y));
     let length = dx.hypot(dy).max(1.0);
-    // Nodes that overlap leave nothing between them; the line then shrinks to its middle.
+
+    // Overlapping nodes have no gap between them, so the line shrinks to its midpoint.
     let inset = |node: &Node| (radius(node) + 4.0).min(length / 2.0) / length;
-    let (ax, ay, start, end) = (f64::from(a.x), f64::from(a.y), inset(from), 1.0 - inset(to));
+    let (start, end) = (inset(from), 1.0 - inset(to));
+    let (ax, ay) = (f64::from(a.x), f64::from(a.y));
     [(ax + dx * start, ay + dy * start), (ax + dx * end, ay + dy * end)]
 }
 
@@ -186,13 +193,14 @@ mod tests {
         assert_eq!(message_position(&stage, &message, 1_000.0), (42.0, 0.0));
         assert_eq!(message_position(&stage, &message, 2_000.0), (100.0, 0.0));
         assert_eq!(message_position(&stage, &message, 9_000.0), (158.0, 0.0));
+
         let held = Message { held_at_ppm: Some(250_000), ..message };
         assert_eq!(message_position(&stage, &held, 9_000.0), (71.0, 0.0));
     }
 
     #[test]
-    fn what_is_lost_flies_to_its_end_and_bursts_there() {
-        let cut = Loss {
+    fn a_lost_message_flies_to_the_point_of_loss_and_bursts_there() {
+        let loss = Loss {
             from: 0,
             to: 1,
             shape: MessageShape::Circle,
@@ -203,23 +211,24 @@ mod tests {
             bursts_us: 2_000,
             label: None,
         };
-        assert_eq!(cut.seen(999.0), None);
-        assert_eq!(cut.seen(1_000.0), Some(Dying::Flies(0.0)));
-        assert_eq!(cut.seen(1_500.0), Some(Dying::Flies(0.25)));
-        assert_eq!(cut.seen(2_000.0), Some(Dying::Bursts(0.0)));
-        assert_eq!(cut.seen(3_000.0), Some(Dying::Bursts(0.5)));
-        assert_eq!(cut.seen(4_000.0), None);
+
+        assert_eq!(loss.seen(999.0), None);
+        assert_eq!(loss.seen(1_000.0), Some(Dying::Flies(0.0)));
+        assert_eq!(loss.seen(1_500.0), Some(Dying::Flies(0.25)));
+        assert_eq!(loss.seen(2_000.0), Some(Dying::Bursts(0.0)));
+        assert_eq!(loss.seen(3_000.0), Some(Dying::Bursts(0.5)));
+        assert_eq!(loss.seen(4_000.0), None);
     }
 
     #[test]
-    fn nodes_on_top_of_each_other_do_no_harm() {
+    fn a_message_between_coincident_nodes_has_a_finite_position() {
         let stage = Stage { nodes: vec![node_at(50, 50), node_at(50, 50)], ..Stage::default() };
         let (x, y) = message_position(&stage, &message_of(0, 0), 0.0);
         assert!(x.is_finite() && y.is_finite());
     }
 
     #[test]
-    fn a_timer_beats_in_its_last_fifth() {
+    fn a_timer_pulses_in_its_last_fifth() {
         let left = |share: f64| pulse((0.0, TAU * share));
         assert_eq!((left(1.0), left(0.21)), (None, None));
         assert!(left(1.0 / 6.0).unwrap() > 0.99 && left(0.2 / 3.0).unwrap() < 0.01);
@@ -228,7 +237,7 @@ mod tests {
     #[test]
     fn a_timer_runs_down_clockwise_from_the_top() {
         let node = node_at(0, 0);
-        let (start, end) = timer_arc(&node, 2_000.0).expect("half of it is left");
+        let (start, end) = timer_arc(&node, 2_000.0).expect("half of the time is left");
         assert_eq!(start, -FRAC_PI_2);
         assert!((end - FRAC_PI_2).abs() < 1e-9);
         assert_eq!(timer_arc(&node, 3_000.0), None);
@@ -236,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_is_read_out_in_full() {
+    fn a_spoken_node_includes_its_condition_role_and_label() {
         let node = node_at(0, 0);
         assert_eq!(node.spoken(), "n1, follower, term 1");
         let crashed = Node { condition: Condition::Crashed, label: "disk kept".into(), ..node.clone() };

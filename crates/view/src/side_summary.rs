@@ -12,7 +12,7 @@ pub struct SideSummary {
     pub size: String,
     /// The consequence for this side, in a lab with quorums.
     pub text: &'static str,
-    /// Whether it has a quorum, in a lab with quorums.
+    /// Whether this side has a quorum, in a lab with quorums.
     pub has_quorum: Option<bool>,
 }
 
@@ -23,6 +23,7 @@ impl SideSummary {
         if let Some(quorum) = stage.scene.as_ref().and_then(|scene| scene.quorum.as_ref()) {
             return Self::with_quorum(stage, side, quorum);
         }
+
         let count = stage.sides.members(side).filter(|&node| !stage.nodes[node].is_hidden).count();
         Self {
             name: format!("Side {}", side + 1),
@@ -38,9 +39,11 @@ impl SideSummary {
         let is_cut = |a: usize, b: usize| {
             stage.links.iter().any(|link| (link.a, link.b) == (a.min(b), a.max(b)) && (!link.up() || link.held))
         };
-        let reach = |node| running.iter().filter(|&&voter| !is_cut(node, voter)).count();
-        let connected = running.iter().map(|&node| reach(node)).max().unwrap_or(0);
-        let (present, total) = (voters().count(), quorum.voters.len());
+        let reachable_from = |node| running.iter().filter(|&&voter| !is_cut(node, voter)).count();
+        let connected = running.iter().map(|&node| reachable_from(node)).max().unwrap_or(0);
+
+        let present = voters().count();
+        let total = quorum.voters.len();
         let has_quorum = connected >= quorum.needed;
         let name = match (has_quorum, quorum.is_majority()) {
             _ if present == 0 => "Cut off",
@@ -50,6 +53,7 @@ impl SideSummary {
             (false, true) => "No majority",
             (false, false) => "No quorum",
         };
+
         Self {
             name: name.to_owned(),
             size: format!("{connected} of {total}{}", if connected < present { " reachable" } else { "" }),
@@ -65,7 +69,7 @@ impl SideSummary {
     }
 }
 
-/// Describes the partition for a screen reader. It is empty if there is none.
+/// Describes the partition for a screen reader. Returns an empty string if there is none.
 #[must_use]
 pub fn spoken(stage: &Stage) -> String {
     let is_shown = |node: &usize| !stage.nodes[*node].is_hidden;
@@ -77,6 +81,7 @@ pub fn spoken(stage: &Stage) -> String {
     sentences.extend(
         stage.sides.bridges().filter(is_shown).map(|node| format!("{} reaches more than one side.", stage.name(node))),
     );
+
     let mut consequences: Vec<String> = Vec::new();
     for SideSummary { name, text, .. } in (0..stage.sides.count()).map(|side| SideSummary::of(stage, side)) {
         let sentence = format!("{name}: {text}.");
@@ -85,6 +90,7 @@ pub fn spoken(stage: &Stage) -> String {
         }
     }
     sentences.extend(consequences);
+
     if sentences.is_empty() { String::new() } else { format!("The network is partitioned. {}", sentences.join(" ")) }
 }
 
@@ -95,7 +101,7 @@ mod tests {
     use crate::sides::Sides;
     use crate::stage::Node;
 
-    /// Voters of which the first `left` are on one side.
+    /// A stage with `total` voters, of which the first `left` are on one side.
     fn split(total: usize, left: usize) -> Stage {
         Stage {
             nodes: (1..=total).map(|number| Node { id: format!("n{number}"), ..Node::default() }).collect(),
@@ -113,8 +119,10 @@ mod tests {
     fn only_running_voters_make_a_majority() {
         let mut stage = split(5, 3);
         assert_eq!(titles(&stage), ["Majority: 3 of 5", "Minority: 2 of 5"]);
+
         stage.nodes[0].condition = Condition::Crashed;
         assert_eq!(titles(&stage), ["No majority: 2 of 5 reachable", "Minority: 2 of 5"]);
+
         assert_eq!(titles(&split(4, 2)), ["No majority: 2 of 4"; 2]);
     }
 

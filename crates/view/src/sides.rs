@@ -17,8 +17,10 @@ impl Sides {
     pub fn new(is_client: &[bool], link_up: &dyn Fn(usize, usize) -> bool) -> Self {
         let linked = |a, b| link_up(a, b) || link_up(b, a);
         let (clients, servers): (Vec<usize>, Vec<usize>) = (0..is_client.len()).partition(|&node| is_client[node]);
+
         let mut sides = Self { of_node: vec![None; is_client.len()], count: 0 };
         sides.add_components(servers.clone(), &linked);
+
         let mut stranded = Vec::new();
         for client in clients {
             let mut reached = servers.iter().filter(|&&server| linked(client, server)).map(|&server| sides.of(server));
@@ -29,6 +31,7 @@ impl Sides {
             }
         }
         sides.add_components(stranded, &linked);
+
         if sides.count < 2 { Self::default() } else { sides }
     }
 
@@ -50,18 +53,18 @@ impl Sides {
         self.count
     }
 
-    /// A node's side, or `None` if there is no partition or the node reaches several sides.
+    /// Returns a node's side, or `None` if there is no partition or the node reaches several sides.
     #[must_use]
     pub fn of(&self, node: usize) -> Option<usize> {
         self.of_node.get(node).copied().flatten()
     }
 
-    /// The nodes on a side.
+    /// Returns the nodes on a side.
     pub fn members(&self, side: usize) -> impl Iterator<Item = usize> {
         (0..self.of_node.len()).filter(move |&node| self.of_node[node] == Some(side))
     }
 
-    /// The clients that reach more than one side.
+    /// Returns the clients that reach more than one side.
     pub fn bridges(&self) -> impl Iterator<Item = usize> {
         (0..self.of_node.len()).filter(|&node| self.of_node[node].is_none())
     }

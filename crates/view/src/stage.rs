@@ -9,7 +9,7 @@ use crate::scene::architecture::{Architecture, Component};
 use crate::scene::{Card, Identity, MessageLabel, Scene, Work};
 use crate::sides::Sides;
 
-/// What a stage can be a picture of.
+/// The kinds of picture that the stage can show.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Picture {
     /// Machines and the links between them.
@@ -22,10 +22,10 @@ pub enum Picture {
 }
 
 impl Picture {
-    /// All of them.
+    /// All kinds of picture.
     pub const ALL: [Self; 3] = [Self::Ring, Self::SpaceTime, Self::Network];
 
-    /// Stable kebab-case identifier.
+    /// The stable kebab-case identifier.
     #[must_use]
     pub const fn id(self) -> &'static str {
         match self {
@@ -35,7 +35,7 @@ impl Picture {
         }
     }
 
-    /// What its button says.
+    /// The label of the picture's button.
     #[must_use]
     pub const fn title(self) -> &'static str {
         match self {
@@ -45,7 +45,7 @@ impl Picture {
         }
     }
 
-    /// The picture with this identifier.
+    /// Returns the picture with this identifier.
     #[must_use]
     pub fn parse(id: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|picture| picture.id() == id)
@@ -55,19 +55,19 @@ impl Picture {
 /// The cluster at one moment.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Stage {
-    /// When, in simulated µs.
+    /// The time, in simulated µs.
     pub time_us: u64,
-    /// The nodes, in the order in which they are reached by keyboard.
+    /// The nodes, in keyboard focus order.
     pub nodes: Vec<Node>,
     /// The links, one entry per pair of nodes.
     pub links: Vec<Link>,
     /// The sides of the partition, if there is one.
     pub sides: Sides,
-    /// The messages on their way.
+    /// The messages in flight.
     pub messages: Vec<Message>,
-    /// Messages that never arrive, for as long as that can be seen.
+    /// Lost messages whose animation has not ended.
     pub losses: Vec<Loss>,
-    /// The lab's idea in the stage vocabulary. Only an empty stage has none.
+    /// The lab's scene. Only an empty stage has none.
     pub scene: Option<Scene>,
     /// The geometry, once the scene has been laid out. Node positions are then stage points, not run positions.
     pub placement: Option<Arc<Placement>>,
@@ -82,11 +82,13 @@ impl Stage {
         for card in &mut scene.cards {
             self.nodes[card.node].take_from(card);
         }
+
         for message in &mut self.messages {
             if message.label.as_ref().is_some_and(|label| label.has_receiver_hue) {
                 message.hue = self.nodes[message.to].hue;
             }
         }
+
         self.scene = Some(scene);
     }
 
@@ -139,7 +141,7 @@ impl Stage {
         (0..self.sides.count()).map(ids).collect()
     }
 
-    /// A node's one name, in the picture and in sentences. It is the id if the node has no name of its own.
+    /// Returns the name that a node has in both the picture and sentences. This is its id if it has no name of its own.
     #[must_use]
     pub fn name(&self, index: usize) -> &str {
         let node = &self.nodes[index];
@@ -148,8 +150,8 @@ impl Stage {
         if name.is_empty() || !node.is_renamed && is_shared() { &node.id } else { name }
     }
 
-    /// Whether a link is drawn: it is in use, held or cut. Across a partition, only a link with a gate is.
-    /// An architecture has all of its links drawn.
+    /// Whether a link is drawn, which it is while in use, held or cut. Across a partition, only links with a gate are
+    /// drawn. An architecture has all of its links drawn.
     #[must_use]
     pub fn shows_link(&self, link: &Link) -> bool {
         let Some(scene) = self.scene.as_ref().filter(|scene| scene.architecture.is_none()) else { return true };
@@ -174,8 +176,8 @@ impl Stage {
         parts.join(", ")
     }
 
-    /// What is new about nodes and links in a later stage. Timers, messages, and what waits and is worked on are left out:
-    /// they change all the time, and are drawn with every frame.
+    /// Classifies how nodes and links differ in a later stage. Timers, messages, and queued and running work are
+    /// ignored: they change all the time, and are redrawn every frame.
     #[must_use]
     pub fn change(&self, later: &Self) -> Change {
         if self.nodes.len() != later.nodes.len()
@@ -185,82 +187,84 @@ impl Stage {
         {
             return Change::Looks;
         }
+
         let changes = self.nodes.iter().zip(&later.nodes).map(|(before, now)| before.change(now));
-        let scene = if self.scene == later.scene { Change::Nothing } else { Change::Words };
+        let scene = if self.scene == later.scene { Change::Nothing } else { Change::Text };
         changes.fold(scene, Change::max)
     }
 }
 
-/// How much of a stage is new.
+/// The extent to which a stage has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Change {
-    /// Nothing but what is drawn with every frame.
+    /// No change, apart from the parts that are redrawn every frame.
     Nothing,
-    /// Words and numbers at nodes, which nobody reads faster than a few times a second.
-    Words,
-    /// Nodes or links themselves.
+    /// Text and numbers at nodes, which need only a few updates per second.
+    Text,
+    /// The appearance of nodes or links.
     Looks,
 }
 
-/// Whether a machine runs.
+/// The state of a machine.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Condition {
-    /// It runs.
+    /// The machine is running.
     #[default]
     Up,
-    /// It runs, but the process is paused.
+    /// The machine is running, but its process is paused.
     Paused,
-    /// It is down; its disk is kept.
+    /// The machine is down. Its disk is kept.
     Crashed,
 }
 
-/// A node on the stage: its place and condition in the run, and the description from its [`Card`].
+/// A node on the stage: its position and condition in the run, and the description from its [`Card`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Node {
-    /// Its name, such as `n1`.
+    /// The id, such as `n1`.
     pub id: String,
-    /// What it is, such as "leader".
+    /// The role, such as "leader".
     pub role: String,
     /// See [`Card::title`].
     pub title: Option<&'static str>,
-    /// The line below its name, such as "term 2".
+    /// The line below the name, such as "term 2".
     pub label: String,
-    /// Where it stands.
+    /// The position of the node's center.
     pub position: Point,
-    /// Whether it runs.
+    /// Up, paused or crashed.
     pub condition: Condition,
-    /// The hue that stands for its term, ballot or shard; none for grey.
+    /// The hue of the node's term, ballot or shard, or `None` for gray.
     pub hue: Option<u32>,
-    /// Filled: it is in charge.
+    /// Whether the node is a leader, which is drawn filled.
     pub in_charge: bool,
-    /// Dashed ring: it wants to be in charge.
+    /// Whether the node is a candidate, which is drawn with a dashed ring.
     pub contends: bool,
     /// A remark beside the node, such as "still believes it leads".
     pub remark: Option<String>,
-    /// Drawn small: a client or another bystander.
+    /// Whether the node is a client or another bystander, which is drawn small.
     pub small: bool,
-    /// One of a crowd: the radius at which it is drawn, with its name and nothing beside it.
+    /// The reduced radius of a node in a crowd, where only its name is shown.
     pub crowd: Option<u32>,
-    /// A timer that runs: when it was set and when it runs out, in simulated µs.
+    /// The start and expiry of a running timer, in simulated µs.
     pub timer_us: Option<(u64, u64)>,
-    /// Queues, workers, and how busy they are.
+    /// The node's queues, workers and utilization.
     pub work: Work,
-    /// Its display name and kind.
+    /// The display name and kind.
     pub identity: Identity,
-    /// Whether its name is a custom one, which is shown in place of its id.
+    /// Whether the node has a custom name, which is shown in place of its id.
     pub is_renamed: bool,
-    /// Whether it has been moved from its default position. The layout then leaves it where it is.
+    /// Whether the node has been moved from its default position. The layout then leaves it in place.
     pub moved: bool,
-    /// Whether an explainer has yet to show it. It keeps its place, but is not drawn and takes no gesture.
+    /// Whether an explainer has yet to reveal the node. A hidden node keeps its place, but is not drawn and ignores
+    /// gestures.
     pub is_hidden: bool,
-    /// Whether the layout has put it behind the card of its component's first replica.
+    /// Whether the layout has stacked the node behind the card of its component's first replica.
     pub is_stacked: bool,
-    /// Its outline, once the scene has been laid out.
+    /// The outline, once the scene has been laid out.
     pub outline: Option<Outline>,
 }
 
 impl Node {
-    /// Whether it has a card or a circle of its own in the picture.
+    /// Whether the node has a card or a circle of its own in the picture.
     #[must_use]
     pub const fn is_drawn(&self) -> bool {
         !self.is_hidden && !self.is_stacked
@@ -280,11 +284,14 @@ impl Node {
         self.is_renamed = take(&mut card.hides_id);
         self.timer_us = take(&mut card.timer_us);
         self.work = Work { pools: take(&mut card.pools), busy_ppm: take(&mut card.busy_ppm) };
+
         if self.condition == Condition::Crashed {
             self.role.clear();
             self.label.clear();
             self.work.pools.clear();
-            (self.remark, self.timer_us, self.contends) = (None, None, false);
+            self.remark = None;
+            self.timer_us = None;
+            self.contends = false;
         }
     }
 
@@ -311,7 +318,8 @@ impl Node {
             is_stacked,
             outline,
         } = self;
-        let looks = *id == later.id
+
+        let same_appearance = *id == later.id
             && *identity == later.identity
             && *is_hidden == later.is_hidden
             && *is_stacked == later.is_stacked
@@ -325,27 +333,29 @@ impl Node {
             && *small == later.small
             && *crowd == later.crowd
             && remark.is_some() == later.remark.is_some();
-        let words = *title == later.title && *label == later.label && *remark == later.remark;
-        match (looks, words) {
+        let same_text = *title == later.title && *label == later.label && *remark == later.remark;
+
+        match (same_appearance, same_text) {
             (false, _) => Change::Looks,
-            (true, false) => Change::Words,
+            (true, false) => Change::Text,
             (true, true) => Change::Nothing,
         }
     }
 
-    /// Its custom name, or else its id.
+    /// The node's custom name, or else its id.
     #[must_use]
     pub fn short_name(&self) -> &str {
         if self.is_renamed { &self.identity.name } else { &self.id }
     }
 
-    /// What a screen reader says: "n1, leader, term 2".
+    /// Describes the node for a screen reader: "n1, leader, term 2".
     #[must_use]
     pub fn spoken(&self) -> String {
         let mut parts = vec![self.id.as_str()];
         if !self.identity.name.is_empty() && !self.identity.name.eq_ignore_ascii_case(&self.role) {
             parts.push(&self.identity.name);
         }
+
         match self.condition {
             Condition::Up => {}
             Condition::Paused => parts.push("paused"),
@@ -358,15 +368,17 @@ impl Node {
             parts.push(&self.label);
         }
         parts.extend(self.remark.as_deref());
+
         let work = self.work.spoken();
         if self.condition != Condition::Crashed && !work.is_empty() {
             parts.push(&work);
         }
+
         parts.join(", ")
     }
 }
 
-/// A link between two nodes, by their positions in [`Stage::nodes`].
+/// A link between two nodes, which are given as indices into [`Stage::nodes`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Link {
     /// One end.
@@ -392,85 +404,85 @@ impl Link {
 /// The shape that stands for a message's kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MessageShape {
-    /// A question: request-vote and its like.
+    /// A request, such as request-vote.
     Triangle,
-    /// A yes.
+    /// A positive reply.
     Diamond,
-    /// A no.
+    /// A refusal.
     Square,
-    /// Routine: heartbeats, replication.
+    /// Routine traffic, such as heartbeats and replication.
     Circle,
-    /// An answer to routine.
+    /// A reply to routine traffic.
     Ring,
 }
 
-/// A message on its way.
+/// A message in flight.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Message {
-    /// Its name, such as `n1>n2#17`.
+    /// The id, such as `n1>n2#17`.
     pub id: String,
-    /// The sender, by position in [`Stage::nodes`].
+    /// The sender's index in [`Stage::nodes`].
     pub from: usize,
-    /// The receiver, likewise.
+    /// The receiver's index.
     pub to: usize,
-    /// Its kind, such as `request-vote`.
+    /// The kind, such as `request-vote`.
     pub kind: String,
-    /// Its kind as a shape.
+    /// The shape that stands for the kind.
     pub shape: MessageShape,
-    /// The hue of its term.
+    /// The hue of the message's term.
     pub hue: Option<u32>,
-    /// When it left, in simulated µs.
+    /// The send time, in simulated µs.
     pub sent_us: u64,
-    /// How long it takes, in µs.
+    /// The latency, in µs.
     pub latency_us: u64,
-    /// When it arrives, in simulated µs.
+    /// The arrival time, in simulated µs.
     pub due_us: u64,
-    /// Where it was stopped, in parts per million of its way.
+    /// The position of a held message, in parts per million of its path.
     pub held_at_ppm: Option<u32>,
-    /// The text on it.
+    /// The text on the message.
     pub label: Option<MessageLabel>,
 }
 
-/// A message that never arrives: it flies to where it is lost, and bursts there.
+/// A lost message. Its animation flies to the point of loss and bursts there.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Loss {
-    /// The sender, by position in [`Stage::nodes`].
+    /// The sender's index in [`Stage::nodes`].
     pub from: usize,
-    /// The receiver, likewise.
+    /// The receiver's index.
     pub to: usize,
-    /// The message's kind as a shape.
+    /// The shape that stands for the message's kind.
     pub shape: MessageShape,
-    /// The hue of its term.
+    /// The hue of the message's term.
     pub hue: Option<u32>,
-    /// When it is lost, in simulated µs.
+    /// The time of the loss, in simulated µs.
     pub lost_us: u64,
-    /// Where, in parts per million of its way.
+    /// The point of loss, in parts per million of the path.
     pub at_ppm: u32,
-    /// How long it flies before, in µs.
+    /// The duration of the flight before the loss, in µs.
     pub flies_us: u64,
-    /// How long its burst is seen, in µs.
+    /// The duration of the burst, in µs.
     pub bursts_us: u64,
-    /// The text on it.
+    /// The text on the message.
     pub label: Option<String>,
 }
 
-/// What is seen of a [`Loss`] at some moment.
+/// The phase of a [`Loss`]'s animation.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Dying {
-    /// It still flies, and is so far on its way, from 0 to 1.
+    /// The message is in flight, at this fraction of its path.
     Flies(f64),
-    /// It bursts, from 0 to 1.
+    /// The message is bursting, with this progress from 0 to 1.
     Bursts(f64),
 }
 
 impl Loss {
-    /// When nothing of it is left, in simulated µs.
+    /// The time at which the animation ends, in simulated µs.
     #[must_use]
     pub const fn gone_us(&self) -> u64 {
         self.lost_us.saturating_add(self.bursts_us)
     }
 
-    /// What is seen of it at `time_us`; nothing before it leaves and after its burst.
+    /// Returns the phase at `time_us`, or `None` before the message is sent and after its burst.
     #[must_use]
     pub fn seen(&self, time_us: f64) -> Option<Dying> {
         let since_us = time_us - self.lost_us as f64;
@@ -478,13 +490,14 @@ impl Loss {
             let share = since_us / self.bursts_us.max(1) as f64;
             return (share < 1.0).then_some(Dying::Bursts(share));
         }
+
         let flown = 1.0 + since_us / self.flies_us.max(1) as f64;
         (flown >= 0.0).then(|| Dying::Flies(flown * f64::from(self.at_ppm) / 1e6))
     }
 }
 
 impl Message {
-    /// How much of the way lies behind it at `time_us`, from 0 to 1.
+    /// Returns the fraction of its path that the message has covered at `time_us`, from 0 to 1.
     #[must_use]
     pub fn progress(&self, time_us: f64) -> f64 {
         if let Some(ppm) = self.held_at_ppm {
@@ -517,23 +530,25 @@ mod tests {
             work: Work { pools: vec![Pool { workers: Some(2), ..Pool::default() }], busy_ppm: Some(1) },
             ..Node::default()
         };
+
         change(&mut node);
         Stage { nodes: vec![node], ..Stage::default() }
     }
 
     #[test]
-    fn words_looks_and_what_is_drawn_with_every_frame_are_told_apart() {
+    fn changes_are_classified_as_text_appearance_or_nothing() {
         type Edit = fn(&mut Node);
         let changes: [(Edit, Change); 8] = [
             (|node| node.timer_us = Some((1, 2)), Change::Nothing),
             (|node| node.work.pools[0].waiting += 1, Change::Nothing),
             (|node| node.work.busy_ppm = Some(7), Change::Nothing),
-            (|node| node.label = "4 served".into(), Change::Words),
-            (|node| node.remark = Some("2".into()), Change::Words),
+            (|node| node.label = "4 served".into(), Change::Text),
+            (|node| node.remark = Some("2".into()), Change::Text),
             (|node| node.remark = None, Change::Looks),
             (|node| node.work.pools[0].workers = Some(3), Change::Nothing),
             (|node| (node.label, node.in_charge) = ("4 served".into(), true), Change::Looks),
         ];
+
         for (number, (change, expected)) in changes.into_iter().enumerate() {
             assert_eq!(stage(|_| {}).change(&stage(change)), expected, "{number}");
         }
@@ -549,7 +564,10 @@ mod tests {
             stage.set_scene(Scene { cards: vec![Card::new(0, 0).role("removed"), card], ..Scene::default() }, &[2]);
             stage
         };
-        let (up, crashed) = (stage(Condition::Up, 5), stage(Condition::Crashed, 5));
+
+        let up = stage(Condition::Up, 5);
+        let crashed = stage(Condition::Crashed, 5);
+
         assert_eq!((&*up.spoken_node(0), up.nodes[0].timer_us), ("n3, leader, term 2", Some((0, 5))));
         assert_eq!((&*crashed.spoken_node(0), crashed.nodes[0].timer_us), ("n3, crashed", None));
         assert_eq!(up.change(&stage(Condition::Up, 9)), Change::Nothing);

@@ -1,8 +1,7 @@
-//! The two themes, for pictures that leave the page.
+//! The light and dark themes, for exported pictures.
 //!
-//! The page takes its colours from `style/netsplit.css`, so that the system's preference counts
-//! without a redraw; a picture that stands alone has to bring them along. A test holds the two
-//! together.
+//! The page takes its colors from `style/netsplit.css`, so that it follows the system's preference without a redraw. A
+//! standalone picture has to embed them. A test keeps the two in sync.
 
 /// Light or dark.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -15,7 +14,7 @@ pub enum Theme {
 }
 
 impl Theme {
-    /// The theme of this name.
+    /// Returns the theme with this name.
     #[must_use]
     pub fn parse(name: &str) -> Option<Self> {
         match name {
@@ -34,20 +33,20 @@ impl Theme {
         }
     }
 
-    /// Names of colours and what they are in this theme.
+    /// Returns the name and value of each color in this theme.
     pub fn colours(self) -> impl Iterator<Item = (&'static str, &'static str)> {
-        COLOURS.iter().map(move |(name, light, dark)| match self {
+        COLORS.iter().map(move |(name, light, dark)| match self {
             Self::Light => (*name, *light),
             Self::Dark => (*name, *dark),
         })
     }
 }
 
-/// The fonts of texts: the page brings the first one, and whoever looks at a picture has one of the others.
+/// The font stack. The page ships the first font, and exported pictures fall back on the others.
 pub const FONTS: &str = "Inter, system-ui, \"Segoe UI\", Roboto, sans-serif";
 
-/// Name, light, dark. The names are those of the page's CSS variables.
-const COLOURS: [(&str, &str, &str); 17] = [
+/// Each color's name, light value and dark value. The names are those of the page's CSS variables.
+const COLORS: [(&str, &str, &str); 17] = [
     ("ink", "#1d2433", "#e8ebf4"),
     ("mute", "#5c6579", "#99a3bd"),
     ("panel", "#ffffff", "#161b2c"),
@@ -71,54 +70,60 @@ const COLOURS: [(&str, &str, &str); 17] = [
 mod tests {
     use super::*;
 
-    /// What `--name` is in a block of CSS.
+    /// Returns the value of `--name` in a block of CSS.
     fn variable<'a>(block: &'a str, name: &str) -> Option<&'a str> {
         let (_, rest) = block.split_once(&format!("--{name}: "))?;
         rest.split_once(';').map(|(value, _)| value)
     }
 
-    /// The declarations behind a selector, as far as its closing brace.
+    /// Returns the declarations after a selector, up to the closing brace.
     fn block<'a>(css: &'a str, selector: &str) -> &'a str {
         let (_, rest) = css.split_once(&format!("{selector} {{")).unwrap_or_else(|| panic!("no {selector}"));
         rest.split_once('}').expect("a closing brace").0
     }
 
     #[test]
-    fn pictures_have_the_colours_of_the_page() {
+    fn theme_colors_match_the_page_stylesheet() {
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../style/netsplit.css");
         let css = std::fs::read_to_string(path).unwrap();
         let light = block(&css, ":root");
-        // Once by choice, once by the system's preference; what a dark theme does not change stays.
-        let darks = [block(&css, ":root[data-theme=\"dark\"]"), block(&css, ":root:not([data-theme])")];
+        // The dark theme is declared twice: for the user's choice and for the system's preference. Both inherit from
+        // the light one.
+        let dark_blocks = [block(&css, ":root[data-theme=\"dark\"]"), block(&css, ":root:not([data-theme])")];
+
         for (name, value) in Theme::Light.colours() {
             assert_eq!(variable(light, name), Some(value), "{name} in light");
         }
         for (name, value) in Theme::Dark.colours() {
-            for dark in darks {
+            for dark in dark_blocks {
                 assert_eq!(variable(dark, name).or_else(|| variable(light, name)), Some(value), "{name} in dark");
             }
         }
-        // Until its font is there, the page has another one in its measures.
+
+        // The page's stack also has a fallback with the same metrics, for use while its font loads.
         let sans = variable(light, "sans").map(|fonts| fonts.replace("\"Inter until then\", ", ""));
         assert_eq!(sans.as_deref(), Some(FONTS));
     }
 
-    /// How bright a colour such as `#7b8090` is, from 0 to 1, as WCAG 2 defines it.
-    fn luminance(colour: &str) -> f64 {
-        let part = |at: usize| f64::from(u8::from_str_radix(&colour[at..at + 2], 16).unwrap()) / 255.0;
-        let linear = |part: f64| if part <= 0.04045 { part / 12.92 } else { ((part + 0.055) / 1.055).powf(2.4) };
-        0.2126 * linear(part(1)) + 0.7152 * linear(part(3)) + 0.0722 * linear(part(5))
+    /// Returns the relative luminance of a color such as `#7b8090`, from 0 to 1, as WCAG 2 defines it.
+    fn luminance(color: &str) -> f64 {
+        let channel = |at: usize| f64::from(u8::from_str_radix(&color[at..at + 2], 16).unwrap()) / 255.0;
+        let linear =
+            |channel: f64| if channel <= 0.04045 { channel / 12.92 } else { ((channel + 0.055) / 1.055).powf(2.4) };
+        0.2126 * linear(channel(1)) + 0.7152 * linear(channel(3)) + 0.0722 * linear(channel(5))
     }
 
-    /// Hues need none: each lies on an outline of ink.
+    /// Hues need no contrast of their own, because each has an outline in the ink color.
     #[test]
-    fn lines_and_words_can_be_told_from_the_ground() {
+    fn lines_and_text_have_enough_contrast_with_the_background() {
         for theme in [Theme::Light, Theme::Dark] {
-            let of = |name: &str| luminance(theme.colours().find(|(known, _)| *known == name).unwrap().1) + 0.05;
-            for (name, least) in [("cut", 3.0), ("accent", 3.0), ("mute", 4.5), ("ink", 4.5), ("fault", 4.5)] {
+            let brightness =
+                |name: &str| luminance(theme.colours().find(|(known, _)| *known == name).unwrap().1) + 0.05;
+            for (name, ratio_min) in [("cut", 3.0), ("accent", 3.0), ("mute", 4.5), ("ink", 4.5), ("fault", 4.5)] {
                 for ground in ["ground", "panel"] {
-                    let ratio = f64::max(of(name), of(ground)) / f64::min(of(name), of(ground));
-                    assert!(ratio >= least, "{name} on {ground} in {}: {ratio:.2}", theme.name());
+                    let ratio =
+                        f64::max(brightness(name), brightness(ground)) / f64::min(brightness(name), brightness(ground));
+                    assert!(ratio >= ratio_min, "{name} on {ground} in {}: {ratio:.2}", theme.name());
                 }
             }
         }

@@ -1,167 +1,167 @@
-//! The course of a run at a glance: who was in charge and when, what was done to the cluster, what was violated, and the
-//! branches.
+//! The timeline of a run: leadership periods, commands, violations and branches.
 
-/// A time on labels: `5.642 s`.
+/// Formats a time for a label: `5.642 s`.
 #[must_use]
 pub fn seconds(time_us: u64) -> String {
     format!("{}.{:03} s", time_us / 1_000_000, time_us / 1_000 % 1_000)
 }
 
-/// Everything that is known of the branch that is shown, also of its future where somebody has been there.
+/// The timeline of the current branch, including its future as far as that has been simulated.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Strip {
-    /// Who was in charge or wanted to be, ordered by when it began.
+    /// The periods in which a node held or sought a role, ordered by start.
     pub bands: Vec<Band>,
     /// Commands and violations, ordered by time.
     pub marks: Vec<Mark>,
-    /// From when to when a node is paused, in µs; without an end while none is planned.
+    /// The start and end of each node pause, in µs. The end is `None` if no resume is scheduled.
     pub pauses_us: Vec<(u64, Option<u64>)>,
-    /// All branches, in the order in which they began.
+    /// All branches, in order of creation.
     pub branches: Vec<Branch>,
 }
 
-/// What a band stands for.
+/// The kind of a [`Band`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BandKind {
-    /// A node is in charge.
+    /// A node holds a role, such as leader or lock owner.
     Holds,
-    /// A node wants to be.
+    /// A node seeks that role, as a candidate does.
     Seeks,
-    /// Old bands, too many to be kept one by one.
+    /// Old bands that were merged, because there were too many to keep.
     Many,
 }
 
-/// A stretch of time in which one thing was so.
+/// A period in which a node held or sought a role.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Band {
-    /// What it stands for.
+    /// The kind.
     pub kind: BandKind,
-    /// In words: "n1 · term 1".
+    /// The label: "n1 · term 1".
     pub label: String,
     /// The label for a narrow band: "n1".
     pub short: String,
-    /// The hue of its number.
+    /// The hue of the band's number, such as its term.
     pub hue: Option<u32>,
-    /// Bands of one kind that overlap are in different lanes, counted from 0.
+    /// The lane, counted from 0. Overlapping bands of one kind are in different lanes.
     pub lane: u32,
-    /// How many lanes those have together that overlap with it, or with one another that does, and so on.
+    /// The number of lanes in this band's cluster: the bands that overlap it, directly or transitively.
     pub lanes: u32,
-    /// The step with which it began.
+    /// The step at which the band starts.
     pub from_step: u64,
-    /// When it began, in µs.
+    /// The start time, in µs.
     pub from_us: u64,
-    /// The step with which it ended and when, in µs; none while it lasts.
+    /// The step and the time, in µs, at which the band ends, or `None` while it is open.
     pub to: Option<(u64, u64)>,
 }
 
 impl Band {
-    /// Whether it lasts at a time. `end_us` is where those end that have not ended.
+    /// Whether the band includes a time. An open band is taken to end at `end_us`.
     #[must_use]
     pub fn covers(&self, at_us: u64, end_us: u64) -> bool {
         (self.from_us..=self.to.map_or(end_us, |(_, to_us)| to_us)).contains(&at_us)
     }
 }
 
-/// What a mark stands for.
+/// The kind of a [`Mark`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum MarkKind {
-    /// Something was broken.
+    /// A fault was injected.
     Fault,
-    /// Something was mended.
+    /// A fault was repaired.
     Repair,
-    /// Something was asked or set.
+    /// A request was made, or a setting changed.
     Request,
     /// A property was violated.
     Violation,
 }
 
-/// A moment worth finding again.
+/// A command or a violation on the timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mark {
-    /// What it stands for.
+    /// The kind.
     pub kind: MarkKind,
-    /// In a word or two, for a label.
+    /// A label of one or two words.
     pub short: String,
-    /// In full.
+    /// The full description.
     pub text: String,
-    /// The step right after which it can be seen; none while it is planned.
+    /// The first step after which the event is visible, or `None` while it is only scheduled.
     pub step: Option<u64>,
-    /// When, in µs.
+    /// The time, in µs.
     pub at_us: u64,
 }
 
-/// A course of events.
+/// A branch of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Branch {
-    /// Its letter.
+    /// The branch's letter.
     pub id: String,
-    /// The branch it left.
+    /// The branch that this one forked from.
     pub parent: Option<String>,
-    /// When it left, in µs.
+    /// The time of the fork, in µs.
     pub at_us: u64,
-    /// How far it was simulated, in µs.
+    /// The time up to which the branch has been simulated, in µs.
     pub explored_us: u64,
-    /// Whether it is the one that is shown.
+    /// Whether this is the current branch.
     pub shown: bool,
-    /// What was done there and not on the branch that it left: "cut n3 off"; of the first one, what the next has not.
+    /// A command that this branch has and its parent lacks: "cut n3 off". The root is compared with its first child.
     pub name: String,
-    /// Its own commands, those given after it left its parent, in µs.
+    /// The times of the commands given after the fork, in µs.
     pub marks_us: Vec<u64>,
 }
 
-/// What one can jump to.
+/// The kinds of event that the user can jump to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Turning {
-    /// The beginning of a band: somebody wants to be in charge, or is at once.
+    /// The start of a band: a node seeks a role, or takes it without seeking it first.
     Role,
     /// A fault.
     Fault,
     /// A violation.
     Violation,
-    /// Any of them, and whatever else begins, ends or is marked.
+    /// Any mark, and the start or end of any band.
     Any,
 }
 
-/// Where a jump leads.
+/// The destination of a jump.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Target {
-    /// When, in µs.
+    /// The time, in µs.
     pub at_us: u64,
-    /// The step right after which it can be seen; none while it is planned.
+    /// The first step after which the event is visible, or `None` while it is only scheduled.
     pub step: Option<u64>,
 }
 
 impl Strip {
-    /// The last turning point before a moment, given by its time and step.
+    /// Returns the last target before `now`, which is a time in µs and a step.
     #[must_use]
-    pub fn before(&self, turning: Turning, now: (u64, u64)) -> Option<Target> {
-        self.targets(turning).filter(|target| Self::side(target, now).is_lt()).max()
+    pub fn before(&self, kind: Turning, now: (u64, u64)) -> Option<Target> {
+        self.targets(kind).filter(|target| Self::compare(target, now).is_lt()).max()
     }
 
-    /// The next turning point after a moment, given by its time and step.
+    /// Returns the first target after `now`, which is a time in µs and a step.
     #[must_use]
-    pub fn after(&self, turning: Turning, now: (u64, u64)) -> Option<Target> {
-        self.targets(turning).filter(|target| Self::side(target, now).is_gt()).min()
+    pub fn after(&self, kind: Turning, now: (u64, u64)) -> Option<Target> {
+        self.targets(kind).filter(|target| Self::compare(target, now).is_gt()).min()
     }
 
-    fn side(target: &Target, (now_us, now_step): (u64, u64)) -> std::cmp::Ordering {
+    fn compare(target: &Target, (now_us, now_step): (u64, u64)) -> std::cmp::Ordering {
         match target.step {
             Some(step) => step.cmp(&now_step),
-            // What is planned for this very moment comes with the next step.
+            // A command that is scheduled for the current time applies at the next step.
             None if target.at_us == now_us => std::cmp::Ordering::Greater,
             None => target.at_us.cmp(&now_us),
         }
     }
 
-    fn targets(&self, turning: Turning) -> impl Iterator<Item = Target> {
-        let any = turning == Turning::Any;
+    fn targets(&self, kind: Turning) -> impl Iterator<Item = Target> {
+        let any = kind == Turning::Any;
         let bands = self.bands.iter().flat_map(move |band| {
-            let begins = any || (turning == Turning::Role && self.is_turning(band));
-            let from = begins.then_some((band.from_step, band.from_us));
-            let to = band.to.filter(|_| any);
+            let starts = any || (kind == Turning::Role && self.starts_role_change(band));
+            let from = starts.then_some((band.from_step, band.from_us));
+            let to = if any { band.to } else { None };
             from.into_iter().chain(to).map(|(step, at_us)| Target { at_us, step: Some(step) })
         });
-        let marks = self.marks.iter().filter(move |mark| match turning {
+
+        let marks = self.marks.iter().filter(move |mark| match kind {
             Turning::Any => true,
             Turning::Role => false,
             Turning::Fault => mark.kind == MarkKind::Fault,
@@ -170,8 +170,8 @@ impl Strip {
         bands.chain(marks.map(|mark| Target { at_us: mark.at_us, step: mark.step }))
     }
 
-    /// Whether a band is a turning point; one that is in charge is where nobody wanted to be before.
-    fn is_turning(&self, band: &Band) -> bool {
+    /// Whether a band starts a change of roles. Holding a role does so only if it does not directly follow seeking one.
+    fn starts_role_change(&self, band: &Band) -> bool {
         match band.kind {
             BandKind::Seeks => true,
             BandKind::Holds => !self
@@ -183,28 +183,33 @@ impl Strip {
     }
 }
 
-/// Gives each band the lowest lane that is free when it begins, both kinds apart; bands must be ordered by
-/// their beginnings. What is added at the end moves nothing that is there to another lane.
+/// Gives each band the lowest lane that is free at its start. Bands that seek a role have separate lanes from the
+/// others. `bands` must be ordered by start. Appending a band never moves an earlier one to another lane.
 pub fn assign_lanes(bands: &mut [Band]) {
-    for stands in [false, true] {
-        // The bands that overlap, and for each lane the step with which its last band ended; none while it lasts.
+    for seeking in [false, true] {
+        // The current cluster of overlapping bands, and the end step of each lane's last band (`None` while open).
         let mut cluster: Vec<usize> = Vec::new();
         let mut ends: Vec<Option<u64>> = Vec::new();
+
         for index in 0..bands.len() {
-            if (bands[index].kind == BandKind::Seeks) != stands {
+            if (bands[index].kind == BandKind::Seeks) != seeking {
                 continue;
             }
+
             let from_step = bands[index].from_step;
             let is_free = |end: &Option<u64>| end.is_some_and(|end| end <= from_step);
             if ends.iter().all(is_free) {
-                (cluster, ends) = (Vec::new(), Vec::new());
+                cluster.clear();
+                ends.clear();
             }
+
             let lane = ends.iter().position(is_free).unwrap_or_else(|| {
                 ends.push(None);
                 ends.len() - 1
             });
             ends[lane] = bands[index].to.map(|(step, _)| step);
             bands[index].lane = lane as u32;
+
             cluster.push(index);
             for &member in &cluster {
                 bands[member].lanes = ends.len() as u32;
@@ -246,18 +251,20 @@ mod tests {
             band(BandKind::Seeks, 6, Some(7)),
             band(BandKind::Holds, 8, None),
         ];
+
         assign_lanes(&mut bands);
+
         let lanes = bands.map(|band| (band.lane, band.lanes));
         assert_eq!(lanes, [(0, 1), (0, 1), (0, 2), (0, 2), (1, 2), (1, 2)]);
     }
 
     #[test]
-    fn jumps_find_the_nearest_on_each_side() {
+    fn a_jump_finds_the_nearest_target_in_each_direction() {
         let strip = Strip {
             bands: vec![
                 band(BandKind::Seeks, 10, Some(14)),
                 band(BandKind::Holds, 14, Some(30)),
-                // Nobody stood for this one.
+                // No election precedes this band.
                 band(BandKind::Holds, 40, None),
             ],
             marks: vec![
@@ -269,6 +276,7 @@ mod tests {
         };
         let step = |target: Option<Target>| target.map(|target| target.step);
         let at = |step: u64| (step * 1_000, step);
+
         assert_eq!(step(strip.after(Turning::Role, at(0))), Some(Some(10)));
         assert_eq!(step(strip.after(Turning::Role, at(10))), Some(Some(40)));
         assert_eq!(step(strip.before(Turning::Role, at(10))), None);
@@ -277,7 +285,8 @@ mod tests {
         assert_eq!(step(strip.before(Turning::Violation, at(40))), Some(Some(35)));
         assert_eq!(step(strip.after(Turning::Any, at(14))), Some(Some(20)));
         assert_eq!(step(strip.before(Turning::Any, at(35))), Some(Some(30)));
-        // A plan for this very moment is still ahead.
+
+        // A command that is scheduled for the current time is still ahead.
         assert_eq!(step(strip.after(Turning::Fault, (90_000, 60))), Some(None));
     }
 }

@@ -1,15 +1,15 @@
-//! How near the stage is, and which part of it is seen.
+//! Zooming and panning of the stage.
 
-/// A part of the stage, enlarged; all of it by default.
+/// The visible part of the stage. The default shows all of it.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Zoom {
-    /// How much larger than usual it is drawn, at least 1.
+    /// The magnification, at least 1.
     pub scale: f64,
-    /// Where its left upper corner lies, as shares of the layers' width and height: none above 0.
+    /// The offset of the stage's top left corner, as fractions of the layers' width and height. Never positive.
     pub corner: (f64, f64),
 }
 
-/// How near one can get.
+/// The highest magnification.
 const SCALE_MAX: f64 = 8.0;
 
 impl Default for Zoom {
@@ -19,23 +19,24 @@ impl Default for Zoom {
 }
 
 impl Zoom {
-    /// Nearer by a factor, or further; what is at a spot stays there, as far as the stage reaches.
+    /// Zooms in or out by a factor. The point at `spot` stays in place, as far as the stage's edges allow.
     pub fn nearer(self, factor: f64, spot: (f64, f64)) -> Self {
         let scale = (self.scale * factor).clamp(1.0, SCALE_MAX);
-        // Nearly all of it is all of it.
+        // Snap to the whole stage.
         let scale = if scale < 1.02 { 1.0 } else { scale };
         let corner = |corner: f64, spot: f64| spot - (spot - corner) * scale / self.scale;
         Self { scale, corner: (corner(self.corner.0, spot.0), corner(self.corner.1, spot.1)) }.moved(0.0, 0.0)
     }
 
-    /// Centers an area and enlarges it as far as it fits, up to a factor of 2.5. Its center and size are shares of the layers.
+    /// Centers an area and enlarges it as far as it fits, up to a factor of 2.5. `center` and `size` are fractions of
+    /// the layers' size.
     #[must_use]
     pub fn framing(center: (f64, f64), size: (f64, f64)) -> Self {
         let scale = (1.0 / size.0.max(size.1)).clamp(1.0, 2.5);
         Self { scale, corner: (0.5 - center.0 * scale, 0.5 - center.1 * scale) }.moved(0.0, 0.0)
     }
 
-    /// Moved by shares of the layers, as far as the stage reaches.
+    /// Pans by fractions of the layers' size, as far as the stage's edges allow.
     pub fn moved(self, right: f64, down: f64) -> Self {
         let fit = |corner: f64| corner.clamp(1.0 - self.scale, 0.0);
         Self { corner: (fit(self.corner.0 + right), fit(self.corner.1 + down)), ..self }
@@ -47,11 +48,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_under_the_hand_stays_there() {
+    fn zooming_keeps_the_point_under_the_pointer_in_place() {
         let zoom = Zoom::default().nearer(2.0, (0.25, 0.5));
         assert_eq!(zoom, Zoom { scale: 2.0, corner: (-0.25, -0.5) });
         assert_eq!(zoom.nearer(0.5, (0.9, 0.1)), Zoom::default());
-        assert_eq!(zoom.moved(5.0, -5.0).corner, (0.0, -1.0), "there is nothing beyond the edge");
+        assert_eq!(zoom.moved(5.0, -5.0).corner, (0.0, -1.0), "panning stops at the edge");
         assert_eq!(zoom.nearer(100.0, (0.0, 0.0)).scale, SCALE_MAX);
     }
 }

@@ -1,9 +1,9 @@
 //! The marks that a lab adds to an event of the space-time diagram.
 
-/// An event's dot, and the spans that start or end at it.
+/// An event's dot, and the spans that start or end at the event.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Annotation {
-    /// The look of the dot.
+    /// The style of the dot.
     pub dot: Dot,
     /// A range of time that is drawn above the line.
     pub interval: Option<Interval>,
@@ -15,10 +15,10 @@ pub struct Annotation {
     pub booking: Option<Booking>,
 }
 
-/// The look of an event's dot.
+/// The style of an event's dot.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Dot {
-    /// It follows from the event's weight and timestamp.
+    /// A style derived from the event's weight and timestamp.
     #[default]
     Auto,
     /// A small dot that is never folded.
@@ -46,18 +46,19 @@ pub struct Interval {
     pub from_us: u64,
     /// The end, in µs.
     pub until_us: u64,
-    /// The text inside it.
+    /// The text inside the range.
     pub label: &'static str,
 }
 
 /// A span between two events of one process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Wait {
-    /// Unique among the process's open waits.
+    /// The id, which is unique among the process's open waits.
     pub id: u64,
-    /// The text below it.
+    /// The text below the span.
     pub label: &'static str,
-    /// The process whose message is held back, which makes it an arc in that color. Other waits are hatched bars.
+    /// The process whose message is held back. Such a wait is an arc in that process's color; other waits are hatched
+    /// bars.
     pub sender: Option<u32>,
 }
 

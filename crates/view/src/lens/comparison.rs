@@ -1,71 +1,71 @@
-//! Two events of a space-time diagram, and what each clock says of their order.
+//! A comparison of two events in a space-time diagram: their order according to each clock.
 
 use super::space_time::Relation;
 pub use crate::clock::Clock;
 
-/// Two events, clock by clock.
+/// The order of two events according to each clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Comparison {
-    /// The event that was picked first.
+    /// The event that the user picked first.
     pub first: Picked,
-    /// The other one.
+    /// The event that the user picked second.
     pub second: Picked,
-    /// How the first really stands to the second.
+    /// The true causal relation of the first event to the second.
     pub relation: Relation,
-    /// What the clocks say, those that there are.
+    /// The verdict of each available clock.
     pub clocks: Vec<Says>,
-    /// The vectors of both, process by process; empty where there is none.
+    /// Both events' vector timestamps, one entry per process. Empty without vector clocks.
     pub components: Vec<Component>,
-    /// Why it is so.
+    /// A sentence that explains the relation.
     pub sentence: String,
-    /// How one came to know of the other: events from the earlier one to the later one; empty for concurrent ones.
+    /// A causal path from the earlier event to the later one. Empty for concurrent events.
     pub chain: Vec<u32>,
 }
 
-/// An event, as it is spoken of.
+/// One of the two compared events.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Picked {
-    /// Its number in the diagram.
+    /// The event's index in the diagram.
     pub event: u32,
-    /// Its process.
+    /// The name of the event's process.
     pub process: String,
-    /// What it is, in a word or two.
+    /// A label of one or two words.
     pub label: String,
 }
 
-/// What a clock says.
+/// One clock's verdict on the order of two events.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Says {
-    /// Which clock.
+    /// The clock.
     pub clock: Clock,
     /// Both readings, such as `3 < 5` or `[2 0] ∥ [0 1]`.
     pub readings: String,
-    /// What follows from them about the first event, such as "before, by 10 ms".
+    /// The order that the readings imply for the first event, such as "before, by 10 ms".
     pub verdict: String,
-    /// What that is worth.
+    /// The accuracy of the verdict.
     pub worth: Worth,
-    /// Why, in a few words.
+    /// A short reason for that rating.
     pub why: String,
 }
 
-/// What a verdict is worth.
+/// The accuracy of a clock's verdict, measured against the true causal order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Worth {
-    /// It is so, and that is all there is to know.
+    /// The verdict is correct and complete.
     Exact,
-    /// It is not wrong, and leaves something open.
+    /// The verdict is not wrong, but does not determine the order.
     Inconclusive,
-    /// It is wrong.
+    /// The verdict is wrong.
     Wrong,
 }
 
-/// What two vectors say of one process.
+/// One process's entries in the two vector timestamps.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Component {
     /// The process.
     pub process: String,
-    /// How many of its events the first event knows of.
+    /// The number of this process's events that the first event knows of.
     pub first: u64,
-    /// How many the second one knows of.
+    /// The number that the second event knows of.
     pub second: u64,
 }

@@ -5,14 +5,14 @@
 pub struct Inspector {
     /// The node's name.
     pub node: String,
-    /// What there is to say, in order.
+    /// The groups of fields, in display order.
     pub groups: Vec<Group>,
 }
 
 /// Fields that belong together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Group {
-    /// What they are about.
+    /// The heading.
     pub title: &'static str,
     /// The fields.
     pub fields: Vec<Field>,
@@ -21,23 +21,23 @@ pub struct Group {
 /// One field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Field {
-    /// Its name, in words.
+    /// The display name.
     pub name: String,
-    /// Its value in one line; of a field with parts, how many there are.
+    /// The value in one line. For a field with parts, this is their number.
     pub value: String,
-    /// Whether the last step changed it or any of its parts.
+    /// Whether the last step changed the field or any of its parts.
     pub changed: bool,
-    /// What it consists of, if that takes more than a line.
+    /// The parts of a value that needs more than one line.
     pub parts: Vec<Part>,
 }
 
 /// A part of a field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Part {
-    /// Its name or number.
+    /// The name or index.
     pub name: String,
-    /// Its value in one line.
+    /// The value in one line.
     pub value: String,
-    /// Whether the last step changed it.
+    /// Whether the last step changed this part.
     pub changed: bool,
 }

@@ -1,7 +1,7 @@
 //! Lenses: ways to look at a run besides the stage, each as plain data that a lab fills in.
 //!
-//! The page knows lenses, not labs. Checks, wire and story need no data of their own: verdicts, the
-//! stage's messages and sentences are all there is to them.
+//! The page knows lenses, not labs. The checks, wire and story lenses need no data of their own: they show verdicts,
+//! the stage's messages and sentences.
 
 pub mod annotation;
 pub mod comparison;
@@ -24,15 +24,15 @@ use crate::pane::PaneInfo;
 /// A way to look at a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum LensKind {
-    /// How the properties stand.
+    /// The verdict on each property.
     Checks,
-    /// What the lab counts and measures.
+    /// The lab's metrics.
     Metrics,
     /// One node's state.
     Inspector,
     /// Processes as lines, messages as arrows.
     SpaceTime,
-    /// Two events, as each clock has them.
+    /// The order of two events according to each clock.
     Comparison,
     /// Messages in flight.
     Wire,
@@ -42,14 +42,14 @@ pub enum LensKind {
     Script,
     /// An editor for the system that the run simulates.
     System,
-    /// What happened, in sentences.
+    /// The run's narration.
     Story,
-    /// A pane that a lab has of its own.
+    /// A pane that the lab defines.
     Pane(&'static PaneInfo),
 }
 
 impl LensKind {
-    /// Those that are built in.
+    /// The built-in lenses.
     pub const BUILT_IN: [Self; 9] = [
         Self::Checks,
         Self::Metrics,
@@ -62,7 +62,7 @@ impl LensKind {
         Self::Story,
     ];
 
-    /// Stable kebab-case identifier.
+    /// The stable kebab-case identifier.
     #[must_use]
     pub const fn id(self) -> &'static str {
         match self {
@@ -80,7 +80,7 @@ impl LensKind {
         }
     }
 
-    /// What its button says.
+    /// The label of the lens's button.
     #[must_use]
     pub const fn title(self) -> &'static str {
         match self {
@@ -98,7 +98,7 @@ impl LensKind {
         }
     }
 
-    /// What stands above it.
+    /// The heading above the lens.
     #[must_use]
     pub const fn heading(self) -> &'static str {
         match self {
@@ -116,17 +116,17 @@ impl LensKind {
         }
     }
 
-    /// The built-in lens with this identifier.
+    /// Returns the built-in lens with this identifier.
     #[must_use]
     pub fn parse(id: &str) -> Option<Self> {
         Self::BUILT_IN.into_iter().find(|kind| kind.id() == id)
     }
 }
 
-/// What the drawing of a built-in lens asks a lab, and what it is answered. A lab knows the questions that it has an
-/// answer to; whoever passes them on knows none of them.
+/// A typed query from a built-in lens to a lab. A lab downcasts the queries that it can answer, so the layers in
+/// between need not know their types.
 pub trait Question: Any {
-    /// The answer.
+    /// The type of the answer.
     type Answer: Any;
 }
 
@@ -147,7 +147,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_lens_is_found_by_its_own_identifier() {
+    fn lens_ids_are_kebab_case_and_round_trip() {
         for kind in LensKind::BUILT_IN {
             assert_eq!(LensKind::parse(kind.id()), Some(kind));
             assert!(kind.id().bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-'), "{kind:?}");

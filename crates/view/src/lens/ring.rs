@@ -9,64 +9,66 @@ use crate::stage::Condition;
 
 pub use words::{count, grouped, percent, position_percent};
 
-/// What a ring is made from.
+/// The configuration that a ring is built from.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Membership {
     /// The name of the hash function.
     pub hash: &'static str,
-    /// Virtual nodes for each share of weight.
+    /// The number of virtual nodes per unit of weight.
     pub vnodes: u32,
     /// The servers and their weights, in the order of their hashed names.
     pub servers: Vec<(String, u32)>,
-    /// Virtual nodes that somebody has moved: whose, by position in `servers`, which, and where to.
+    /// The virtual nodes that the user has moved: the owner's index in `servers`, the virtual node's index, and its new
+    /// position.
     pub moved: Vec<(usize, u32, u32)>,
     /// The servers that are hashed by a name other than their id, each with that name.
     pub hashed_names: Vec<(String, String)>,
 }
 
 impl Membership {
-    /// The name that decides a server's positions.
+    /// Returns the name that is hashed to get a server's positions.
     #[must_use]
     pub fn hashed_name<'a>(&'a self, id: &'a str) -> &'a str {
         self.hashed_names.iter().find(|(known, _)| known == id).map_or(id, |(_, name)| name)
     }
 
-    /// The same with another number of virtual nodes. Those that it does not have any more are where they would be.
+    /// Returns a copy with another number of virtual nodes. Moves of virtual nodes that no longer exist are dropped.
     #[must_use]
     pub fn with_vnodes(&self, vnodes: u32) -> Self {
-        let mut of = Self { vnodes, ..self.clone() };
-        let known = |place: usize, index: u32| {
-            self.servers.get(place).is_some_and(|(_, weight)| index < weight.saturating_mul(vnodes))
+        let exists = |member: usize, index: u32| {
+            self.servers.get(member).is_some_and(|(_, weight)| index < weight.saturating_mul(vnodes))
         };
-        of.moved.retain(|(place, index, _)| known(*place, *index));
-        of
+
+        let mut membership = Self { vnodes, ..self.clone() };
+        membership.moved.retain(|(member, index, _)| exists(*member, *index));
+        membership
     }
 }
 
 /// A virtual node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Token {
-    /// Where it is, of 2³².
+    /// The position on the ring, out of 2³².
     pub position: u32,
-    /// Whose, by position in [`Membership::servers`].
+    /// The owner's index in [`Membership::servers`].
     pub member: usize,
-    /// Which of them, from 0.
+    /// The index among the owner's virtual nodes, from 0.
     pub index: u32,
 }
 
-/// A piece of the ring, from behind `from` up to `to`, that one server owns.
+/// An arc of the ring that one server owns, from `from` (exclusive) to `to` (inclusive).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Piece {
-    /// Whose, by position in [`Membership::servers`].
+    /// The owner's index in [`Membership::servers`].
     pub member: usize,
-    /// The token before it.
+    /// The position of the token before the arc.
     pub from: u32,
-    /// The token that ends it.
+    /// The position of the token that ends the arc.
     pub to: u32,
 }
 
 impl Piece {
-    /// How much of the ring it is, of 2³².
+    /// The length of the arc, out of 2³².
     #[must_use]
     pub const fn length(&self) -> u64 {
         match self.to.wrapping_sub(self.from) {
@@ -75,114 +77,117 @@ impl Piece {
         }
     }
 
-    /// Its middle.
+    /// The position of the arc's midpoint.
     #[must_use]
     pub const fn middle(&self) -> u32 {
         self.from.wrapping_add((self.length() / 2) as u32)
     }
 }
 
-/// A ring of some membership.
+/// The tokens and key shares that result from one membership.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Circle {
-    /// What it is made from.
+    /// The membership.
     pub of: Membership,
-    /// Its virtual nodes, clockwise from 0; empty where keys are not placed by arcs.
+    /// The virtual nodes, clockwise from 0. Empty if the scheme does not place keys by arcs.
     pub tokens: Vec<Token>,
-    /// How much of all keys each server has, in parts per million.
+    /// Each server's share of the key space, in parts per million.
     pub share_ppm: Vec<u32>,
 }
 
 impl Circle {
-    /// A ring with these virtual nodes.
+    /// Creates a ring from its virtual nodes.
     #[must_use]
     pub fn new(of: Membership, mut tokens: Vec<Token>) -> Self {
         tokens.sort();
         let mut circle = Self { of, tokens, share_ppm: Vec::new() };
-        circle.measure();
+        circle.compute_shares();
         circle
     }
 
-    fn measure(&mut self) {
+    fn compute_shares(&mut self) {
         let mut arcs = vec![0u64; self.of.servers.len()];
         if let Some(last) = self.tokens.last() {
-            // What lies behind the last token belongs to the first one.
-            let mut before = i64::from(last.position) - (1 << 32);
+            // The arc after the last token wraps around to the first one.
+            let mut previous = i64::from(last.position) - (1 << 32);
             for token in &self.tokens {
-                arcs[token.member] += (i64::from(token.position) - before) as u64;
-                before = i64::from(token.position);
+                arcs[token.member] += (i64::from(token.position) - previous) as u64;
+                previous = i64::from(token.position);
             }
         }
+
         self.share_ppm = arcs.into_iter().map(|arc| (((arc * 1_000_000) + (1 << 31)) >> 32) as u32).collect();
     }
 
-    /// What is due to each server by its weight, in parts per million.
+    /// Returns each server's fair share according to its weight, in parts per million.
     #[must_use]
     pub fn fair_ppm(&self) -> Vec<u32> {
-        let all: u64 = self.of.servers.iter().map(|(_, weight)| u64::from(*weight)).sum();
-        let due = |(_, weight): &(String, u32)| (u64::from(*weight) * 1_000_000 / all.max(1)) as u32;
-        self.of.servers.iter().map(due).collect()
+        let total_weight: u64 = self.of.servers.iter().map(|(_, weight)| u64::from(*weight)).sum();
+        let fair_share = |(_, weight): &(String, u32)| (u64::from(*weight) * 1_000_000 / total_weight.max(1)) as u32;
+        self.of.servers.iter().map(fair_share).collect()
     }
 
-    /// The name of a member.
+    /// Returns the name of a member.
     #[must_use]
     pub fn name(&self, member: usize) -> &str {
         self.of.servers.get(member).map_or("", |(name, _)| name)
     }
 
-    /// The member with a name.
+    /// Returns the index of the member with a name.
     #[must_use]
     pub fn member(&self, name: &str) -> Option<usize> {
         self.of.servers.iter().position(|(known, _)| known == name)
     }
 
-    /// The label of a virtual node, such as `n2#0`.
+    /// Returns the label of a virtual node, such as `n2#0`.
     #[must_use]
     pub fn label(&self, token: &Token) -> String {
         format!("{}#{}", self.name(token.member), token.index)
     }
 
-    /// The first virtual node at or behind a position, by its place among the tokens.
+    /// Returns the index in `tokens` of the first virtual node at or clockwise after a position.
     #[must_use]
     pub fn at(&self, position: u32) -> Option<usize> {
         let found = self.tokens.partition_point(|token| token.position < position);
         (!self.tokens.is_empty()).then_some(if found == self.tokens.len() { 0 } else { found })
     }
 
-    /// Who owns a position.
+    /// Returns the member that owns a position.
     #[must_use]
     pub fn owner(&self, position: u32) -> Option<usize> {
         self.at(position).map(|at| self.tokens[at].member)
     }
 
-    /// The walk clockwise from a position that finds `count` distinct members: every token on the way, and whether it
-    /// is the first one of its member.
+    /// Walks clockwise from a position until `count` distinct members are found. Returns every token passed, with
+    /// whether it is the first one of its member.
     #[must_use]
     pub fn walk(&self, position: u32, count: usize) -> Vec<(Token, bool)> {
         let Some(start) = self.at(position) else { return Vec::new() };
+
         let mut found: Vec<usize> = Vec::new();
         let mut walk = Vec::new();
         for token in self.tokens[start..].iter().chain(&self.tokens[..start]) {
             if found.len() >= count {
                 break;
             }
-            let new = !found.contains(&token.member);
-            if new {
+            let is_new = !found.contains(&token.member);
+            if is_new {
                 found.push(token.member);
             }
-            walk.push((*token, new));
+            walk.push((*token, is_new));
         }
         walk
     }
 
-    /// What everybody owns, clockwise; neighbouring arcs of one server are one piece.
+    /// Returns the arcs of all servers, clockwise. Adjacent arcs of one server are merged.
     #[must_use]
     pub fn pieces(&self) -> Vec<Piece> {
         let Some(last) = self.tokens.last() else { return Vec::new() };
+
         let mut pieces: Vec<Piece> = Vec::with_capacity(self.tokens.len());
         let mut from = last.position;
         for token in &self.tokens {
-            // Of several tokens at one place the first one owns it.
+            // If several tokens share a position, the first one owns it.
             if token.position == from && !pieces.is_empty() {
                 continue;
             }
@@ -192,7 +197,8 @@ impl Circle {
             }
             from = token.position;
         }
-        // The piece over 0 may be in two parts.
+
+        // The arc that spans position 0 may be in two parts.
         if pieces.len() > 1 && pieces[0].member == pieces[pieces.len() - 1].member {
             let tail = pieces.pop().map_or(from, |piece| piece.from);
             pieces[0].from = tail;
@@ -200,37 +206,40 @@ impl Circle {
         pieces
     }
 
-    /// Whether a token, by its place, owns anything: of several at one position only the first one does.
-    fn owns(&self, place: usize) -> bool {
-        place == 0 || self.tokens[place - 1].position != self.tokens[place].position
+    /// Whether the token at this index owns an arc. If several tokens share a position, only the first one does.
+    fn owns_arc(&self, index: usize) -> bool {
+        index == 0 || self.tokens[index - 1].position != self.tokens[index].position
     }
 
-    /// The piece that a position lies in.
+    /// Returns the merged arc that contains a position.
     #[must_use]
     pub fn piece_at(&self, position: u32) -> Option<Piece> {
-        let (at, count) = (self.at(position)?, self.tokens.len());
+        let at = self.at(position)?;
+        let count = self.tokens.len();
         let member = self.tokens[at].member;
+
         let mut to = self.tokens[at].position;
-        for place in (1..count).map(|step| (at + step) % count).filter(|&place| self.owns(place)) {
-            if self.tokens[place].member != member {
+        for index in (1..count).map(|step| (at + step) % count).filter(|&index| self.owns_arc(index)) {
+            if self.tokens[index].member != member {
                 break;
             }
-            to = self.tokens[place].position;
+            to = self.tokens[index].position;
         }
-        let others = |place: &usize| self.owns(*place) && self.tokens[*place].member != member;
-        // Without anybody else it is the whole ring.
-        let from = (1..count).map(|step| (at + count - step) % count).find(others);
-        Some(Piece { member, from: from.map_or(to, |place| self.tokens[place].position), to })
+
+        let is_other_member = |index: &usize| self.owns_arc(*index) && self.tokens[*index].member != member;
+        // With no other member, the arc is the whole ring.
+        let from = (1..count).map(|step| (at + count - step) % count).find(is_other_member);
+        Some(Piece { member, from: from.map_or(to, |index| self.tokens[index].position), to })
     }
 
-    /// A server's virtual node with this index.
+    /// Returns a server's virtual node with this index.
     #[must_use]
     pub fn token(&self, server: &str, index: u32) -> Option<Token> {
         let member = self.member(server)?;
         self.tokens.iter().find(|token| (token.member, token.index) == (member, index)).copied()
     }
 
-    /// The ring with one virtual node elsewhere; nothing where it has no such node.
+    /// Returns a copy with one virtual node moved to `position`, or `None` if there is no such virtual node.
     #[must_use]
     pub fn with_token(&self, member: usize, index: u32, position: u32) -> Option<Self> {
         let from = self.tokens.iter().position(|token| (token.member, token.index) == (member, index))?;
@@ -238,13 +247,13 @@ impl Circle {
         tokens.remove(from);
         let token = Token { position, member, index };
         tokens.insert(tokens.partition_point(|known| *known < token), token);
+
         let mut circle = Self { of: self.of.clone(), tokens, share_ppm: Vec::new() };
-        circle.measure();
+        circle.compute_shares();
         Some(circle)
     }
 
-    /// The largest share against the mean by weight, and the standard deviation of shares, both in parts per million
-    /// of what is due.
+    /// Returns the largest share and the standard deviation of the shares, both in parts per million of the fair share.
     #[must_use]
     pub fn spread_ppm(&self) -> (u32, u32) {
         let ratios: Vec<f64> = self
@@ -262,43 +271,43 @@ impl Circle {
 /// A server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Server {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// Its hue.
+    /// The hue.
     pub hue: u32,
-    /// Whether it runs.
+    /// Up, paused or crashed.
     pub condition: Condition,
-    /// Its weight on the ring that holds; none for one that is not on it.
+    /// The weight on the current ring, or `None` if the server is not a member.
     pub weight: Option<u32>,
-    /// Its weight on the ring to come, while keys move.
+    /// The weight on the next ring, during a handoff.
     pub next_weight: Option<u32>,
-    /// How many keys it stores; none where nobody knows, because it is down.
+    /// The number of keys stored, or `None` if that is unknown because the server is down.
     pub keys: Option<u32>,
 }
 
 /// A key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Key {
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// Its hash: where it lies.
+    /// The key's hash, which is its position on the ring.
     pub position: u32,
-    /// The servers that have to hold it, the owner first, by position in [`Ring::servers`].
+    /// The key's replicas, owner first, as indices into [`Ring::servers`].
     pub replicas: Vec<usize>,
-    /// Those of the ring to come; empty in settled times.
+    /// The replicas on the next ring. Empty except during a handoff.
     pub next: Vec<usize>,
-    /// Its owner before [`Ring::change`], or its current owner if there was no change.
+    /// The owner before [`Ring::change`], or the current owner if there was no change.
     pub previous: Option<usize>,
 }
 
 impl Key {
-    /// Its replicas on [`Ring::newest`].
+    /// The key's replicas on [`Ring::newest`].
     #[must_use]
     pub fn newest(&self) -> &[usize] {
         if self.next.is_empty() { &self.replicas } else { &self.next }
     }
 
-    /// Whether it gets a server that it did not have.
+    /// Whether the next ring gives the key a new replica.
     #[must_use]
     pub fn moves(&self) -> bool {
         self.next.iter().any(|server| !self.replicas.contains(server))
@@ -308,20 +317,20 @@ impl Key {
 /// A change of the ring.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
-    /// What it was, such as "n2 leaves the ring".
+    /// A description, such as "n2 leaves the ring".
     pub what: String,
-    /// The ring before.
+    /// The ring before the change.
     pub before: Arc<Circle>,
-    /// The members after.
+    /// The membership after the change.
     pub after: Membership,
 }
 
-/// How keys find their servers.
+/// The scheme that maps keys to servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scheme {
-    /// By the next virtual node clockwise.
+    /// Consistent hashing: a key belongs to the next virtual node clockwise.
     Clockwise,
-    /// The same, except that virtual nodes are in no order.
+    /// Like `Clockwise`, but the virtual nodes are not sorted.
     Unsorted,
     /// Each server scores each key by hash, and the highest score wins.
     Rendezvous,
@@ -329,63 +338,64 @@ pub enum Scheme {
     Modulo,
 }
 
-/// What somebody who reads the ring has already, and what they ask for.
+/// A query for the [`Ring`].
 #[derive(Clone, Debug, Default)]
 pub struct Ask {
-    /// The ring of before: what has not changed is taken over as it is.
+    /// The caller's previous result, whose unchanged parts are reused.
     pub known: Option<Arc<Ring>>,
-    /// A key that is looked up.
+    /// A key to look up.
     pub key: Option<String>,
 }
 
 /// The hash ring at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ring {
-    /// The number of the membership; keys move in odd ones.
+    /// The version of the membership. Keys are handed off during odd epochs.
     pub epoch: u64,
-    /// How many servers hold a key.
+    /// The replication factor.
     pub count: usize,
-    /// How keys find their servers.
+    /// The scheme that maps keys to servers.
     pub scheme: Scheme,
-    /// The ring that holds.
+    /// The current ring.
     pub now: Arc<Circle>,
-    /// The ring to come, while keys move.
+    /// The next ring, during a handoff.
     pub next: Option<Arc<Circle>>,
-    /// The newest ring with the changes to virtual nodes that wait for their turn, if there are any.
+    /// The newest ring with the queued changes to virtual nodes applied, if there are any.
     pub queued: Option<Arc<Circle>>,
     /// All servers, members or not, including removed machines that a ring still names.
     pub servers: Vec<Server>,
-    /// The keys that are stored or used, in the order of their positions and names. Shared as long as members stay.
+    /// The keys that are stored or used, sorted by position and name. Shared between snapshots while the membership is
+    /// unchanged.
     pub keys: Arc<Vec<Key>>,
     /// The number of the workload's keys. They are shown whether or not anything is stored under them.
     pub used: u32,
-    /// The running servers that store something under a key, by its name.
+    /// For each key name, the running servers that store a value under it.
     pub held: BTreeMap<String, Vec<usize>>,
-    /// The key that was asked for.
+    /// The key that the query looked up.
     pub asked: Option<Key>,
     /// The key whose lookup is shown until the user asks for one.
     pub example: Key,
     /// The last change that was started.
     pub change: Option<Change>,
-    /// The most virtual nodes for each share of weight.
+    /// The largest allowed number of virtual nodes per unit of weight.
     pub vnodes_max: u32,
-    /// The heaviest server.
+    /// The largest allowed weight of a server.
     pub weight_max: u32,
-    /// Whom changes are asked of.
+    /// The name of the administrator node, which takes requests to change the ring.
     pub admin: String,
 }
 
 impl Ring {
-    /// The server with a name.
+    /// Returns the server with a name.
     #[must_use]
     pub fn server(&self, name: &str) -> Option<&Server> {
         self.servers.iter().find(|server| server.name == name)
     }
 
-    /// The index in [`Ring::servers`] of each member of a circle.
+    /// Returns the index in [`Ring::servers`] of each member of a circle.
     #[must_use]
     pub fn servers_of(&self, circle: &Circle) -> Vec<Option<usize>> {
-        circle.of.servers.iter().map(|(name, _)| self.servers.iter().position(|it| it.name == *name)).collect()
+        circle.of.servers.iter().map(|(name, _)| self.servers.iter().position(|server| server.name == *name)).collect()
     }
 
     /// The key whose lookup is shown.
@@ -407,20 +417,20 @@ impl Ring {
         (self.scheme == Scheme::Rendezvous).then_some(prompt)
     }
 
-    /// A key, by where it lies and its name.
+    /// Returns the key with this position and name.
     #[must_use]
     pub fn key(&self, position: u32, name: &str) -> Option<&Key> {
-        let place = self.keys.binary_search_by(|key| (key.position, key.name.as_str()).cmp(&(position, name))).ok()?;
-        self.keys.get(place)
+        let index = self.keys.binary_search_by(|key| (key.position, key.name.as_str()).cmp(&(position, name))).ok()?;
+        self.keys.get(index)
     }
 
-    /// The running servers that store something under a key.
+    /// Returns the running servers that store a value under a key.
     #[must_use]
     pub fn holders(&self, key: &Key) -> &[usize] {
         self.held.get(&key.name).map_or(&[], Vec::as_slice)
     }
 
-    /// Who owns a key: on the ring to come, once that owner has it.
+    /// Returns a key's owner. The owner on the next ring takes over once it stores the key.
     #[must_use]
     pub fn owner(&self, key: &Key) -> Option<usize> {
         match key.next.first() {
@@ -440,27 +450,29 @@ impl Ring {
 mod tests {
     use super::*;
 
-    pub fn circle(places: &[(&str, u32)]) -> Circle {
-        let mut servers: Vec<(String, u32)> = places.iter().map(|(name, _)| ((*name).to_owned(), 1)).collect();
+    pub fn circle(tokens: &[(&str, u32)]) -> Circle {
+        let mut servers: Vec<(String, u32)> = tokens.iter().map(|(name, _)| ((*name).to_owned(), 1)).collect();
         servers.sort();
         servers.dedup();
-        let mut next = vec![0; servers.len()];
-        let tokens = places
+
+        let mut counts = vec![0; servers.len()];
+        let tokens = tokens
             .iter()
             .map(|(name, position)| {
                 let member = servers.iter().position(|(known, _)| known == name).unwrap();
-                next[member] += 1;
-                Token { position: *position, member, index: next[member] - 1 }
+                counts[member] += 1;
+                Token { position: *position, member, index: counts[member] - 1 }
             })
             .collect();
+
         Circle::new(
             Membership { hash: "sha1", vnodes: 1, servers, moved: Vec::new(), hashed_names: Vec::new() },
             tokens,
         )
     }
 
-    /// Numbers that look random.
-    pub fn draws(seed: u32) -> impl FnMut() -> u32 {
+    /// Returns a pseudorandom number generator.
+    pub fn rng(seed: u32) -> impl FnMut() -> u32 {
         let mut state = seed;
         move || {
             state = state.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
@@ -468,14 +480,15 @@ mod tests {
         }
     }
 
-    pub fn many(servers: u32, vnodes: u32) -> Circle {
+    pub fn random_circle(servers: u32, vnodes: u32) -> Circle {
         let names = (0..servers).map(|number| (format!("n{number}"), 1)).collect();
-        let mut draw = draws(1);
+        let mut draw = rng(1);
         let tokens = (0..servers * vnodes).map(|number| Token {
             position: draw(),
             member: (number / vnodes) as usize,
             index: number % vnodes,
         });
+
         Circle::new(
             Membership { hash: "sha1", vnodes, servers: names, moved: Vec::new(), hashed_names: Vec::new() },
             tokens.collect(),
@@ -483,7 +496,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_belongs_to_the_next_token_and_the_circle_closes() {
+    fn a_key_belongs_to_the_next_token_and_the_ring_wraps_around() {
         let circle = circle(&[("a", 10), ("b", 20)]);
         for (position, owner) in [(0, 0), (10, 0), (11, 1), (20, 1), (21, 0), (u32::MAX, 0)] {
             assert_eq!(circle.owner(position), Some(owner), "{position}");
@@ -496,11 +509,15 @@ mod tests {
 
     #[test]
     fn pieces_cover_the_ring_and_agree_with_owners() {
-        for circle in
-            [circle(&[("a", 5)]), circle(&[("a", 5), ("a", 9), ("b", 70), ("a", 900)]), many(5, 8), many(3, 100)]
-        {
+        for circle in [
+            circle(&[("a", 5)]),
+            circle(&[("a", 5), ("a", 9), ("b", 70), ("a", 900)]),
+            random_circle(5, 8),
+            random_circle(3, 100),
+        ] {
             let pieces = circle.pieces();
             assert_eq!(pieces.iter().map(Piece::length).sum::<u64>(), 1 << 32);
+
             for piece in &pieces {
                 assert_eq!(circle.owner(piece.to), Some(piece.member));
                 assert_eq!(circle.owner(piece.middle()), Some(piece.member));
@@ -512,13 +529,14 @@ mod tests {
                     }
                 }
             }
+
             assert!(pieces.len() == 1 || pieces.windows(2).all(|pair| pair[0].member != pair[1].member));
             assert!(circle.share_ppm.iter().sum::<u32>().abs_diff(1_000_000) < 10);
         }
     }
 
     #[test]
-    fn tokens_at_one_place_leave_no_piece_of_no_length() {
+    fn tokens_at_the_same_position_leave_no_empty_arc() {
         let circle = circle(&[("a", 5), ("b", 5), ("c", 900)]);
         assert_eq!(circle.pieces().iter().map(Piece::length).sum::<u64>(), 1 << 32);
         assert_eq!(circle.owner(5), Some(0));
@@ -526,12 +544,13 @@ mod tests {
     }
 
     #[test]
-    fn a_moved_token_takes_keys_from_its_neighbour_only() {
+    fn a_moved_token_takes_keys_only_from_its_neighbor() {
         let before = circle(&[("a", 1 << 28), ("b", 1 << 29), ("c", 1 << 30)]);
         let after = before.with_token(1, 0, (1 << 29) + (1 << 28)).unwrap();
+
         for position in (0..u32::MAX - 4_096).step_by(1 << 20) {
-            let (was, is) = (before.owner(position), after.owner(position));
-            assert!(was == is || (was == Some(2) && is == Some(1)), "{position}: {was:?} {is:?}");
+            let (old, new) = (before.owner(position), after.owner(position));
+            assert!(old == new || (old == Some(2) && new == Some(1)), "{position}: {old:?} {new:?}");
         }
         assert_eq!(after.token("b", 0).map(|token| token.position), Some((1 << 29) + (1 << 28)));
     }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-/// Asks for the [`Script`].
+/// A query for the [`Script`].
 #[derive(Clone, Copy, Debug)]
 pub struct Ask;
 
@@ -11,7 +11,7 @@ pub struct Ask;
 pub struct Script {
     /// The source.
     pub source: Rc<str>,
-    /// The id of the workload that it is tested with.
+    /// The id of the workload that tests the script.
     pub workload: &'static str,
     /// The first error so far.
     pub error: Option<Error>,

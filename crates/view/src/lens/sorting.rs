@@ -2,7 +2,7 @@
 
 use super::comparison::Clock;
 
-/// All clocks, in the order of their sortings.
+/// All clocks, in the order in which their sortings are shown.
 pub const CLOCKS: [Clock; 4] = [Clock::Wall, Clock::Lamport, Clock::Hybrid, Clock::Vector];
 
 /// The order that one clock gives to a few events.
@@ -23,6 +23,6 @@ pub struct Sorting {
 pub struct SortedEvent {
     /// The event's index in the diagram.
     pub event: u32,
-    /// The number of events directly before it in the list that the clock calls concurrent with it.
+    /// The number of directly preceding events in the list that the clock calls concurrent with this one.
     pub concurrent_with: usize,
 }

@@ -1,24 +1,25 @@
-//! A space-time diagram as plain data: a line per process, its events, the messages between them; and what can be
-//! asked of it: the causal past and future of an event, what is concurrent with it, logical time, folding, search.
+//! A space-time diagram as plain data: a line per process, its events, and the messages between them. Queries give an
+//! event's causal past and future, the events concurrent with it, and logical time. A diagram can also be folded and
+//! searched.
 //!
 //! Leslie Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7), 1978, Figure 1.
 //!
-//! Only what is in the diagram counts: a path of messages that leaves a window on one side and comes back is not
-//! seen. Where events before the window were left out, `left_out` says how many.
+//! Queries see only the diagram: a path of messages that leaves the window and comes back is missed. `left_out` counts
+//! the early steps that were omitted.
 
 use super::annotation::{Annotation, Dot};
 use crate::narration::Weight;
 
-/// A piece of a run.
+/// The space-time diagram of a window of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SpaceTime {
-    /// What the processes are called, by number.
+    /// The names of the processes, by index.
     pub processes: Vec<String>,
-    /// The events, in the order in which they were executed: whatever comes before an event stands before it.
+    /// The events in execution order, so every cause precedes its effects.
     pub events: Vec<Event>,
     /// The messages.
     pub messages: Vec<Message>,
-    /// How many steps of the window are not in here, because there are too many; they are the earlier ones.
+    /// The number of steps at the start of the window that were omitted because there were too many.
     pub left_out: u64,
     /// The periods in which links were cut, in time order.
     pub outages: Vec<Outage>,
@@ -45,36 +46,36 @@ impl Outage {
     }
 }
 
-/// Something that happened at a process.
+/// An event at a process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
-    /// Where, by number.
+    /// The index of the process.
     pub process: u32,
     /// The step of the run.
     pub step: u64,
-    /// When, in simulated µs.
+    /// The time, in simulated µs.
     pub time_us: u64,
-    /// What, as a sentence.
+    /// The description, as a sentence.
     pub text: String,
-    /// What, in a word or two, to stand beside a dot.
+    /// The label beside the dot, in one or two words.
     pub label: String,
-    /// How much it matters.
+    /// The importance of the event.
     pub weight: Weight,
-    /// What it is counted as where many are folded, in the singular and the plural.
+    /// The singular and plural noun under which the event is counted in a folded mark.
     pub topic: (&'static str, &'static str),
-    /// What it means for the process.
+    /// The event's effect on whether the process is running.
     pub standing: ProcessChange,
-    /// What clocks say of it.
+    /// The event's timestamps.
     pub stamp: Stamp,
     /// The lab's marks. Most events have none.
     pub annotation: Option<Box<Annotation>>,
 }
 
 impl Event {
-    /// The look of its dot.
+    /// The style of the event's dot.
     #[must_use]
     pub fn dot(&self) -> Dot {
-        self.annotation.as_ref().map_or(Dot::Auto, |it| it.dot)
+        self.annotation.as_ref().map_or(Dot::Auto, |annotation| annotation.dot)
     }
 }
 
@@ -87,157 +88,165 @@ pub struct DotId {
     pub part: u32,
 }
 
-/// Whether a process is there after an event.
+/// An event's effect on whether its process is running.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum ProcessChange {
-    /// As before.
+    /// No change.
     #[default]
     Same,
-    /// It has stopped.
+    /// The process stops.
     Down,
-    /// It has begun, and knows what was known there before.
+    /// The process starts, and keeps its causal history.
     Up,
-    /// It has begun, and knows nothing: another process in the same place.
+    /// The process starts with no causal history, as a new process on the same line.
     Anew,
 }
 
-/// What clocks that somebody keeps say of an event; nothing of those that nobody keeps.
+/// An event's timestamps. Those of clocks that the lab does not keep are absent.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stamp {
     /// The wall clock of the process, in µs since the start of the run. A slow clock starts below zero.
     pub wall_us: Option<i64>,
-    /// Lamport's clock.
+    /// The Lamport timestamp.
     pub lamport: Option<u64>,
-    /// The vector clock, by process; empty where there is none.
+    /// The vector timestamp, by process name. Empty without a vector clock.
     pub vector: Vec<(String, u64)>,
-    /// The hybrid logical clock: its wall part in µs, and its count.
+    /// The hybrid logical timestamp: its physical part in µs, and its counter.
     pub hybrid: Option<(i64, u64)>,
 }
 
-/// Formats a clock reading in ms, cut off after one decimal: `-12.5`.
+/// Formats a clock reading in ms, truncated to one decimal: `-12.5`.
 #[must_use]
 pub fn reading_ms(wall_us: i64) -> String {
-    let (sign, tenths) = (if wall_us < 0 { "-" } else { "" }, wall_us.unsigned_abs() / 100);
+    let sign = if wall_us < 0 { "-" } else { "" };
+    let tenths = wall_us.unsigned_abs() / 100;
     format!("{sign}{}.{}", tenths / 10, tenths % 10)
 }
 
 /// A message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Message {
-    /// Its id, as commands name it.
+    /// The id by which commands refer to the message.
     pub id: String,
-    /// Its kind; empty where that is not known any more.
+    /// The kind, or an empty string if it is no longer known.
     pub kind: String,
-    /// The process that sent it.
+    /// The sending process.
     pub sender: u32,
-    /// The process that it is for.
+    /// The receiving process.
     pub receiver: u32,
-    /// The event that sent it; none when that is not in the diagram.
+    /// The send event, or `None` if it is not in the diagram.
     pub from: Option<u32>,
-    /// The event that received it; none when that is not in the diagram.
+    /// The receive event, or `None` if it is not in the diagram.
     pub to: Option<u32>,
-    /// Whether it never arrives.
+    /// Whether the message is lost.
     pub lost: bool,
-    /// When it will arrive, in µs, if nothing comes between; none for all but those that are on their way now.
+    /// The expected arrival time of a message in flight, in µs. `None` for all other messages.
     pub due_us: Option<u64>,
 }
 
-/// How two events stand to each other.
+/// The causal relation between two events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relation {
     /// The first happened before the second.
     Before,
     /// The second happened before the first.
     After,
-    /// They are the same.
+    /// They are the same event.
     Equal,
     /// Neither happened before the other.
     Concurrent,
 }
 
-/// Which piece of a run is wanted: from one time to another, both included, in µs.
+/// A time range of a run, in µs, with both ends included.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Window {
-    /// The beginning.
+    /// The start.
     pub from_us: u64,
-    /// The end; the present moment if that is earlier.
+    /// The end. A time in the future is clamped to the present.
     pub until_us: u64,
 }
 
-/// Events that follow each other at one process and are drawn as one, or a single event.
+/// A single event, or consecutive events of one process that are drawn as one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mark {
-    /// Where, by number.
+    /// The index of the process.
     pub process: u32,
     /// The events, at least one.
     pub events: Vec<u32>,
 }
 
-/// A diagram with its routine folded.
+/// A diagram with its routine events folded.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Folded {
-    /// What is drawn, in the order of the first events.
+    /// The marks to draw, ordered by their first event.
     pub marks: Vec<Mark>,
-    /// The mark of each event.
+    /// The index of each event's mark.
     pub mark_of: Vec<u32>,
-    /// Messages between marks, those between the same two as one: from, to, and how many.
-    pub threads: Vec<(u32, u32, u32)>,
+    /// The messages between marks, merged per pair: the sending mark, the receiving mark and the number of messages.
+    pub arrows: Vec<(u32, u32, u32)>,
 }
 
-/// What is worked out once for a diagram, so that many questions about it are cheap.
+/// A diagram's precomputed causal graph, which makes repeated queries cheap.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Index {
-    /// The events of each process, in their order.
+    /// The events of each process, in order.
     pub lines: Vec<Vec<u32>>,
-    /// Those of them at which it goes down or comes up, so that drawing its line takes no look at the others.
+    /// The events at which each process stops or starts, so that its line can be drawn without scanning the others.
     pub turns: Vec<Vec<u32>>,
     /// For each event, whether it receives a message and sends none.
     pub only_receives: Vec<bool>,
-    /// Where the causes of each event begin in `causes`; one more at the end.
-    begins: Vec<u32>,
+    /// The offset of each event's direct causes in `causes`, followed by the total length.
+    offsets: Vec<u32>,
+    /// The direct causes of all events, concatenated.
     causes: Vec<u32>,
 }
 
 impl Index {
-    /// What directly precedes an event: the one before it at its process, and the sends of what it received.
+    /// Returns an event's direct causes: the previous event of its process, and the sends of the messages that it
+    /// received.
     #[must_use]
     pub fn causes(&self, event: u32) -> &[u32] {
-        let at = |place: usize| self.begins.get(place).map_or(self.causes.len(), |&at| at as usize);
-        &self.causes[at(event as usize)..at(event as usize + 1)]
+        let offset = |index: usize| self.offsets.get(index).map_or(self.causes.len(), |&offset| offset as usize);
+        &self.causes[offset(event as usize)..offset(event as usize + 1)]
     }
 
-    /// Whether an event is a process's own contribution, stamped by its clocks: a send or a local event, but not routine.
+    /// Whether an event is a timestamped send or local event that is not routine. An annotated event counts only if it
+    /// has a speech bubble.
     #[must_use]
     pub fn is_authored(&self, diagram: &SpaceTime, event: u32) -> bool {
         let Event { stamp, weight, standing, annotation, .. } = &diagram.events[event as usize];
         if let Some(annotation) = annotation {
             return annotation.dot == Dot::Bubble;
         }
+
         stamp.lamport.is_some()
             && *weight != Weight::Routine
             && *standing == ProcessChange::Same
             && !self.only_receives[event as usize]
     }
 
-    /// How many events there are.
+    /// The number of events.
     const fn count(&self) -> usize {
-        self.begins.len().saturating_sub(1)
+        self.offsets.len().saturating_sub(1)
     }
 
-    /// Which events happened before this one. All that can be asked for an event is false where there is none.
+    /// Returns, for each event, whether it happened before `event`. As with the other queries, all flags are false if
+    /// `event` is not in the diagram.
     #[must_use]
     pub fn past(&self, event: u32) -> Vec<bool> {
         let mut past = vec![false; self.count()];
-        // Causes stand before what they cause.
+        // Causes precede their effects, so one backward pass is enough.
         for number in (0..self.count().min(event as usize + 1)).rev() {
             if number == event as usize || past[number] {
-                self.causes(number as u32).iter().for_each(|&cause| past[cause as usize] = true);
+                for &cause in self.causes(number as u32) {
+                    past[cause as usize] = true;
+                }
             }
         }
         past
     }
 
-    /// Which events this one happened before.
+    /// Returns, for each event, whether `event` happened before it.
     #[must_use]
     pub fn future(&self, event: u32) -> Vec<bool> {
         let mut future = vec![false; self.count()];
@@ -247,19 +256,19 @@ impl Index {
         future
     }
 
-    /// Which events are concurrent with this one.
+    /// Returns, for each event, whether it is concurrent with `event`.
     #[must_use]
     pub fn concurrent(&self, event: u32) -> Vec<bool> {
         let (past, future) = (self.past(event), self.future(event));
-        let there = (event as usize) < self.count();
+        let exists = (event as usize) < self.count();
         (0u32..)
             .zip(past.iter().zip(&future))
-            .map(|(number, (before, after))| there && !before && !after && number != event)
+            .map(|(number, (before, after))| exists && !before && !after && number != event)
             .collect()
     }
 
-    /// Logical time: for each event the length of the longest chain of causes that ends in it, from 0. Drawn by it,
-    /// every message goes at least one step forward.
+    /// Returns each event's logical time: the length of the longest causal chain that ends in it, from 0. On this
+    /// scale, every message goes at least one step forward.
     #[must_use]
     pub fn logical_steps(&self) -> Vec<u32> {
         let mut steps: Vec<u32> = Vec::with_capacity(self.count());
@@ -269,19 +278,22 @@ impl Index {
         steps
     }
 
-    /// Logical time for drawing: as [`Self::logical_steps`], and also what begins anew stands behind what was there
-    /// before.
+    /// Returns each event's column for drawing. Like [`Self::logical_steps`], except that a process that starts with no
+    /// causal history is still placed after the earlier events on its line.
     #[must_use]
     pub fn columns(&self) -> Vec<u32> {
-        let mut columns = vec![0u32; self.count()];
-        let mut newest = vec![None; self.lines.len()];
         let mut line_of = vec![0u32; self.count()];
         for (process, line) in (0u32..).zip(&self.lines) {
-            line.iter().for_each(|&event| line_of[event as usize] = process);
+            for &event in line {
+                line_of[event as usize] = process;
+            }
         }
+
+        let mut columns = vec![0u32; self.count()];
+        let mut newest = vec![None; self.lines.len()];
         for event in 0..self.count() {
-            let before = newest.get_mut(line_of[event] as usize).and_then(|slot| slot.replace(event as u32));
-            let causes = self.causes(event as u32).iter().copied().chain(before);
+            let previous = newest.get_mut(line_of[event] as usize).and_then(|slot| slot.replace(event as u32));
+            let causes = self.causes(event as u32).iter().copied().chain(previous);
             columns[event] = causes.map(|cause| columns[cause as usize] + 1).max().unwrap_or(0);
         }
         columns
@@ -289,101 +301,117 @@ impl Index {
 }
 
 impl SpaceTime {
-    /// The events of a step.
+    /// Returns the events of a step.
     #[must_use]
     pub fn events_of(&self, step: u64) -> std::ops::Range<u32> {
         let start = self.events.partition_point(|event| event.step < step);
         start as u32..self.events.partition_point(|event| event.step <= step) as u32
     }
 
-    /// The id of an event.
+    /// Returns the id of an event.
     #[must_use]
     pub fn dot(&self, event: u32) -> Option<DotId> {
         let step = self.events.get(event as usize)?.step;
         Some(DotId { step, part: event - self.events_of(step).start })
     }
 
-    /// The event with an id.
+    /// Returns the event with an id.
     #[must_use]
     pub fn find(&self, dot: DotId) -> Option<u32> {
         self.events_of(dot.step).nth(dot.part as usize)
     }
 
-    /// Works out what many questions need.
+    /// Builds the index for causal queries.
     #[must_use]
     pub fn index(&self) -> Index {
-        let mut lines: Vec<Vec<u32>> = vec![Vec::new(); self.processes.len()];
-        let mut turns = lines.clone();
-        // The sends of what each event received, in one row: counted first, then filled in.
-        let sends = |message: &Message| message.from.zip(message.to).filter(|(from, to)| from < to);
+        // The causes of all events share one vector, so count each event's received messages first.
+        let send_and_receive = |message: &Message| message.from.zip(message.to).filter(|(from, to)| from < to);
         let mut received = vec![0u32; self.events.len() + 1];
-        for (_, to) in self.messages.iter().filter_map(sends) {
+        for (_, to) in self.messages.iter().filter_map(send_and_receive) {
             if let Some(count) = received.get_mut(to as usize) {
                 *count += 1;
             }
         }
-        let (mut begins, mut causes) = (Vec::with_capacity(self.events.len() + 1), Vec::new());
+
+        let mut lines: Vec<Vec<u32>> = vec![Vec::new(); self.processes.len()];
+        let mut turns = lines.clone();
+        let mut offsets = Vec::with_capacity(self.events.len() + 1);
+        let mut causes = Vec::new();
         for (number, event) in (0u32..).zip(&self.events) {
-            begins.push(causes.len() as u32);
+            offsets.push(causes.len() as u32);
             if let Some(line) = lines.get_mut(event.process as usize) {
-                causes.extend(line.last().copied().filter(|_| event.standing != ProcessChange::Anew));
+                if event.standing != ProcessChange::Anew {
+                    causes.extend(line.last().copied());
+                }
                 line.push(number);
-                turns[event.process as usize].extend((event.standing != ProcessChange::Same).then_some(number));
+                if event.standing != ProcessChange::Same {
+                    turns[event.process as usize].push(number);
+                }
             }
-            // Room for the sends; the count becomes the place of the next one.
-            let room = received[number as usize];
+
+            // Reserve a slot for each send. From here on, `received` holds the event's next free slot.
+            let count = received[number as usize];
             received[number as usize] = causes.len() as u32;
-            causes.resize(causes.len() + room as usize, 0);
+            causes.resize(causes.len() + count as usize, 0);
         }
-        begins.push(causes.len() as u32);
-        for (from, to) in self.messages.iter().filter_map(sends) {
+        offsets.push(causes.len() as u32);
+
+        for (from, to) in self.messages.iter().filter_map(send_and_receive) {
             if (to as usize) < self.events.len() {
-                let place = &mut received[to as usize];
-                causes[*place as usize] = from;
-                *place += 1;
+                let slot = &mut received[to as usize];
+                causes[*slot as usize] = from;
+                *slot += 1;
             }
         }
+
+        Index { lines, turns, only_receives: self.only_receives(), offsets, causes }
+    }
+
+    /// Returns, for each event, whether it receives a message and sends none.
+    fn only_receives(&self) -> Vec<bool> {
+        let receives = self.messages.iter().filter_map(|message| Some((message.to?, true)));
+        let sends = self.messages.iter().filter_map(|message| Some((message.from?, false)));
+
         let mut only_receives = vec![false; self.events.len()];
-        let receipts = self.messages.iter().filter_map(|message| Some((message.to?, true)));
-        for (event, value) in receipts.chain(self.messages.iter().filter_map(|message| Some((message.from?, false)))) {
+        for (event, value) in receives.chain(sends) {
             if let Some(slot) = only_receives.get_mut(event as usize) {
                 *slot = value;
             }
         }
-        Index { lines, turns, only_receives, begins, causes }
+        only_receives
     }
 
-    /// What directly precedes an event.
+    /// Returns an event's direct causes; see [`Index::causes`].
     #[must_use]
     pub fn causes(&self, event: u32) -> Vec<u32> {
         self.index().causes(event).to_vec()
     }
 
-    /// Which events happened before this one; see [`Index::past`].
+    /// Returns an event's causal past; see [`Index::past`].
     #[must_use]
     pub fn past(&self, event: u32) -> Vec<bool> {
         self.index().past(event)
     }
 
-    /// Which events this one happened before; see [`Index::future`].
+    /// Returns an event's causal future; see [`Index::future`].
     #[must_use]
     pub fn future(&self, event: u32) -> Vec<bool> {
         self.index().future(event)
     }
 
-    /// Which events are concurrent with this one; see [`Index::concurrent`].
+    /// Returns the events that are concurrent with an event; see [`Index::concurrent`].
     #[must_use]
     pub fn concurrent(&self, event: u32) -> Vec<bool> {
         self.index().concurrent(event)
     }
 
-    /// Logical time; see [`Index::logical_steps`].
+    /// Returns each event's logical time; see [`Index::logical_steps`].
     #[must_use]
     pub fn logical_steps(&self) -> Vec<u32> {
         self.index().logical_steps()
     }
 
-    /// How two events stand to each other.
+    /// Returns the causal relation of `first` to `second`.
     #[must_use]
     pub fn relation(&self, first: u32, second: u32) -> Relation {
         let before = |first: u32, second: u32| self.past(second).get(first as usize).copied().unwrap_or(false);
@@ -395,56 +423,75 @@ impl SpaceTime {
         }
     }
 
-    /// Draws routine events that follow each other at one process as one mark, where there are at least `least`.
+    /// Folds each run of at least `run_length_min` consecutive routine events of one process into one mark.
     #[must_use]
-    pub fn folded(&self, least: usize) -> Folded {
-        let mut folded = Folded { mark_of: vec![0; self.events.len()], ..Folded::default() };
-        // The runs of routine at each process, then everything in the order of its first event.
-        let mut starts: Vec<Option<Mark>> = self.events.iter().map(|_| None).collect();
-        let mut open: Vec<Vec<u32>> = vec![Vec::new(); self.processes.len()];
-        let mut close = |process: u32, run: &[u32]| {
-            let size = if run.len() >= least.max(2) { run.len() } else { 1 };
+    pub fn folded(&self, run_length_min: usize) -> Folded {
+        let marks = self.marks(run_length_min);
+
+        let mut mark_of = vec![0; self.events.len()];
+        for (index, mark) in (0u32..).zip(&marks) {
+            for &event in &mark.events {
+                mark_of[event as usize] = index;
+            }
+        }
+
+        let arrows = self.arrows(&mark_of);
+        Folded { marks, mark_of, arrows }
+    }
+
+    /// Groups the events into marks, ordered by their first event.
+    fn marks(&self, run_length_min: usize) -> Vec<Mark> {
+        // Each mark is stored at the index of its first event.
+        let mut marks: Vec<Option<Mark>> = self.events.iter().map(|_| None).collect();
+        let mut close_run = |process: u32, run: &[u32]| {
+            let size = if run.len() >= run_length_min.max(2) { run.len() } else { 1 };
             for events in run.chunks(size) {
-                starts[events[0] as usize] = Some(Mark { process, events: events.to_vec() });
+                marks[events[0] as usize] = Some(Mark { process, events: events.to_vec() });
             }
         };
+
+        let mut open_runs: Vec<Vec<u32>> = vec![Vec::new(); self.processes.len()];
         for (number, event) in (0u32..).zip(&self.events) {
-            let Some(run) = open.get_mut(event.process as usize) else { continue };
+            let Some(run) = open_runs.get_mut(event.process as usize) else { continue };
             if event.weight == Weight::Routine && event.annotation.is_none() {
                 run.push(number);
             } else {
-                close(event.process, &std::mem::take(run));
-                close(event.process, &[number]);
+                close_run(event.process, &std::mem::take(run));
+                close_run(event.process, &[number]);
             }
         }
-        for (process, run) in (0u32..).zip(open) {
-            close(process, &run);
+        for (process, run) in (0u32..).zip(open_runs) {
+            close_run(process, &run);
         }
-        let marks: Vec<Mark> = starts.into_iter().flatten().collect();
-        for (place, mark) in (0u32..).zip(&marks) {
-            mark.events.iter().for_each(|&event| folded.mark_of[event as usize] = place);
-        }
-        let ends = self.messages.iter().filter_map(|message| message.from.zip(message.to));
-        // Pairs are sorted as numbers, whose sort is there already.
-        let mark = |event: u32| u64::from(folded.mark_of[event as usize]);
-        let mut threads: Vec<u64> = ends.map(|(from, to)| mark(from) << 32 | mark(to)).collect();
-        threads.sort_unstable();
-        for (from, to) in threads.into_iter().map(|thread| ((thread >> 32) as u32, thread as u32)) {
-            match folded.threads.last_mut() {
-                Some((known_from, known_to, count)) if (*known_from, *known_to) == (from, to) => *count += 1,
-                _ => folded.threads.push((from, to, 1)),
-            }
-        }
-        folded.marks = marks;
-        folded
+
+        marks.into_iter().flatten().collect()
     }
 
-    /// What a mark says: its sentence, or how much of what there is: `9 heartbeats, 1 disk sync`.
+    /// Counts the messages between each pair of marks.
+    fn arrows(&self, mark_of: &[u32]) -> Vec<(u32, u32, u32)> {
+        // Packing each pair into a `u64` reuses a sort that is already in the binary.
+        let mark = |event: u32| u64::from(mark_of[event as usize]);
+        let ends = self.messages.iter().filter_map(|message| message.from.zip(message.to));
+        let mut pairs: Vec<u64> = ends.map(|(from, to)| mark(from) << 32 | mark(to)).collect();
+        pairs.sort_unstable();
+
+        let mut arrows: Vec<(u32, u32, u32)> = Vec::new();
+        for (from, to) in pairs.into_iter().map(|pair| ((pair >> 32) as u32, pair as u32)) {
+            match arrows.last_mut() {
+                Some((last_from, last_to, count)) if (*last_from, *last_to) == (from, to) => *count += 1,
+                _ => arrows.push((from, to, 1)),
+            }
+        }
+        arrows
+    }
+
+    /// Returns a mark's label: the sentence of its only event, or counts by topic, such as `9 heartbeats, 1 disk sync`.
     #[must_use]
     pub fn label(&self, mark: &Mark) -> String {
         if let [event] = mark.events[..] {
             return self.events[event as usize].text.clone();
         }
+
         let mut counts: Vec<((&str, &str), u32)> = Vec::new();
         for &event in &mark.events {
             let topic = self.events[event as usize].topic;
@@ -453,20 +500,22 @@ impl SpaceTime {
                 None => counts.push((topic, 1)),
             }
         }
+
         counts.sort_by_key(|&(_, count)| std::cmp::Reverse(count));
-        let said =
+        let phrases =
             counts.into_iter().map(|((one, many), count)| format!("{count} {}", if count == 1 { one } else { many }));
-        said.collect::<Vec<_>>().join(", ")
+        phrases.collect::<Vec<_>>().join(", ")
     }
 
-    /// The events whose process or sentence, or the kind of a message that they sent or received, contains each of
-    /// the words, in whatever case. Without words there are none.
+    /// Returns the events that match all of the words, ignoring case. A word may occur in an event's process name, its
+    /// sentence, or the kind of a message that it sent or received. An empty query matches nothing.
     #[must_use]
     pub fn search(&self, words: &str) -> Vec<u32> {
         let words: Vec<String> = words.split_whitespace().map(str::to_lowercase).collect();
         if words.is_empty() {
             return Vec::new();
         }
+
         let mut texts: Vec<String> = Vec::with_capacity(self.events.len());
         for event in &self.events {
             let process = self.processes.get(event.process as usize).map_or("", String::as_str);
@@ -480,6 +529,7 @@ impl SpaceTime {
                 }
             }
         }
+
         let found = (0u32..).zip(texts).filter(|(_, text)| words.iter().all(|word| text.contains(word)));
         found.map(|(number, _)| number).collect()
     }
@@ -489,8 +539,8 @@ impl SpaceTime {
 mod tests {
     use super::*;
 
-    /// A1 sends to B; B2 receives; A3; C4; C5 receives from B2.
-    fn five() -> SpaceTime {
+    /// Five events: A1 sends to B2, which sends to C5. A3 and C4 are local events.
+    fn five_events() -> SpaceTime {
         let event = |process: u32, step: u64, weight: Weight| Event {
             process,
             step,
@@ -513,6 +563,7 @@ mod tests {
             lost: false,
             due_us: None,
         };
+
         SpaceTime {
             processes: ["A", "B", "C"].map(str::to_owned).to_vec(),
             events: [0, 1, 0, 2, 2]
@@ -526,11 +577,12 @@ mod tests {
     }
 
     #[test]
-    fn past_future_and_what_is_neither() {
-        let diagram = five();
+    fn events_are_in_the_past_in_the_future_or_concurrent() {
+        let diagram = five_events();
         assert_eq!(diagram.past(4), [true, true, false, true, false]);
         assert_eq!(diagram.future(0), [false, true, true, false, true]);
         assert_eq!(diagram.concurrent(2), [false, true, false, true, true]);
+
         assert_eq!(diagram.relation(0, 4), Relation::Before);
         assert_eq!(diagram.relation(4, 1), Relation::After);
         assert_eq!(diagram.relation(2, 3), Relation::Concurrent);
@@ -538,8 +590,8 @@ mod tests {
     }
 
     #[test]
-    fn asking_for_an_event_that_is_not_there_is_harmless() {
-        let diagram = five();
+    fn a_missing_event_has_no_past_or_future() {
+        let diagram = five_events();
         assert_eq!(
             (diagram.past(9), diagram.future(9), diagram.concurrent(9)),
             (vec![false; 5], vec![false; 5], vec![false; 5])
@@ -549,17 +601,18 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_message_orders_nothing() {
-        let mut diagram = five();
+    fn a_message_with_an_end_outside_the_diagram_orders_nothing() {
+        let mut diagram = five_events();
         diagram.messages[1].from = None;
         assert_eq!(diagram.relation(0, 4), Relation::Concurrent);
+
         diagram.messages[0].to = None;
         assert_eq!(diagram.relation(0, 1), Relation::Concurrent);
     }
 
     #[test]
-    fn logical_time_puts_every_message_forward() {
-        let diagram = five();
+    fn logical_time_increases_along_every_causal_path() {
+        let diagram = five_events();
         assert_eq!(diagram.logical_steps(), [0, 1, 1, 0, 2]);
         for (number, event) in diagram.logical_steps().into_iter().enumerate() {
             let past = diagram.past(number as u32);
@@ -569,11 +622,12 @@ mod tests {
     }
 
     #[test]
-    fn routine_is_folded_and_the_rest_is_not() {
-        let mut diagram = five();
+    fn only_runs_of_routine_events_are_folded() {
+        let mut diagram = five_events();
         let folded = diagram.folded(3);
-        assert_eq!((folded.marks.len(), folded.threads), (5, vec![(0, 1, 1), (1, 4, 1)]));
-        // Twelve heartbeats from A to C, in one run at A; at C an event lies between.
+        assert_eq!((folded.marks.len(), folded.arrows), (5, vec![(0, 1, 1), (1, 4, 1)]));
+
+        // Add twelve heartbeats from A to C. They form one run at A, but a milestone splits the run at C.
         diagram.messages.clear();
         for round in 0..12u32 {
             for process in [0, 2] {
@@ -591,15 +645,18 @@ mod tests {
                     ..diagram.events[0].clone()
                 });
             }
+
             let (from, to) = (Some(5 + 2 * round), Some(6 + 2 * round));
-            let (id, kind) = (String::new(), "heartbeat".into());
+            let id = String::new();
+            let kind = "heartbeat".into();
             diagram.messages.push(Message { id, kind, sender: 0, receiver: 2, from, to, lost: false, due_us: None });
         }
+
         let folded = diagram.folded(3);
         assert_eq!(folded.marks.len(), 5 + 1 + 3);
         let labels: Vec<String> = folded.marks[5..].iter().map(|mark| diagram.label(mark)).collect();
         assert_eq!(labels, ["12 heartbeats", "6 replies", "beats", "5 replies"]);
-        assert_eq!(folded.threads, [(5, 6, 6), (5, 7, 1), (5, 8, 5)]);
+        assert_eq!(folded.arrows, [(5, 6, 6), (5, 7, 1), (5, 8, 5)]);
         assert!(
             folded
                 .mark_of
@@ -607,13 +664,14 @@ mod tests {
                 .enumerate()
                 .all(|(event, &mark)| { folded.marks[mark as usize].events.contains(&(event as u32)) })
         );
-        // Two are not worth folding when three are the least.
+
+        // Runs below the minimum length are not folded.
         assert_eq!(diagram.folded(100).marks.len(), diagram.events.len());
     }
 
     #[test]
-    fn search_wants_every_word() {
-        let diagram = five();
+    fn a_search_matches_only_events_with_every_word() {
+        let diagram = five_events();
         assert_eq!(diagram.search("event 4"), [3]);
         assert_eq!(diagram.search("a EVENT"), [0, 1, 2, 4], "the kind of a message counts as well");
         assert_eq!(diagram.search("Question"), [0, 1]);

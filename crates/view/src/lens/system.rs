@@ -4,14 +4,14 @@ use std::rc::Rc;
 
 use serde::Serialize;
 
-/// Asks for the [`System`].
+/// A query for the [`System`].
 #[derive(Clone, Copy, Debug)]
 pub struct Ask;
 
 /// A system, and its figures so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct System {
-    /// The text of its file.
+    /// The text of the system's file.
     pub source: Rc<str>,
     /// The time of the first scheduled event that the run includes, in µs.
     pub first_event_us: Option<u64>,
@@ -19,7 +19,7 @@ pub struct System {
     pub components: Vec<Component>,
     /// The user's objectives.
     pub objectives: Vec<Objective>,
-    /// Its time scales.
+    /// The time scales.
     pub times: Times,
     /// Whether the caches have had time to fill.
     pub is_warm: bool,
@@ -34,7 +34,7 @@ pub struct System {
 /// The time scales of a system, from its file, in µs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Times {
-    /// A slow request without faults or queueing.
+    /// The response time of a slow request without faults or queueing.
     pub response_us: u64,
     /// The slowest reaction to a fault, such as a failover.
     pub reaction_us: u64,
@@ -47,44 +47,44 @@ pub struct Times {
 /// An objective, and its results so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Objective {
-    /// The name of its property.
+    /// The name of the objective's property.
     pub name: &'static str,
-    /// The index of its component.
+    /// The index of the component that the objective is about.
     pub component: usize,
-    /// The length of its sliding window.
+    /// The length of the sliding window.
     pub window_us: u64,
     /// The time after which a request that hangs is judged.
     pub patience_us: u64,
-    /// The share of bad results that it allows.
+    /// The allowed share of bad results.
     pub allowed_ppm: u64,
-    /// The results that it has judged.
+    /// The number of results judged so far.
     pub judged: u64,
-    /// The bad ones among them.
+    /// The number of bad results among them.
     pub bad: u64,
-    /// The end of the latest window that missed it, and the number of bad results in that window.
+    /// The end of the latest window that missed the objective, and the number of bad results in that window.
     pub latest_miss: Option<(u64, u64)>,
 }
 
 /// A client, service, cache, database or queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Component {
-    /// Its name in the file.
+    /// The name in the file.
     pub name: String,
-    /// The name of its table in the file: `client`, `service`, `cache`, `database` or `queue`.
+    /// The name of the component's table in the file: `client`, `service`, `cache`, `database` or `queue`.
     pub kind: &'static str,
-    /// Its replicas.
+    /// The replicas.
     pub machines: Vec<Machine>,
-    /// The indices of the components that it calls.
+    /// The indices of the components that this one calls.
     pub callees: Vec<usize>,
-    /// Its figures since the start of the run.
+    /// The figures since the start of the run.
     pub figures: Figures,
-    /// The typical time of its own work.
+    /// The typical service time, excluding calls to other components.
     pub takes_us: u64,
-    /// Whether it is a client that sends nothing unless an event says so.
+    /// Whether this is a client that sends requests only when a scheduled event tells it to.
     pub is_idle: bool,
     /// The requests that wait for a worker, or a queue's messages.
     pub queued: u64,
-    /// The requests that it has worked off and not refused, or the messages that a queue has delivered.
+    /// The requests that were processed and not refused, or the messages that a queue has delivered.
     pub processed: u64,
 }
 
@@ -100,20 +100,20 @@ pub struct Machine {
 /// The requests of a component. `received` is the sum of the next three counts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Figures {
-    /// The attempts that reached it, or the requests that a client started.
+    /// The attempts that reached the component, or the requests that a client started.
     pub received: u64,
-    /// Those with a useful answer, including degraded ones.
+    /// The requests with a useful answer, including degraded ones.
     pub succeeded: u64,
-    /// Those that failed, were rejected or were lost in a crash.
+    /// The requests that failed, were rejected or were lost in a crash.
     pub failed: u64,
-    /// Those that have not ended.
+    /// The requests that are still open.
     pub waiting: u64,
     /// The successes that lack the result of an optional call.
     pub degraded: u64,
     /// The mean latency of the successes.
     pub mean_us: u64,
-    /// Their median latency.
+    /// The median latency of the successes.
     pub p50_us: u64,
-    /// Their 99th percentile.
+    /// The 99th percentile of that latency.
     pub p99_us: u64,
 }

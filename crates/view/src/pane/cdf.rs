@@ -2,18 +2,19 @@
 
 use super::Scale;
 
-/// For each value, the share of samples that do not exceed it. Values are whole numbers as in a [chart](super::Chart).
+/// A cumulative distribution: for each value, the share of samples that do not exceed it. Values are fixed-point
+/// integers, as in a [chart](super::Chart).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Cdf {
-    /// What is counted.
+    /// The caption.
     pub caption: String,
-    /// What the values are, with their unit.
+    /// The label of the value axis, with its unit.
     pub axis: String,
-    /// How many decimals of the unit a value has.
+    /// The number of decimal places in a value.
     pub decimals: u8,
-    /// How values are spread along the axis.
+    /// The scale of the value axis.
     pub scale: Scale,
-    /// The lowest and the highest value that the axis shows at least.
+    /// The smallest range that the axis covers.
     pub reach: Option<(i64, i64)>,
     /// The distributions. Several get a legend.
     pub curves: Vec<CdfCurve>,
@@ -22,11 +23,11 @@ pub struct Cdf {
 /// One distribution.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CdfCurve {
-    /// Its name in the legend.
+    /// The name in the legend.
     pub label: String,
     /// Each value and how often it occurred, in ascending order.
     pub counts: Vec<(i64, u64)>,
-    /// How many samples there are. If some have no value, the line ends below 100 %.
+    /// The number of samples. If some have no value, the line ends below 100 %.
     pub total: u64,
     /// A median to compare with, marked by a diamond.
     pub reference: Option<i64>,

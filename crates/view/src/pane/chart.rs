@@ -1,126 +1,131 @@
-//! Charts: values over time as lines and bands, told apart by hue, by dash, and by a name at the end of each line.
+//! Charts: values over time as lines and bands, distinguished by hue, dash pattern and a name at the end of each line.
 
 use serde::Serialize;
 
 use super::lanes::time;
 use super::{Item, Point, sentence};
 
-/// Values over time. A value is a whole number of the unit's smallest part that counts: with `decimals` 3 and the unit
-/// `ms`, 1500 is 1.5 ms.
+/// A time series chart. Values are fixed-point integers: with `decimals` 3 and the unit `ms`, 1500 is 1.5 ms.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Chart {
-    /// What it shows, in a few words.
+    /// A short caption.
     pub caption: String,
-    /// The unit of its values, such as `ms` or `requests/s`.
+    /// The unit of the values, such as `ms` or `requests/s`.
     pub unit: String,
-    /// How many decimals of the unit a value has.
+    /// The number of decimal places in a value.
     pub decimals: u8,
-    /// How values are spread over the height.
+    /// The scale of the vertical axis.
     pub scale: Scale,
-    /// Where the time that is shown begins, in µs.
+    /// The start of the time window, in µs.
     pub from: u64,
-    /// Where it ends, in µs.
+    /// The end of the time window, in µs.
     pub until: u64,
-    /// The present moment, where it is worth a line.
+    /// The current time, if it should be marked with a line.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub now: Option<u64>,
-    /// The lowest and the highest value that the axis shows at least. Zero is always on a linear one.
+    /// The smallest range that the vertical axis covers. A linear axis always includes zero.
     pub reach: (i64, i64),
     /// The lines.
     pub series: Vec<Series>,
-    /// Values to hold the others against.
+    /// Reference lines.
     pub limits: Vec<Limit>,
-    /// What happened, and where somebody may want to go.
+    /// Events to mark on the time axis, which the user may want to jump to.
     pub points: Vec<Point>,
 }
 
-/// How values are spread over the height of a chart.
+/// The scale of a value axis.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Scale {
-    /// Evenly.
+    /// Linear.
     #[default]
     Linear,
-    /// Each power of ten has the same height. What is not positive stands at the lower edge.
+    /// Logarithmic. Values that are not positive are drawn at the lower edge.
     Log,
 }
 
-/// A line and a band, in the order of time. `None` is a gap.
+/// A line and a band, each in time order. `None` is a gap.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Series {
-    /// Whose: its name stands at the end of the line. A faint one is thin, a strong one thick.
+    /// The name at the end of the line, and the style. A faint line is thin, and a strong one thick.
     pub item: Item,
-    /// When, in µs, and what.
+    /// The line's samples: a time in µs and a value.
     pub line: Vec<(u64, Option<i64>)>,
-    /// When, in µs, and between what.
+    /// The band's samples: a time in µs with a low and a high value.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub band: Vec<(u64, Option<(i64, i64)>)>,
 }
 
-/// A value to hold others against.
+/// A reference line, such as a threshold.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Limit {
-    /// What it is; a limit without words is only a line.
+    /// The label. A limit without text is only a line.
     pub item: Item,
     /// The value.
     pub value: i64,
 }
 
-/// Round values between two ends, at most `most` and at least two of them, all multiples of one step: 1, 2 or 5 times a
-/// power of ten.
+/// Returns round axis ticks between `low` and `high`. All are multiples of one step, which is 1, 2 or 5 times a power
+/// of ten. The step is the smallest that gives at most `count_max` ticks; a `count_max` below 2 counts as 2.
 #[must_use]
-pub fn ticks(low: i64, high: i64, most: u32) -> Vec<i64> {
+pub fn ticks(low: i64, high: i64, count_max: u32) -> Vec<i64> {
+    let count_max = count_max.max(2);
     let span = i128::from(high) - i128::from(low);
-    let mut step: i128 = 1;
-    let fits = |step: i128| span / step < i128::from(most.max(2));
-    // 1, 2, 5, 10 and so on.
+    let fits = |step: i128| span / step < i128::from(count_max);
+
+    // Try the steps 1, 2, 5, 10, 20 and so on.
     let factors = [2, 5, 10];
-    let (mut power, mut place) = (1i128, 0);
+    let mut step: i128 = 1;
+    let mut power: i128 = 1;
+    let mut index = 0;
     while !fits(step) && power < i128::from(i64::MAX) {
-        step = power * factors[place];
-        place += 1;
-        if place == factors.len() {
-            (power, place) = (power * 10, 0);
+        step = power * factors[index];
+        index += 1;
+        if index == factors.len() {
+            power *= 10;
+            index = 0;
         }
     }
+
     let first = i128::from(low).div_euclid(step) * step;
     let inside = |value: &i128| *value >= i128::from(low);
     let values = (0..).map(|count| first + count * step).take_while(|value| *value <= i128::from(high)).filter(inside);
-    values.filter_map(|value| i64::try_from(value).ok()).take(most.max(2) as usize + 1).collect()
+    values.filter_map(|value| i64::try_from(value).ok()).take(count_max as usize + 1).collect()
 }
 
-/// What of a series lies within the window, in pieces without a gap. Where a line crosses the edge of the window, it
-/// begins or ends there.
-fn pieces(
-    spots: impl Iterator<Item = (u64, Option<(f64, f64)>)>,
-    from: u64,
-    until: u64,
-) -> Vec<Vec<(u64, (f64, f64))>> {
-    let (mut pieces, mut piece) = (Vec::new(), Vec::new());
-    let mut before: Option<(u64, (f64, f64))> = None;
-    for (at, value) in spots {
+/// Clips samples to a time window, and splits them at gaps. A line that crosses an edge of the window gets an
+/// interpolated sample there.
+fn clip(samples: impl Iterator<Item = (u64, Option<(f64, f64)>)>, from: u64, until: u64) -> Pieces {
+    let mut pieces = Vec::new();
+    let mut piece = Vec::new();
+    let mut previous: Option<(u64, (f64, f64))> = None;
+
+    for (at, value) in samples {
         let Some(value) = value else {
             pieces.push(std::mem::take(&mut piece));
-            before = None;
+            previous = None;
             continue;
         };
-        if let Some((known, was)) = before {
-            if at < known {
-                // Nothing goes back in time.
+
+        if let Some((previous_at, (low, high))) = previous {
+            if at < previous_at {
+                // Skip samples that are out of order.
                 continue;
             }
             for edge in [from, until] {
-                if known < edge && edge < at {
-                    let share = (edge - known) as f64 / (at - known) as f64;
-                    piece.push((edge, (was.0 + (value.0 - was.0) * share, was.1 + (value.1 - was.1) * share)));
+                if previous_at < edge && edge < at {
+                    let share = (edge - previous_at) as f64 / (at - previous_at) as f64;
+                    piece.push((edge, (low + (value.0 - low) * share, high + (value.1 - high) * share)));
                 }
             }
         }
+
         if (from..=until).contains(&at) {
             piece.push((at, value));
         }
-        before = Some((at, value));
+        previous = Some((at, value));
     }
+
     pieces.push(piece);
     pieces.retain(|piece| !piece.is_empty());
     pieces
@@ -129,26 +134,27 @@ fn pieces(
 /// Gapless segments of a series. Each sample is a time in µs with a low and a high value.
 pub type Pieces = Vec<Vec<(u64, (f64, f64))>>;
 
-/// How far a value is from the lowest to the highest one of an axis, from 0 to 1.
+/// Returns the position of a value on an axis from `low` to `high`, as a fraction from 0 to 1.
 #[must_use]
 pub fn axis_fraction(value: f64, low: f64, high: f64, scale: Scale) -> f64 {
-    let spread = |value: f64| if scale == Scale::Log { value.max(1.0).log10() } else { value };
-    (spread(value.clamp(low, high)) - spread(low)) / (spread(high) - spread(low))
+    let scaled = |value: f64| if scale == Scale::Log { value.max(1.0).log10() } else { value };
+    (scaled(value.clamp(low, high)) - scaled(low)) / (scaled(high) - scaled(low))
 }
 
-/// A value in its unit, with no more decimals than it needs; `signed` ones say that they are positive.
+/// Formats a fixed-point value without trailing zeros. With `signed`, a positive value gets a plus sign.
 #[must_use]
 pub fn format_value(value: i64, decimals: u8, signed: bool) -> String {
     let digits = format!("{:0width$}", value.unsigned_abs(), width = usize::from(decimals) + 1);
-    let (whole, part) = digits.split_at(digits.len() - usize::from(decimals));
-    let part = part.trim_end_matches('0');
-    let point = if part.is_empty() { "" } else { "." };
+    let (whole, fraction) = digits.split_at(digits.len() - usize::from(decimals));
+    let fraction = fraction.trim_end_matches('0');
+    let point = if fraction.is_empty() { "" } else { "." };
+
     let sign = match value {
         _ if value < 0 => "−",
         _ if value > 0 && signed => "+",
         _ => "",
     };
-    format!("{sign}{whole}{point}{part}")
+    format!("{sign}{whole}{point}{fraction}")
 }
 
 impl Chart {
@@ -156,22 +162,23 @@ impl Chart {
     #[must_use]
     pub fn visible_pieces(&self) -> Vec<(Pieces, Pieces)> {
         let until = self.until.max(self.from);
-        let line = |it: &Series| it.line.clone().into_iter().map(|(at, it)| (at, it.map(|it| (it as f64, it as f64))));
-        let band = |it: &Series| {
-            it.band.clone().into_iter().map(|(at, it)| (at, it.map(|(low, high)| (low as f64, high as f64))))
+        let clip_series = |series: &Series| {
+            let line = series.line.iter().map(|&(at, value)| (at, value.map(|value| (value as f64, value as f64))));
+            let band = series.band.iter().map(|&(at, range)| (at, range.map(|(low, high)| (low as f64, high as f64))));
+            (clip(line, self.from, until), clip(band, self.from, until))
         };
-        let seen = |it: &Series| (pieces(line(it), self.from, until), pieces(band(it), self.from, until));
-        self.series.iter().map(seen).collect()
+        self.series.iter().map(clip_series).collect()
     }
 
-    /// The lowest and the highest value that is shown.
+    /// Returns the range of the vertical axis, given the result of [`Chart::visible_pieces`].
     #[must_use]
-    pub fn range(&self, seen: &[(Pieces, Pieces)]) -> (i64, i64) {
-        let pieces = seen.iter().flat_map(|(line, band)| line.iter().chain(band)).flatten();
-        // Conversions from floats stop at the ends of an integer.
+    pub fn range(&self, visible: &[(Pieces, Pieces)]) -> (i64, i64) {
+        let pieces = visible.iter().flat_map(|(line, band)| line.iter().chain(band)).flatten();
+        // Casts from floats saturate.
         let values = pieces.flat_map(|(_, (low, high))| [low.floor() as i64, high.ceil() as i64]);
         let values = values.chain(self.limits.iter().map(|limit| limit.value)).chain([self.reach.0, self.reach.1]);
         let unit = 10i64.checked_pow(self.decimals.into()).unwrap_or(i64::MAX);
+
         if self.scale == Scale::Log {
             let positive = values.filter(|value| *value > 0);
             let (low, high) = positive.fold((i64::MAX, 1), |(low, high), value| (low.min(value), high.max(value)));
@@ -181,41 +188,54 @@ impl Chart {
                 ((high / 10).max(1), high.saturating_mul(10))
             };
         }
+
         let (low, high) = values.fold((0, 0), |(low, high), value| (low.min(value), high.max(value)));
         let high = if low == high { unit } else { high };
-        // Lines do not run along the edges, unless that is zero.
-        let spare = (high / 16).saturating_sub(low / 16);
-        let wider = |edge: i64, by: i64| if edge == 0 { 0 } else { edge.saturating_add(by) };
-        (wider(low, spare.saturating_neg()), wider(high, spare))
+
+        // Add a margin so that lines do not run along an edge, unless that edge is zero.
+        let margin = (high / 16).saturating_sub(low / 16);
+        let widen = |edge: i64, by: i64| if edge == 0 { 0 } else { edge.saturating_add(by) };
+        (widen(low, margin.saturating_neg()), widen(high, margin))
     }
 
     pub(super) fn spoken(&self) -> String {
-        let seen = self.visible_pieces();
-        let signed = self.range(&seen).0 < 0;
-        let told = |value: f64| format!("{} {}", format_value(value.round() as i64, self.decimals, signed), self.unit);
-        let told = |value: f64| told(value).trim_end().to_owned();
+        let visible = self.visible_pieces();
+        let signed = self.range(&visible).0 < 0;
+        let with_unit = |value: f64| {
+            let number = format_value(value.round() as i64, self.decimals, signed);
+            format!("{number} {}", self.unit).trim_end().to_owned()
+        };
+
         let mut sentences = vec![sentence(&self.caption)];
-        for (series, (line, band)) in self.series.iter().zip(&seen) {
-            let mut said = Vec::new();
+        for (series, (line, band)) in self.series.iter().zip(&visible) {
+            let mut phrases = Vec::new();
             if let Some((at, (value, _))) = line.last().and_then(|piece| piece.last()) {
-                said.push(format!("{} at {}", told(*value), time(*at)));
+                phrases.push(format!("{} at {}", with_unit(*value), time(*at)));
                 let values = || line.iter().flatten().map(|(_, (value, _))| *value);
                 let (low, high) = (values().fold(f64::INFINITY, f64::min), values().fold(f64::NEG_INFINITY, f64::max));
                 if low < high {
-                    said.push(format!("between {} and {} since {}", told(low), told(high), time(self.from)));
+                    phrases.push(format!(
+                        "between {} and {} since {}",
+                        with_unit(low),
+                        with_unit(high),
+                        time(self.from)
+                    ));
                 }
             }
             if let Some((_, (low, high))) = band.last().and_then(|piece| piece.last()) {
-                said.push(format!("band from {} to {}", told(*low), told(*high)));
+                phrases.push(format!("band from {} to {}", with_unit(*low), with_unit(*high)));
             }
-            let said = if said.is_empty() { "nothing".to_owned() } else { said.join(", ") };
-            sentences.push(sentence(&format!("{}: {said}", series.item.spoken())));
+
+            let summary = if phrases.is_empty() { "nothing".to_owned() } else { phrases.join(", ") };
+            sentences.push(sentence(&format!("{}: {summary}", series.item.spoken())));
         }
+
         for limit in self.limits.iter().filter(|limit| !limit.item.text.is_empty()) {
-            sentences.push(sentence(&format!("{}: {}", limit.item.spoken(), told(limit.value as f64))));
+            sentences.push(sentence(&format!("{}: {}", limit.item.spoken(), with_unit(limit.value as f64))));
         }
         let points = self.points.iter().map(|point| format!("{} at {}", point.item.spoken(), time(point.at)));
         sentences.extend(points.map(|point| sentence(&point)));
+
         sentences.retain(|sentence| !sentence.is_empty());
         sentences.join(" ")
     }
@@ -226,64 +246,82 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ticks_are_round_and_not_many() {
+    fn ticks_are_round_and_limited_in_number() {
         assert_eq!(ticks(-60_000, 30_000, 6), [-60_000, -40_000, -20_000, 0, 20_000]);
         assert_eq!(ticks(-1_000, 1_000, 6), [-1_000, -500, 0, 500, 1_000]);
         assert_eq!(ticks(0, 10_000_000, 5), [0, 5_000_000, 10_000_000]);
+
         for (low, high) in [(0, 1), (-7, 13), (i64::MIN, i64::MAX), (-1, 999_999), (123, 456_789)] {
-            for most in [2, 4, 7] {
-                let ticks = ticks(low, high, most);
-                assert!(ticks.len() <= most as usize + 1, "{low}..{high}: {ticks:?}");
+            for count_max in [2, 4, 7] {
+                let ticks = ticks(low, high, count_max);
+                assert!(ticks.len() <= count_max as usize + 1, "{low}..{high}: {ticks:?}");
                 assert!(ticks.iter().all(|tick| (low..=high).contains(tick)), "{low}..{high}: {ticks:?}");
             }
         }
     }
 
     #[test]
-    fn values_have_no_more_decimals_than_they_need() {
+    fn values_are_formatted_without_trailing_zeros() {
         let signed = [0, 7, 1_500, -60_000, 1_000_000].map(|value| format_value(value, 3, true));
         assert_eq!(signed, ["0", "+0.007", "+1.5", "−60", "+1000"]);
         assert_eq!((format_value(42, 0, false), format_value(-5, 1, false)), ("42".to_owned(), "−0.5".to_owned()));
+
+        // Extreme values must not panic.
         let _ = (format_value(i64::MIN, u8::MAX, true), format_value(i64::MAX, 0, true));
     }
 
-    fn line(spots: &[(u64, Option<i64>)]) -> Pieces {
-        pieces(spots.iter().map(|(at, it)| (*at, it.map(|it| (it as f64, it as f64)))), 10, 20)
+    fn clipped_line(samples: &[(u64, Option<i64>)]) -> Pieces {
+        clip(samples.iter().map(|&(at, value)| (at, value.map(|value| (value as f64, value as f64)))), 10, 20)
     }
 
     #[test]
     fn a_line_enters_and_leaves_the_window_where_it_crosses_its_edges() {
-        let at = |piece: &[(u64, (f64, f64))]| piece.iter().map(|(at, (it, _))| (*at, *it as i64)).collect::<Vec<_>>();
-        let crossing = line(&[(0, Some(0)), (5, Some(50)), (15, Some(150)), (25, Some(50)), (30, Some(0))]);
-        assert_eq!(crossing.iter().map(|piece| at(piece)).collect::<Vec<_>>(), [[(10, 100), (15, 150), (20, 100)]]);
-        let through = line(&[(0, Some(0)), (40, Some(400))]);
-        assert_eq!(at(&through[0]), [(10, 100), (20, 200)]);
-        // A gap stays a gap, also across an edge, and what goes back in time is left out.
-        assert_eq!(line(&[(0, Some(1)), (9, None), (12, Some(2)), (11, Some(9)), (13, None), (16, Some(3))]).len(), 2);
-        assert!(line(&[]).is_empty() && line(&[(3, Some(1)), (4, None)]).is_empty());
-        assert_eq!(at(&line(&[(10, Some(4))])[0]), [(10, 4)]);
+        let samples =
+            |piece: &[(u64, (f64, f64))]| piece.iter().map(|(at, (value, _))| (*at, *value as i64)).collect::<Vec<_>>();
+
+        let crossing = clipped_line(&[(0, Some(0)), (5, Some(50)), (15, Some(150)), (25, Some(50)), (30, Some(0))]);
+        assert_eq!(
+            crossing.iter().map(|piece| samples(piece)).collect::<Vec<_>>(),
+            [[(10, 100), (15, 150), (20, 100)]]
+        );
+
+        let through = clipped_line(&[(0, Some(0)), (40, Some(400))]);
+        assert_eq!(samples(&through[0]), [(10, 100), (20, 200)]);
+
+        // A gap is kept, even across an edge, and samples that are out of order are dropped.
+        assert_eq!(
+            clipped_line(&[(0, Some(1)), (9, None), (12, Some(2)), (11, Some(9)), (13, None), (16, Some(3))]).len(),
+            2
+        );
+        assert!(clipped_line(&[]).is_empty() && clipped_line(&[(3, Some(1)), (4, None)]).is_empty());
+        assert_eq!(samples(&clipped_line(&[(10, Some(4))])[0]), [(10, 4)]);
     }
 
     #[test]
-    fn the_axis_holds_what_is_seen_and_zero() {
-        let spots = |spots: &[(u64, i64)]| spots.iter().map(|(at, it)| (*at, Some(*it))).collect();
+    fn the_axis_covers_the_visible_values_and_zero() {
+        let line = |samples: &[(u64, i64)]| samples.iter().map(|(at, value)| (*at, Some(*value))).collect();
         let mut chart = Chart { until: 10, reach: (-1_000, 1_000), ..Chart::default() };
         assert_eq!(chart.range(&chart.visible_pieces()), (-1_124, 1_124));
-        chart.series = vec![Series { line: spots(&[(1, 60_000), (9, 25_000)]), ..Series::default() }];
+
+        chart.series = vec![Series { line: line(&[(1, 60_000), (9, 25_000)]), ..Series::default() }];
         chart.series[0].band = vec![(9, Some((-35_000, 35_000)))];
         assert_eq!(chart.range(&chart.visible_pieces()), (-40_937, 65_937));
-        // What was before the window is not seen.
-        (chart.from, chart.series[0].line[0].0) = (5, 0);
+
+        // Samples before the window do not count.
+        chart.from = 5;
+        chart.series[0].line[0].0 = 0;
         chart.series[0].line.insert(1, (4, None));
         assert_eq!(chart.range(&chart.visible_pieces()), (-39_374, 39_374));
-        // From zero on, zero is the edge.
+
+        // Without negative values, the axis starts at zero.
         let rates = Chart {
             until: 9,
-            series: vec![Series { line: spots(&[(1, 320)]), ..Series::default() }],
+            series: vec![Series { line: line(&[(1, 320)]), ..Series::default() }],
             ..Chart::default()
         };
         assert_eq!(rates.range(&rates.visible_pieces()), (0, 340));
         assert_eq!(Chart::default().range(&[]), (0, 1));
+
         let log = Chart { scale: Scale::Log, ..rates };
         assert_eq!(log.range(&log.visible_pieces()), (32, 3_200));
     }

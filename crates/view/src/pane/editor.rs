@@ -1,18 +1,18 @@
-//! A line of text that a node has, which people edit by typing.
+//! An editable line of text at a node.
 
 use serde::Serialize;
 
 use super::{Fact, Facts, Group, Item};
 
-/// A line of text at a node. Whoever types in it gives that node requests: `insert` with a place and a text, and
-/// `delete` with a place and a number, both in characters of what the node shows.
+/// A line of text at a node. Typing sends that node requests: `insert` with a position and a text, and `delete` with a
+/// position and a count. Both count characters of the text that the node shows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Editor {
-    /// The node, by name.
+    /// The node's name.
     pub node: String,
-    /// What it shows.
+    /// The node's current text.
     pub text: String,
-    /// Nodes that show the same have the same hue.
+    /// The hue. Nodes that show the same text have the same hue.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hue: Option<u32>,
 }
@@ -27,37 +27,43 @@ impl Editor {
     }
 }
 
-/// A change of a text: so many characters at a place give way to others.
+/// A splice: some characters at one position are replaced with others.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Edit {
-    /// How many characters stand before.
+    /// The position, in characters from the start.
     pub at: usize,
-    /// How many go.
+    /// The number of characters deleted.
     pub deleted: usize,
-    /// What comes in their place.
+    /// The text inserted in their place.
     pub inserted: String,
 }
 
 impl Edit {
-    /// What makes one text of another; none where they are equal.
+    /// Returns the smallest edit that turns `before` into `after`, or `None` if they are equal.
     #[must_use]
     pub fn between(before: &str, after: &str) -> Option<Self> {
         let (old, new): (Vec<char>, Vec<char>) = (before.chars().collect(), after.chars().collect());
         let at = old.iter().zip(&new).take_while(|(a, b)| a == b).count();
+
         let (old, new) = (&old[at..], &new[at..]);
-        let same = old.iter().rev().zip(new.iter().rev()).take_while(|(a, b)| a == b).count();
-        let edit = Self { at, deleted: old.len() - same, inserted: new[..new.len() - same].iter().collect() };
+        let suffix_length = old.iter().rev().zip(new.iter().rev()).take_while(|(a, b)| a == b).count();
+
+        let edit = Self {
+            at,
+            deleted: old.len() - suffix_length,
+            inserted: new[..new.len() - suffix_length].iter().collect(),
+        };
         (edit.deleted > 0 || !edit.inserted.is_empty()).then_some(edit)
     }
 
-    /// Where a place between two characters is afterwards.
+    /// Maps a caret position before the edit to its position afterward.
     #[must_use]
-    pub fn moves(&self, place: usize) -> usize {
-        if place <= self.at {
-            place
+    pub fn moves(&self, position: usize) -> usize {
+        if position <= self.at {
+            position
         } else {
-            let behind = place.saturating_sub(self.at + self.deleted);
-            self.at + behind + if place >= self.at + self.deleted { self.inserted.chars().count() } else { 0 }
+            let past_deletion = position.saturating_sub(self.at + self.deleted);
+            self.at + past_deletion + if position >= self.at + self.deleted { self.inserted.chars().count() } else { 0 }
         }
     }
 }
@@ -79,13 +85,14 @@ mod tests {
     }
 
     #[test]
-    fn a_place_moves_with_the_characters_around_it() {
+    fn a_caret_moves_with_the_characters_around_it() {
         // "one two" becomes "one 22 two".
         let edit = Edit::between("one two", "one 22 two").unwrap();
-        assert_eq!([0, 4, 5, 7].map(|place| edit.moves(place)), [0, 4, 8, 10]);
-        // Whoever stood in what is gone stands where it began.
+        assert_eq!([0, 4, 5, 7].map(|position| edit.moves(position)), [0, 4, 8, 10]);
+
+        // A caret inside the deleted text moves to the start of the deletion.
         let edit = Edit::between("one two three", "one three").unwrap();
         assert_eq!(edit.deleted, 4);
-        assert_eq!([3, edit.at + 2, 13].map(|place| edit.moves(place)), [3, edit.at, 9]);
+        assert_eq!([3, edit.at + 2, 13].map(|position| edit.moves(position)), [3, edit.at, 9]);
     }
 }

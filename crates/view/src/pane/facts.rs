@@ -1,4 +1,4 @@
-//! Facts, which are names and values, and text, which is sentences.
+//! Fact lists (names and values) and text blocks (sentences).
 
 use serde::Serialize;
 
@@ -14,7 +14,7 @@ pub struct Facts {
 /// Facts that belong together.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Group {
-    /// What stands above them; empty for nothing.
+    /// The heading. May be empty.
     pub title: String,
     /// The facts.
     pub facts: Vec<Fact>,
@@ -30,7 +30,7 @@ pub struct Fact {
 }
 
 impl Fact {
-    /// A fact.
+    /// Creates a fact with a single value.
     #[must_use]
     pub fn new(name: &str, value: Item) -> Self {
         Self { name: name.to_owned(), value: vec![value] }
@@ -50,10 +50,10 @@ impl Facts {
     }
 }
 
-/// Sentences, each with what it is about.
+/// A block of sentences.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Text {
-    /// The sentences, a line of their own each.
+    /// The sentences, one per line.
     pub lines: Vec<Item>,
 }
 

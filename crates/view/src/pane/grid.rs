@@ -1,21 +1,21 @@
-//! Grids: many small cells of one size, such as the entries of logs, with signs that say how things stand around them.
+//! Grids: many small cells of one size, such as log entries, with optional markers at their edges.
 
 use serde::Serialize;
 
 use super::{Item, sentence};
 
-/// A grid: a heading for each row and each column, and a cell for each of both.
+/// A grid of cells, with a heading for each row and each column.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Grid {
-    /// What it shows, in a few words.
+    /// A short caption.
     pub caption: String,
-    /// What the headings of the rows are.
+    /// The text in the top left corner, above the row headings.
     pub corner: String,
     /// The headings of the columns.
     pub columns: Vec<String>,
     /// The rows.
     pub rows: Vec<Line>,
-    /// Looks of cells, with texts that say what they mean. Cells say the same to those who do not see them.
+    /// Sample cells whose texts explain their styles. For screen readers, the cells themselves carry that information.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub legend: Vec<Cell>,
 }
@@ -23,33 +23,33 @@ pub struct Grid {
 /// A row of a grid.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Line {
-    /// Its heading.
+    /// The heading.
     pub head: Item,
-    /// Its cells; those that are missing are empty.
+    /// The cells. Missing ones are empty.
     pub cells: Vec<Cell>,
 }
 
 /// A cell of a grid.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Cell {
-    /// What is in it; without a text it is empty.
+    /// The content. A cell without text is empty.
     pub item: Item,
-    /// How many columns it takes: at least one.
+    /// The number of columns that the cell spans, at least one.
     pub span: u32,
-    /// What stands around its text.
+    /// The markers around the text.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub signs: Vec<Sign>,
 }
 
-/// Something at the edge of a cell.
+/// A marker at the edge of a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Sign {
-    /// A pointer at its beginning.
+    /// A pointer at the start of the cell.
     Before,
-    /// A short line below its text.
+    /// A short line below the text.
     Below,
-    /// A thick line at its end.
+    /// A thick line at the end of the cell.
     After,
 }
 
@@ -66,16 +66,18 @@ impl Sign {
 }
 
 impl Cell {
-    /// A cell of one column.
+    /// Creates a cell that spans one column.
     #[must_use]
     pub const fn new(item: Item) -> Self {
         Self { item, span: 1, signs: Vec::new() }
     }
 
-    /// The same with a sign, if it has that.
+    /// Adds a marker if `condition` holds.
     #[must_use]
-    pub fn sign(mut self, sign: Sign, has: bool) -> Self {
-        self.signs.extend(has.then_some(sign));
+    pub fn sign(mut self, sign: Sign, condition: bool) -> Self {
+        if condition {
+            self.signs.push(sign);
+        }
         self
     }
 }
@@ -84,18 +86,20 @@ impl Grid {
     pub(super) fn spoken(&self) -> String {
         let mut sentences = vec![sentence(&self.caption)];
         for row in &self.rows {
-            let mut place = 0;
+            let mut column = 0;
             let mut cells = Vec::new();
             for cell in &row.cells {
-                let Some(title) = self.columns.get(place) else { break };
+                let Some(title) = self.columns.get(column) else { break };
                 if !cell.item.text.is_empty() {
                     cells.push(format!("{title} {}", cell.item.spoken()).trim().to_owned());
                 }
-                place += cell.span.max(1) as usize;
+                column += cell.span.max(1) as usize;
             }
+
             let colon = if cells.is_empty() { "" } else { ": " };
             sentences.push(sentence(&format!("{}{colon}{}", row.head.spoken(), cells.join("; "))));
         }
+
         sentences.retain(|sentence| !sentence.is_empty());
         sentences.join(" ")
     }

@@ -1,27 +1,27 @@
-//! Histograms: how many values fell into each bucket, along an axis of values, with percentiles marked.
+//! Histograms: the number of values in each bucket, with percentiles marked.
 
 use serde::Serialize;
 
 use super::chart::{Scale, axis_fraction, format_value};
 use super::{Limit, sentence, ticks};
 
-/// How many values fell into each bucket. Values are whole numbers as in a [chart](super::Chart).
+/// A histogram. Values are fixed-point integers, as in a [chart](super::Chart).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Histogram {
-    /// What it counts, in a few words.
+    /// A short caption.
     pub caption: String,
     /// The unit of the values, such as `ms`.
     pub unit: String,
-    /// How many decimals of the unit a value has.
+    /// The number of decimal places in a value.
     pub decimals: u8,
-    /// How values are spread along the axis.
+    /// The scale of the value axis.
     pub scale: Scale,
-    /// The lowest and the highest value that the axis shows at least. Zero is always on a linear one.
+    /// The smallest range that the axis covers. A linear axis always includes zero.
     pub reach: (i64, i64),
-    /// For each bucket its lowest value, that of the next one, and how many values are in it. Buckets may be of any widths: bars
-    /// are as wide as there is room, and share what lies across their edges.
+    /// Each bucket's lower bound, exclusive upper bound and count. Buckets may have any widths: the bar width depends
+    /// on the available room, and a bucket that straddles several bars is split among them.
     pub buckets: Vec<(i64, i64, u64)>,
-    /// Percentiles, or whatever else is worth a line, from the lowest to the highest.
+    /// Percentiles or other values to mark with a line, in ascending order.
     pub marks: Vec<Limit>,
 }
 
@@ -36,18 +36,19 @@ pub struct Bars {
 }
 
 impl Histogram {
-    /// How far along the axis a value is, from 0 to 1.
+    /// Returns the position of a value on the axis, from 0 to 1.
     #[must_use]
     pub fn position(&self, value: i64, bars: &Bars) -> f64 {
         axis_fraction(value as f64, bars.low as f64, bars.high as f64, self.scale)
     }
 
-    /// At most `most` bars. On a linear axis their edges are round.
+    /// Resamples the buckets into about `bars_max` bars. On a linear axis their edges are round, which can add one bar.
     #[must_use]
-    pub fn bars(&self, most: usize) -> Bars {
+    pub fn bars(&self, bars_max: usize) -> Bars {
         let marks = self.marks.iter().map(|mark| mark.value);
         let ends = marks.chain([self.reach.0, self.reach.1]).chain(self.buckets.iter().map(|bucket| bucket.0));
-        let mut bars = Bars { low: 0, high: 1, counts: vec![0.0; most.max(1)] };
+        let mut bars = Bars { low: 0, high: 1, counts: vec![0.0; bars_max.max(1)] };
+
         if self.scale == Scale::Log {
             let ends = ends.filter(|end| *end > 0);
             (bars.low, bars.high) = ends.fold((i64::MAX, 1), |(low, high), end| (low.min(end), high.max(end)));
@@ -56,7 +57,7 @@ impl Histogram {
         } else {
             let ends = ends.chain(self.buckets.iter().map(|bucket| bucket.1));
             (bars.low, bars.high) = ends.fold((0, 1), |(low, high), end| (low.min(end), high.max(end)));
-            let step = match ticks(bars.low, bars.high, most as u32)[..] {
+            let step = match ticks(bars.low, bars.high, bars_max as u32)[..] {
                 [first, second, ..] => second.saturating_sub(first).max(1),
                 _ => 1,
             };
@@ -64,45 +65,47 @@ impl Histogram {
             (bars.low, bars.high) = (low.saturating_mul(step), high.saturating_mul(step));
             bars.counts.resize(high.abs_diff(low).clamp(1, 1_000) as usize, 0.0);
         }
-        let all = bars.counts.len() as f64;
+
+        let bar_count = bars.counts.len() as f64;
         for &(from, until, count) in &self.buckets {
-            let (from, until) = (self.position(from, &bars) * all, self.position(until, &bars) * all);
+            let (from, until) = (self.position(from, &bars) * bar_count, self.position(until, &bars) * bar_count);
             for bar in from as usize..=until as usize {
-                let inside = until.min(bar as f64 + 1.0) - from.max(bar as f64);
-                let part = if until > from { inside.max(0.0) / (until - from) } else { 1.0 };
+                let overlap = until.min(bar as f64 + 1.0) - from.max(bar as f64);
+                let share = if until > from { overlap.max(0.0) / (until - from) } else { 1.0 };
                 let last = bars.counts.len() - 1;
-                bars.counts[bar.min(last)] += count as f64 * part;
+                bars.counts[bar.min(last)] += count as f64 * share;
             }
         }
         bars
     }
 
-    /// A value with its unit, to two digits: buckets know no more.
+    /// Formats a value with its unit, rounded to two significant digits, because buckets are no more precise.
     #[must_use]
     pub fn value_label(&self, value: i64) -> String {
-        let digits = value.unsigned_abs().checked_ilog10().unwrap_or(0);
-        let part = 10i64.pow(digits.saturating_sub(1));
-        format!("{} {}", format_value(value.saturating_add(part / 2) / part * part, self.decimals, false), self.unit)
-            .trim_end()
-            .to_owned()
+        let magnitude = value.unsigned_abs().checked_ilog10().unwrap_or(0);
+        let step = 10i64.pow(magnitude.saturating_sub(1));
+        let rounded = value.saturating_add(step / 2) / step * step;
+        format!("{} {}", format_value(rounded, self.decimals, false), self.unit).trim_end().to_owned()
     }
 
     pub(super) fn spoken(&self) -> String {
-        // In few bars: somebody has to listen to all of them.
+        // Use few bars, because a screen reader reads out all of them.
         let bars = self.bars(10);
         let (low, high) = (bars.low as f64, bars.high as f64);
-        let edge = |place: usize| {
-            let share = place as f64 / bars.counts.len() as f64;
+        let edge = |index: usize| {
+            let share = index as f64 / bars.counts.len() as f64;
             let linear = self.scale == Scale::Linear;
             self.value_label(if linear { low + (high - low) * share } else { low * (high / low).powf(share) } as i64)
         };
-        let full = bars.counts.iter().enumerate().filter(|(_, count)| **count >= 0.5);
-        let full = full.map(|(place, count)| format!("{} to {}: {count:.0}", edge(place), edge(place + 1)));
-        let full = full.collect::<Vec<_>>().join("; ");
-        let full = if full.is_empty() { "nothing".to_owned() } else { full };
+
+        let nonempty = bars.counts.iter().enumerate().filter(|(_, count)| **count >= 0.5);
+        let phrases: Vec<String> =
+            nonempty.map(|(index, count)| format!("{} to {}: {count:.0}", edge(index), edge(index + 1))).collect();
+        let counts = if phrases.is_empty() { "nothing".to_owned() } else { phrases.join("; ") };
+
         let marks = self.marks.iter().map(|mark| format!("{}: {}", mark.item.spoken(), self.value_label(mark.value)));
-        let said = [self.caption.clone(), full].into_iter().chain(marks);
-        said.map(|said| sentence(&said)).filter(|said| !said.is_empty()).collect::<Vec<_>>().join(" ")
+        let texts = [self.caption.clone(), counts].into_iter().chain(marks);
+        texts.map(|text| sentence(&text)).filter(|text| !text.is_empty()).collect::<Vec<_>>().join(" ")
     }
 }
 
@@ -111,22 +114,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bars_count_what_buckets_do_and_have_round_edges() {
-        // As wide as those of a histogram that is exact to 1 part in 32.
-        let buckets: Vec<(i64, i64, u64)> = (32..64).map(|place| (place * 16, place * 16 + 16, 10)).collect();
+    fn resampled_bars_keep_the_total_count_and_have_round_edges() {
+        // Buckets as wide as those of a histogram with a precision of 1 part in 32.
+        let buckets: Vec<(i64, i64, u64)> = (32..64).map(|index| (index * 16, index * 16 + 16, 10)).collect();
         for scale in [Scale::Linear, Scale::Log] {
             let histogram = Histogram { scale, buckets: buckets.clone(), ..Histogram::default() };
-            for most in [1, 2, 9, 30, 200] {
-                let bars = histogram.bars(most);
+            for bars_max in [1, 2, 9, 30, 200] {
+                let bars = histogram.bars(bars_max);
                 let sum: f64 = bars.counts.iter().sum();
-                assert!((sum - 320.0).abs() < 1e-6, "{most} bars have {sum}");
-                assert!(bars.counts.len() <= most + 1, "{} bars, not {most}", bars.counts.len());
+                assert!((sum - 320.0).abs() < 1e-6, "{bars_max} bars sum to {sum}");
+                assert!(
+                    bars.counts.len() <= bars_max + 1,
+                    "expected about {bars_max} bars, found {}",
+                    bars.counts.len()
+                );
             }
         }
+
         let histogram = Histogram { buckets, ..Histogram::default() };
         let bars = histogram.bars(30);
-        assert_eq!((bars.low, bars.high, bars.counts.len()), (0, 1_050, 21), "each is 50 wide");
-        // Between two full ones none is half empty, though buckets and bars have other widths.
+        assert_eq!((bars.low, bars.high, bars.counts.len()), (0, 1_050, 21), "each bar is 50 wide");
+        // Uniform buckets give uniform bars, although their widths differ.
         assert!(bars.counts[11..20].iter().all(|count| (count - 31.25).abs() < 1e-6), "{:?}", bars.counts);
     }
 }

@@ -17,42 +17,58 @@ fn edit_block(block: &mut Block, edit: Edit<'_>) {
     match block {
         Block::Table(table) => {
             edit(&mut table.caption);
-            table.columns.iter_mut().for_each(|column| edit(&mut column.title));
+            for column in &mut table.columns {
+                edit(&mut column.title);
+            }
             edit_rows(&mut table.rows, edit);
         }
         Block::Grid(grid) => {
             edit(&mut grid.caption);
             for row in &mut grid.rows {
                 edit_item(&mut row.head, edit);
-                row.cells.iter_mut().for_each(|cell| edit_long_form(&mut cell.item, edit));
+                for cell in &mut row.cells {
+                    edit_long_form(&mut cell.item, edit);
+                }
             }
         }
         Block::Chart(chart) => {
             edit(&mut chart.caption);
-            chart.series.iter_mut().for_each(|series| edit_item(&mut series.item, edit));
+            for series in &mut chart.series {
+                edit_item(&mut series.item, edit);
+            }
         }
         Block::Histogram(histogram) => edit(&mut histogram.caption),
         Block::Lanes(lanes) => {
             edit(&mut lanes.caption);
             for lane in &mut lanes.lanes {
                 edit_item(&mut lane.head, edit);
-                lane.spans.iter_mut().for_each(|span| edit_long_form(&mut span.item, edit));
+                for span in &mut lane.spans {
+                    edit_long_form(&mut span.item, edit);
+                }
             }
         }
         Block::Graph(graph) => {
             edit(&mut graph.caption);
-            graph.nodes.iter_mut().for_each(|node| edit_item(&mut node.item, edit));
+            for node in &mut graph.nodes {
+                edit_item(&mut node.item, edit);
+            }
         }
         Block::Facts(facts) => {
             for group in &mut facts.groups {
                 edit(&mut group.title);
                 for fact in &mut group.facts {
                     edit(&mut fact.name);
-                    fact.value.iter_mut().for_each(|item| edit_item(item, edit));
+                    for item in &mut fact.value {
+                        edit_item(item, edit);
+                    }
                 }
             }
         }
-        Block::Text(text) => text.lines.iter_mut().for_each(|line| edit_item(line, edit)),
+        Block::Text(text) => {
+            for line in &mut text.lines {
+                edit_item(line, edit);
+            }
+        }
         Block::Editor(_) => {}
     }
 }
@@ -60,7 +76,9 @@ fn edit_block(block: &mut Block, edit: Edit<'_>) {
 fn edit_rows(rows: &mut [Row], edit: Edit<'_>) {
     for row in rows {
         edit_item(&mut row.head, edit);
-        row.cells.iter_mut().flatten().for_each(|item| edit_item(item, edit));
+        for item in row.cells.iter_mut().flatten() {
+            edit_item(item, edit);
+        }
         edit_rows(&mut row.rows, edit);
     }
 }
@@ -74,5 +92,7 @@ fn edit_long_form(item: &mut Item, edit: Edit<'_>) {
     if let Some(full) = &mut item.full {
         edit(full);
     }
-    item.acts.iter_mut().for_each(|act| edit(&mut act.title));
+    for button in &mut item.acts {
+        edit(&mut button.title);
+    }
 }

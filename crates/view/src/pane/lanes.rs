@@ -1,4 +1,4 @@
-//! Lanes: what lasts, what happens, and what leads from one lane to another, along an axis of time or of order.
+//! Swimlane diagrams: spans, point events and arrows between lanes, along an axis of time or of order.
 
 use serde::Serialize;
 
@@ -7,79 +7,79 @@ use super::{Item, sentence};
 /// Lanes along one axis.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Lanes {
-    /// What they show, in a few words.
+    /// A short caption.
     pub caption: String,
-    /// What the axis counts.
+    /// The unit of the axis.
     pub axis: Axis,
-    /// Where the axis begins.
+    /// The start of the axis.
     pub from: u64,
-    /// Where it ends.
+    /// The end of the axis.
     pub until: u64,
-    /// The present moment, where it is worth a line.
+    /// The current time, if it should be marked with a line.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub now: Option<u64>,
-    /// Places that all lanes have to do with, such as a deadline, in order.
+    /// Positions that are marked across all lanes, such as a deadline, in order.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub marks: Vec<Point>,
     /// The lanes, from the top down.
     pub lanes: Vec<Lane>,
-    /// What leads from one lane to another.
+    /// The arrows between lanes.
     pub arrows: Vec<Arrow>,
 }
 
-/// What an axis counts.
+/// The unit of an axis.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Axis {
     /// Simulated time, in µs.
     #[default]
     Time,
-    /// Places in an order.
+    /// Positions in a sequence.
     Order,
 }
 
 /// A lane.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Lane {
-    /// Whose it is.
+    /// The heading.
     pub head: Item,
-    /// How deep it is within those above it: a call within a call. Its head is indented by that.
+    /// The nesting depth, as of a call within a call. The heading is indented by it.
     #[serde(skip_serializing_if = "is_zero")]
     pub depth: u32,
-    /// What lasts. Spans that overlap stand below each other.
+    /// The spans. Overlapping ones are stacked.
     pub spans: Vec<Span>,
-    /// What happens at one place.
+    /// The point events.
     pub points: Vec<Point>,
 }
 
-/// Something that lasts.
+/// An interval in a lane.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Span {
-    /// What.
+    /// The label and style.
     pub item: Item,
-    /// Where it begins.
+    /// The start.
     pub from: u64,
-    /// Where it ends; none while it goes on.
+    /// The end, or `None` while the span is open.
     pub until: Option<u64>,
 }
 
-/// Something that happens.
+/// An event at one position of the axis.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Point {
-    /// What.
+    /// The label and style.
     pub item: Item,
-    /// Where.
+    /// The position on the axis.
     pub at: u64,
 }
 
-/// Something that leads from one place of a lane to one of another.
+/// An arrow from a position in one lane to a position in another.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Arrow {
-    /// What.
+    /// The label and style.
     pub item: Item,
-    /// The lane in which it begins, by position, and where.
+    /// The tail: a lane index and a position on the axis.
     pub from: (usize, u64),
-    /// The lane in which it ends, by position, and where.
+    /// The head: a lane index and a position on the axis.
     pub to: (usize, u64),
 }
 
@@ -88,12 +88,12 @@ fn is_zero(depth: &u32) -> bool {
 }
 
 impl Lanes {
-    /// What was going on in the last `window_us` before `now_us`.
+    /// Creates lanes that show the last `window_us` before `now_us`.
     #[must_use]
     pub fn recent(caption: &str, now_us: u64, window_us: u64, lanes: Vec<Lane>) -> Self {
         let from = now_us.saturating_sub(window_us);
-        let (caption, until, now) = (caption.to_owned(), from + window_us, Some(now_us));
-        Self { caption, from, until, now, lanes, ..Self::default() }
+        let until = from + window_us;
+        Self { caption: caption.to_owned(), from, until, now: Some(now_us), lanes, ..Self::default() }
     }
 
     /// Formats a position on the axis.
@@ -107,58 +107,69 @@ impl Lanes {
 
     pub(super) fn spoken(&self) -> String {
         let mut sentences = vec![sentence(&self.caption)];
-        sentences.extend(
-            self.marks.iter().map(|mark| sentence(&format!("{} at {}", mark.item.spoken(), self.axis_label(mark.at)))),
-        );
-        for lane in &self.lanes {
-            let span = |span: &Span| {
-                let (what, from) = (span.item.spoken(), self.axis_label(span.from));
-                let said = match span.until {
-                    _ if span.item.full.is_some() => what,
-                    Some(until) => format!("{what} from {from} to {}", self.axis_label(until)),
-                    None => format!("{what} since {from}"),
-                };
-                said.trim_start().to_owned()
-            };
-            let point = |point: &Point| format!("{} at {}", point.item.spoken(), self.axis_label(point.at));
-            // In the order in which things begin, as somebody reads the picture.
-            let mut told: Vec<(u64, String)> = lane.spans.iter().map(|it| (it.from, span(it))).collect();
-            told.extend(lane.points.iter().map(|it| (it.at, point(it))));
-            told.sort_by_key(|(at, _)| *at);
-            let told: Vec<String> = told.into_iter().map(|(_, told)| told).collect();
-            let told = if told.is_empty() { "nothing".to_owned() } else { told.join("; ") };
-            sentences.push(sentence(&format!("{}: {told}", lane.head.spoken())));
-        }
-        for arrow in &self.arrows {
-            let end = |(lane, at): (usize, u64)| {
-                let lane = self.lanes.get(lane)?;
-                Some(format!("{} at {}", lane.head.text, self.axis_label(at)))
-            };
-            if let (Some(from), Some(to)) = (end(arrow.from), end(arrow.to)) {
-                let what = arrow.item.spoken();
-                let what = if what.is_empty() { "an arrow".to_owned() } else { format!("{what},") };
-                sentences.push(sentence(&format!("{what} from {from} to {to}")));
-            }
-        }
+        sentences.extend(self.marks.iter().map(|mark| sentence(&self.spoken_point(mark))));
+        sentences.extend(self.lanes.iter().map(|lane| sentence(&self.spoken_lane(lane))));
+        sentences.extend(self.arrows.iter().filter_map(|arrow| self.spoken_arrow(arrow)).map(|text| sentence(&text)));
+
         sentences.retain(|sentence| !sentence.is_empty());
         sentences.join(" ")
     }
+
+    /// Describes a lane's spans and points in order of their start, as a sighted reader would scan them.
+    fn spoken_lane(&self, lane: &Lane) -> String {
+        let mut entries: Vec<(u64, String)> =
+            lane.spans.iter().map(|span| (span.from, self.spoken_span(span))).collect();
+        entries.extend(lane.points.iter().map(|point| (point.at, self.spoken_point(point))));
+        entries.sort_by_key(|(at, _)| *at);
+
+        let phrases: Vec<String> = entries.into_iter().map(|(_, phrase)| phrase).collect();
+        let summary = if phrases.is_empty() { "nothing".to_owned() } else { phrases.join("; ") };
+        format!("{}: {summary}", lane.head.spoken())
+    }
+
+    fn spoken_span(&self, span: &Span) -> String {
+        let label = span.item.spoken();
+        let from = self.axis_label(span.from);
+        let text = match span.until {
+            _ if span.item.full.is_some() => label,
+            Some(until) => format!("{label} from {from} to {}", self.axis_label(until)),
+            None => format!("{label} since {from}"),
+        };
+        text.trim_start().to_owned()
+    }
+
+    fn spoken_point(&self, point: &Point) -> String {
+        format!("{} at {}", point.item.spoken(), self.axis_label(point.at))
+    }
+
+    /// Describes an arrow, or returns `None` if one of its lanes does not exist.
+    fn spoken_arrow(&self, arrow: &Arrow) -> Option<String> {
+        let end = |(lane, at): (usize, u64)| {
+            let lane = self.lanes.get(lane)?;
+            Some(format!("{} at {}", lane.head.text, self.axis_label(at)))
+        };
+        let (from, to) = (end(arrow.from)?, end(arrow.to)?);
+
+        let label = arrow.item.spoken();
+        let label = if label.is_empty() { "an arrow".to_owned() } else { format!("{label},") };
+        Some(format!("{label} from {from} to {to}"))
+    }
 }
 
-/// A time in µs, as short as it can be told exactly: `1.25 s`, `40 ms`, `7 µs`.
+/// Formats a time in µs exactly, in its shortest form: `1.25 s`, `40 ms`, `7 µs`.
 #[must_use]
 pub fn time(us: u64) -> String {
-    let told = |whole: u64, rest: u64, digits: usize, unit: &str| {
-        let rest = format!("{rest:0digits$}");
-        let rest = rest.trim_end_matches('0');
-        let point = if rest.is_empty() { "" } else { "." };
-        format!("{whole}{point}{rest} {unit}")
+    let decimal = |whole: u64, fraction: u64, digits: usize, unit: &str| {
+        let fraction = format!("{fraction:0digits$}");
+        let fraction = fraction.trim_end_matches('0');
+        let point = if fraction.is_empty() { "" } else { "." };
+        format!("{whole}{point}{fraction} {unit}")
     };
     match us {
         0 => "0 s".to_owned(),
         1..1_000 => format!("{us} µs"),
-        1_000..1_000_000 => told(us / 1_000, us % 1_000, 3, "ms"),
-        _ => told(us / 1_000_000, us % 1_000_000, 6, "s"),
+        1_000..1_000_000 => decimal(us / 1_000, us % 1_000, 3, "ms"),
+        _ => decimal(us / 1_000_000, us % 1_000_000, 6, "s"),
     }
 }
 
@@ -167,8 +178,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_are_told_exactly_and_short() {
-        let told = [0, 7, 1_000, 1_500, 40_000, 1_000_000, 1_250_000, 61_000_001].map(time);
-        assert_eq!(told, ["0 s", "7 µs", "1 ms", "1.5 ms", "40 ms", "1 s", "1.25 s", "61.000001 s"]);
+    fn times_are_formatted_exactly_without_trailing_zeros() {
+        let texts = [0, 7, 1_000, 1_500, 40_000, 1_000_000, 1_250_000, 61_000_001].map(time);
+        assert_eq!(texts, ["0 s", "7 µs", "1 ms", "1.5 ms", "40 ms", "1 s", "1.25 s", "61.000001 s"]);
     }
 }

@@ -1,4 +1,4 @@
-//! Panes: what a lab says beside the stage, as plain data in a small closed vocabulary.
+//! Panes: the tables, charts and text that a lab shows beside the stage, as plain data in a small closed vocabulary.
 //!
 //! A lab fills in blocks. [`Block::spoken`] turns a block into text for screen readers, and `render::pane` draws it.
 //! A new kind of block is added here, for all labs.
@@ -33,26 +33,26 @@ pub use table::{Align, Column, Row, Table};
 /// A pane that a lab offers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PaneInfo {
-    /// Stable kebab-case identifier.
+    /// The stable kebab-case identifier.
     pub id: &'static str,
-    /// What its button says.
+    /// The label of the pane's button.
     pub title: &'static str,
-    /// What stands above it.
+    /// The heading above the pane.
     pub heading: &'static str,
 }
 
-/// What a pane shows at one moment.
+/// The content of a pane at one moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Pane {
-    /// Its parts, from the top down.
+    /// The blocks, from the top down.
     pub blocks: Vec<Block>,
-    /// What its reader may ask for, as buttons above it.
+    /// The toolbar buttons above the pane.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub tools: Vec<Tool>,
-    /// Whether some of it is still being worked out: whoever asks again gets more of it, and in the end all.
+    /// Whether part of the content is still being computed. Each further request returns more, until it is complete.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub pending: bool,
-    /// A run of another lab that has to be played before it can say more.
+    /// A run of another lab that must be played before the pane can show more.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub needs: Option<RunAt>,
 }
@@ -69,11 +69,11 @@ pub struct RunAt {
 /// A button above a pane.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Tool {
-    /// What it shows: a sign.
+    /// The symbol on the button.
     pub sign: String,
-    /// What it is called.
+    /// The button's name.
     pub title: String,
-    /// What it does; none while there is nothing to do.
+    /// The action, or `None` while the button is disabled.
     #[serde(flatten)]
     pub does: Option<Does>,
 }
@@ -88,79 +88,78 @@ pub enum Block {
     Grid(Grid),
     /// Values over time.
     Chart(Chart),
-    /// How many values fell into which bucket.
+    /// The number of values in each bucket.
     Histogram(Histogram),
-    /// What lasts and what happens, along an axis.
+    /// Spans and events along an axis.
     Lanes(Lanes),
-    /// Who points at whom.
+    /// Nodes and directed edges.
     Graph(Graph),
     /// Names and values.
     Facts(Facts),
     /// Sentences.
     Text(Text),
-    /// A line of text that can be typed in.
+    /// An editable line of text.
     Editor(Editor),
 }
 
-/// Something that is shown: in a cell, as a span, as a node of a graph.
+/// A piece of content: the text and style of a cell, a span or a graph node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Item {
-    /// What it stands for, if that is shown elsewhere as well.
+    /// The entity that the item represents, if that is also shown elsewhere.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<Id>,
-    /// What it says.
+    /// The text.
     pub text: String,
-    /// What it says where there is room for more: it is heard instead of text, pattern and mark, and read where
-    /// somebody points at it.
+    /// A longer text, shown on hover. Screen readers get it in place of the text, pattern and mark.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub full: Option<String>,
-    /// How it looks.
+    /// The style.
     #[serde(flatten)]
     pub ink: Ink,
-    /// A bar beside it that is filled to this share, in parts per million. The text says the same.
+    /// The fill level of a bar beside the text, in parts per million. The text gives the same value.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub filled_ppm: Option<u32>,
-    /// How far the bar should be filled, in parts per million: a dashed line across it. Such a bar is long.
+    /// The bar's target level, in parts per million, drawn as a dashed line. A bar with a target is drawn longer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub due_ppm: Option<u32>,
-    /// What can be done with it, the most likely first.
+    /// The item's buttons, the most likely choice first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub acts: Vec<Act>,
 }
 
-/// How an item looks. A hue never says anything alone: the text names the term, ballot or shard that the hue stands for,
-/// and patterns and marks are spoken.
+/// The style of an item. Color never carries meaning alone: the text names the term, ballot or shard that the hue
+/// stands for, and screen readers get patterns and marks as words.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Ink {
-    /// The hue of its term, ballot or shard.
+    /// The hue of the item's term, ballot or shard.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hue: Option<u32>,
-    /// How it stands out or holds back.
+    /// The emphasis.
     #[serde(skip_serializing_if = "Pattern::is_plain")]
     pub pattern: Pattern,
-    /// A sign before it.
+    /// An icon before the text.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mark: Option<Mark>,
 }
 
-/// How an item stands out or holds back.
+/// The emphasis of an item.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Pattern {
-    /// Neither.
+    /// No emphasis.
     #[default]
     Plain,
-    /// What one should see first: bold.
+    /// Important: bold.
     Strong,
-    /// What matters less: pale.
+    /// Less important: pale.
     Faint,
-    /// What is not settled yet: a dashed outline.
+    /// Not settled yet: a dashed outline.
     Tentative,
-    /// What is down: hatched.
+    /// Down: hatched.
     Down,
-    /// What has been cancelled, or lets nothing pass, as its text says: hatched too.
+    /// Canceled or blocking, as the text explains: also hatched.
     Off,
-    /// What is wrong: in the colour of faults.
+    /// Wrong: in the fault color.
     Fault,
 }
 
@@ -183,7 +182,7 @@ impl Pattern {
         }
     }
 
-    /// What it says to those who do not see it.
+    /// The pattern in words, for screen readers.
     #[must_use]
     pub const fn spoken(self) -> Option<&'static str> {
         match self {
@@ -195,13 +194,13 @@ impl Pattern {
     }
 }
 
-/// A sign before a text.
+/// An icon before an item's text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mark {
-    /// The crown of the stage.
+    /// A crown, as on the stage.
     Leads,
-    /// A tick.
+    /// A check mark.
     Yes,
     /// A cross.
     No,
@@ -212,7 +211,7 @@ pub enum Mark {
 }
 
 impl Mark {
-    /// What it says to those who do not see it.
+    /// The icon in words, for screen readers.
     #[must_use]
     pub const fn spoken(self) -> &'static str {
         match self {
@@ -225,7 +224,8 @@ impl Mark {
     }
 }
 
-/// What an item stands for: the same thing may be on the stage and in several panes, and is lit in all of them.
+/// The entity that an item represents. An entity may appear on the stage and in several panes, and is highlighted in
+/// all of them.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Id {
@@ -233,45 +233,45 @@ pub enum Id {
     Node(String),
     /// A link, by the names of its ends.
     Link(String, String),
-    /// A message on its way.
+    /// A message in flight.
     Message(String),
     /// A client's operation, by its number.
     Op(u64),
-    /// A key of some map.
+    /// A key in a map.
     Key(String),
     /// A step of the run.
     Step(u64),
-    /// Something that only this lab knows.
+    /// An entity that is specific to the lab.
     Own(String),
 }
 
-/// Something that can be done with an item.
+/// A button on an item.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Act {
-    /// What its button says.
+    /// The label.
     pub title: String,
-    /// What it does.
+    /// The action.
     #[serde(flatten)]
     pub does: Does,
 }
 
-/// What an act does.
+/// The action of a button in a pane.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Does {
-    /// Gives a command, as JSON without a time.
+    /// Issues a command, given as JSON without a time.
     Run(String),
-    /// Goes to a time, in µs.
+    /// Seeks to a time, in µs.
     Seek(u64),
-    /// Picks what this stands for, on the stage too.
+    /// Selects an entity, on the stage too.
     Select(Id),
-    /// Asks the pane for something else from now on: the name of an argument, and its value.
+    /// Sets an argument of the pane: its name and its new value.
     Ask(String, String),
     /// Opens another run in its own lab.
     Open(RunAt),
 }
 
-/// What the reader of a pane has chosen in it.
+/// A request for a pane's content, with the choices that the user has made in the pane.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PaneAsk {
     /// Arguments by name, as [`Does::Ask`] sets them.
@@ -279,7 +279,7 @@ pub struct PaneAsk {
 }
 
 impl PaneAsk {
-    /// The value of an argument.
+    /// Returns the value of an argument.
     #[must_use]
     pub fn arg(&self, name: &str) -> Option<&str> {
         self.args.get(name).map(String::as_str)
@@ -287,7 +287,7 @@ impl PaneAsk {
 }
 
 impl Tool {
-    /// A button; without something that it does it cannot be pressed.
+    /// Creates a button. Without an action, the button is disabled.
     #[must_use]
     pub fn new(sign: &str, title: String, does: Option<Does>) -> Self {
         Self { sign: sign.to_owned(), title, does }
@@ -295,68 +295,69 @@ impl Tool {
 }
 
 impl Item {
-    /// An item that says something.
+    /// Creates an item with a text.
     #[must_use]
     pub fn new(text: impl Into<String>) -> Self {
         Self { text: text.into(), ..Self::default() }
     }
 
-    /// A machine, by name.
+    /// Creates an item for the machine with this name.
     #[must_use]
     pub fn node(name: &str) -> Self {
         Self { id: Some(Id::Node(name.to_owned())), ..Self::new(name) }
     }
 
-    /// The same, standing for something.
+    /// Sets the entity that the item represents.
     #[must_use]
     pub fn id(mut self, id: Id) -> Self {
         self.id = Some(id);
         self
     }
 
-    /// The same with more to say.
+    /// Sets the longer text.
     #[must_use]
     pub fn full(mut self, full: impl Into<String>) -> Self {
         self.full = Some(full.into());
         self
     }
 
-    /// The same in a hue.
+    /// Sets the hue.
     #[must_use]
     pub const fn hue(mut self, hue: Option<u32>) -> Self {
         self.ink.hue = hue;
         self
     }
 
-    /// The same in a pattern.
+    /// Sets the pattern.
     #[must_use]
     pub const fn pattern(mut self, pattern: Pattern) -> Self {
         self.ink.pattern = pattern;
         self
     }
 
-    /// The same with a sign before it.
+    /// Sets the icon before the text.
     #[must_use]
     pub const fn mark(mut self, mark: Option<Mark>) -> Self {
         self.ink.mark = mark;
         self
     }
 
-    /// The same with a bar beside it.
+    /// Adds a bar with this fill level.
     #[must_use]
     pub const fn filled(mut self, ppm: u32) -> Self {
         self.filled_ppm = Some(ppm);
         self
     }
 
-    /// The same with a long bar beside it, and where that should end.
+    /// Adds a long bar with a fill level and a target level.
     #[must_use]
-    pub const fn filled_of(mut self, ppm: u32, due_ppm: u32) -> Self {
-        (self.filled_ppm, self.due_ppm) = (Some(ppm), Some(due_ppm));
+    pub const fn filled_of(mut self, ppm: u32, target_ppm: u32) -> Self {
+        self.filled_ppm = Some(ppm);
+        self.due_ppm = Some(target_ppm);
         self
     }
 
-    /// What is left of a timeout, in µs, as a bar too: `1.4 s left`.
+    /// Creates an item that shows the time left on a timeout, as text and as a bar: `1.4 s left`.
     #[must_use]
     pub fn left(left_us: u64, timeout_us: u64) -> Self {
         let tenths = left_us.div_ceil(100_000);
@@ -364,14 +365,15 @@ impl Item {
         Self::new(format!("{}.{} s left", tenths / 10, tenths % 10)).filled(ppm.min(1_000_000) as u32)
     }
 
-    /// The same with something that can be done.
+    /// Adds a button.
     #[must_use]
     pub fn act(mut self, title: impl Into<String>, does: Does) -> Self {
         self.acts.push(Act { title: title.into(), does });
         self
     }
 
-    /// What can be done with it: what the lab says, or else, where it stands for something on the stage, to pick that.
+    /// Returns the item's buttons. An item that has none and represents something on the stage gets one that selects
+    /// it.
     #[must_use]
     pub fn offered(&self) -> Vec<Act> {
         match &self.id {
@@ -382,43 +384,45 @@ impl Item {
         }
     }
 
-    /// The item for ears.
+    /// Describes the item for a screen reader.
     #[must_use]
     pub fn spoken(&self) -> String {
         if let Some(full) = &self.full {
             return full.clone();
         }
+
         let words = [self.ink.mark.map(Mark::spoken), self.ink.pattern.spoken()];
-        // What the text says already is not said again.
-        let more = words.into_iter().flatten().filter(|word| !word.eq_ignore_ascii_case(&self.text));
-        let mut said = self.text.clone();
-        for word in more {
-            said.truncate(said.trim_end_matches('.').len());
-            said.push_str(if said.is_empty() { "" } else { ", " });
-            said.push_str(word);
+        // Skip words that would only repeat the text.
+        let suffixes = words.into_iter().flatten().filter(|word| !word.eq_ignore_ascii_case(&self.text));
+
+        let mut text = self.text.clone();
+        for word in suffixes {
+            text.truncate(text.trim_end_matches('.').len());
+            text.push_str(if text.is_empty() { "" } else { ", " });
+            text.push_str(word);
         }
-        said
+        text
     }
 }
 
-/// Several items for ears.
+/// Describes several items for a screen reader.
 fn spoken_items(items: &[Item]) -> String {
     items.iter().map(Item::spoken).filter(|spoken| !spoken.is_empty()).collect::<Vec<_>>().join(", ")
 }
 
-/// A sentence that ends.
+/// Appends a period, unless the text is empty or already ends in punctuation.
 fn sentence(text: &str) -> String {
     let ended = text.is_empty() || text.ends_with(['.', '!', '?', ':']);
     if ended { text.to_owned() } else { format!("{text}.") }
 }
 
 impl Block {
-    /// A text of these lines.
+    /// Creates a text block from lines.
     pub fn text(lines: impl IntoIterator<Item = Item>) -> Self {
         Self::Text(Text { lines: lines.into_iter().collect() })
     }
 
-    /// What it shows, in a few words; empty where the pane says enough.
+    /// The block's caption. Empty if the pane's heading is enough.
     #[must_use]
     pub fn caption(&self) -> &str {
         match self {
@@ -432,7 +436,7 @@ impl Block {
         }
     }
 
-    /// The same with another present moment, in µs, where it shows one.
+    /// Sets the current time, in µs, if the block is a chart or lanes.
     #[must_use]
     pub fn at(mut self, now_us: u64) -> Self {
         if let Self::Chart(Chart { now, .. }) | Self::Lanes(Lanes { now, .. }) = &mut self {
@@ -441,7 +445,7 @@ impl Block {
         self
     }
 
-    /// The block for ears: everything that it shows, in whole sentences.
+    /// Describes everything in the block for a screen reader, in whole sentences.
     #[must_use]
     pub fn spoken(&self) -> String {
         match self {
@@ -459,20 +463,20 @@ impl Block {
 }
 
 impl Pane {
-    /// These blocks, one below the other.
+    /// Creates a pane of blocks, from the top down.
     #[must_use]
     pub fn of<const N: usize>(blocks: [Block; N]) -> Self {
         Self { blocks: blocks.into(), ..Self::default() }
     }
 
-    /// The same with buttons above it.
+    /// Sets the toolbar buttons.
     #[must_use]
     pub fn with(mut self, tools: Vec<Tool>) -> Self {
         self.tools = tools;
         self
     }
 
-    /// The pane for ears.
+    /// Describes the pane for a screen reader.
     #[must_use]
     pub fn spoken(&self) -> String {
         self.blocks.iter().map(Block::spoken).filter(|spoken| !spoken.is_empty()).collect::<Vec<_>>().join(" ")

@@ -1,51 +1,53 @@
-//! A long row of things, of which a pane shows a part: which part, and how one gets to the others.
+//! Pagination: the part of a long sequence that a pane shows, and the buttons that move it.
 
 use super::{Does, PaneAsk, Tool};
 
-/// The argument of a pane that says which is the last that is shown.
+/// The pane argument that holds the number of the last visible entry.
 const LAST: &str = "last";
-/// Its value for the end, wherever that is.
+/// The value of that argument that follows the end of the sequence.
 const END: &str = "end";
 
-/// A part of a long row of things, which are counted from 1.
+/// The visible part of a sequence whose entries are numbered from 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Page {
-    /// The first that is shown.
+    /// The first visible entry.
     pub first: u64,
-    /// The last that is shown; one less than `first` while there is none.
+    /// The last visible entry, or `first - 1` if the sequence is empty.
     pub last: u64,
-    /// The last that there is.
+    /// The last entry of the sequence.
     pub end: u64,
     size: u64,
 }
 
 impl Page {
-    /// So many at most. They end where the reader has asked for, or at the end, and start at 1 at the earliest.
+    /// Returns a page of at most `size` entries. It ends at the entry that the user chose, or else at `end`, and never
+    /// starts before 1.
     #[must_use]
-    pub fn of(ask: &PaneAsk, size: u32, end: u64) -> Self {
-        Self::opened_at(end, ask, size, end)
+    pub fn of(query: &PaneAsk, size: u32, end: u64) -> Self {
+        Self::opened_at(end, query, size, end)
     }
 
-    /// The same, where a reader who has asked for nothing sees those up to `shown`.
+    /// Like [`Page::of`], but the page ends at `default_last` until the user chooses an entry.
     #[must_use]
-    pub fn opened_at(shown: u64, ask: &PaneAsk, size: u32, end: u64) -> Self {
+    pub fn opened_at(default_last: u64, query: &PaneAsk, size: u32, end: u64) -> Self {
         let size = u64::from(size.max(1));
-        let asked: Option<u64> = ask.arg(LAST).map_or(Some(shown), |last| last.parse().ok());
-        let last = asked.map_or(end, |last| last.max(size).min(end));
+        let requested: Option<u64> = query.arg(LAST).map_or(Some(default_last), |last| last.parse().ok());
+        let last = requested.map_or(end, |last| last.max(size).min(end));
         Self { first: last.saturating_sub(size - 1).max(1), last, end, size }
     }
 
-    /// To what lies before and behind it, in steps of half a page. `what` is said of more than one.
+    /// Returns the buttons that move back and forward by half a page. `plural` names the entries.
     #[must_use]
-    pub fn tools(&self, what: &str) -> Vec<Tool> {
+    pub fn tools(&self, plural: &str) -> Vec<Tool> {
         let step = (self.size / 2).max(1);
-        let ask = |last: String| Does::Ask(LAST.to_owned(), last);
-        let before = self.last.saturating_sub(step).max(self.size);
-        let behind = self.last.saturating_add(step);
-        let behind = if behind < self.end { behind.to_string() } else { END.to_owned() };
+        let earlier = self.last.saturating_sub(step).max(self.size);
+        let later = self.last.saturating_add(step);
+        let later = if later < self.end { later.to_string() } else { END.to_owned() };
+
+        let end_at = |last: String| Does::Ask(LAST.to_owned(), last);
         vec![
-            Tool::new("‹", format!("Earlier {what}"), (self.first > 1).then(|| ask(before.to_string()))),
-            Tool::new("›", format!("Later {what}"), (self.last < self.end).then(|| ask(behind))),
+            Tool::new("‹", format!("Earlier {plural}"), (self.first > 1).then(|| end_at(earlier.to_string()))),
+            Tool::new("›", format!("Later {plural}"), (self.last < self.end).then(|| end_at(later))),
         ]
     }
 }
@@ -54,45 +56,48 @@ impl Page {
 mod tests {
     use super::*;
 
-    fn asked(last: &str) -> PaneAsk {
+    fn ending_at(last: &str) -> PaneAsk {
         PaneAsk { args: [(LAST.to_owned(), last.to_owned())].into() }
     }
 
     #[test]
     fn a_page_follows_the_end_and_never_starts_before_the_first() {
-        let page = |ask: &PaneAsk, end| {
-            let page = Page::of(ask, 8, end);
+        let page = |query: &PaneAsk, end| {
+            let page = Page::of(query, 8, end);
             (page.first, page.last)
         };
-        let anew = PaneAsk::default();
-        assert_eq!(page(&anew, 0), (1, 0));
-        assert_eq!(page(&anew, 5), (1, 5));
-        assert_eq!(page(&anew, 20), (13, 20));
-        assert_eq!(page(&asked("12"), 20), (5, 12));
-        assert_eq!(page(&asked("3"), 20), (1, 8), "a page is full where it can be");
-        assert_eq!(page(&asked("99"), 20), (13, 20), "after going back in time the end may lie before");
-        assert_eq!(page(&asked("-1"), 20), (13, 20));
-        assert_eq!(page(&asked(&u64::MAX.to_string()), u64::MAX).1, u64::MAX);
-        // Who has asked for nothing sees what is said to matter; who has, what was asked for.
-        let opened = |ask: &PaneAsk| Page::opened_at(2, ask, 8, 20);
-        assert_eq!((opened(&anew).first, opened(&anew).last), (1, 8));
-        assert_eq!((opened(&asked(END)).last, opened(&asked("12")).last), (20, 12));
+        let no_choice = PaneAsk::default();
+
+        assert_eq!(page(&no_choice, 0), (1, 0));
+        assert_eq!(page(&no_choice, 5), (1, 5));
+        assert_eq!(page(&no_choice, 20), (13, 20));
+        assert_eq!(page(&ending_at("12"), 20), (5, 12));
+        assert_eq!(page(&ending_at("3"), 20), (1, 8), "a page is full if there are enough entries");
+        assert_eq!(page(&ending_at("99"), 20), (13, 20), "after a seek back, the sequence may end earlier");
+        assert_eq!(page(&ending_at("-1"), 20), (13, 20));
+        assert_eq!(page(&ending_at(&u64::MAX.to_string()), u64::MAX).1, u64::MAX);
+
+        // The default applies only until the user chooses an entry.
+        let opened = |query: &PaneAsk| Page::opened_at(2, query, 8, 20);
+        assert_eq!((opened(&no_choice).first, opened(&no_choice).last), (1, 8));
+        assert_eq!((opened(&ending_at(END)).last, opened(&ending_at("12")).last), (20, 12));
     }
 
     #[test]
-    fn tools_lead_to_everything_and_back_to_the_end() {
-        let mut ask = PaneAsk::default();
-        let mut take = |tool: usize, end| {
-            let page = Page::of(&ask, 8, end);
+    fn the_buttons_page_to_the_start_and_back_to_the_end() {
+        let mut query = PaneAsk::default();
+        let mut press = |tool: usize, end| {
+            let page = Page::of(&query, 8, end);
             if let Some(Does::Ask(name, value)) = page.tools("entries").swap_remove(tool).does {
-                ask.args.insert(name, value);
+                query.args.insert(name, value);
             }
-            let page = Page::of(&ask, 8, end);
+            let page = Page::of(&query, 8, end);
             (page.first, page.last)
         };
-        assert_eq!([take(0, 20), take(0, 20), take(0, 20)], [(9, 16), (5, 12), (1, 8)]);
-        assert_eq!(take(0, 20), (1, 8), "there is nothing before");
-        assert_eq!([take(1, 20), take(1, 20), take(1, 20)], [(5, 12), (9, 16), (13, 20)]);
-        assert_eq!(take(1, 30), (23, 30), "it follows the end again");
+
+        assert_eq!([press(0, 20), press(0, 20), press(0, 20)], [(9, 16), (5, 12), (1, 8)]);
+        assert_eq!(press(0, 20), (1, 8), "there is no earlier page");
+        assert_eq!([press(1, 20), press(1, 20), press(1, 20)], [(5, 12), (9, 16), (13, 20)]);
+        assert_eq!(press(1, 30), (23, 30), "the page follows the end again");
     }
 }

@@ -7,9 +7,9 @@ use super::{Item, sentence, spoken_items};
 /// A table.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Table {
-    /// What it shows, in a few words.
+    /// A short caption.
     pub caption: String,
-    /// What the headings of the rows are.
+    /// The text in the top left corner, above the row headings.
     pub corner: String,
     /// The columns.
     pub columns: Vec<Column>,
@@ -20,20 +20,20 @@ pub struct Table {
 /// A column.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Column {
-    /// What stands above it.
+    /// The heading.
     pub title: String,
-    /// Where its cells stand.
+    /// The alignment of the cells.
     pub align: Align,
 }
 
-/// Where the cells of a column stand.
+/// The alignment of a column's cells.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Align {
-    /// To the left, as words do.
+    /// Left-aligned, for text.
     #[default]
     Start,
-    /// To the right, as numbers do.
+    /// Right-aligned, for numbers.
     End,
 }
 
@@ -51,23 +51,23 @@ impl Align {
 /// A row.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Row {
-    /// Its heading.
+    /// The heading.
     pub head: Item,
-    /// A list of items for each column; those that are missing are empty.
+    /// A list of items for each column. Missing cells are empty.
     pub cells: Vec<Vec<Item>>,
-    /// Rows that belong to it. Rows of these are not shown.
+    /// Nested rows. Only one level of nesting is shown.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub rows: Vec<Row>,
 }
 
 impl Column {
-    /// A column of words.
+    /// Creates a left-aligned column for text.
     #[must_use]
     pub fn of_words(title: &str) -> Self {
         Self { title: title.to_owned(), align: Align::Start }
     }
 
-    /// A column of numbers.
+    /// Creates a right-aligned column for numbers.
     #[must_use]
     pub fn of_numbers(title: &str) -> Self {
         Self { title: title.to_owned(), align: Align::End }
@@ -75,7 +75,7 @@ impl Column {
 }
 
 impl Row {
-    /// A row of these cells, to which no others belong.
+    /// Creates a row without nested rows.
     #[must_use]
     pub const fn new(head: Item, cells: Vec<Vec<Item>>) -> Self {
         Self { head, cells, rows: Vec::new() }
@@ -83,7 +83,7 @@ impl Row {
 }
 
 impl Table {
-    /// All rows in the order in which they are shown, with how deep each lies.
+    /// Returns all rows in display order, each with whether it is nested.
     pub fn lines(&self) -> impl Iterator<Item = (&Row, bool)> {
         self.rows.iter().flat_map(|row| std::iter::once((row, false)).chain(row.rows.iter().map(|inner| (inner, true))))
     }
@@ -92,20 +92,21 @@ impl Table {
         let mut sentences = vec![sentence(&self.caption)];
         for row in &self.rows {
             sentences.push(self.spoken_row(row, ""));
-            let outer = format!("{}, ", row.head.spoken());
-            sentences.extend(row.rows.iter().map(|inner| self.spoken_row(inner, &outer)));
+            let prefix = format!("{}, ", row.head.spoken());
+            sentences.extend(row.rows.iter().map(|inner| self.spoken_row(inner, &prefix)));
         }
         sentences.retain(|sentence| !sentence.is_empty());
         sentences.join(" ")
     }
 
-    fn spoken_row(&self, row: &Row, outer: &str) -> String {
+    fn spoken_row(&self, row: &Row, prefix: &str) -> String {
         let cell = |(column, items): (&Column, &Vec<Item>)| {
             let spoken = spoken_items(items);
             (!spoken.is_empty()).then(|| format!("{} {spoken}", column.title).trim().to_owned())
         };
         let cells: Vec<String> = self.columns.iter().zip(&row.cells).filter_map(cell).collect();
-        let head = format!("{outer}{}", row.head.spoken());
+
+        let head = format!("{prefix}{}", row.head.spoken());
         if cells.is_empty() { sentence(&head) } else { sentence(&format!("{head}: {}", cells.join("; "))) }
     }
 }

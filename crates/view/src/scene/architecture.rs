@@ -59,14 +59,14 @@ pub struct Call {
 pub struct Protection {
     /// The full text: "200 ms timeout".
     pub text: String,
-    /// The time limit that it sets, if any: "200 ms". A short label has only this, after a clock.
+    /// The time limit that the policy sets, if any: "200 ms". A short label has only this, after a clock icon.
     pub limit: Option<String>,
 }
 
 /// The recent results of a call.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum CallHealth {
-    /// It succeeds, or is not made.
+    /// The call succeeds, or is not made.
     #[default]
     Ok,
     /// Callers have been waiting for a long time.
@@ -76,7 +76,7 @@ pub enum CallHealth {
 }
 
 impl Architecture {
-    /// The component that a node is a replica of.
+    /// Returns the component that a node is a replica of.
     #[must_use]
     pub fn component_of(&self, node: usize) -> Option<&Component> {
         self.components.iter().find(|component| component.nodes.contains(&node))
@@ -100,10 +100,10 @@ impl Architecture {
     /// Describes the calls between the components of two nodes, in both directions.
     #[must_use]
     pub fn spoken_link(&self, a: usize, b: usize) -> String {
-        let leads = |call: &Call, from, to| {
+        let connects = |call: &Call, from, to| {
             self.components[call.from].nodes.contains(from) && self.components[call.to].nodes.contains(to)
         };
-        let calls = self.calls.iter().filter(|call| leads(call, &a, &b) || leads(call, &b, &a));
+        let calls = self.calls.iter().filter(|call| connects(call, &a, &b) || connects(call, &b, &a));
         calls.map(|call| self.spoken_call(call)).collect::<Vec<_>>().join(". ")
     }
 }

@@ -29,7 +29,7 @@ pub enum NodeKind {
 }
 
 impl NodeKind {
-    /// Its icon, as a stroked SVG path in a box of 24 by 24 units.
+    /// The icon, as a stroked SVG path in a box of 24 by 24 units.
     #[must_use]
     pub const fn icon(self) -> &'static str {
         match self {
@@ -51,7 +51,7 @@ impl NodeKind {
 /// A node's display name and kind. Both stay the same for the whole run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Identity {
-    /// The name, in at most 14 characters: "Coordinator", "Worker A". If it is empty, the node goes by its id.
+    /// The name, in at most 14 characters: "Coordinator", "Worker A". A node with an empty name goes by its id.
     pub name: String,
     /// The kind.
     pub kind: NodeKind,
@@ -70,13 +70,13 @@ impl Identity {
 /// [`Stage::set_scene`](crate::Stage::set_scene) moves the fields from `role` on to the stage's [`Node`](crate::Node), so read them
 /// there. For a crashed node it drops the role, label, remark, timer, pools and `contends`.
 ///
-/// Its size comes from the number of rows, [`Card::chars`] and whether it has outcomes. Keep those the same throughout a run,
-/// even while the node is down, and nothing moves when values change.
+/// A card's size depends on the number of rows, [`Card::chars`] and whether it has outcomes. Keep those the same
+/// throughout a run, even while the node is down, so that nothing moves when values change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Card {
     /// The node.
     pub node: usize,
-    /// The column or row that it shares with its peers, counted from 0.
+    /// The column or row that the node shares with its peers, counted from 0.
     #[serde(skip)]
     pub tier: usize,
     /// The number of characters to reserve for a row's label and value together. The default is 16, the limit 22.
@@ -90,20 +90,20 @@ pub struct Card {
     pub token: Option<Token>,
     /// A client's latest calls, oldest first. The last seven are shown.
     pub outcomes: Option<Vec<CallOutcome>>,
-    /// The role of a peer in a mesh: "Old leader". The picture shows it by marks, and writes it only under the pointer. It makes the
-    /// node large, so set it even while the node is down.
+    /// The role of a peer in a mesh: "Old leader". The picture shows the role with marks, and as text only on hover. A
+    /// title makes the node large, so set it even while the node is down.
     #[serde(rename = "role", skip_serializing_if = "Option::is_none")]
     pub title: Option<&'static str>,
-    /// The votes or acknowledgments that a peer with a title has collected. It is shown in place of the status and rows.
+    /// The votes or acknowledgments that a peer with a title has collected, shown in place of the status and rows.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tally: Option<Tally>,
-    /// Whether a peer with a title is Byzantine. It is then drawn in inverse colors.
+    /// Whether a peer with a title is Byzantine, which is drawn in inverse colors.
     #[serde(skip)]
     pub is_traitor: bool,
     /// The role that `getState()`, tours and screen readers use: "leader".
     #[serde(skip)]
     pub role: &'static str,
-    /// The main value, for the same readers and for round nodes: "term 2".
+    /// The main value, for `getState()`, tours, screen readers and round nodes: "term 2".
     #[serde(skip)]
     pub label: String,
     /// Further state, for screen readers: "still believes it leads".
@@ -112,28 +112,28 @@ pub struct Card {
     /// The hue of the node's term, ballot or shard.
     #[serde(skip)]
     pub hue: Option<u32>,
-    /// Whether it leads. A round node is then filled.
+    /// Whether the node is a leader. A round node is then filled.
     #[serde(skip)]
     pub in_charge: bool,
-    /// Whether it wants to lead. A round node is then dashed.
+    /// Whether the node is a candidate. A round node is then dashed.
     #[serde(skip)]
     pub contends: bool,
-    /// Whether it is a client or another bystander, which a mesh draws small.
+    /// Whether the node is a client or another bystander, which a mesh draws small.
     #[serde(skip)]
     pub small: bool,
-    /// Its radius in a mesh with too many nodes for labels.
+    /// The node's radius in a mesh with too many nodes for labels.
     #[serde(skip)]
     pub crowd: Option<u32>,
-    /// Whether it goes by its name everywhere, as a node with a custom name does.
+    /// Whether the node goes by its name everywhere, as a node with a custom name does.
     #[serde(skip)]
     pub hides_id: bool,
     /// The start and end of a running timer, in simulated µs.
     #[serde(skip)]
     pub timer_us: Option<(u64, u64)>,
-    /// Its worker pools. They are reported, not drawn.
+    /// The node's worker pools. They are reported, not drawn.
     #[serde(skip)]
     pub pools: Vec<Pool>,
-    /// The utilization of its workers over the last two seconds, in ppm.
+    /// Worker utilization over the last two seconds, in ppm.
     #[serde(skip)]
     pub busy_ppm: Option<u32>,
 }
@@ -201,16 +201,16 @@ impl Row {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mark {
-    /// None. The page turns this into [`Mark::Changed`] for a second after the value changes.
+    /// No emphasis. The page turns this into [`Mark::Changed`] for a second after the value changes.
     #[default]
     Plain,
-    /// None, even after a change. Use it for clocks and fast counters.
+    /// No emphasis, even after a change. Use it for clocks and fast counters.
     Running,
-    /// It has just changed.
+    /// The value has just changed.
     Changed,
-    /// It is out of date, or was lost in a crash.
+    /// The value is out of date, or was lost in a crash.
     Stale,
-    /// It is wrong.
+    /// The value is wrong.
     Wrong,
 }
 
@@ -219,7 +219,8 @@ pub enum Mark {
 pub struct Status {
     /// The color and icon.
     pub kind: StatusKind,
-    /// At most 20 characters. A compact card may keep only the first word, so that word must make sense alone.
+    /// The text, in at most 20 characters. A compact card may keep only the first word, so that word must make sense
+    /// alone.
     pub text: String,
 }
 
@@ -237,15 +238,15 @@ impl Status {
 pub enum StatusKind {
     /// The machine is down.
     Crashed,
-    /// It is failing or overloaded.
+    /// The node is failing or overloaded.
     Trouble,
     /// The process is paused.
     Paused,
-    /// It is waiting for something.
+    /// The node is waiting for something.
     Blocked,
-    /// It has nothing to do.
+    /// The node has nothing to do.
     Idle,
-    /// Its latest request succeeded.
+    /// The node's latest request succeeded.
     Done,
 }
 
@@ -254,11 +255,11 @@ pub enum StatusKind {
 pub struct Token {
     /// The icon.
     pub kind: TokenKind,
-    /// At most 18 characters.
+    /// The label, in at most 18 characters.
     pub label: String,
-    /// The hue of its transaction, term or fencing token.
+    /// The hue of the transaction, term or fencing token.
     pub hue: Option<u32>,
-    /// False once it has expired or been revoked.
+    /// False once the token has expired or been revoked.
     pub valid: bool,
 }
 
@@ -272,7 +273,7 @@ pub enum TokenKind {
     Lease {
         /// The start of the lease, in simulated µs.
         from_us: u64,
-        /// Its end, in simulated µs.
+        /// The end of the lease, in simulated µs.
         until_us: u64,
     },
     /// Leadership.
@@ -283,12 +284,12 @@ pub enum TokenKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CallOutcome {
-    /// It succeeded.
+    /// The call succeeded.
     Ok,
-    /// It was rejected, or got a wrong answer.
+    /// The call was rejected, or got a wrong answer.
     Failed,
-    /// It got no answer in time.
+    /// The call got no answer in time.
     TimedOut,
-    /// It has no answer yet.
+    /// The call has no answer yet.
     Waiting,
 }

@@ -9,7 +9,8 @@ use crate::global_state::Cut;
 /// another. That calls the scene model's `act` with the sender's node index as the id and the receiver's as the value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Conversation {
-    /// The lead of each node's wall clock over true time, in ms, in the order of the stage's nodes. Empty to show no clocks.
+    /// The offset of each node's wall clock from true time, in ms, in the order of the stage's nodes. Empty to show no
+    /// clocks.
     pub skews_ms: Vec<i64>,
     /// The longest pause that is drawn to scale, in µs. It stays the same throughout a run.
     #[serde(skip)]
@@ -26,7 +27,7 @@ pub struct Conversation {
     /// The kinds of message that are drawn faintly.
     #[serde(skip)]
     pub faint_kinds: &'static [&'static str],
-    /// A cut, whose sum stands below the diagram.
+    /// A cut, whose total is shown below the diagram.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cut: Option<Cut>,
 }

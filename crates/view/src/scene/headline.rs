@@ -7,7 +7,7 @@ use serde::Serialize;
 /// A figure over a recent window, with its history.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Headline {
-    /// At most 26 characters.
+    /// The label, in at most 26 characters.
     pub label: Cow<'static, str>,
     /// The current value with its unit, in at most 8 characters.
     pub value: String,
@@ -77,13 +77,13 @@ pub struct Control {
 }
 
 impl Control {
-    /// A slider for a number.
+    /// Creates a slider for a number.
     #[must_use]
     pub const fn slider(key: &'static str, label: &'static str, (min, max): (u64, u64), step: u64) -> Self {
         Self { key, label, min, max, step }
     }
 
-    /// A switch, or a menu for a parameter with named choices.
+    /// Creates a switch, or a menu for a parameter with named choices.
     #[must_use]
     pub const fn switch(key: &'static str, label: &'static str) -> Self {
         Self { key, label, min: 0, max: 1, step: 1 }

@@ -9,9 +9,9 @@ pub struct Wire {
     pub from: usize,
     /// The end that answers them.
     pub to: usize,
-    /// The hue of the operation that uses it.
+    /// The hue of the operation that uses the link.
     pub hue: Option<u32>,
-    /// Drawn thick, for heavy traffic.
+    /// Whether the link carries heavy traffic, which is drawn thick.
     pub busy: bool,
     /// A switch on the link. Keep it throughout the run, because the layout reserves room for it.
     pub gate: Option<Gate>,
@@ -34,7 +34,7 @@ pub struct Gate {
     pub title: String,
     /// The effect on calls, or a countdown, in at most 20 characters.
     pub text: String,
-    /// The latest call that it refused.
+    /// The latest call that the gate refused.
     pub bounce: Option<Bounce>,
 }
 
@@ -57,18 +57,18 @@ pub struct Bounce {
     pub label: String,
     /// The time of the refusal, in simulated µs.
     pub at_us: u64,
-    /// The length of its animation, in simulated µs.
+    /// The duration of the animation, in simulated µs.
     pub lasts_us: u64,
 }
 
 /// The text on a message. Its [`MessageShape`](crate::MessageShape) says whether it is a request, a reply or a refusal.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MessageLabel {
-    /// At most 18 characters.
+    /// The text, in at most 18 characters.
     pub text: String,
-    /// The place at the sender where its value comes from.
+    /// The slot at the sender that the message's value comes from.
     pub leaves: Option<Slot>,
-    /// The place at the receiver where its value goes.
+    /// The slot at the receiver that the value goes to.
     pub lands: Option<Slot>,
     /// Whether the message travels in its receiver's hue instead of its own.
     pub has_receiver_hue: bool,
@@ -97,9 +97,9 @@ impl MessageLabel {
 /// A place at a node that holds a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Slot {
-    /// A row of its card, counted from 0.
+    /// A row of the node's card, counted from 0.
     Row(usize),
-    /// A position in its log, if the log is drawn beside the card.
+    /// A position in the node's log, if the log is drawn beside the card.
     Cell(u64),
     /// An item on the board, usually of the part that the node owns.
     Board(super::Place),

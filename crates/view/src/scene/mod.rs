@@ -75,7 +75,7 @@ pub struct Scene {
     pub key_moment: bool,
 }
 
-/// The arrangement of a scene's tiers. A narrow or low window may turn it by a quarter.
+/// The arrangement of a scene's tiers. A narrow or low window may rotate it by 90 degrees.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Flow {
     /// Tiers are columns, and requests go from left to right.
@@ -108,7 +108,7 @@ pub struct Callout {
     pub title: String,
     /// The consequence, in at most 90 characters.
     pub text: String,
-    /// The part that it points at.
+    /// The part that the callout points at.
     pub target: Target,
 }
 
@@ -139,6 +139,7 @@ impl Scene {
     /// node without a card gets an empty one in the last tier.
     pub fn renumber(&mut self, ids: &[usize]) {
         let update = |node: &mut usize| ids.binary_search(node).map(|position| *node = position).is_ok();
+
         self.cards.retain_mut(|card| update(&mut card.node));
         self.wires.retain_mut(|wire| update(&mut wire.from) && update(&mut wire.to));
         self.shelves.retain_mut(|shelf| update(&mut shelf.owner));
@@ -148,21 +149,24 @@ impl Scene {
         for part in &mut self.board {
             part.retain_nodes(&update);
         }
-        for component in self.architecture.iter_mut().flat_map(|it| &mut it.components) {
+        for component in self.architecture.iter_mut().flat_map(|architecture| &mut architecture.components) {
             component.nodes.retain_mut(update);
         }
         for group in &mut self.groups {
             group.members.retain_mut(update);
         }
+
         // A removed voter still counts toward the total, but is on no side.
         for voter in self.quorum.iter_mut().flat_map(|quorum| &mut quorum.voters) {
             *voter = ids.binary_search(voter).unwrap_or(usize::MAX);
         }
+
         self.callout.take_if(|callout| match &mut callout.target {
             Target::Node(node) | Target::Shelf(node) => !update(node),
             Target::Link(a, b) => !(update(a) && update(b)),
             Target::Board(_) => false,
         });
+
         if self.cards.len() < ids.len() {
             let last_tier = self.cards.iter().map(|card| card.tier).max().unwrap_or(0);
             for node in 0..ids.len() {
@@ -176,7 +180,10 @@ impl Scene {
     /// Returns a node's card.
     #[must_use]
     pub fn card(&self, node: usize) -> Option<&Card> {
-        self.cards.get(node).filter(|card| card.node == node).or_else(|| self.cards.iter().find(|it| it.node == node))
+        self.cards
+            .get(node)
+            .filter(|card| card.node == node)
+            .or_else(|| self.cards.iter().find(|card| card.node == node))
     }
 
     /// Returns the wire between two nodes, in either direction.
@@ -200,7 +207,9 @@ mod tests {
             callout: Some(Callout::new(Target::Link(0, 1), "Cut", "")),
             ..Scene::default()
         };
+
         scene.renumber(&[0, 2, 5]);
+
         assert_eq!(scene.cards, [Card::new(0, 0), Card::new(1, 1), Card::new(2, 1).role("spare")]);
         assert_eq!(scene.wires, [Wire::new(0, 1)]);
         assert_eq!(scene.groups[0].members, [1]);

@@ -25,55 +25,55 @@ pub struct Overlay {
 pub struct Peer {
     /// The node.
     pub node: usize,
-    /// Its place on the circle, which is also its label.
+    /// The node's position on the circle, which is also its label.
     pub position: u32,
-    /// The node that it takes for the next one.
+    /// The position of the node's successor, as far as the node knows.
     pub successor: Option<u32>,
-    /// Its routing table, from the shortest reach to the longest.
+    /// The routing table, from the shortest offset to the longest.
     pub table: Vec<Shortcut>,
 }
 
 /// An entry of a routing table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Shortcut {
-    /// The distance that it aims for.
+    /// The clockwise distance that the entry aims for.
     pub offset: u32,
-    /// The node that it points to, if any.
+    /// The node that the entry points to, if any.
     pub target: Option<u32>,
 }
 
-/// The way of a lookup so far.
+/// The route of a lookup so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Route {
     /// The position that is looked up.
     pub key: u32,
-    /// The node that started it, and those that it was sent to.
+    /// The node that started the lookup, followed by those that it was sent to.
     pub path: Vec<u32>,
-    /// The answer.
+    /// The key's owner, once the lookup has an answer.
     pub owner: Option<u32>,
 }
 
 impl Overlay {
-    /// The peer at a position.
+    /// Returns the peer at a position.
     #[must_use]
     pub fn peer_at(&self, position: u32) -> Option<&Peer> {
         self.peers.iter().find(|peer| peer.position == position)
     }
 
-    /// The peer of the selected node, or else the one in focus.
+    /// Returns the peer of the selected node, or else the one in focus.
     #[must_use]
     pub fn focused(&self, selected: Option<usize>) -> Option<&Peer> {
         self.peers.iter().find(|peer| Some(peer.node) == selected).or_else(|| self.peer_at(self.focus?))
     }
 
-    /// A node's routing table in words, unless it is empty.
+    /// Describes a node's routing table, unless it is empty.
     pub(super) fn spoken_table(&self, node: usize) -> Option<String> {
         let table = &self.peers.iter().find(|peer| peer.node == node)?.table;
         let targets: Vec<String> = table.iter().filter_map(|entry| Some(entry.target?.to_string())).collect();
         (!targets.is_empty()).then(|| format!("{}: {}", self.table_title, targets.join(" ")))
     }
 
-    /// The circle and the route in words.
+    /// Describes the circle and the route.
     #[must_use]
     pub fn spoken(&self) -> String {
         let mut text = format!("A circle of {} identifiers.", self.size);

@@ -16,7 +16,7 @@ pub struct Quorum {
 }
 
 impl Quorum {
-    /// A quorum of more than half of the voters.
+    /// Creates a quorum of more than half of the voters.
     #[must_use]
     pub const fn majority(voters: Vec<usize>, with: &'static str, without: &'static str) -> Self {
         Self { needed: voters.len() / 2 + 1, voters, with, without }

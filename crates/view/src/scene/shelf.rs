@@ -5,7 +5,7 @@ use serde::Serialize;
 /// A row of cells that belongs to a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Shelf {
-    /// The node. It can have one shelf.
+    /// The node. Each node can have one shelf.
     pub owner: usize,
     /// A log or a queue.
     pub kind: ShelfKind,
@@ -38,19 +38,19 @@ impl Shelf {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ShelfKind {
-    /// It grows to the right, and its newest cells stay in view.
+    /// A log grows to the right, and its newest cells stay in view.
     #[default]
     Log,
-    /// It stands in front of its node, with the oldest item nearest. Its cells have no text.
+    /// A queue is drawn in front of its node, with the oldest item nearest. Its cells have no text.
     Queue,
 }
 
 /// An entry of a log or an item in a queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Cell {
-    /// At most four characters, or five in a mesh.
+    /// The text, in at most four characters, or five in a mesh.
     pub text: String,
-    /// The hue of its term, author or key.
+    /// The hue of the entry's term, author or key.
     pub hue: Option<u32>,
     /// The emphasis.
     pub state: CellState,
@@ -60,28 +60,28 @@ pub struct Cell {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum CellState {
-    /// None.
+    /// No emphasis.
     #[default]
     Plain,
     /// Not committed yet: dashed.
     Pending,
-    /// It may be lost: red, with a warning sign.
+    /// At risk of being lost: red, with a warning sign.
     AtRisk,
-    /// It has been lost: red and struck out.
+    /// Lost: red and struck out.
     Lost,
-    /// It is complete or correct: green, with a check mark if it has no text.
+    /// Complete or correct: green, with a check mark if the cell has no text.
     Done,
-    /// It is being worked on: a bold outline.
+    /// In progress: a bold outline.
     Active,
-    /// It is blocked, or waits for its turn: amber.
+    /// Blocked, or waiting for its turn: amber.
     Waiting,
-    /// It is missing or unused: a faint outline.
+    /// Missing or unused: a faint outline.
     Hollow,
-    /// It is out on a lease: dashed. In a [`Strip`](super::Strip) it has a bar that runs down.
+    /// Leased: dashed. In a [`Strip`](super::Strip), the cell has a bar that runs down.
     Leased {
         /// The start of the lease, in simulated µs.
         from_us: u64,
-        /// Its end.
+        /// The end of the lease.
         until_us: u64,
     },
 }
@@ -103,10 +103,10 @@ impl Cell {
 /// A named position between two cells of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Cursor {
-    /// At most 18 characters.
+    /// The label, in at most 18 characters.
     pub label: &'static str,
-    /// The position of the first cell after it.
+    /// The position of the first cell after the cursor.
     pub before: u64,
-    /// The hue of its owner.
+    /// The hue of the cursor's owner.
     pub hue: Option<u32>,
 }

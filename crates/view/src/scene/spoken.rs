@@ -7,9 +7,12 @@ impl Scene {
     #[must_use]
     pub fn spoken_node(&self, node: usize) -> Vec<String> {
         let Some(card) = self.card(node) else { return Vec::new() };
+
         // The node's own description already says that it is down or paused.
-        let status = card.status.iter().filter(|it| !matches!(it.kind, StatusKind::Crashed | StatusKind::Paused));
+        let status =
+            card.status.iter().filter(|status| !matches!(status.kind, StatusKind::Crashed | StatusKind::Paused));
         let mut parts: Vec<String> = status.map(|status| status.text.clone()).collect();
+
         if let Some(token) = &card.token {
             let kind = match token.kind {
                 TokenKind::Lock => "lock",
@@ -18,6 +21,7 @@ impl Scene {
             };
             parts.push(format!("{} {kind}: {}", if token.valid { "holds a" } else { "invalid" }, token.label));
         }
+
         for row in card.rows.iter().filter(|row| !row.value.is_empty()) {
             let mark = match row.mark {
                 Mark::Stale => " (stale)",
@@ -27,12 +31,14 @@ impl Scene {
             let colon = if row.label.is_empty() { "" } else { ": " };
             parts.push(format!("{}{colon}{}{mark}", row.label, row.value));
         }
+
         parts.extend(self.overlay.as_ref().and_then(|overlay| overlay.spoken_table(node)));
         parts.extend(card.tally.iter().map(|tally| tally.text.clone()));
         if let Some(outcomes) = card.outcomes.as_ref().filter(|outcomes| !outcomes.is_empty()) {
             let words: Vec<&str> = outcomes.iter().map(|outcome| outcome.spoken()).collect();
             parts.push(format!("latest calls: {}", words.join(" ")));
         }
+
         parts.extend(self.shelves.iter().filter(|shelf| shelf.owner == node).map(Shelf::spoken));
         let groups = self.groups.iter().filter(|group| group.members.contains(&node));
         parts.extend(groups.map(|group| format!("in {}", group.label)));
@@ -42,7 +48,8 @@ impl Scene {
     /// Describes the parts that belong to no node: the callout, headlines, gates, calls and board.
     #[must_use]
     pub fn spoken(&self) -> Vec<String> {
-        let mut parts: Vec<String> = self.callout.iter().map(|it| format!("{} {}", it.title, it.text)).collect();
+        let mut parts: Vec<String> =
+            self.callout.iter().map(|callout| format!("{} {}", callout.title, callout.text)).collect();
         parts.extend(self.headlines.iter().map(|headline| format!("{}: {}", headline.label, headline.value)));
         let gates = self.wires.iter().filter_map(|wire| wire.gate.as_ref());
         parts.extend(gates.map(|gate| format!("{}: {}", gate.title, gate.text)));
@@ -70,6 +77,7 @@ impl Shelf {
         if self.kind == ShelfKind::Queue {
             return format!("{} waiting", self.cells.len() as u64 + self.more);
         }
+
         let mut text = format!("{}:", self.label);
         for (position, cell) in (self.first..).zip(&self.cells) {
             text += &format!(" {}{}", cell.text, cell.state.spoken());
@@ -77,6 +85,7 @@ impl Shelf {
                 text += &format!(" ({} up to here)", cursor.label);
             }
         }
+
         if self.cells.is_empty() {
             text += " empty";
         }
@@ -88,7 +97,7 @@ impl Shelf {
 }
 
 impl CellState {
-    /// The state in words, to follow a cell's text.
+    /// Describes the state, as a suffix for the cell's text.
     pub(super) const fn spoken(self) -> &'static str {
         match self {
             Self::Plain => "",
@@ -128,6 +137,7 @@ mod tests {
             groups: vec![Group { label: "Read quorum".into(), members: vec![0], ..Group::default() }],
             ..Scene::default()
         };
+
         let log = "Log: a (committed up to here) b (at risk)";
         assert_eq!(scene.spoken_node(0), ["Blocked", "Has: x=4 (stale)", log, "in Read quorum"]);
     }

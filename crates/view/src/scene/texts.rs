@@ -13,18 +13,21 @@ impl Scene {
                 edit(&mut token.label);
             }
         }
+
         for gate in self.wires.iter_mut().filter_map(|wire| wire.gate.as_mut()) {
             edit(&mut gate.text);
         }
         for group in &mut self.groups {
             edit(&mut group.label);
         }
+
         for shelf in &mut self.shelves {
             edit_cells(&mut shelf.cells, edit);
         }
         for part in &mut self.board {
             edit_part(part, edit);
         }
+
         if let Some(callout) = &mut self.callout {
             edit(&mut callout.title);
             edit(&mut callout.text);
@@ -58,6 +61,7 @@ fn edit_part(part: &mut BoardPart, edit: Edit<'_>) {
         edit(button.text.to_mut());
         edit(&mut button.press.label);
     }
+
     let edit_label = |label: &mut String, chars: &mut usize| {
         let before = label.len();
         edit(label);
@@ -65,6 +69,7 @@ fn edit_part(part: &mut BoardPart, edit: Edit<'_>) {
             *chars = label.chars().count().max(*chars);
         }
     };
+
     match &mut part.content {
         Content::Listing(listing) => edit_state(&mut listing.rows, &mut listing.status, edit),
         Content::Strips(strips) => {

@@ -27,7 +27,7 @@ pub struct Pool {
 }
 
 impl Work {
-    /// In words: "3 waiting, 2 of 4 workers busy".
+    /// Describes the work for a screen reader: "3 waiting, 2 of 4 workers busy".
     #[must_use]
     pub fn spoken(&self) -> String {
         let several = self.pools.len() > 1;
@@ -41,7 +41,8 @@ impl Work {
 
 impl Pool {
     fn spoken(&self) -> String {
-        let (waiting, running) = (self.waiting, self.running);
+        let Self { waiting, running, .. } = *self;
+
         let queued = match self.room {
             // Without a queue, a job starts at once or is rejected.
             _ if self.workers.is_none() => None,
@@ -55,6 +56,7 @@ impl Pool {
             Some(workers) => Some(format!("{running} of {workers} workers busy")),
             None => Some(format!("{running} in progress")),
         };
+
         queued.into_iter().chain(busy).collect::<Vec<_>>().join(", ")
     }
 }

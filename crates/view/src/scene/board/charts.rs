@@ -23,7 +23,7 @@ pub struct Lanes {
 pub struct Lane {
     /// The name on the left.
     pub label: String,
-    /// Its spans, in time order.
+    /// The spans, in time order.
     pub spans: Vec<Span>,
 }
 
@@ -32,15 +32,15 @@ pub struct Lane {
 pub struct Span {
     /// The start.
     pub from: u64,
-    /// The end. That of a running span may be in the future, or `u64::MAX`.
+    /// The end. For a running span, it may be in the future, or `u64::MAX`.
     pub until: u64,
     /// The text, shown if it fits.
     pub text: String,
-    /// The hue of its task or thread.
+    /// The hue of the span's task or thread.
     pub hue: Option<u32>,
     /// The style.
     pub state: SpanState,
-    /// Whether it is drawn only up to the current time, so that it grows between steps.
+    /// Whether the span is drawn only up to the current time, so that it grows between steps.
     pub running: bool,
 }
 
@@ -68,9 +68,9 @@ pub enum SpanState {
 pub struct Marker {
     /// The time.
     pub at: u64,
-    /// At most 18 characters.
+    /// The label, in at most 18 characters.
     pub label: String,
-    /// The times that the user can drag it to.
+    /// The range in which the user can drag the marker.
     pub drag: Option<Drag>,
 }
 
@@ -96,7 +96,7 @@ pub struct Ranges {
 pub struct BarRow {
     /// The name on the left.
     pub label: String,
-    /// Its key ranges, which do not overlap.
+    /// The key ranges, which do not overlap.
     pub bars: Vec<Bar>,
     /// Single keys with their positions, drawn over the bars. One that would cover another is drawn as a tick.
     pub keys: Vec<(crate::scene::Cell, u32)>,
@@ -113,26 +113,26 @@ pub struct Bar {
     pub high: (String, u32),
     /// The text in the middle.
     pub text: String,
-    /// The hue of its owner.
+    /// The hue of the range's owner.
     pub hue: Option<u32>,
     /// The emphasis.
     pub state: CellState,
-    /// The node that serves it.
+    /// The node that serves the range.
     pub tie: Option<Tie>,
-    /// The positions that the user can drag its high end to.
+    /// The positions that the user can drag the high end to.
     pub drag: Option<Drag>,
 }
 
 /// A column of a histogram.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Column {
-    /// The text below it.
+    /// The text below the column.
     pub label: String,
-    /// Its height.
+    /// The height.
     pub count: u64,
     /// Whether this outcome is right or wrong.
     pub verdict: Verdict,
-    /// The effect of pressing it.
+    /// The effect of pressing the column.
     pub press: Option<Press>,
 }
 
@@ -156,7 +156,7 @@ pub struct Series {
     pub label: &'static str,
     /// The points, from the left.
     pub points: Vec<(u64, u64)>,
-    /// Whether they are measurements, drawn as dots. Otherwise they are joined by a line.
+    /// Whether the points are measurements, drawn as dots. Otherwise they are joined by a line.
     pub measured: bool,
     /// The hue.
     pub hue: Option<u32>,

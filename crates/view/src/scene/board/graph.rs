@@ -8,7 +8,7 @@ use crate::scene::CellState;
 /// Tiles joined by arrows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Graph {
-    /// The places that tiles can take. Fixed.
+    /// The positions that tiles can take. Fixed.
     #[serde(skip)]
     pub arrangement: Arrangement,
     /// The characters to reserve for a line of a large tile. With 0, all tiles are dots. Fixed.
@@ -20,7 +20,7 @@ pub struct Graph {
     pub arrows: Vec<Arrow>,
 }
 
-/// The places of a [`Graph`]'s tiles.
+/// The layout of a [`Graph`]'s tiles.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Arrangement {
     /// Clockwise around a table, in order from the top.
@@ -32,7 +32,7 @@ pub enum Arrangement {
         columns: u32,
         /// The number of rows.
         rows: u32,
-        /// The number of columns that a large tile is wide. With 2, a tile can be centered above two others.
+        /// The width of a large tile, in columns. With 2, a tile can be centered above two others.
         tile_columns: u32,
     },
 }
@@ -40,10 +40,10 @@ pub enum Arrangement {
 /// A box in a [`Graph`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Tile {
-    /// Its first column and its row in a grid.
+    /// The tile's first column and its row in a grid.
     #[serde(skip)]
     pub at: (u32, u32),
-    /// Whether it is an item, such as a fork or a slot, with only a title of up to four characters.
+    /// Whether the tile is an item, such as a fork or a slot, with only a title of up to four characters.
     #[serde(skip)]
     pub small: bool,
     /// The first line.
@@ -54,21 +54,21 @@ pub struct Tile {
     pub hue: Option<u32>,
     /// The emphasis.
     pub state: CellState,
-    /// The tile that holds it. It is drawn touching that one.
+    /// The tile that holds this one. The two are drawn touching.
     pub held_by: Option<usize>,
-    /// The effect of pressing it.
+    /// The effect of pressing the tile.
     pub press: Option<Press>,
-    /// Buttons in place of its second line.
+    /// Buttons in place of the second line.
     pub buttons: Vec<Button>,
 }
 
 /// An arrow between two tiles.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Arrow {
-    /// The index of the tile at its tail.
+    /// The index of the tile at the tail.
     pub from: usize,
-    /// The index of the tile at its head.
+    /// The index of the tile at the head.
     pub to: usize,
-    /// `Active` is bold, `Waiting` dashed, `AtRisk` and `Lost` red, and `Hollow` faint and without a head.
+    /// The style: `Active` is bold, `Waiting` dashed, `AtRisk` and `Lost` red, and `Hollow` faint and without a head.
     pub state: CellState,
 }

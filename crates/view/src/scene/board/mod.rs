@@ -1,7 +1,7 @@
 //! The board: pictures of the data and work inside machines.
 //!
-//! In a lab with one node, the board fills the stage. In a cluster, a part hangs below the card of its owner, or stands
-//! below all nodes if it has none. The fields that say they are *fixed* decide a part's size, so keep them the same
+//! In a lab with one node, the board fills the stage. In a cluster, a part hangs below the card of its owner, or below
+//! all nodes if it has no owner. The fields that are documented as *fixed* decide a part's size, so keep them the same
 //! throughout a run.
 
 mod charts;
@@ -26,9 +26,9 @@ use super::{Row, Status};
 pub struct BoardPart {
     /// The heading. Whether it is empty is fixed.
     pub title: String,
-    /// The node that it hangs from. A node can own one part. Fixed.
+    /// The node that the part hangs from. A node can own one part. Fixed.
     pub owner: Option<usize>,
-    /// Whether it starts a new row even if there is room beside the part before it. Fixed.
+    /// Whether the part starts a new row even if there is room beside the previous one. Fixed.
     #[serde(skip)]
     pub starts_row: bool,
     /// The buttons at the right end of the heading. Whether there are any is fixed.
@@ -82,7 +82,7 @@ impl BoardPart {
     }
 }
 
-/// The picture of a [`BoardPart`]. Each kind says what the row and column of a [`Place`] mean in it.
+/// The picture of a [`BoardPart`]. Each variant documents the meaning of a [`Place`]'s row and column.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Content {
@@ -145,18 +145,18 @@ pub struct Move {
     pub from: Place,
     /// The end.
     pub to: Place,
-    /// At most 18 characters.
+    /// The text, in at most 18 characters.
     pub text: String,
     /// The hue of the value.
     pub hue: Option<u32>,
     /// The time of the hand-over, in simulated µs.
     pub at_us: u64,
-    /// The length of the animation, in simulated µs.
+    /// The duration of the animation, in simulated µs.
     pub lasts_us: u64,
 }
 
 impl Move {
-    /// The share of the way that it has covered, or `None` if it is not under way.
+    /// Returns the fraction of its path that the value has covered, or `None` if it is not moving.
     #[must_use]
     pub fn progress(&self, time_us: f64) -> Option<f64> {
         let share = (time_us - self.at_us as f64) / self.lasts_us.max(1) as f64;
@@ -164,14 +164,14 @@ impl Move {
     }
 }
 
-/// Something that the user can press. The lab's scene model turns its id into commands.
+/// A target that the user can press. The lab's scene model turns its id into commands.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Press {
-    /// Unique among the scene's presses and drags, and the same from frame to frame.
+    /// The id, which is unique among the scene's presses and drags, and the same from frame to frame.
     pub id: u32,
     /// The accessible name and tooltip: "Step thread A".
     pub label: String,
-    /// False while it would have no effect.
+    /// False while pressing would have no effect.
     pub enabled: bool,
 }
 
@@ -182,7 +182,7 @@ impl Press {
         Self { id, label: label.into(), enabled: true }
     }
 
-    /// Enables it only if `enabled` holds.
+    /// Enables the press only if `enabled` holds.
     #[must_use]
     pub fn enabled_if(self, enabled: bool) -> Self {
         Self { enabled, ..self }
@@ -192,9 +192,9 @@ impl Press {
 /// A small button.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Button {
-    /// Its text: "Step", "+".
+    /// The text: "Step", "+".
     pub text: Cow<'static, str>,
-    /// Its effect.
+    /// The effect of pressing the button.
     pub press: Press,
 }
 
@@ -209,7 +209,7 @@ impl Button {
 /// The range in which the user can drag a cursor, marker or boundary, in the unit of its position.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Drag {
-    /// Unique among the scene's presses and drags, and the same from frame to frame.
+    /// The id, which is unique among the scene's presses and drags, and the same from frame to frame.
     pub id: u32,
     /// The accessible name and tooltip: "Offset of billing in partition 0".
     pub label: String,
@@ -227,7 +227,7 @@ pub struct Drag {
 pub struct Tie {
     /// The node.
     pub node: usize,
-    /// The hue of its group.
+    /// The hue of the node's group.
     pub hue: Option<u32>,
 }
 

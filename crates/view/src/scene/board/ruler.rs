@@ -20,9 +20,9 @@ pub struct Ruler {
 pub struct RulerRow {
     /// The owner, in at most 11 characters.
     pub label: String,
-    /// The lead over true time, in µs, or `None` while the clock is not running.
+    /// The offset from true time, in µs, or `None` while the clock is not running.
     pub error_us: Option<i64>,
-    /// That error in at most 8 characters.
+    /// The offset as text, in at most 8 characters.
     pub text: String,
     /// Whether the error is large enough to count as a fault.
     pub is_wrong: bool,

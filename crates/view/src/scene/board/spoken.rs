@@ -18,13 +18,16 @@ impl BoardPart {
                 let probe = ranges.probe.iter().map(|(label, _)| label.clone());
                 probe.chain(ranges.rows.iter().map(BarRow::spoken)).collect()
             }
-            Content::Histogram(columns) => columns.iter().map(|it| format!("{}: {}", it.label, it.count)).collect(),
+            Content::Histogram(columns) => {
+                columns.iter().map(|column| format!("{}: {}", column.label, column.count)).collect()
+            }
             Content::Curve(Curve { current, .. }) => current.iter().map(|(_, label)| label.clone()).collect(),
             Content::Graph(graph) => graph.spoken(),
             Content::Ruler(ruler) => {
-                ruler.rows.iter().map(|it| format!("{}: {} {}", it.label, it.text, it.note)).collect()
+                ruler.rows.iter().map(|row| format!("{}: {} {}", row.label, row.text, row.note)).collect()
             }
         };
+
         format!("{}{}{}", self.title, if self.title.is_empty() { "" } else { ": " }, items.join("; "))
     }
 }
@@ -44,6 +47,7 @@ impl Strip {
         let mut text = format!("{}:", self.label);
         let unread = self.cells.len().saturating_sub(ITEMS_MAX);
         let (skipped, more) = if self.follow.is_some() { (unread, self.more) } else { (0, self.more + unread as u64) };
+
         for (column, cell) in self.cells.iter().enumerate().skip(skipped).take(ITEMS_MAX) {
             let heading = strips.headings.get(column).map_or(String::new(), |heading| format!(" {heading}"));
             text += &format!("{heading} {}{}", cell.text, cell.state.spoken());
@@ -54,6 +58,7 @@ impl Strip {
         if more > 0 {
             text += &format!(" and {more} more");
         }
+
         for cursor in &self.cursors {
             text += &format!(", {} at {}", cursor.label, cursor.before);
         }

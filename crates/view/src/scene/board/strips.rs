@@ -44,25 +44,27 @@ pub struct Strip {
     pub capacity: Option<usize>,
     /// Up to four named positions. The most that any row has is fixed.
     pub cursors: Vec<StripCursor>,
-    /// The positions from one up to another are hatched: the messages that a crash would redeliver, say.
+    /// A range of positions that is hatched, such as the messages that a crash would redeliver.
     pub hatched: Option<(u64, u64)>,
     /// The text on the right.
     pub note: Option<(Verdict, String)>,
-    /// The nodes that read it.
+    /// The nodes that read this row.
     pub ties: Vec<Tie>,
 }
 
 /// A named position between two cells. Even cursors have their flags below the cells, and odd ones above.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct StripCursor {
-    /// At most 18 characters. Where there is no room for flags, the heading explains the first row's cursors.
+    /// The label, in at most 18 characters. If there is no room for flags, the heading explains the first row's
+    /// cursors.
     pub label: String,
-    /// The position of the first cell after it. A cursor that is out of view stays at the edge and says how far away it is.
+    /// The position of the first cell after the cursor. A cursor that is out of view stays at the edge and shows its
+    /// distance.
     pub before: u64,
-    /// The hue of its owner.
+    /// The hue of the cursor's owner.
     pub hue: Option<u32>,
-    /// Whether its flag is filled, to tell it from another with the same hue.
+    /// Whether the flag is filled, to distinguish it from another with the same hue.
     pub filled: bool,
-    /// The positions that the user can drag it to.
+    /// The positions that the user can drag the cursor to.
     pub drag: Option<Drag>,
 }
