@@ -5,6 +5,7 @@
 
 mod common;
 mod reliable;
+mod stamp;
 
 pub mod clocks;
 

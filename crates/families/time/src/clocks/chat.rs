@@ -5,9 +5,10 @@ use std::hash::{Hash, Hasher};
 
 use sim::{Fx, NodeId};
 
-use super::{EventId, EventKind, Msg, Note, Process, Stamp, Timer};
+use super::{EventKind, Msg, Note, Process, Timer};
+use crate::stamp::{EventId, Stamp};
 
-/// The questions that have a reply of their own.
+/// Stock questions and their replies. Any other question gets “Sure”.
 pub const SMALL_TALK: [(&str, &str); 5] = [
     ("Lunch?", "Yes, at noon"),
     ("Coffee?", "Yes, please"),
@@ -17,22 +18,25 @@ pub const SMALL_TALK: [(&str, &str); 5] = [
 ];
 /// The start of the opening chat. It is late enough that a slow clock does not read less than zero.
 pub const START_US: u64 = 300_000;
+/// The time that it takes to type a reply.
 const TYPING_US: u64 = 30_000;
-/// Further questions get no reply.
+/// The limit on pending replies. Further questions get no reply.
 const DRAFTS_MAX: usize = 8;
 
 /// The replies to send, each with its question.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Drafts(VecDeque<(Stamp, &'static str)>);
 
-/// It adds nothing to the digest of a run without a chat.
+/// The length is not hashed, so an empty queue adds nothing to the digest of a run without a chat.
 impl Hash for Drafts {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.0.iter().for_each(|draft| draft.hash(state));
+        for draft in &self.0 {
+            draft.hash(state);
+        }
     }
 }
 
-/// The time and text of a person's opening line to Bob.
+/// Returns the time and text of a person's opening line to Bob.
 const fn greeting(node: NodeId) -> Option<(u64, &'static str)> {
     match node.0 {
         0 => Some((START_US, SMALL_TALK[0].0)),
@@ -42,6 +46,7 @@ const fn greeting(node: NodeId) -> Option<(u64, &'static str)> {
 }
 
 impl Process {
+    /// Schedules this person's opening line, if the run starts with a chat.
     pub(super) fn schedule_greeting(fx: &mut Fx<'_, Self>) {
         if let Some((at_us, _)) = greeting(fx.me())
             && fx.config().chat
@@ -51,12 +56,14 @@ impl Process {
         }
     }
 
+    /// Sends this person's opening line.
     pub(super) fn greet(&mut self, fx: &mut Fx<'_, Self>) {
         if let Some((_, text)) = greeting(fx.me()) {
             self.say(NodeId(1), text.to_owned(), None, fx);
         }
     }
 
+    /// Sends a chat line. A reply passes the timestamps of its `question`.
     pub(super) fn say(
         &mut self,
         peer: NodeId,
@@ -64,7 +71,7 @@ impl Process {
         question: Option<Stamp>,
         fx: &mut Fx<'_, Self>,
     ) -> EventId {
-        let stamp = self.record_event(EventKind::Sent(peer), None, fx);
+        let stamp = self.record_event(EventKind::Sent(peer), fx);
         let event = stamp.event;
         fx.note(Note::Chatted { text: text.clone(), question: question.clone() });
         fx.send(peer, Msg::Chat { stamp, text, question });
@@ -76,6 +83,7 @@ impl Process {
         if !text.ends_with('?') || self.drafts.0.len() == DRAFTS_MAX {
             return;
         }
+
         if self.drafts.0.is_empty() {
             fx.set_timer(Timer::Reply, TYPING_US);
         }
@@ -83,9 +91,10 @@ impl Process {
         self.drafts.0.push_back((question, reply));
     }
 
+    /// Sends the oldest pending reply, and starts to type the next one.
     pub(super) fn send_reply(&mut self, fx: &mut Fx<'_, Self>) {
         if let Some((question, text)) = self.drafts.0.pop_front() {
-            self.say(question.event.machine().0, text.to_owned(), Some(question), fx);
+            self.say(question.event.machine(), text.to_owned(), Some(question), fx);
         }
         if !self.drafts.0.is_empty() {
             fx.set_timer(Timer::Reply, TYPING_US);

@@ -7,10 +7,11 @@ use lab::pace::Pace;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 
-use crate::clocks::{Bugs, ClocksMetrics, ClocksOracle, Config, Msg, Op, Process, chat, since_start_us};
+use crate::clocks::{Bugs, ClocksMetrics, ClocksOracle, Config, Msg, Op, Process, chat};
 use crate::common::{ALL_CLOCKS, People};
+use crate::stamp::{WALL_AT_START_US, since_start_us};
 use scene::ClocksScene;
-use words::{event_name, process_name, vector};
+use words::{event_name, process_name, vector_json};
 
 const N2: NodeId = NodeId(1);
 
@@ -24,7 +25,7 @@ pub static ENTRY: Entry = Entry::of::<ClocksLab>(&INFO);
 
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
-/// The lab.
+/// The lab's description, settings and guide.
 pub(super) static INFO: LabInfo = LabInfo {
     id: "clocks",
     title: "Logical clocks",
@@ -122,7 +123,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     lenses: lab::lenses![LensKind::Comparison],
     opening_lenses: &[LensKind::Comparison, LensKind::Checks],
     revision: 3,
-    wall_at_start_us: super::WALL_AT_START_US,
+    wall_at_start_us: WALL_AT_START_US,
     ..LabInfo::BASE
 };
 
@@ -134,13 +135,14 @@ const CHAOS_US: u64 = 4_000_000;
 const CALM_US: u64 = 1_000_000;
 
 /// The random requests of a sweep.
-const EVENTS: PlannedOps<Op> = PlannedOps {
+const SWEEP_REQUESTS: PlannedOps<Op> = PlannedOps {
     interval_us: 150_000,
     until_us: CHAOS_US,
     swarm: true,
     next: |stream, nodes| {
         let pick = |bits: u64| NodeId((bits % u64::from(nodes.max(1))) as u32);
-        let (node, peer) = (pick(stream.range(0, 1_000_000)), pick(stream.range(0, 1_000_000)));
+        let node = pick(stream.range(0, 1_000_000));
+        let peer = pick(stream.range(0, 1_000_000));
         let op = if node == peer { Op::Local } else { Op::Send(peer) };
         Some(Command::Request { node, op })
     },
@@ -167,7 +169,7 @@ impl Lab for ClocksLab {
                 offset_us_max: 50_000,
                 ..FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, CALM_US)
             },
-            planned_ops: vec![EVENTS],
+            planned_ops: vec![SWEEP_REQUESTS],
             ..Setup::new(check::Names::servers(nodes), config, oracle, layout::circle(nodes as usize))
         }
     }
@@ -177,26 +179,29 @@ impl Lab for ClocksLab {
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
-        match msg {
-            Msg::Question { stamp } | Msg::OneWay { stamp, .. } | Msg::Chat { stamp, .. } => {
-                (MessageShape::Triangle, Some(stamp.event.machine().0.0 % shapes::HUES))
-            }
-            Msg::Answer { stamp, .. } => (MessageShape::Diamond, Some(stamp.event.machine().0.0 % shapes::HUES)),
-        }
+        let shape = match msg {
+            Msg::Question { .. } | Msg::OneWay { .. } | Msg::Chat { .. } => MessageShape::Triangle,
+            Msg::Answer { .. } => MessageShape::Diamond,
+        };
+        (shape, Some(msg.stamp().event.machine().0 % shapes::HUES))
     }
 
-    /// `process` (its name; `n1′` is another process on n1's machine), `events`, its clocks at its newest event:
-    /// `wall_us`, `lamport`, `vector` (by process), `hybrid` (`wall_us`, `count`); `newest`: the newest event of
-    /// another process that it has heard of; `conflicts`: how often it could not tell which was newer.
+    /// Returns a process's state as JSON.
+    ///
+    /// - `process`: its name. `n1′` is a restarted process on n1's machine.
+    /// - `events`: the number of its events.
+    /// - `wall_us`, `lamport`, `vector`, `hybrid`: the timestamps of its latest event.
+    /// - `newest`: the newest send event that it has received.
+    /// - `conflicts`: the number of messages that were concurrent with `newest`.
     fn detail(process: &Process, names: &Names) -> Value {
         let hybrid = process.hybrid.newest();
         let newest = process.newest.as_ref().map(|stamp| event_name(stamp.event, names));
         json!({
             "process": process_name(process.me, names),
-            "events": process.events,
+            "events": process.event_count,
             "wall_us": since_start_us(process.wall_us),
             "lamport": process.lamport.0,
-            "vector": vector(&process.vector, names),
+            "vector": vector_json(&process.vector, names),
             "hybrid": {"wall_us": since_start_us(hybrid.wall_us), "count": hybrid.count},
             "newest": newest,
             "conflicts": process.conflicts,
@@ -212,7 +217,7 @@ impl Lab for ClocksLab {
     }
 
     fn opening_us(world: &World<Process>) -> u64 {
-        if world.config().act_us > 0 || world.config().chat { OPENING_US } else { 0 }
+        if world.config().event_interval_us > 0 || world.config().chat { OPENING_US } else { 0 }
     }
 }
 

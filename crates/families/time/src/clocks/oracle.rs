@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
+use algorithms::clocks::{Order, VectorClock};
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict, span};
 use sim::{Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
-use super::{By, Config, EventId, EventKind, Msg, Note, Process, Stamp, WALL_AT_START_US};
-use algorithms::clocks::{Order, VectorClock};
+use super::{ComparedBy, Config, EventKind, Note, Process};
+use crate::stamp::{EventId, Stamp, WALL_AT_START_US, restart_suffix};
 
-/// a → b implies C(a) < C(b), for Lamport's clock and the hybrid one (Lamport 1978).
+/// a → b implies C(a) < C(b), for both the Lamport clock and the hybrid logical clock (Lamport 1978).
 pub const CLOCK_CONDITION: Property = Property::always(
     "clock-condition",
     "Clock condition",
@@ -22,8 +23,8 @@ pub const VECTOR_CHARACTERIZES: Property = Property::always(
     "Vector clocks match the happened-before relation exactly",
 );
 
-/// l is the largest wall reading of all events that happened before, its own counted; so physical ≤ l ≤ physical +
-/// maximum offset (Kulkarni et al. 2014).
+/// A hybrid timestamp's physical part l is the largest wall-clock reading in the event's causal history, including the
+/// event itself. So physical ≤ l ≤ physical + maximum offset (Kulkarni et al. 2014).
 pub const HYBRID_BOUNDS: Property = Property::always(
     "hybrid-bounds",
     "Bounded hybrid clock",
@@ -41,7 +42,7 @@ pub const EXACT_VERDICTS: Property = Property::always(
     "Comparisons tell before, after, equal and concurrent apart",
 );
 
-/// Two events that were compared were concurrent.
+/// A process compares two concurrent events.
 pub const CONCURRENT_SEEN: Property =
     Property::sometimes("concurrent-events", "Concurrent events", "A process compares two concurrent events");
 
@@ -49,7 +50,7 @@ pub const CONCURRENT_SEEN: Property =
 pub const WALL_REVERSED: Property =
     Property::sometimes("wall-clock-reversed", "Wall-clock reversal", "A wall clock shows an effect before its cause");
 
-/// A hybrid clock is ahead of its wall clock: it has heard of a later one.
+/// A hybrid clock is ahead of its wall clock, because it has received a later timestamp.
 pub const HYBRID_CARRIED: Property = Property::sometimes(
     "hybrid-carried",
     "Hybrid clock runs ahead",
@@ -73,14 +74,14 @@ const KEPT_MAX: usize = 256;
 
 /// The ground truth about an event.
 #[derive(Clone, Debug)]
-struct Known {
-    /// Counts events over all processes.
+struct TrueEvent {
+    /// The event's position among the events of all processes.
     serial: u64,
     step: u64,
     stamp: Stamp,
-    /// Its true causal history, including itself, as a count per process.
-    truth: VectorClock,
-    /// The largest wall clock of all those events, in µs.
+    /// The true causal history, including the event itself, as a count per process.
+    history: VectorClock,
+    /// The largest wall-clock reading in that history, in µs.
     wall_max_us: u64,
 }
 
@@ -99,33 +100,34 @@ pub struct ClocksMetrics {
     pub wall_clock_reversals: u64,
 }
 
-/// All oracles of the clocks.
+/// The oracle of the logical clocks lab.
 #[derive(Clone, Debug)]
 pub struct ClocksOracle {
     board: Board,
     offset_max_us: u64,
-    known: Map<EventId, Rc<Known>>,
-    newest: Map<NodeId, Rc<Known>>,
+    events: Map<EventId, Rc<TrueEvent>>,
+    /// The latest event of each process.
+    latest: Map<NodeId, Rc<TrueEvent>>,
     counts: ClocksMetrics,
-    unknown: u64,
-    /// Some wall clock was further off than a hybrid clock can rely on.
-    off: bool,
+    /// The number of checks that were skipped because an event had been forgotten.
+    unchecked: u64,
+    /// Whether a wall clock has been further off than the hybrid clock assumes.
+    offset_exceeded: bool,
 }
 
-fn name(event: EventId) -> String {
-    let (machine, again) = event.machine();
-    format!("event {} of n{}{}", event.number, machine.0 + 1, if again { "′" } else { "" })
+fn event_name(event: EventId) -> String {
+    format!("event {} of n{}{}", event.number, event.machine().0 + 1, restart_suffix(event.process))
 }
 
-/// A reason that blames the machine of `event`, and cites the events that it is measured against.
-fn blame(event: EventId, others: &[&Known], text: String) -> Reason {
+/// Builds a reason that blames the machine of `event`, and cites the events that it was compared with.
+fn blame(event: EventId, others: &[&TrueEvent], text: String) -> Reason {
     Reason::new(text)
-        .blames([event.machine().0])
-        .involves(others.iter().map(|other| other.stamp.event.machine().0))
+        .blames([event.machine()])
+        .involves(others.iter().map(|other| other.stamp.event.machine()))
         .cites(others.iter().map(|other| other.step))
 }
 
-/// An order as a phrase between two event names.
+/// Returns the phrase that stands between two event names.
 const fn relation(order: Order) -> &'static str {
     match order {
         Order::Before => "before",
@@ -136,110 +138,119 @@ const fn relation(order: Order) -> &'static str {
 }
 
 impl ClocksOracle {
-    /// The oracles for this configuration.
-    #[must_use]
+    /// Creates the oracle for a configuration.
     pub fn new(config: &Config) -> Self {
         Self {
             board: Board::new(&PROPERTIES, Names::servers(0)),
             offset_max_us: config.offset_max_us,
-            known: Map::new(),
-            newest: Map::new(),
+            events: Map::new(),
+            latest: Map::new(),
             counts: ClocksMetrics::default(),
-            unknown: 0,
-            off: false,
+            unchecked: 0,
+            offset_exceeded: false,
         }
     }
 
-    /// The metrics so far.
-    #[must_use]
+    /// Returns the metrics so far.
     pub const fn metrics(&self) -> ClocksMetrics {
         self.counts
     }
 
-    /// The true causal order of two events, if both are still known.
-    #[must_use]
+    /// Returns the true causal order of two events, if both are still known.
     pub fn order(&self, first: EventId, second: EventId) -> Option<Order> {
-        Some(self.known.get(&first)?.truth.compare(&self.known.get(&second)?.truth))
+        Some(self.events.get(&first)?.history.compare(&self.events.get(&second)?.history))
     }
 
-    fn happened(&mut self, at: At, stamp: &Stamp, kind: EventKind) {
+    /// Works out an event's true causal history, and checks its timestamps against that.
+    fn on_event(&mut self, at: At, stamp: &Stamp, kind: EventKind) {
         self.counts.events += 1;
-        let me = stamp.event.process;
-        let previous = self.newest.get(&me).cloned();
-        let source = match kind {
+        let process = stamp.event.process;
+
+        // An event has at most two direct causes: the previous event of its process, and the send that it receives.
+        let previous = self.latest.get(&process).cloned();
+        let send = match kind {
             EventKind::Received(sent) => {
                 self.counts.messages_received += 1;
-                let source = self.known.get(&sent).cloned();
-                self.unknown += u64::from(source.is_none());
-                source
+                self.events.get(&sent).cloned()
             }
             EventKind::Local | EventKind::Sent(_) => None,
         };
-        let mut truth = previous.as_ref().map_or(VectorClock::EMPTY, |known| known.truth.clone());
-        if let Some(source) = &source {
-            truth.merge(&source.truth);
+        let is_send_forgotten = matches!(kind, EventKind::Received(_)) && send.is_none();
+
+        let mut history = VectorClock::EMPTY;
+        let mut wall_max_us = stamp.wall_us;
+        for cause in [previous, send].into_iter().flatten() {
+            history.merge(&cause.history);
+            wall_max_us = wall_max_us.max(cause.wall_max_us);
+            self.check_clock_condition(at, &cause, stamp);
         }
-        truth.tick(me);
-        for cause in [&previous, &source].into_iter().flatten() {
-            self.direct_cause(at, cause, stamp);
-        }
-        if stamp.vector != truth && self.board.evidence(&VECTOR_CHARACTERIZES).is_none() {
-            self.judge_vector(at, stamp, &truth);
-        }
-        // A forgotten source may have had a later wall clock.
-        let lost = matches!(kind, EventKind::Received(_)) && source.is_none();
-        let causes = [&previous, &source].into_iter().flatten().map(|cause| cause.wall_max_us);
-        let mut wall_max_us = causes.fold(stamp.wall_us, u64::max);
-        if lost {
+        history.tick(process);
+        if is_send_forgotten {
+            self.unchecked += 1;
+            // The forgotten send may have had a later wall clock.
             wall_max_us = wall_max_us.max(stamp.hybrid.wall_us);
         }
-        self.judge_hybrid(at, stamp, wall_max_us);
-        let known =
-            Rc::new(Known { serial: self.counts.events, step: at.step, stamp: stamp.clone(), truth, wall_max_us });
-        self.newest.insert(me, Rc::clone(&known));
-        self.known.insert(stamp.event, known);
+
+        if stamp.vector != history && self.board.evidence(&VECTOR_CHARACTERIZES).is_none() {
+            self.check_vector(at, stamp, &history);
+        }
+        self.check_hybrid(at, stamp, wall_max_us);
+
+        let serial = self.counts.events;
+        let event = Rc::new(TrueEvent { serial, step: at.step, stamp: stamp.clone(), history, wall_max_us });
+        self.latest.insert(process, Rc::clone(&event));
+        self.events.insert(stamp.event, event);
     }
 
-    /// The first directly precedes the second; the rest of the order follows from such steps.
-    fn direct_cause(&mut self, at: At, known: &Known, effect: &Stamp) {
-        let cause = &known.stamp;
+    /// Checks the clock condition for a direct cause and its effect. For all other pairs it follows by transitivity.
+    fn check_clock_condition(&mut self, at: At, predecessor: &TrueEvent, effect: &Stamp) {
+        let cause = &predecessor.stamp;
         let (first, second) = (cause.event, effect.event);
+
         if cause.lamport >= effect.lamport {
             self.board.violate_with(&CLOCK_CONDITION, at, |_| {
-                let (c, e) = (cause.lamport.0, effect.lamport.0);
                 let text = format!(
-                    "{} happened before {}, but its Lamport clock is {c}, not less than {e}",
-                    name(first),
-                    name(second)
+                    "{} happened before {}, but its Lamport clock is {}, not less than {}",
+                    event_name(first),
+                    event_name(second),
+                    cause.lamport.0,
+                    effect.lamport.0
                 );
-                blame(second, &[known], text)
+                blame(second, &[predecessor], text)
             });
         } else if cause.hybrid >= effect.hybrid {
             self.board.violate_with(&CLOCK_CONDITION, at, |_| {
-                let text =
-                    format!("{} happened before {}, but its hybrid clock is not less", name(first), name(second));
-                blame(second, &[known], text)
+                let text = format!(
+                    "{} happened before {}, but its hybrid clock is not less",
+                    event_name(first),
+                    event_name(second)
+                );
+                blame(second, &[predecessor], text)
             });
         }
+
         if cause.wall_us > effect.wall_us {
             self.counts.wall_clock_reversals += 1;
             self.board.see(&WALL_REVERSED, at, |_| {
                 let early = span(cause.wall_us - effect.wall_us);
-                format!("{} follows {}, and its wall clock shows {early} less", name(second), name(first))
+                format!("{} follows {}, and its wall clock shows {early} less", event_name(second), event_name(first))
             });
         }
     }
 
-    /// A vector that is not what it should be: is there an event that it stands wrongly to?
-    fn judge_vector(&mut self, at: At, stamp: &Stamp, truth: &VectorClock) {
-        for other in self.known.values() {
-            let order = other.truth.compare(truth);
-            let said = other.stamp.vector.compare(&stamp.vector);
-            if said != order {
+    /// Looks for an earlier event whose order with this one the vector clocks get wrong.
+    fn check_vector(&mut self, at: At, stamp: &Stamp, history: &VectorClock) {
+        for other in self.events.values() {
+            let order = other.history.compare(history);
+            let reported = other.stamp.vector.compare(&stamp.vector);
+            if reported != order {
                 self.board.violate_with(&VECTOR_CHARACTERIZES, at, |_| {
-                    let (first, second) = (name(other.stamp.event), name(stamp.event));
-                    let text =
-                        format!("{first} is {} {second}, and the vector clocks say {}", relation(order), said.name());
+                    let (first, second) = (event_name(other.stamp.event), event_name(stamp.event));
+                    let text = format!(
+                        "{first} is {} {second}, and the vector clocks say {}",
+                        relation(order),
+                        reported.name()
+                    );
                     blame(stamp.event, &[other], text)
                 });
                 return;
@@ -247,17 +258,21 @@ impl ClocksOracle {
         }
     }
 
-    fn judge_hybrid(&mut self, at: At, stamp: &Stamp, wall_max_us: u64) {
-        // Clocks that are off by no more than half of it, each, differ by no more than all of it.
-        self.off |= stamp.wall_us.abs_diff(at.time_us + WALL_AT_START_US) > self.offset_max_us / 2;
-        let (l_us, wall_us) = (stamp.hybrid.wall_us, stamp.wall_us);
+    /// Checks that a hybrid timestamp shows the largest wall-clock reading in its history, and stays near its own wall
+    /// clock.
+    fn check_hybrid(&mut self, at: At, stamp: &Stamp, wall_max_us: u64) {
+        // If each clock is within half the maximum offset of true time, any two differ by at most the maximum offset.
+        self.offset_exceeded |= stamp.wall_us.abs_diff(at.time_us + WALL_AT_START_US) > self.offset_max_us / 2;
+
+        let l_us = stamp.hybrid.wall_us;
+        let wall_us = stamp.wall_us;
         let event = stamp.event;
         if l_us != wall_max_us {
             let shown = |us: u64| span(us.saturating_sub(WALL_AT_START_US));
             self.board.violate_with(&HYBRID_BOUNDS, at, |_| {
                 let text = format!(
                     "the hybrid clock of {} shows {}, and the largest wall clock that it knows of is {}",
-                    name(event),
+                    event_name(event),
                     shown(l_us),
                     shown(wall_max_us)
                 );
@@ -266,9 +281,13 @@ impl ClocksOracle {
         } else if l_us - wall_us > self.offset_max_us {
             let ahead = span(l_us - wall_us);
             let reason = |_: &Names| {
-                blame(event, &[], format!("the hybrid clock of {} is {ahead} ahead of its wall clock", name(event)))
+                blame(
+                    event,
+                    &[],
+                    format!("the hybrid clock of {} is {ahead} ahead of its wall clock", event_name(event)),
+                )
             };
-            if self.off {
+            if self.offset_exceeded {
                 self.board.concede_with(
                     &HYBRID_BOUNDS,
                     at,
@@ -279,77 +298,86 @@ impl ClocksOracle {
                 self.board.violate_with(&HYBRID_BOUNDS, at, reason);
             }
         }
+
         if l_us > wall_us {
             self.board.see(&HYBRID_CARRIED, at, |_| {
-                format!("the hybrid clock of {} is {} ahead of its wall clock", name(event), span(l_us - wall_us))
+                format!("the hybrid clock of {} is {} ahead of its wall clock", event_name(event), span(l_us - wall_us))
             });
         }
     }
 
-    fn compared(&mut self, at: At, node: NodeId, first: EventId, second: EventId, said: Order, by: By) {
+    /// Checks the order that `node` reported for two events.
+    fn on_comparison(
+        &mut self,
+        at: At,
+        node: NodeId,
+        first: EventId,
+        second: EventId,
+        reported: Order,
+        by: ComparedBy,
+    ) {
         self.counts.verdicts += 1;
-        let (Some(a), Some(b)) = (self.known.get(&first), self.known.get(&second)) else {
-            self.unknown += 1;
+        let (Some(a), Some(b)) = (self.events.get(&first), self.events.get(&second)) else {
+            self.unchecked += 1;
             return;
         };
-        let order = a.truth.compare(&b.truth);
-        let misjudged = |text: String| {
-            Reason::new(text).blames([node]).involves([first.machine().0, second.machine().0]).cites([a.step, b.step])
+
+        let order = a.history.compare(&b.history);
+        let blame_node = |text: String| {
+            Reason::new(text).blames([node]).involves([first.machine(), second.machine()]).cites([a.step, b.step])
         };
+
         if order == Order::Concurrent {
             self.counts.concurrent_verdicts += 1;
-            self.board.see(&CONCURRENT_SEEN, at, |_| format!("{} and {}", name(first), name(second)));
+            self.board.see(&CONCURRENT_SEEN, at, |_| format!("{} and {}", event_name(first), event_name(second)));
         }
-        if matches!((order, said), (Order::Before, Order::After) | (Order::After, Order::Before)) {
+
+        if matches!((order, reported), (Order::Before, Order::After) | (Order::After, Order::Before)) {
             self.board.violate_with(&NO_REVERSAL, at, |_| {
-                misjudged(format!(
+                blame_node(format!(
                     "{} happened {} {}, but the process orders it {}",
-                    name(first),
+                    event_name(first),
                     order.name(),
-                    name(second),
-                    said.name()
+                    event_name(second),
+                    reported.name()
                 ))
             });
-        } else if said != order {
+        } else if reported != order {
             let reason = |_: &Names| {
-                misjudged(format!(
+                blame_node(format!(
                     "{} is {} {}, but the comparison says {}",
-                    name(first),
+                    event_name(first),
                     relation(order),
-                    name(second),
-                    said.name()
+                    event_name(second),
+                    reported.name()
                 ))
             };
             match by {
-                By::Vector => self.board.violate_with(&EXACT_VERDICTS, at, reason),
-                By::Wall => {
+                ComparedBy::Vector => self.board.violate_with(&EXACT_VERDICTS, at, reason),
+                ComparedBy::Wall => {
                     self.board.concede_with(&EXACT_VERDICTS, at, "wall clocks cannot detect concurrency", reason)
                 }
             }
         }
     }
 
-    /// Forgets events that nothing can refer to any more: old ones with no message under way.
+    /// Forgets old events, unless a message in flight or a process still refers to them.
     fn forget(&mut self, world: &World<Process>) {
-        if self.known.len() <= 2 * KEPT_MAX + world.flights().len() {
+        if self.events.len() <= 2 * KEPT_MAX + world.flights().len() {
             return;
         }
+
         let mut needed: Set<EventId> = Set::new();
         for flight in world.flights() {
-            match &flight.msg {
-                Msg::Question { stamp } | Msg::OneWay { stamp, .. } | Msg::Chat { stamp, question: None, .. } => {
-                    needed.insert(stamp.event);
-                }
-                Msg::Answer { stamp, question } | Msg::Chat { stamp, question: Some(question), .. } => {
-                    needed.extend([stamp.event, question.event])
-                }
-            }
+            needed.insert(flight.msg.stamp().event);
+            needed.extend(flight.msg.question().map(|question| question.event));
         }
         for node in world.node_ids() {
             needed.extend(world.node(node).and_then(|process| process.newest.as_ref()).map(|stamp| stamp.event));
         }
-        let from = self.counts.events.saturating_sub(KEPT_MAX as u64);
-        self.known.retain(|event, known| known.serial > from || needed.contains(event));
+
+        let cutoff = self.counts.events.saturating_sub(KEPT_MAX as u64);
+        self.events.retain(|id, event| event.serial > cutoff || needed.contains(id));
     }
 }
 
@@ -357,21 +385,23 @@ impl Observer<Process> for ClocksOracle {
     fn observe(&mut self, record: &Record<Process>, world: &World<Process>) {
         let at = At::of(record);
         self.board.observe(at);
-        // A delivery is a receipt of that message, whatever the process calls it.
-        let mut receipt = match &record.event {
+
+        // The first event of a delivery is the receive, even if the process reports another kind.
+        let mut receive = match &record.event {
             Event::Deliver { msg, .. } => Some(EventKind::Received(msg.stamp().event)),
             _ => None,
         };
         for (node, note) in record.noted() {
             match note {
-                Note::Happened { stamp, kind } => self.happened(at, stamp, receipt.take().unwrap_or(*kind)),
-                Note::Compared { first, second, said, by, answer: _ } => {
-                    self.compared(at, node, first.event, second.event, *said, *by);
+                Note::Happened { stamp, kind } => self.on_event(at, stamp, receive.take().unwrap_or(*kind)),
+                Note::Compared { first, second, order, by, is_answer: _ } => {
+                    self.on_comparison(at, node, first.event, second.event, *order, *by);
                 }
                 Note::Chatted { .. } => {}
             }
         }
-        if self.known.len() > 2 * KEPT_MAX {
+
+        if self.events.len() > 2 * KEPT_MAX {
             self.forget(world);
         }
     }
@@ -380,10 +410,11 @@ impl Observer<Process> for ClocksOracle {
 impl Oracle<Process> for ClocksOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         let events = || format!("{} events checked", self.counts.events);
-        let compared = || match self.unknown {
+        let compared = || match self.unchecked {
             0 => format!("{} verdicts checked", self.counts.verdicts),
-            unknown => format!("{} verdicts checked, {unknown} not known any more", self.counts.verdicts),
+            unchecked => format!("{} verdicts checked, {unchecked} not known any more", self.counts.verdicts),
         };
+
         self.board.verdicts(now_us, |property| match *property {
             CLOCK_CONDITION | VECTOR_CHARACTERIZES | HYBRID_BOUNDS => events(),
             NO_REVERSAL | EXACT_VERDICTS => compared(),

@@ -1,4 +1,6 @@
-//! The processes' posts, writes and reads in the ledger. Local ones need no other node. Remote ones are sent once.
+//! The client model, which enters posts, writes and reads in the ledger.
+//!
+//! Local operations need no other node. Remote ones are sent once, without retries.
 
 use lab::prelude::*;
 
@@ -11,14 +13,18 @@ const WRITE: &str = "write";
 const REMOTE_READ: &str = "remote read";
 const REMOTE_WRITE: &str = "remote write";
 /// The time beyond a round trip after which a remote request counts as lost.
-const PATIENCE_US: u64 = 1_000_000;
+const TIMEOUT_MARGIN_US: u64 = 1_000_000;
 
+/// A client, and a kind of operation.
+type FlowKey = (NodeId, &'static str);
+
+/// The client model of the vector clocks lab.
 #[derive(Clone, Default)]
 pub struct FeedClients {
     /// The server of each client's latest remote request of each kind.
-    servers: sim::Map<(NodeId, &'static str), NodeId>,
-    /// The clients whose latest write of a kind found no room.
-    refused: sim::Set<(NodeId, &'static str)>,
+    servers: sim::Map<FlowKey, NodeId>,
+    /// The flows whose latest operation was refused, because there were too many registers or siblings.
+    refused: sim::Set<FlowKey>,
     /// The number of posts by each process.
     posts: sim::Map<NodeId, u64>,
     /// The number of writes that each process has made to each register.
@@ -27,29 +33,26 @@ pub struct FeedClients {
 
 impl FeedClients {
     /// Remembers a write at a process, and returns its result.
-    fn on_write(&mut self, flow: (NodeId, &'static str), key: &str, process: &Process) -> Service {
+    fn on_write(&mut self, flow: FlowKey, key: &str, process: &Process) -> Service {
         self.refused.remove(&flow);
         *self.writes.entry(key.to_owned()).or_default().entry(process.me).or_default() += 1;
         Service::Served
     }
 
-    fn on_refusal(&mut self, flow: (NodeId, &'static str)) -> Service {
+    /// Remembers a refusal, and returns its result.
+    fn on_refusal(&mut self, flow: FlowKey) -> Service {
         self.refused.insert(flow);
         Service::Failed
     }
 
-    fn on_sent(
-        &mut self,
-        flow @ (client, kind): (NodeId, &'static str),
-        server: NodeId,
-        event: u64,
-        ledger: &mut ClientLedger,
-    ) {
+    /// Opens a remote request in the ledger. The number of its send event is its id.
+    fn on_sent(&mut self, flow: FlowKey, server: NodeId, event: u64, ledger: &mut ClientLedger) {
+        let (client, kind) = flow;
         self.servers.insert(flow, server);
         ledger.begin(client, event, kind);
     }
 
-    /// Enters a step that a user or the background load began.
+    /// Enters the operations that a user's request or the workload starts in this step.
     fn on_action(&mut self, node: NodeId, record: &Record<Process>, world: &World<Process>, ledger: &mut ClientLedger) {
         for outcome in &record.outcomes {
             match (outcome, world.node(node)) {
@@ -61,17 +64,19 @@ impl FeedClients {
                     EventKind::Wrote { key, .. } => {
                         ledger.record(node, WRITE, self.on_write((node, WRITE), key, process))
                     }
-                    EventKind::Get(to, _) => self.on_sent((node, REMOTE_READ), *to, stamp.event.number, ledger),
-                    EventKind::Put { to, .. } => self.on_sent((node, REMOTE_WRITE), *to, stamp.event.number, ledger),
+                    EventKind::Get(server, _) => self.on_sent((node, REMOTE_READ), *server, stamp.event.number, ledger),
+                    EventKind::Put { server, .. } => {
+                        self.on_sent((node, REMOTE_WRITE), *server, stamp.event.number, ledger)
+                    }
                     _ => {}
                 },
                 (Outcome::Replied { ret: Ret::TooManyRegisters, .. }, _) => {
-                    if let Some(kind) = requested(record) {
+                    if let Some(kind) = requested_kind(record) {
                         ledger.record(node, kind, self.on_refusal((node, kind)));
                     }
                 }
                 (Outcome::Refused(_), _) => {
-                    if let Some(kind) = requested(record) {
+                    if let Some(kind) = requested_kind(record) {
                         ledger.record(node, kind, Service::Failed);
                     }
                 }
@@ -88,7 +93,7 @@ impl ClientModel<VectorClocksLab> for FeedClients {
     fn observe(&mut self, record: &Record<Process>, world: &World<Process>, _: &FeedOracle, ledger: &mut ClientLedger) {
         let Some(node) = record.event.node() else { return };
         match &record.event {
-            Event::Deliver { msg: Msg::Got { .. }, .. } => ledger.end_oldest(node, REMOTE_READ, Service::Served),
+            Event::Deliver { msg: Msg::GetReply { .. }, .. } => ledger.end_oldest(node, REMOTE_READ, Service::Served),
             // A remote write has no acknowledgment, so it ends at its server.
             Event::Deliver { id, msg: Msg::Put { stamp, key, .. } } => {
                 let service = match world.node(node) {
@@ -105,7 +110,7 @@ impl ClientModel<VectorClocksLab> for FeedClients {
     }
 
     fn limits(&self, _: &Config, cluster: &ClusterConfig) -> ServiceLimits {
-        let timeout_us = PATIENCE_US + round_trip_us(cluster);
+        let timeout_us = TIMEOUT_MARGIN_US + round_trip_us(cluster);
         ServiceLimits::new(2 * round_trip_us(cluster), 2 * timeout_us).with_timeout(timeout_us)
     }
 
@@ -122,19 +127,24 @@ impl ClientModel<VectorClocksLab> for FeedClients {
 
     fn lost_writes(&self, world: &World<Process>, _: &FeedOracle) -> u64 {
         // Nothing is on disk, so data lasts only while a running process or a message from its author has it.
-        let (flights, processes) = (world.flights(), || world.node_ids().filter_map(|node| world.node(node)));
+        let flights = world.flights();
+        let processes = || world.node_ids().filter_map(|node| world.node(node));
         let is_gone = |author| {
-            processes().all(|it| it.me != author)
+            processes().all(|process| process.me != author)
                 && flights.iter().all(|flight| flight.msg.stamp().event.process != author)
         };
+
         let mut lost = 0;
         for (&author, &count) in self.posts.iter().filter(|(author, _)| is_gone(**author)) {
-            let held = processes().flat_map(|it| it.feed.waiting()).filter(|post| post.id.author == author);
-            let kept = processes().map(|it| it.feed.delivered().get(author)).chain(held.map(|post| post.id.number));
+            let held = processes().flat_map(|process| process.feed.held_back()).filter(|post| post.id.author == author);
+            let kept =
+                processes().map(|process| process.feed.delivered().get(author)).chain(held.map(|post| post.id.number));
             lost += count.saturating_sub(kept.max().unwrap_or(0));
         }
+
         for (key, writers) in &self.writes {
-            let contexts: Vec<_> = processes().filter_map(|it| it.registers.get(key)).map(Register::context).collect();
+            let contexts: Vec<_> =
+                processes().filter_map(|process| process.registers.get(key)).map(Register::context).collect();
             for (&writer, &count) in writers.iter().filter(|(writer, _)| is_gone(**writer)) {
                 lost += count.saturating_sub(contexts.iter().map(|context| context.get(writer)).max().unwrap_or(0));
             }
@@ -144,7 +154,7 @@ impl ClientModel<VectorClocksLab> for FeedClients {
 }
 
 /// Returns the kind of work that a request command asks for.
-const fn requested(record: &Record<Process>) -> Option<&'static str> {
+const fn requested_kind(record: &Record<Process>) -> Option<&'static str> {
     let Event::Command(Command::Request { op, .. }) = &record.event else { return None };
     match op {
         Op::Post(_) | Op::Reply(_) => Some(POST),
@@ -169,6 +179,7 @@ mod tests {
             .at_ms(100, cmd::cut("n1", "n2"))
             .at_ms(200, cmd::request("n1", Op::Get(NodeId(1), "a".into())))
             .run_until_ms(3_000);
+
         let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
         assert_eq!(
             (figures, run.service_text().as_str()),
@@ -177,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn data_that_reached_nobody_is_lost_in_a_crash() {
+    fn data_that_reached_no_other_process_is_lost_in_a_crash() {
         let run = Scenario::<VectorClocksLab>::new(&ENTRY)
             .set("nodes=2 act-every-ms=0")
             .at_ms(10, cmd::request("n1", Op::Write("a".into(), 1)))
@@ -187,6 +198,7 @@ mod tests {
             .at_ms(300, cmd::crash("n1"))
             .at_ms(400, cmd::restart("n1"))
             .run_until_ms(3_000);
+
         let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
         assert_eq!(run.metric("client-lost-writes"), 2);
         assert_eq!((figures, run.service_text().as_str()), ([3, 0, 0], "3 operations have succeeded"));

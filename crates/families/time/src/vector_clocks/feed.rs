@@ -1,219 +1,266 @@
-//! One process's feed: posts in the order in which it showed them, and those that wait for what they depend on.
+//! One process's feed: its delivered posts, and the hold-back queue of posts that wait for their dependencies.
 //!
-//! Kenneth Birman, André Schiper, Pat Stephenson, "Lightweight Causal and Atomic Group Multicast", TOCS 9(3), 1991: a
-//! broadcast is delivered once it is its sender's next and everything that its sender had delivered is delivered
-//! here. The vectors count posts, not events. [`algorithms::clocks::CausalBuffer`] is that rule on its own; this one can be
-//! switched off and on again, so that a feed may have gaps, and it forgets old posts.
+//! The delivery rule is from Kenneth Birman, André Schiper, Pat Stephenson, "Lightweight Causal and Atomic Group
+//! Multicast", TOCS 9(3), 1991: a post is delivered once it is the next one from its author, and every post that its
+//! author had delivered has been delivered here. The vectors count posts, not events.
+//!
+//! [`algorithms::clocks::CausalBuffer`] is the plain rule. A feed differs in two ways: the rule can be switched off and
+//! on again, which may leave gaps, and old posts expire.
 
 use std::rc::Rc;
 
+use algorithms::clocks::VectorClock;
 use sim::NodeId;
 
-use super::{Post, PostId};
-use algorithms::clocks::VectorClock;
-
-/// The number of posts kept per author. Older ones have scrolled away, and count as shown.
+/// The number of posts kept per author. Older ones *expire*: they are discarded, and count as delivered.
 pub const POSTS_KEPT: u64 = 16;
 
-/// The capacity of the hold-back buffer.
-pub const WAITING_MAX: usize = 64;
+/// The capacity of the hold-back queue.
+const HELD_BACK_MAX: usize = 64;
 
-/// A process's delivered posts and its hold-back buffer.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct Feed {
-    /// The newest post of each author that was shown.
-    delivered: VectorClock,
-    /// For each author up to which number posts were never shown, because nobody had them any more.
-    skipped: VectorClock,
-    /// The shown posts and all their dependencies. It equals `delivered` unless a post was shown early.
-    past: VectorClock,
-    /// The newest posts of each author, in the order in which they were shown.
-    posts: Vec<Rc<Post>>,
-    /// In the order of their arrival.
-    waiting: Vec<Rc<Post>>,
+/// A post's unique id.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct PostId {
+    pub author: NodeId,
+    /// The post's position among its author's posts, from 1.
+    pub number: u64,
 }
 
-/// A post that is shown.
+/// A message that is broadcast to every feed.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Post {
+    pub id: PostId,
+    pub text: String,
+    /// The post that this one replies to, if any.
+    pub parent: Option<Parent>,
+    /// The dependency vector. It counts the posts that the author had delivered, their dependencies, and this post.
+    pub depends_on: VectorClock,
+    /// The author's event vector at the time of posting.
+    pub vector: VectorClock,
+}
+
+/// The post that a reply refers to.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Parent {
+    pub id: PostId,
+    pub text: String,
+}
+
+/// The order in which a feed delivers posts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DeliveryOrder {
+    /// A post is held back until its dependencies have been delivered.
+    Causal,
+    /// A post is delivered as soon as it arrives.
+    Arrival,
+}
+
+/// The delivery of a post.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Shown {
-    /// The post.
+pub struct Delivery {
     pub post: Rc<Post>,
-    /// Something that it depends on and that was not shown before.
-    pub early: Option<PostId>,
-    /// Whether it had to wait.
-    pub waited: bool,
+    /// An undelivered dependency, if the post was delivered out of causal order.
+    pub missing: Option<PostId>,
+    pub was_held_back: bool,
 }
 
 /// The result of receiving a post.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Arrival {
-    /// It, or others that had waited for it, or both, are shown.
-    Shown(Vec<Shown>),
-    /// It waits for this one.
-    Waits(PostId),
-    /// It was shown, or waits, already.
-    Known,
-    /// It would have to wait, and there is no room.
-    Full,
+pub enum ReceiveOutcome {
+    /// The post was delivered, followed by any posts that had been waiting for it.
+    Delivered(Vec<Delivery>),
+    /// The post waits for this dependency.
+    HeldBack(PostId),
+    /// The post has already been delivered or held back.
+    Duplicate,
+    /// The post was dropped, because it would have to wait and the hold-back queue is full.
+    QueueFull,
+}
+
+/// A process's delivered posts and its hold-back queue.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Feed {
+    /// The number of the newest delivered post of each author.
+    delivered: VectorClock,
+    /// For each author, the number up to which posts were skipped because they had expired at a peer.
+    skipped: VectorClock,
+    /// The delivered posts and all their dependencies. It equals `delivered` unless a post was delivered out of order.
+    causal_past: VectorClock,
+    /// The unexpired posts, in the order of their delivery.
+    posts: Vec<Rc<Post>>,
+    /// The hold-back queue, in the order of arrival.
+    held_back: Vec<Rc<Post>>,
 }
 
 impl Feed {
-    /// The newest post of each author that was shown.
-    #[must_use]
-    pub const fn delivered(&self) -> &VectorClock {
-        &self.delivered
-    }
-
-    /// The shown posts, oldest first.
-    #[must_use]
-    pub fn posts(&self) -> &[Rc<Post>] {
-        &self.posts
-    }
-
-    /// The posts that are held back.
-    #[must_use]
-    pub fn waiting(&self) -> &[Rc<Post>] {
-        &self.waiting
-    }
-
-    /// Whether this post is on the screen, or has scrolled away.
-    #[must_use]
-    pub fn has_shown(&self, post: PostId) -> bool {
-        post.number <= self.delivered.get(post.author)
-            && (post.number < self.first_kept(post.author) || self.posts.iter().any(|shown| shown.id == post))
-    }
-
-    /// Posts that were left out before newer ones of the same author.
-    #[must_use]
-    pub fn gaps(&self) -> Vec<PostId> {
-        let authors = self.delivered.entries().filter(|&(author, _)| !self.is_whole(author));
-        let posts = authors.flat_map(|(author, newest)| {
-            (self.first_kept(author)..newest).map(move |number| PostId { author, number })
-        });
-        posts.filter(|&post| !self.has_shown(post)).collect()
-    }
-
-    /// For each author, up to which number posts have scrolled away.
-    #[must_use]
-    pub fn scrolled(&self) -> VectorClock {
-        VectorClock::of(self.delivered.entries().map(|(author, _)| (author, self.first_kept(author) - 1)))
-    }
-
-    /// The oldest post of this author that is kept.
-    fn first_kept(&self, author: NodeId) -> u64 {
-        self.delivered.get(author).saturating_sub(POSTS_KEPT).max(self.skipped.get(author)) + 1
-    }
-
-    /// Whether no post of this author was left out.
-    fn is_whole(&self, author: NodeId) -> bool {
-        let first = self.first_kept(author);
-        let kept = self.posts.iter().filter(|post| post.id.author == author && post.id.number >= first).count() as u64;
-        kept == self.delivered.get(author) + 1 - first
-    }
-
-    /// The dependency vector of this process's next post, which counts that post too.
-    #[must_use]
-    pub fn next_of(&self, me: NodeId) -> VectorClock {
-        let mut depends_on = self.past.clone();
+    /// Returns the dependency vector for the next post by `me`. It counts that post too.
+    pub fn next_dependencies(&self, me: NodeId) -> VectorClock {
+        let mut depends_on = self.causal_past.clone();
         depends_on.tick(me);
         depends_on
     }
 
-    /// Shows a post of one's own.
-    pub fn show_own(&mut self, post: Rc<Post>) {
-        self.show(post);
-    }
-
-    /// A post arrives; with `causal` it may have to wait.
-    pub fn receive(&mut self, post: Rc<Post>, causal: bool) -> Arrival {
-        if self.has_shown(post.id) || self.waiting.iter().any(|waiting| waiting.id == post.id) {
-            return Arrival::Known;
+    /// Delivers an incoming post, or holds it back if causal order requires that.
+    pub fn receive(&mut self, post: Rc<Post>, order: DeliveryOrder) -> ReceiveOutcome {
+        if self.has_delivered(post.id) || self.held_back.iter().any(|held| held.id == post.id) {
+            return ReceiveOutcome::Duplicate;
         }
-        let missing = self.missing(&post);
-        if let (true, Some(missing)) = (causal, missing) {
-            if self.waiting.len() >= WAITING_MAX {
-                return Arrival::Full;
+
+        let missing = self.missing_dependency(&post);
+        if order == DeliveryOrder::Causal
+            && let Some(missing) = missing
+        {
+            if self.held_back.len() >= HELD_BACK_MAX {
+                return ReceiveOutcome::QueueFull;
             }
-            self.waiting.push(post);
-            return Arrival::Waits(missing);
+            self.held_back.push(post);
+            return ReceiveOutcome::HeldBack(missing);
         }
-        let mut shown = vec![Shown { post: post.clone(), early: missing, waited: false }];
-        self.show(post);
-        shown.extend(self.release(causal));
-        Arrival::Shown(shown)
+
+        let mut deliveries = vec![Delivery { post: post.clone(), missing, was_held_back: false }];
+        self.deliver(post);
+        deliveries.extend(self.release(order));
+        ReceiveOutcome::Delivered(deliveries)
     }
 
-    /// Shows what need not wait any longer; without `causal`, everything.
-    pub fn release(&mut self, causal: bool) -> Vec<Shown> {
-        let mut shown = Vec::new();
-        while let Some(place) = self.waiting.iter().position(|post| !causal || self.missing(post).is_none()) {
-            let post = self.waiting.remove(place);
-            if !self.has_shown(post.id) {
-                shown.push(Shown { early: self.missing(&post), post: post.clone(), waited: true });
-                self.show(post);
+    /// Delivers the held-back posts whose dependencies are met. In arrival order, it delivers all of them.
+    pub fn release(&mut self, order: DeliveryOrder) -> Vec<Delivery> {
+        let mut deliveries = Vec::new();
+        while let Some(index) = self.held_back.iter().position(|post| self.is_deliverable(post, order)) {
+            let post = self.held_back.remove(index);
+            if !self.has_delivered(post.id) {
+                let missing = self.missing_dependency(&post);
+                deliveries.push(Delivery { post: post.clone(), missing, was_held_back: true });
+                self.deliver(post);
             }
         }
-        shown
+        deliveries
     }
 
-    /// Takes old posts for shown that nobody has any more. Answers whether that changes anything.
-    pub fn skip(&mut self, scrolled: &VectorClock) -> bool {
-        if scrolled.entries().all(|(author, upto)| upto <= self.delivered.get(author)) {
-            return false;
+    fn is_deliverable(&self, post: &Post, order: DeliveryOrder) -> bool {
+        order == DeliveryOrder::Arrival || self.missing_dependency(post).is_none()
+    }
+
+    /// Returns an undelivered dependency of a post, if there is one. A reply's parent is preferred.
+    fn missing_dependency(&self, post: &Post) -> Option<PostId> {
+        if let Some(parent) = &post.parent
+            && !self.has_delivered(parent.id)
+        {
+            return Some(parent.id);
         }
-        self.skipped
-            .merge(&VectorClock::of(scrolled.entries().filter(|&(author, upto)| upto > self.delivered.get(author))));
-        self.delivered.merge(scrolled);
-        self.past.merge(scrolled);
-        self.forget();
-        true
-    }
 
-    /// Something that this post depends on and that is not shown; what it answers before anything else.
-    fn missing(&self, post: &Post) -> Option<PostId> {
-        let answered = post.answers.as_ref().map(|answered| answered.id).filter(|&id| !self.has_shown(id));
-        answered.or_else(|| {
-            post.depends_on.entries().find_map(|(author, count)| {
-                let upto = if author == post.id.author { count.saturating_sub(1) } else { count };
-                let newest = self.delivered.get(author);
-                if newest < upto {
-                    return Some(PostId { author, number: newest + 1 });
-                }
-                if self.is_whole(author) {
-                    return None;
-                }
-                (self.first_kept(author)..=upto).map(|number| PostId { author, number }).find(|&id| !self.has_shown(id))
-            })
+        post.depends_on.entries().find_map(|(author, count)| {
+            // The author's own entry counts the post itself.
+            let needed = if author == post.id.author { count.saturating_sub(1) } else { count };
+            self.missing_post(author, needed)
         })
     }
 
-    fn show(&mut self, post: Rc<Post>) {
+    /// Returns an undelivered post among the first `count` posts of an author, if there is one.
+    fn missing_post(&self, author: NodeId, count: u64) -> Option<PostId> {
+        let newest = self.delivered.get(author);
+        if newest < count {
+            return Some(PostId { author, number: newest + 1 });
+        }
+        if !self.has_gaps(author) {
+            return None;
+        }
+        (self.first_kept(author)..=count).map(|number| PostId { author, number }).find(|&id| !self.has_delivered(id))
+    }
+
+    /// Appends a post to the feed, without checking its dependencies.
+    pub fn deliver(&mut self, post: Rc<Post>) {
         self.delivered.raise(post.id.author, post.id.number);
-        self.past.merge(&post.depends_on);
+        self.causal_past.merge(&post.depends_on);
+
         let newest = self.delivered.get(post.id.author);
         self.posts.push(post);
         if newest > POSTS_KEPT {
-            self.forget();
+            self.discard_expired();
         }
     }
 
-    fn forget(&mut self) {
-        let Self { delivered, skipped, posts, waiting, .. } = self;
-        let kept = |post: &Rc<Post>| {
+    /// Counts the posts that have expired at a peer as delivered. Returns whether that changed anything.
+    pub fn skip_expired(&mut self, expired: &VectorClock) -> bool {
+        let undelivered =
+            VectorClock::of(expired.entries().filter(|&(author, upto)| upto > self.delivered.get(author)));
+        if undelivered.is_empty() {
+            return false;
+        }
+
+        self.skipped.merge(&undelivered);
+        self.delivered.merge(expired);
+        self.causal_past.merge(expired);
+        self.discard_expired();
+        true
+    }
+
+    fn discard_expired(&mut self) {
+        let Self { delivered, skipped, posts, held_back, .. } = self;
+        let is_kept = |post: &Rc<Post>| {
             let PostId { author, number } = post.id;
             number.saturating_add(POSTS_KEPT) > delivered.get(author) && number > skipped.get(author)
         };
-        posts.retain(kept);
-        waiting.retain(kept);
+        posts.retain(is_kept);
+        held_back.retain(is_kept);
+    }
+
+    /// Returns the number of the newest delivered post of each author.
+    pub const fn delivered(&self) -> &VectorClock {
+        &self.delivered
+    }
+
+    /// Returns the unexpired posts, in the order of their delivery.
+    pub fn posts(&self) -> &[Rc<Post>] {
+        &self.posts
+    }
+
+    /// Returns the posts that are held back.
+    pub fn held_back(&self) -> &[Rc<Post>] {
+        &self.held_back
+    }
+
+    /// Whether a post is in the feed, or has expired.
+    pub fn has_delivered(&self, id: PostId) -> bool {
+        id.number <= self.delivered.get(id.author)
+            && (id.number < self.first_kept(id.author) || self.posts.iter().any(|post| post.id == id))
+    }
+
+    /// Returns the undelivered posts that are older than a delivered post by the same author.
+    pub fn gaps(&self) -> Vec<PostId> {
+        let authors = self.delivered.entries().filter(|&(author, _)| self.has_gaps(author));
+        let posts = authors.flat_map(|(author, newest)| {
+            (self.first_kept(author)..newest).map(move |number| PostId { author, number })
+        });
+        posts.filter(|&post| !self.has_delivered(post)).collect()
+    }
+
+    /// Returns, for each author, the number up to which posts have expired.
+    pub fn expired(&self) -> VectorClock {
+        VectorClock::of(self.delivered.entries().map(|(author, _)| (author, self.first_kept(author) - 1)))
+    }
+
+    /// Returns the number of an author's oldest unexpired post.
+    fn first_kept(&self, author: NodeId) -> u64 {
+        self.delivered.get(author).saturating_sub(POSTS_KEPT).max(self.skipped.get(author)) + 1
+    }
+
+    /// Whether an unexpired post of this author is missing before the newest delivered one.
+    fn has_gaps(&self, author: NodeId) -> bool {
+        let first = self.first_kept(author);
+        let kept = self.posts.iter().filter(|post| post.id.author == author && post.id.number >= first).count() as u64;
+        kept != self.delivered.get(author) + 1 - first
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use algorithms::clocks::{Broadcast, CausalBuffer};
     use sim::random::{Domain, Stream};
 
+    use super::DeliveryOrder::{Arrival, Causal};
+    use super::ReceiveOutcome::{Delivered, Duplicate, HeldBack, QueueFull};
     use super::*;
-    use algorithms::clocks::{Broadcast, CausalBuffer};
 
     fn post(author: u32, number: u64, depends_on: &[(u32, u64)]) -> Rc<Post> {
         let entries = depends_on.iter().map(|&(node, count)| (NodeId(node), count));
@@ -221,7 +268,7 @@ mod tests {
         Rc::new(Post {
             id: PostId { author, number },
             text: String::new(),
-            answers: None,
+            parent: None,
             depends_on: VectorClock::of(entries.chain([(author, number)])),
             vector: VectorClock::EMPTY,
         })
@@ -231,102 +278,135 @@ mod tests {
         PostId { author: NodeId(author), number }
     }
 
+    fn photo() -> Rc<Post> {
+        post(0, 1, &[])
+    }
+
+    /// Returns a post that depends on the photo.
+    fn comment() -> Rc<Post> {
+        post(1, 1, &[(0, 1)])
+    }
+
     #[test]
-    fn a_comment_waits_for_its_photo() {
-        let (photo, comment) = (post(0, 1, &[]), post(1, 1, &[(0, 1)]));
+    fn in_causal_order_a_comment_waits_for_its_photo() {
         let mut feed = Feed::default();
-        assert_eq!(feed.receive(comment.clone(), true), Arrival::Waits(id(0, 1)));
-        assert_eq!(feed.receive(comment.clone(), true), Arrival::Known);
-        let Arrival::Shown(shown) = feed.receive(photo.clone(), true) else { panic!("it is shown") };
-        assert_eq!(
-            shown.iter().map(|shown| (shown.post.id, shown.waited)).collect::<Vec<_>>(),
-            [(id(0, 1), false), (id(1, 1), true)]
-        );
-        // Without the rule it is shown at once, and the photo below it; nothing is shown twice.
+        assert_eq!(feed.receive(comment(), Causal), HeldBack(id(0, 1)));
+        assert_eq!(feed.receive(comment(), Causal), Duplicate);
+
+        let Delivered(deliveries) = feed.receive(photo(), Causal) else { panic!("expected a delivery") };
+
+        let delivered: Vec<_> = deliveries.iter().map(|delivery| (delivery.post.id, delivery.was_held_back)).collect();
+        assert_eq!(delivered, [(id(0, 1), false), (id(1, 1), true)]);
+    }
+
+    #[test]
+    fn in_arrival_order_a_comment_is_delivered_once_and_before_its_photo() {
         let mut feed = Feed::default();
-        let Arrival::Shown(shown) = feed.receive(comment.clone(), false) else { panic!("it is shown") };
-        assert_eq!(shown[0].early, Some(id(0, 1)));
-        assert!(matches!(feed.receive(photo, false), Arrival::Shown(_)));
-        assert_eq!(feed.receive(comment, false), Arrival::Known);
+
+        let Delivered(deliveries) = feed.receive(comment(), Arrival) else { panic!("expected a delivery") };
+        assert_eq!(deliveries[0].missing, Some(id(0, 1)));
+
+        assert!(matches!(feed.receive(photo(), Arrival), Delivered(_)));
+        assert_eq!(feed.receive(comment(), Arrival), Duplicate);
         assert_eq!(feed.posts().iter().map(|post| post.id).collect::<Vec<_>>(), [id(1, 1), id(0, 1)]);
     }
 
     #[test]
-    fn what_was_shown_early_is_still_missing_when_the_rule_is_switched_on() {
+    fn a_gap_still_holds_posts_back_after_switching_to_causal_order() {
         let mut feed = Feed::default();
-        feed.receive(post(0, 2, &[]), false);
+        feed.receive(post(0, 2, &[]), Arrival);
+
         assert_eq!(feed.gaps(), [id(0, 1)]);
-        assert_eq!(feed.receive(post(1, 1, &[(0, 2)]), true), Arrival::Waits(id(0, 1)));
-        // A post of one's own depends on what is missing here, because what is shown does.
-        let mut feed = Feed::default();
-        feed.receive(post(1, 1, &[(0, 1)]), false);
-        assert_eq!(feed.next_of(NodeId(2)), VectorClock::of([(NodeId(0), 1), (NodeId(1), 1), (NodeId(2), 1)]));
-        // Switched off, it lets everything go.
-        let mut feed = Feed::default();
-        feed.receive(post(1, 1, &[(0, 1)]), true);
-        assert_eq!(feed.release(false)[0].early, Some(id(0, 1)));
-        assert!(feed.waiting().is_empty());
+        assert_eq!(feed.receive(post(1, 1, &[(0, 2)]), Causal), HeldBack(id(0, 1)));
     }
 
     #[test]
-    fn old_posts_scroll_away_and_the_buffer_has_an_end() {
+    fn a_new_post_inherits_the_missing_dependencies_of_delivered_posts() {
+        let mut feed = Feed::default();
+        feed.receive(comment(), Arrival);
+
+        let expected = VectorClock::of([(NodeId(0), 1), (NodeId(1), 1), (NodeId(2), 1)]);
+        assert_eq!(feed.next_dependencies(NodeId(2)), expected);
+    }
+
+    #[test]
+    fn switching_to_arrival_order_releases_all_held_back_posts() {
+        let mut feed = Feed::default();
+        feed.receive(comment(), Causal);
+
+        assert_eq!(feed.release(Arrival)[0].missing, Some(id(0, 1)));
+        assert!(feed.held_back().is_empty());
+    }
+
+    #[test]
+    fn old_posts_expire_and_a_lagging_feed_skips_them() {
         let mut feed = Feed::default();
         for number in 1..=POSTS_KEPT + 3 {
-            feed.receive(post(0, number, &[]), true);
+            feed.receive(post(0, number, &[]), Causal);
         }
         assert_eq!(feed.posts().len() as u64, POSTS_KEPT);
-        assert!(feed.has_shown(id(0, 1)) && feed.has_shown(id(0, POSTS_KEPT + 3)));
-        assert!(!feed.has_shown(id(0, POSTS_KEPT + 4)) && !feed.has_shown(id(1, 1)));
-        // Whoever is further behind than that takes what has gone for shown.
-        let mut late = Feed::default();
-        assert!(matches!(late.receive(post(0, POSTS_KEPT + 3, &[]), true), Arrival::Waits(_)));
-        assert!(late.skip(&feed.scrolled()) && !late.skip(&feed.scrolled()));
-        assert!(feed.posts().iter().all(|post| !matches!(late.receive(post.clone(), true), Arrival::Full)));
-        assert_eq!((late.posts(), late.waiting().len()), (feed.posts(), 0));
-        let mut feed = Feed::default();
-        for number in 0..WAITING_MAX as u64 {
-            assert!(matches!(feed.receive(post(0, number + 2, &[]), true), Arrival::Waits(_)));
+        assert!(feed.has_delivered(id(0, 1)) && feed.has_delivered(id(0, POSTS_KEPT + 3)));
+        assert!(!feed.has_delivered(id(0, POSTS_KEPT + 4)) && !feed.has_delivered(id(1, 1)));
+
+        let mut lagging = Feed::default();
+        assert!(matches!(lagging.receive(post(0, POSTS_KEPT + 3, &[]), Causal), HeldBack(_)));
+        assert!(lagging.skip_expired(&feed.expired()));
+        assert!(!lagging.skip_expired(&feed.expired()));
+
+        for post in feed.posts() {
+            assert_ne!(lagging.receive(post.clone(), Causal), QueueFull);
         }
-        assert_eq!(feed.receive(post(1, 2, &[]), true), Arrival::Full);
-        assert!(matches!(feed.receive(post(0, 1, &[]), true), Arrival::Shown(_)), "what can be shown needs no room");
+        assert_eq!(lagging.posts(), feed.posts());
+        assert!(lagging.held_back().is_empty());
     }
 
     #[test]
-    fn it_delivers_what_the_rule_on_its_own_delivers() {
+    fn a_full_hold_back_queue_drops_only_posts_that_must_wait() {
+        let mut feed = Feed::default();
+        for number in 0..HELD_BACK_MAX as u64 {
+            assert!(matches!(feed.receive(post(0, number + 2, &[]), Causal), HeldBack(_)));
+        }
+
+        assert_eq!(feed.receive(post(1, 2, &[]), Causal), QueueFull);
+        assert!(matches!(feed.receive(photo(), Causal), Delivered(_)));
+    }
+
+    #[test]
+    fn random_broadcasts_are_delivered_as_by_the_plain_causal_buffer() {
         for seed in 0..60 {
             let mut stream = Stream::new(seed, Domain::Faults, 3);
             let mut feeds = vec![Feed::default(); 4];
-            let mut buffers: Vec<CausalBuffer<()>> = vec![CausalBuffer::new(WAITING_MAX as u32); 4];
-            let mut wire: Vec<(usize, Rc<Post>)> = Vec::new();
+            let mut buffers: Vec<CausalBuffer<()>> = vec![CausalBuffer::new(HELD_BACK_MAX as u32); 4];
+            let mut in_flight: Vec<(usize, Rc<Post>)> = Vec::new();
+
             for _ in 0..120 {
-                if stream.happens(300_000) || wire.is_empty() {
+                // Either a random process posts, or a random message arrives.
+                if stream.happens(300_000) || in_flight.is_empty() {
                     let author = stream.range(0, 3) as u32;
                     let me = NodeId(author);
-                    let depends_on = feeds[me.index()].next_of(me);
-                    let number = depends_on.get(me);
+                    let depends_on = feeds[me.index()].next_dependencies(me);
                     assert_eq!(buffers[me.index()].broadcast(me, ()).clock, depends_on);
+
                     let entries: Vec<(u32, u64)> = depends_on.entries().map(|(node, count)| (node.0, count)).collect();
-                    let post = post(author, number, &entries);
-                    feeds[me.index()].show_own(post.clone());
-                    wire.extend((0..4).filter(|&other| other != me.index()).map(|other| (other, post.clone())));
+                    let post = post(author, depends_on.get(me), &entries);
+                    feeds[me.index()].deliver(post.clone());
+                    in_flight.extend((0..4).filter(|&other| other != me.index()).map(|other| (other, post.clone())));
                     continue;
                 }
-                let (to, post) = wire.swap_remove(stream.range(0, wire.len() as u64 - 1) as usize);
+
+                let (to, post) = in_flight.swap_remove(stream.range(0, in_flight.len() as u64 - 1) as usize);
                 let broadcast = Broadcast { from: post.id.author, clock: post.depends_on.clone(), body: () };
-                let wanted: Vec<(NodeId, u64)> = buffers[to]
-                    .receive(broadcast)
-                    .unwrap()
-                    .iter()
-                    .map(|broadcast| (broadcast.from, broadcast.number()))
-                    .collect();
-                let shown = match feeds[to].receive(post, true) {
-                    Arrival::Shown(shown) => shown,
+                let released = buffers[to].receive(broadcast).unwrap();
+                let expected: Vec<PostId> =
+                    released.iter().map(|broadcast| id(broadcast.from.0, broadcast.number())).collect();
+
+                let deliveries = match feeds[to].receive(post, Causal) {
+                    Delivered(deliveries) => deliveries,
                     _ => Vec::new(),
                 };
-                assert!(shown.iter().all(|shown| shown.early.is_none()));
-                let shown: Vec<(NodeId, u64)> =
-                    shown.iter().map(|shown| (shown.post.id.author, shown.post.id.number)).collect();
-                assert_eq!(shown, wanted, "seed {seed}");
+                assert!(deliveries.iter().all(|delivery| delivery.missing.is_none()));
+                let delivered: Vec<PostId> = deliveries.iter().map(|delivery| delivery.post.id).collect();
+                assert_eq!(delivered, expected, "seed {seed}");
             }
         }
     }

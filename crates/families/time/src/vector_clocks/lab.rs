@@ -3,18 +3,20 @@
 #[cfg(test)]
 mod tests;
 
+use std::rc::Rc;
+
 use lab::pace::Pace;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 
 use super::client_model::FeedClients;
+use super::config::{PATH_MAX, TEXT_CHARS_MAX, VALUE_MAX};
+use super::oracle::{FeedMetrics, FeedOracle};
 use super::scene::FeedScene;
-use super::words::{describe, label, process_name, stamp, topic, vector};
-use super::{
-    Bugs, Config, FeedMetrics, FeedOracle, Msg, Op, PATH_MAX, Post, Process, TEXT_CHARS_MAX, Timer, VALUE_MAX,
-};
-use crate::clocks::since_start_us;
+use super::words::{describe, diagram_stamp, label, process_name, topic, vector_json};
+use super::{Bugs, Config, Msg, Op, Post, Process, Timer};
 use crate::common::{ALL_CLOCKS, People};
+use crate::stamp::{WALL_AT_START_US, since_start_us};
 
 const NODES: ParamInfo = params::number("nodes", "Processes", 3, (2, 8), "");
 
@@ -48,7 +50,7 @@ pub static ENTRY: Entry = Entry::of::<VectorClocksLab>(&INFO);
 
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
-/// The lab.
+/// The lab's description, settings and guide.
 static INFO: LabInfo = LabInfo {
     id: "vector-clocks",
     title: "Vector clocks",
@@ -160,7 +162,7 @@ static INFO: LabInfo = LabInfo {
     lenses: lab::lenses![LensKind::Comparison],
     opening_lenses: &[LensKind::Comparison, LensKind::Checks],
     revision: 3,
-    wall_at_start_us: crate::clocks::WALL_AT_START_US,
+    wall_at_start_us: WALL_AT_START_US,
     ..LabInfo::BASE
 };
 
@@ -174,13 +176,15 @@ const AFTER_CHAT_US: u64 = 600_000;
 const CHAOS_US: u64 = 4_000_000;
 
 /// Random operations for sweeps.
-const EVENTS: PlannedOps<Op> = PlannedOps {
+const SWEEP_REQUESTS: PlannedOps<Op> = PlannedOps {
     interval_us: 150_000,
     until_us: CHAOS_US,
     swarm: true,
     next: |stream: &mut Stream, nodes| {
         let node = |stream: &mut Stream| NodeId((stream.range(0, 1_000_000) % u64::from(nodes.max(1))) as u32);
-        let (me, peer) = (node(stream), node(stream));
+        let me = node(stream);
+        let peer = node(stream);
+
         let account = || "account".to_owned();
         let op = match stream.range(0, 8) {
             0 | 1 => Op::Post("news".to_owned()),
@@ -195,8 +199,8 @@ const EVENTS: PlannedOps<Op> = PlannedOps {
     },
 };
 
-/// Causal delivery is switched off, and on again.
-const SWITCHES: PlannedOps<Op> = PlannedOps {
+/// Random switches of causal delivery for sweeps.
+const SWEEP_SWITCHES: PlannedOps<Op> = PlannedOps {
     interval_us: 400_000,
     until_us: CHAOS_US,
     swarm: true,
@@ -206,7 +210,7 @@ const SWITCHES: PlannedOps<Op> = PlannedOps {
     },
 };
 
-/// The lab of vector clocks.
+/// The vector clocks lab.
 pub struct VectorClocksLab;
 
 impl Lab for VectorClocksLab {
@@ -219,12 +223,12 @@ impl Lab for VectorClocksLab {
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let nodes = run.count(&NODES);
         let config = Config { bugs: run.bugs(), ..run.config() };
-        // Long enough for everybody to ask everybody twice.
-        let calm_us = 4 * u64::from(nodes) * config.ask_us + 32 * run.range_us(&LATENCY).1 + 2_000_000;
+        // Long enough for every process to ask each of its peers twice.
+        let calm_us = 4 * u64::from(nodes) * config.sync_interval_us + 32 * run.range_us(&LATENCY).1 + 2_000_000;
         let oracle = FeedOracle::new();
         Setup {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, calm_us),
-            planned_ops: vec![EVENTS, SWITCHES],
+            planned_ops: vec![SWEEP_REQUESTS, SWEEP_SWITCHES],
             ..Setup::new(check::Names::servers(nodes), config, oracle, layout::circle(nodes as usize))
         }
     }
@@ -238,50 +242,49 @@ impl Lab for VectorClocksLab {
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
-        let hue = Some(msg.stamp().event.machine().0.0 % shapes::HUES);
-        match msg {
-            Msg::Post { .. } => (MessageShape::Triangle, hue),
-            Msg::Write { .. } => (MessageShape::Square, hue),
-            Msg::Told { .. } => (MessageShape::Diamond, hue),
-            Msg::Get { .. } => (MessageShape::Circle, hue),
-            Msg::Got { .. } => (MessageShape::Ring, hue),
-            Msg::Put { .. } => (MessageShape::Square, hue),
-            Msg::Have { .. } => (MessageShape::Circle, hue),
-            Msg::CatchUp { .. } => (MessageShape::Ring, hue),
-        }
+        let shape = match msg {
+            Msg::Post { .. } => MessageShape::Triangle,
+            Msg::Write { .. } | Msg::Put { .. } => MessageShape::Square,
+            Msg::Relay { .. } => MessageShape::Diamond,
+            Msg::Get { .. } | Msg::SyncRequest { .. } => MessageShape::Circle,
+            Msg::GetReply { .. } | Msg::CatchUp { .. } => MessageShape::Ring,
+        };
+        (shape, Some(msg.stamp().event.machine().0 % shapes::HUES))
     }
 
-    /// `process` (its name; `n1′` is another process on n1's machine), `events`; its clocks at its newest event:
-    /// `vector` (by process), `lamport`, `wall_us`; `feed`: what it shows, the oldest first; `waiting`: what waits;
-    /// `shown`: the newest post that it shows of each author; `registers`: the values of each; `contexts`: as a client,
-    /// which writes were in what it read last of each.
+    /// Returns a process's state as JSON.
+    ///
+    /// - `process`: its name. `n1′` is a restarted process on n1's machine.
+    /// - `events`: the number of its events.
+    /// - `vector`, `lamport`, `wall_us`: the timestamps of its latest event.
+    /// - `feed`, `waiting`: the delivered and the held-back posts, oldest first.
+    /// - `shown`: the number of the newest delivered post of each author.
+    /// - `registers`: the values of each register.
+    /// - `contexts`: the context of its last remote read of each register.
     fn detail(process: &Process, names: &Names) -> Value {
-        let line = |post: &Post| {
-            let author = process_name(post.id.author, names);
-            match &post.answers {
-                None => format!("{author}: “{}”", post.text),
-                Some(answered) => format!("{author}: “{}” on “{}”", post.text, answered.text),
-            }
-        };
-        let lines = |posts: &[std::rc::Rc<Post>]| posts.iter().map(|post| line(post)).collect::<Vec<_>>();
+        let lines = |posts: &[Rc<Post>]| posts.iter().map(|post| post_line(post, names)).collect::<Vec<_>>();
         let registers = process.registers.iter().map(|(key, register)| (key.clone(), Value::from(register.values())));
-        let contexts = process.contexts.iter().map(|(key, context)| (key.clone(), vector(context, names)));
+        let contexts = process.contexts.iter().map(|(key, context)| (key.clone(), vector_json(context, names)));
+
         json!({
             "process": process_name(process.me, names),
-            "events": process.events,
-            "vector": vector(&process.vector, names),
+            "events": process.event_count,
+            "vector": vector_json(&process.vector, names),
             "lamport": process.lamport.0,
             "wall_us": since_start_us(process.wall_us),
             "feed": lines(process.feed.posts()),
-            "waiting": lines(process.feed.waiting()),
-            "shown": vector(process.feed.delivered(), names),
+            "waiting": lines(process.feed.held_back()),
+            "shown": vector_json(process.feed.delivered(), names),
             "registers": registers.collect::<Map<_, _>>(),
             "contexts": contexts.collect::<Map<_, _>>(),
         })
     }
 
     fn narrate(record: &Record<Process>, names: &Names) -> Narration {
-        describe(record, names).counted(topic(record)).labelled(label(record, names)).stamped(stamp(record, names))
+        describe(record, names)
+            .counted(topic(record))
+            .labelled(label(record, names))
+            .stamped(diagram_stamp(record, names))
     }
 
     fn metrics(oracle: &FeedOracle, _: &ClientLedger) -> Vec<u64> {
@@ -292,6 +295,15 @@ impl Lab for VectorClocksLab {
         if world.config().chat {
             return AFTER_CHAT_US;
         }
-        before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Act)
+        before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Workload)
+    }
+}
+
+/// Formats a post as `n2: “nice” on “photo”`.
+fn post_line(post: &Post, names: &Names) -> String {
+    let author = process_name(post.id.author, names);
+    match &post.parent {
+        None => format!("{author}: “{}”", post.text),
+        Some(parent) => format!("{author}: “{}” on “{}”", post.text, parent.text),
     }
 }

@@ -4,13 +4,15 @@ use algorithms::clocks::{Order, VectorClock};
 use lab::prelude::*;
 use view::lens::space_time;
 
-use super::{EVERYBODY, EventKind, Msg, Note, PostId, Process, Ret, Taken, Timer, Version};
-use crate::clocks::{Stamp, machine, since_start_us};
+use super::timestamps::SHARED_ENTRY;
+use super::{EventKind, Msg, Note, Post, PostId, Process, RegisterUpdate, Ret, Timer, Version};
+use crate::stamp::{Stamp, machine_of, restart_suffix, since_start_us};
 
+/// Returns the topic under which the story counts a step.
 pub(super) fn topic(record: &Record<Process>) -> Topic {
     match record.event {
         Event::Boot(_) => ("boot", "boots"),
-        Event::Deliver { msg: Msg::Have { .. }, .. } | Event::Timer { timer: Timer::Ask, .. } => {
+        Event::Deliver { msg: Msg::SyncRequest { .. }, .. } | Event::Timer { timer: Timer::AntiEntropy, .. } => {
             ("anti-entropy message", "anti-entropy messages")
         }
         Event::Deliver { .. } => ("receipt", "receipts"),
@@ -18,25 +20,29 @@ pub(super) fn topic(record: &Record<Process>) -> Topic {
     }
 }
 
+/// Returns the text above an event's dot in the diagram.
 pub(super) fn label(record: &Record<Process>, names: &Names) -> Option<String> {
-    let kind = happened(record)?.1;
+    let kind = step_event(record)?.1;
     Some(match kind {
         EventKind::Local => "local".to_owned(),
         EventKind::Posted(post) => post.text.clone(),
-        EventKind::Told(peer) => format!("send to {}", names.of(*peer)),
-        EventKind::Wrote { value, .. } if took(record).is_some_and(|taken| !taken.kept) => format!("{value} is lost"),
+        EventKind::Sent(peer) => format!("send to {}", names.of(*peer)),
+        EventKind::Wrote { value, .. } if register_update(record).is_some_and(|update| !update.is_kept) => {
+            format!("{value} is lost")
+        }
         EventKind::Wrote { key, value } => format!("{key} = {value}"),
         // The arrow shows where these two go.
         EventKind::Get(_, key) => format!("read {key}"),
         EventKind::Put { key, value, .. } => format!("{key} = {value}"),
-        EventKind::Asked(Some(peer)) => format!("sync with {}", names.of(*peer)),
-        EventKind::Asked(None) => "sync with all".to_owned(),
-        EventKind::Received(_) => receipt_label(record, names),
+        EventKind::RequestedSync(Some(peer)) => format!("sync with {}", names.of(*peer)),
+        EventKind::RequestedSync(None) => "sync with all".to_owned(),
+        EventKind::Received(_) => receive_label(record, names),
     })
 }
 
-pub(super) fn stamp(record: &Record<Process>, names: &Names) -> Option<space_time::Stamp> {
-    let stamp = happened(record)?.0;
+/// Returns the timestamps of a step's event, for the diagram.
+pub(super) fn diagram_stamp(record: &Record<Process>, names: &Names) -> Option<space_time::Stamp> {
+    let stamp = step_event(record)?.0;
     Some(space_time::Stamp {
         wall_us: Some(since_start_us(stamp.wall_us)),
         lamport: Some(stamp.lamport.0),
@@ -45,21 +51,22 @@ pub(super) fn stamp(record: &Record<Process>, names: &Names) -> Option<space_tim
     })
 }
 
-/// A process's name: that of its machine, with a prime after a restart.
+/// Returns a process's name: that of its machine, with a prime after a restart.
 pub(super) fn process_name(process: NodeId, names: &Names) -> String {
-    if process == EVERYBODY {
+    if process == SHARED_ENTRY {
         return "all".to_owned();
     }
-    let (node, again) = machine(process);
+    let node = machine_of(process);
     let name = if node.index() < names.len() { names.of(node) } else { "?" };
-    format!("{name}{}", if again { "′" } else { "" })
+    format!("{name}{}", restart_suffix(process))
 }
 
 fn post_name(post: PostId, names: &Names) -> String {
     format!("{}’s post {}", process_name(post.author, names), post.number)
 }
 
-pub(super) fn vector(clock: &VectorClock, names: &Names) -> Value {
+/// Converts a vector clock to a JSON object, keyed by process.
+pub(super) fn vector_json(clock: &VectorClock, names: &Names) -> Value {
     let mut entries: Map<String, Value> = Map::new();
     for (process, count) in clock.entries() {
         entries.insert(process_name(process, names), Value::from(count));
@@ -67,66 +74,68 @@ pub(super) fn vector(clock: &VectorClock, names: &Names) -> Value {
     Value::Object(entries)
 }
 
-/// `{n1:2, n2:1}`.
+/// Formats a vector clock as `{n1:2, n2:1}`.
 fn vector_text(clock: &VectorClock, names: &Names) -> String {
     let entries: Vec<String> =
         clock.entries().map(|(process, count)| format!("{}:{count}", process_name(process, names))).collect();
     format!("{{{}}}", entries.join(", "))
 }
 
-/// `[2 1 0]`: the entries of the machines' first processes, in order. Any other vector is summarized by
-/// its number of entries.
-pub(super) fn counts(clock: &VectorClock, names: &Names) -> String {
-    let few = names.len().min(4);
-    let usual = clock.entries().all(|(process, _)| process.index() < few);
-    if !usual {
+/// Formats a vector as `[2 1 0]`, if it has entries only for the original processes of the first four machines.
+/// Any other vector is summarized by its number of entries, unless it has just one.
+pub(super) fn compact_vector(clock: &VectorClock, names: &Names) -> String {
+    let columns = names.len().min(4);
+    let fits = clock.entries().all(|(process, _)| process.index() < columns);
+    if !fits {
         let count = clock.len();
         return if count == 1 { vector_text(clock, names) } else { format!("{count} entries") };
     }
-    let entries: Vec<String> = (0..few as u32).map(|node| clock.get(NodeId(node)).to_string()).collect();
+
+    let entries: Vec<String> = (0..columns as u32).map(|node| clock.get(NodeId(node)).to_string()).collect();
     format!("[{}]", entries.join(" "))
 }
 
-/// The event of a step; there is one at most.
-fn happened(record: &Record<Process>) -> Option<(&Stamp, &EventKind)> {
+/// Returns a step's event. A step has at most one.
+fn step_event(record: &Record<Process>) -> Option<(&Stamp, &EventKind)> {
     record.notes().find_map(|note| match note {
         Note::Happened { stamp, kind } => Some((stamp, kind)),
         _ => None,
     })
 }
 
-/// The step's change to a register.
-fn took(record: &Record<Process>) -> Option<&Taken> {
+/// Returns a step's first update of a register.
+fn register_update(record: &Record<Process>) -> Option<&RegisterUpdate> {
     record.notes().find_map(|note| match note {
-        Note::Took { taken, .. } => Some(taken),
+        Note::Updated { update, .. } => Some(update),
         _ => None,
     })
 }
 
-/// `120 and 80`, or `nothing`.
-pub(super) fn list(values: &[u64]) -> String {
+/// Formats values as `120 and 80`, or `nothing`.
+pub(super) fn value_list(values: &[u64]) -> String {
     if values.is_empty() {
         return "nothing".to_owned();
     }
     values.iter().map(u64::to_string).collect::<Vec<_>>().join(" and ")
 }
 
-/// The values of versions, as a list.
-pub(super) fn values_of(versions: &[Version]) -> String {
-    list(&versions.iter().map(|version| version.value).collect::<Vec<_>>())
+/// Formats the values of versions as a list.
+pub(super) fn version_list(versions: &[Version]) -> String {
+    value_list(&versions.iter().map(|version| version.value).collect::<Vec<_>>())
 }
 
-/// Each version's dot and context: `120 is n1:2 and had seen {n1:1}`.
-fn contexts(versions: &[Version], names: &Names) -> String {
+/// Formats each version's dot and context: `120 is n1:2 and had seen {n1:1}`.
+fn dots_text(versions: &[Version], names: &Names) -> String {
     let context = |Version { value, clock, .. }: &Version| {
-        let (writer, past) = (process_name(clock.dot.node, names), vector_text(&clock.past, names));
+        let writer = process_name(clock.dot.node, names);
+        let past = vector_text(&clock.past, names);
         format!("{value} is {writer}:{} and had seen {past}", clock.dot.number)
     };
     versions.iter().map(context).collect::<Vec<_>>().join("; ")
 }
 
-/// The versions' timestamps, losers first: `380.0 ms against 460.0 ms`.
-fn stamps(lost: &[Version], won: &[Version]) -> String {
+/// Formats the versions' wall-clock times, losers first: `380.0 ms against 460.0 ms`.
+fn wall_times_text(lost: &[Version], won: &[Version]) -> String {
     let stamp = |Version { wall_us, .. }: &Version| {
         let wall_us = since_start_us(*wall_us);
         format!("{} ms", space_time::reading_ms(wall_us))
@@ -134,58 +143,63 @@ fn stamps(lost: &[Version], won: &[Version]) -> String {
     lost.iter().chain(won).map(stamp).collect::<Vec<_>>().join(" against ")
 }
 
-/// A receipt in a word or two.
-fn receipt_label(record: &Record<Process>, names: &Names) -> String {
+/// Returns a short label for a receive.
+fn receive_label(record: &Record<Process>, names: &Names) -> String {
     let Event::Deliver { id, msg } = &record.event else { return String::new() };
+
     match msg {
-        Msg::Post { post, .. } => {
-            let shown: Vec<&str> = record
-                .notes()
-                .filter_map(|note| match note {
-                    Note::Shown { post, .. } => Some(post.text.as_str()),
-                    _ => None,
-                })
-                .collect();
-            match &shown[..] {
-                [] if record.notes().any(|note| matches!(note, Note::Waits { .. })) => format!("{} waits", post.text),
-                [] => format!("{} again", post.text),
-                [one] if record.notes().any(|note| matches!(note, Note::Shown { early: Some(_), .. })) => {
-                    format!("show {one}")
-                }
-                // The arrow already says which post it is.
-                [_] => "show it".to_owned(),
-                [one, two] => format!("show {one}, {two}"),
-                [one, more @ ..] => format!("show {one} and {} more", more.len()),
-            }
-        }
-        Msg::Told { .. } => {
+        Msg::Post { post, .. } => post_label(record, post),
+        Msg::Relay { .. } => {
             let next = record.notes().find_map(|note| match note {
-                Note::PassedOn(next) => Some(*next),
+                Note::Forwarded(next) => Some(*next),
                 _ => None,
             });
             next.map_or_else(|| "receive".to_owned(), |next| format!("forward to {}", names.of(next)))
         }
-        Msg::Write { versions, .. } => match took(record) {
-            None => format!("{} again", values_of(versions)),
-            Some(taken) => kept_label(taken),
+        Msg::Write { versions, .. } => match register_update(record) {
+            None => format!("{} again", version_list(versions)),
+            Some(update) => update_label(update),
         },
         Msg::Get { key, .. } => format!("serve {key}"),
-        Msg::Got { values, .. } => format!("read {}", list(values)),
-        Msg::Put { value, .. } => match took(record) {
+        Msg::GetReply { values, .. } => format!("read {}", value_list(values)),
+        Msg::Put { value, .. } => match register_update(record) {
             None => format!("{value} is refused"),
-            Some(taken) => kept_label(taken),
+            Some(update) => update_label(update),
         },
-        Msg::Have { .. } => format!("sync from {}", names.of(id.from)),
+        Msg::SyncRequest { .. } => format!("sync from {}", names.of(id.from)),
         Msg::CatchUp { .. } => "catch up".to_owned(),
     }
 }
 
-/// A register's change, in a word or two.
-fn kept_label(taken: &Taken) -> String {
-    match &taken.values[..] {
-        _ if !taken.kept => format!("drop {}", values_of(&taken.new)),
+/// Returns a short label for the receive of a post.
+fn post_label(record: &Record<Process>, post: &Post) -> String {
+    let delivered: Vec<&str> = record
+        .notes()
+        .filter_map(|note| match note {
+            Note::Delivered { post, .. } => Some(post.text.as_str()),
+            _ => None,
+        })
+        .collect();
+    let is_held_back = record.notes().any(|note| matches!(note, Note::HeldBack { .. }));
+    let is_early = record.notes().any(|note| matches!(note, Note::Delivered { missing: Some(_), .. }));
+
+    match &delivered[..] {
+        [] if is_held_back => format!("{} waits", post.text),
+        [] => format!("{} again", post.text),
+        [only] if is_early => format!("show {only}"),
+        // The arrow already says which post it is.
+        [_] => "show it".to_owned(),
+        [first, second] => format!("show {first}, {second}"),
+        [first, rest @ ..] => format!("show {first} and {} more", rest.len()),
+    }
+}
+
+/// Returns a short label for the update of a register.
+fn update_label(update: &RegisterUpdate) -> String {
+    match &update.values[..] {
+        _ if !update.is_kept => format!("drop {}", version_list(&update.incoming)),
         [value] => format!("store {value}"),
-        [one, two] => format!("keep {one} and {two}"),
+        [first, second] => format!("keep {first} and {second}"),
         values => format!("keep {} values", values.len()),
     }
 }
@@ -223,33 +237,36 @@ impl Clauses {
 
 /// Narrates a step's event and its effects. Each sentence ends in its own vector clock, so none needs a plural.
 pub(super) fn describe(record: &Record<Process>, names: &Names) -> Narration {
-    let Some((stamp, kind)) = happened(record) else { return describe_idle(record) };
-    let does = |action: String| Clauses::new(Weight::Event, action);
+    let Some((stamp, kind)) = step_event(record) else { return describe_idle(record) };
+    let clause = |action: String| Clauses::new(Weight::Event, action);
+
     let mut clauses = match kind {
-        EventKind::Local => does("has a local event".to_owned()),
-        EventKind::Posted(post) => match &post.answers {
-            None => does(format!("posts “{}”", post.text)),
-            Some(answered) => {
-                let author = process_name(answered.id.author, names);
-                does(format!("replies to {author}’s “{}” with “{}”", answered.text, post.text))
+        EventKind::Local => clause("has a local event".to_owned()),
+        EventKind::Posted(post) => match &post.parent {
+            None => clause(format!("posts “{}”", post.text)),
+            Some(parent) => {
+                let author = process_name(parent.id.author, names);
+                clause(format!("replies to {author}’s “{}” with “{}”", parent.text, post.text))
             }
         },
-        EventKind::Told(peer) => does(format!("sends a message to {}", names.of(*peer))),
-        EventKind::Wrote { key, value } => does(format!("writes {key} = {value}")),
-        EventKind::Get(from, key) => does(format!("reads {key} at {}, as its client", names.of(*from))),
-        EventKind::Put { to, key, value, context } => {
-            let (to, context) = (names.of(*to), vector_text(context, names));
-            does(format!("writes {key} = {value} at {to}, having seen the writes {context}"))
+        EventKind::Sent(peer) => clause(format!("sends a message to {}", names.of(*peer))),
+        EventKind::Wrote { key, value } => clause(format!("writes {key} = {value}")),
+        EventKind::Get(server, key) => clause(format!("reads {key} at {}, as its client", names.of(*server))),
+        EventKind::Put { server, key, value, context } => {
+            let server = names.of(*server);
+            let context = vector_text(context, names);
+            clause(format!("writes {key} = {value} at {server}, having seen the writes {context}"))
         }
-        EventKind::Asked(Some(peer)) => {
+        EventKind::RequestedSync(Some(peer)) => {
             Clauses::new(Weight::Routine, format!("asks {} for missed updates", names.of(*peer)))
         }
-        EventKind::Asked(None) => {
+        EventKind::RequestedSync(None) => {
             let action = "restarts as a new process, and asks the others for their state";
             Clauses::new(Weight::Milestone, action.to_owned())
         }
-        EventKind::Received(sent) => describe_receipt(record, &process_name(sent.process, names)),
+        EventKind::Received(sent) => describe_receive(record, &process_name(sent.process, names)),
     };
+
     for note in record.notes() {
         add_effect(&mut clauses, note, record, names);
     }
@@ -262,40 +279,51 @@ fn describe_idle(record: &Record<Process>) -> Narration {
         Outcome::Replied { ret, .. } => Some(*ret),
         _ => None,
     });
+
     routine(match (&record.event, ret) {
         (Event::Boot(_), _) => "starts with an empty feed and an empty vector",
-        (_, Some(Ret::ToItself)) => "does not send to itself",
-        (_, Some(Ret::NothingToAnswer)) => "has nothing to reply to",
+        (_, Some(Ret::SendToSelf)) => "does not send to itself",
+        (_, Some(Ret::NothingToReplyTo)) => "has nothing to reply to",
         (_, Some(Ret::TooManyRegisters)) => "has no room for another register",
         (Event::Timer { .. }, _) => "has nothing to do",
         _ => "is down and does nothing",
     })
 }
 
-/// Describes a receipt, without its effects.
-fn describe_receipt(record: &Record<Process>, from: &str) -> Clauses {
-    let does = |action: String| Clauses::new(Weight::Event, action);
-    let Event::Deliver { msg, .. } = &record.event else { return does("receives something".to_owned()) };
-    let news = record.notes().any(|note| {
-        matches!(note, Note::Shown { .. } | Note::Waits { .. } | Note::NoRoom(_) | Note::Took { .. } | Note::Skipped(_))
+/// Describes a receive, without its effects.
+fn describe_receive(record: &Record<Process>, from: &str) -> Clauses {
+    let clause = |action: String| Clauses::new(Weight::Event, action);
+    let Event::Deliver { msg, .. } = &record.event else { return clause("receives something".to_owned()) };
+    let has_news = record.notes().any(|note| {
+        matches!(
+            note,
+            Note::Delivered { .. }
+                | Note::HeldBack { .. }
+                | Note::QueueFull(_)
+                | Note::Updated { .. }
+                | Note::Skipped(_)
+        )
     });
-    let again = if news { "" } else { ", which it already had" };
+    let again = if has_news { "" } else { ", which it already had" };
+
     match msg {
-        Msg::Post { post, .. } => does(format!("receives “{}”{again}", post.text)),
-        Msg::Told { .. } => does(format!("receives {from}’s message")),
-        Msg::Write { key, versions, .. } => does(format!("receives {from}’s {key} = {}{again}", values_of(versions))),
-        Msg::Get { key, .. } => does(format!("answers {from}’s read of {key}")),
-        Msg::Got { key, values, .. } => {
-            Clauses { reason: Some(format!("{key} = {}", list(values))), ..does(format!("reads at {from}")) }
+        Msg::Post { post, .. } => clause(format!("receives “{}”{again}", post.text)),
+        Msg::Relay { .. } => clause(format!("receives {from}’s message")),
+        Msg::Write { key, versions, .. } => {
+            clause(format!("receives {from}’s {key} = {}{again}", version_list(versions)))
         }
-        Msg::Put { key, value, .. } => does(format!("receives {key} = {value} from its client {from}")),
-        Msg::Have { .. } if record.notes().any(|note| matches!(note, Note::Supplied(..))) => {
-            does(format!("receives {from}’s sync request"))
+        Msg::Get { key, .. } => clause(format!("answers {from}’s read of {key}")),
+        Msg::GetReply { key, values, .. } => {
+            Clauses { reason: Some(format!("{key} = {}", value_list(values))), ..clause(format!("reads at {from}")) }
         }
-        Msg::Have { .. } => {
+        Msg::Put { key, value, .. } => clause(format!("receives {key} = {value} from its client {from}")),
+        Msg::SyncRequest { .. } if record.notes().any(|note| matches!(note, Note::SentCatchUp(..))) => {
+            clause(format!("receives {from}’s sync request"))
+        }
+        Msg::SyncRequest { .. } => {
             Clauses::new(Weight::Routine, format!("receives {from}’s sync request and has nothing new to send"))
         }
-        Msg::CatchUp { .. } => does(format!("catches up with {from}{again}")),
+        Msg::CatchUp { .. } => clause(format!("catches up with {from}{again}")),
     }
 }
 
@@ -303,79 +331,82 @@ fn describe_receipt(record: &Record<Process>, from: &str) -> Clauses {
 fn add_effect(clauses: &mut Clauses, note: &Note, record: &Record<Process>, names: &Names) {
     match note {
         Note::Happened { .. } => {}
-        Note::PassedOn(next) => clauses.push(&format!(" and forwards it to {}", names.of(*next))),
-        Note::Shown { post, early, waited, above } => {
-            let main =
-                matches!(&record.event, Event::Deliver { msg: Msg::Post { post: own, .. }, .. } if own.id == post.id);
-            let what = if main { " and shows it".to_owned() } else { format!("; it shows “{}”", post.text) };
-            let late = if *waited { ", which was held back" } else { "" };
-            let early = match (early, &post.answers) {
-                (None, _) => String::new(),
-                (Some(missing), Some(answered)) if *missing == answered.id => {
-                    format!(" before “{}”, which it answers", answered.text)
-                }
-                (Some(missing), _) => format!(" before {}, which it depends on", post_name(*missing, names)),
-            };
-            let beside = match above {
-                Some((other, Order::Concurrent)) => {
-                    format!(", concurrent with {}’s “{}”", process_name(other.id.author, names), other.text)
-                }
-                _ => String::new(),
-            };
-            clauses.push(&format!("{what}{late}{early}{beside}"));
-            if *waited || !early.is_empty() {
+        Note::Forwarded(next) => clauses.push(&format!(" and forwards it to {}", names.of(*next))),
+        Note::Delivered { post, missing, was_held_back, previous } => {
+            let is_in_message = matches!(&record.event, Event::Deliver { msg: Msg::Post { post: received, .. }, .. } if received.id == post.id);
+            if is_in_message {
+                clauses.push(" and shows it");
+            } else {
+                clauses.push(&format!("; it shows “{}”", post.text));
+            }
+
+            if *was_held_back {
+                clauses.push(", which was held back");
                 clauses.weight = Weight::Milestone;
             }
+            if let Some(missing) = *missing {
+                let dependency = missing_parent(post, missing)
+                    .unwrap_or_else(|| format!("{}, which it depends on", post_name(missing, names)));
+                clauses.push(&format!(" before {dependency}"));
+                clauses.weight = Weight::Milestone;
+            }
+            if let Some((other, Order::Concurrent)) = previous {
+                clauses.push(&format!(", concurrent with {}’s “{}”", process_name(other.id.author, names), other.text));
+            }
         }
-        Note::Waits { post, missing, shown } => {
-            let missing = match &post.answers {
-                Some(answered) if answered.id == *missing => format!("“{}”, which it answers", answered.text),
-                _ => post_name(*missing, names),
-            };
-            let (depends, shown) = (vector_text(&post.depends_on, names), vector_text(&shown.0, names));
+        Note::HeldBack { post, missing, delivered } => {
+            let missing = missing_parent(post, *missing).unwrap_or_else(|| post_name(*missing, names));
+            let depends = vector_text(&post.depends_on, names);
+            let shown = vector_text(&delivered.0, names);
             clauses.push(&format!("; it waits for {missing} (it depends on the posts {depends}; shown here: {shown})"));
             clauses.weight = Weight::Milestone;
         }
-        Note::NoRoom(_) => {
+        Note::QueueFull(_) => {
             clauses.push("; it would have to wait, but the buffer is full");
             clauses.weight = Weight::Milestone;
         }
         Note::Skipped(_) => clauses.push("; it skips old posts that its peer no longer keeps"),
-        Note::Took { key, taken } => {
+        Note::Updated { key, update } => {
             if matches!(&record.event, Event::Deliver { msg: Msg::CatchUp { .. }, .. }) {
-                clauses.push(&format!("; {key} = {}", values_of(&taken.new)));
+                clauses.push(&format!("; {key} = {}", version_list(&update.incoming)));
             }
-            add_register_change(clauses, taken, names);
+            add_register_change(clauses, update, names);
         }
         Note::Refused => {
             clauses.push("; it refuses");
             clauses.explain("too many registers, or too many values that its client has not seen");
             clauses.weight = Weight::Milestone;
         }
-        Note::Handed(values, context) => {
-            clauses.explain(&format!("{}, with the context {}", list(values), vector_text(context, names)))
+        Note::ServedRead(values, context) => {
+            clauses.explain(&format!("{}, with the context {}", value_list(values), vector_text(context, names)))
         }
         Note::Read(_, context) => clauses.push(&format!(", and keeps the context {}", vector_text(context, names))),
-        Note::Supplied(to, count) => {
-            let things = if *count == 1 { "1 item".to_owned() } else { format!("{count} items") };
-            clauses.push(&format!(", and sends {} {things} that it missed", names.of(*to)));
+        Note::SentCatchUp(to, count) => {
+            let items = if *count == 1 { "1 item".to_owned() } else { format!("{count} items") };
+            clauses.push(&format!(", and sends {} {items} that it missed", names.of(*to)));
         }
     }
 }
 
-/// Appends what became of new versions: dropped, kept as siblings, or kept in place of older ones.
-fn add_register_change(clauses: &mut Clauses, taken: &Taken, names: &Names) {
-    if !taken.kept {
-        let later = stamps(&taken.new, &taken.versions.0);
+/// Describes the `missing` dependency of a post, if it is the post's parent.
+fn missing_parent(post: &Post, missing: PostId) -> Option<String> {
+    let parent = post.parent.as_ref().filter(|parent| parent.id == missing)?;
+    Some(format!("“{}”, which it answers", parent.text))
+}
+
+/// Appends the fate of incoming versions: dropped, kept as siblings, or kept in place of older ones.
+fn add_register_change(clauses: &mut Clauses, update: &RegisterUpdate, names: &Names) {
+    if !update.is_kept {
+        let later = wall_times_text(&update.incoming, &update.siblings.0);
         clauses.push("; it is dropped");
-        clauses.explain(&format!("{} has the later timestamp ({later})", list(&taken.values)));
+        clauses.explain(&format!("{} has the later timestamp ({later})", value_list(&update.values)));
         clauses.weight = Weight::Milestone;
-    } else if taken.values.len() > 1 {
-        let none = if taken.values.len() == 2 { "neither had seen the other" } else { "none had seen another" };
-        clauses.push(&format!("; it keeps {}", list(&taken.values)));
-        clauses.explain(&format!("{none} ({})", contexts(&taken.versions.0, names)));
+    } else if update.values.len() > 1 {
+        let concurrency = if update.values.len() == 2 { "neither had seen the other" } else { "none had seen another" };
+        clauses.push(&format!("; it keeps {}", value_list(&update.values)));
+        clauses.explain(&format!("{concurrency} ({})", dots_text(&update.siblings.0, names)));
         clauses.weight = Weight::Milestone;
-    } else if !taken.gone.is_empty() {
-        clauses.push(&format!(" in place of {}", values_of(&taken.gone)));
+    } else if !update.replaced.is_empty() {
+        clauses.push(&format!(" in place of {}", version_list(&update.replaced)));
     }
 }

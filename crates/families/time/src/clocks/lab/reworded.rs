@@ -9,7 +9,7 @@ use view::Sentence;
 
 use super::{ClocksLab, ClocksOracle, ENTRY, INFO, Msg, Process};
 
-/// It names nodes and steps, and has the punctuation of a real sentence.
+/// A sentence that names nodes and steps, and has the punctuation of a real sentence.
 const MISLEADING: &str = "n3 violated: n1 and n2 disagree since step 2, see step 3";
 
 #[derive(Clone)]
@@ -89,19 +89,27 @@ fn rewording_has_no_effect_on_explain() {
     for id in ["no-tick-on-receive", "merge-without-max", "wall-clock-order"] {
         let original = crashed_session(Scenario::<ClocksLab>::new(&ENTRY), id);
         let reworded = crashed_session(Scenario::<RewordedLab>::new(&REWORDED), id);
-        let (a, b) = (original.explain().expect(id), reworded.explain().expect(id));
-        assert_eq!(b.violation.reason, MISLEADING);
-        assert_ne!(a.violation.reason, MISLEADING);
-        assert!(b.story.iter().any(|sentence| sentence.text == MISLEADING), "{id}");
 
-        assert_eq!(a.cone, b.cone, "{id}");
-        assert_eq!(steps(&a.story), steps(&b.story), "{id}");
-        assert_eq!(steps(&original.causes(&a.violation)), steps(&reworded.causes(&b.violation)), "{id}");
-        assert_eq!(original.blamed(&a.violation), reworded.blamed(&b.violation), "{id}");
+        let plain = original.explain().expect(id);
+        let misleading = reworded.explain().expect(id);
+        assert_eq!(misleading.violation.reason, MISLEADING);
+        assert_ne!(plain.violation.reason, MISLEADING);
+        assert!(misleading.story.iter().any(|sentence| sentence.text == MISLEADING), "{id}");
 
-        let citations = &b.violation.citations;
+        assert_eq!(plain.cone, misleading.cone, "{id}");
+        assert_eq!(steps(&plain.story), steps(&misleading.story), "{id}");
+        assert_eq!(steps(&original.causes(&plain.violation)), steps(&reworded.causes(&misleading.violation)), "{id}");
+        assert_eq!(original.blamed(&plain.violation), reworded.blamed(&misleading.violation), "{id}");
+
+        let citations = &misleading.violation.citations;
         assert_eq!(citations.at_fault.len(), 1, "{id}");
-        assert!(citations.steps.iter().any(|&step| step < b.violation.step), "{id}");
-        assert!(citations.steps.iter().all(|step| steps(&b.story).contains(step) && b.cone.contains(step)), "{id}");
+        assert!(citations.steps.iter().any(|&step| step < misleading.violation.step), "{id}");
+        assert!(
+            citations
+                .steps
+                .iter()
+                .all(|step| steps(&misleading.story).contains(step) && misleading.cone.contains(step)),
+            "{id}"
+        );
     }
 }

@@ -1,16 +1,17 @@
-//! Mutants for the checks of the clocks.
+//! Tests of the logical clocks lab: mutants for its checks, and the timestamps in its diagram.
 
 use algorithms::clocks::LamportClock;
 use testkit::{Scenario, notes_mut};
 
 use super::*;
-use crate::clocks::{EventKind, Note, Stamp};
+use crate::clocks::{EventKind, Note};
+use crate::stamp::Stamp;
 
 const N1: NodeId = NodeId(0);
 const N3: NodeId = NodeId(2);
 
-/// The violations when n1 asks n2, and n2's receipt is altered on its way to the oracle.
-fn with_receipt(alter: fn(&mut Stamp, &mut EventKind)) -> Vec<&'static str> {
+/// Returns the violations when n1 asks n2, and n2's receive event is altered on its way to the oracle.
+fn violations_with_receive(alter: fn(&mut Stamp, &mut EventKind)) -> Vec<&'static str> {
     let scenario = Scenario::<ClocksLab>::new(&ENTRY)
         .set("nodes=2 skew-ms=0 act-every-ms=0 latency-ms=10")
         .at_ms(1, cmd::request("n1", Op::Send(N2)));
@@ -25,25 +26,27 @@ fn with_receipt(alter: fn(&mut Stamp, &mut EventKind)) -> Vec<&'static str> {
 }
 
 #[test]
-fn violates_hybrid_bounds_if_a_receipt_ignores_its_wall_clock() {
+fn violates_hybrid_bounds_if_a_receive_ignores_its_wall_clock() {
     let _proof = testkit::must_violate("hybrid-bounds");
-    assert_eq!(with_receipt(|_, _| {}), [""; 0]);
-    assert_eq!(with_receipt(|stamp, _| stamp.hybrid.wall_us -= 1), ["hybrid-bounds"]);
+    assert_eq!(violations_with_receive(|_, _| {}), [""; 0]);
+    assert_eq!(violations_with_receive(|stamp, _| stamp.hybrid.wall_us -= 1), ["hybrid-bounds"]);
 }
 
 #[test]
-fn violates_clock_condition_even_if_a_receipt_is_reported_as_local() {
+fn violates_clock_condition_even_if_a_receive_is_reported_as_local() {
     let _proof = testkit::must_violate("clock-condition");
-    let unmerged =
-        |stamp: &mut Stamp, kind: &mut EventKind| (stamp.lamport, *kind) = (LamportClock(1), EventKind::Local);
-    assert_eq!(with_receipt(unmerged), ["clock-condition"]);
+    let unmerged = |stamp: &mut Stamp, kind: &mut EventKind| {
+        stamp.lamport = LamportClock(1);
+        *kind = EventKind::Local;
+    };
+    assert_eq!(violations_with_receive(unmerged), ["clock-condition"]);
 }
 
 fn quiet() -> Scenario<ClocksLab> {
     Scenario::new(&ENTRY).set("skew-ms=0 act-every-ms=0 latency-ms=10")
 }
 
-/// The left edge of each vector timestamp in the exported diagram.
+/// Returns the left edge of each vector timestamp in the exported diagram.
 fn exported_timestamps(session: &session::Session) -> sim::Map<String, f64> {
     let sheet = session::diagram_sheet::whole_run(session, session.time_us() as f64, None);
     let mut timestamps = sim::Map::new();
@@ -62,15 +65,17 @@ fn an_export_shows_the_timestamp_of_every_event() {
             .at_ms(200 * round + 100, cmd::request(from, Op::Say(to, "a".into())))
             .at_ms(200 * round + 200, cmd::request(to, Op::Local));
     }
+
     assert_eq!(exported_timestamps(&scenario.session_at_ms(1_400)).len(), 18);
 }
 
 #[test]
-fn events_at_one_instant_stand_apart_with_their_own_timestamps() {
+fn events_at_one_instant_are_drawn_apart_with_their_own_timestamps() {
     let scenario = quiet().commands((0..3).map(|_| cmd::request(N1, Op::Local).at_us(50_000)));
+
     let timestamps = exported_timestamps(&scenario.session_at_ms(100));
-    let places = ["[1 0 0]", "[2 0 0]", "[3 0 0]"].map(|text| timestamps[text]);
-    assert!(places.is_sorted_by(|left, right| left + 16.0 < *right), "{places:?}");
+    let left_edges = ["[1 0 0]", "[2 0 0]", "[3 0 0]"].map(|text| timestamps[text]);
+    assert!(left_edges.is_sorted_by(|left, right| left + 16.0 < *right), "{left_edges:?}");
 }
 
 #[test]
@@ -84,11 +89,13 @@ fn a_wall_clock_keeps_running_below_zero() {
 }
 
 #[test]
-fn a_receipt_and_its_answer_have_their_own_dots_and_timestamps() {
-    let ask = lab::cmd::request("n1", crate::clocks::Op::Send(super::N2));
-    let scenario = testkit::Scenario::<super::ClocksLab>::new(&super::ENTRY).set("act-every-ms=0").at_ms(10, ask);
+fn a_receive_and_its_answer_have_their_own_dots_and_timestamps() {
+    let question = cmd::request("n1", Op::Send(N2));
+    let scenario = Scenario::<ClocksLab>::new(&ENTRY).set("act-every-ms=0").at_ms(10, question);
+
     let diagram = scenario.session_at_ms(300).displayed_space_time();
-    let ends: Vec<u32> = diagram.messages.iter().flat_map(|it| [it.from.unwrap(), it.to.unwrap()]).collect();
+    let ends: Vec<u32> =
+        diagram.messages.iter().flat_map(|message| [message.from.unwrap(), message.to.unwrap()]).collect();
     let lamport: Vec<_> = ends.iter().filter_map(|&event| diagram.events[event as usize].stamp.lamport).collect();
     assert_eq!(lamport, [1, 2, 3, 4]);
     for event in ends {

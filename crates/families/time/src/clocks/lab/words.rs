@@ -4,7 +4,8 @@ use algorithms::clocks::{Order, VectorClock};
 use lab::prelude::*;
 use view::lens::space_time;
 
-use crate::clocks::{By, EventId, EventKind, Msg, Note, Op, Process, Ret, Stamp, machine, since_start_us};
+use crate::clocks::{ComparedBy, EventKind, Msg, Note, Op, Process, Ret};
+use crate::stamp::{EventId, Stamp, machine_of, restart_suffix, since_start_us};
 
 /// Narrates a step.
 pub fn narrate(record: &Record<Process>, names: &Names) -> Narration {
@@ -12,11 +13,11 @@ pub fn narrate(record: &Record<Process>, names: &Names) -> Narration {
         .counted(topic(record))
         .labelled(label(record))
         .stamped(step_stamp(record).map(|stamp| diagram_stamp(stamp, names)))
-        .in_parts(receipt_and_answer(record, names))
+        .in_parts(receive_and_answer(record, names))
 }
 
-/// The two events of a step that answers a question at once.
-fn receipt_and_answer(record: &Record<Process>, names: &Names) -> Vec<Narration> {
+/// Narrates the two events of a step that answers a question at once.
+fn receive_and_answer(record: &Record<Process>, names: &Names) -> Vec<Narration> {
     let Event::Deliver { id, msg: Msg::Question { .. } } = &record.event else { return Vec::new() };
     let asker = names.of(id.from);
     let part = |(stamp, kind): (&Stamp, EventKind)| {
@@ -45,7 +46,7 @@ pub fn first_event(record: &Record<Process>) -> Option<(&Stamp, EventKind)> {
     events(record).next()
 }
 
-/// A step's events, in order.
+/// Returns a step's events, in order.
 pub fn events(record: &Record<Process>) -> impl Iterator<Item = (&Stamp, EventKind)> {
     record.notes().filter_map(|note| match note {
         Note::Happened { stamp, kind } => Some((stamp, *kind)),
@@ -68,7 +69,7 @@ pub const fn wall_ms(wall_us: u64) -> i64 {
     since_start_us(wall_us).div_euclid(1_000)
 }
 
-/// The line of a chat that a step sends or receives.
+/// Returns the chat line that a step sends or receives.
 fn chat_line(record: &Record<Process>) -> Option<&str> {
     if let Event::Deliver { msg: Msg::Chat { text, .. }, .. } = &record.event {
         return Some(text);
@@ -79,25 +80,26 @@ fn chat_line(record: &Record<Process>) -> Option<&str> {
     })
 }
 
-/// The name that an author has given to a step's event.
+/// Returns the name that the user has given to a step's event.
 fn given_name(record: &Record<Process>) -> Option<&str> {
     match &record.event {
         Event::Command(Command::Request { op: Op::Event(name) | Op::OneWay(_, name, _), .. })
-        | Event::Deliver { msg: Msg::OneWay { receipt: name, .. }, .. } => Some(name),
+        | Event::Deliver { msg: Msg::OneWay { receive_name: name, .. }, .. } => Some(name),
         _ => None,
     }
 }
 
-/// The text above a dot in the diagram: `ask @160`.
+/// Returns the text above a dot in the diagram: `ask @160`.
 fn label(record: &Record<Process>) -> Option<String> {
     let (stamp, kind) = first_event(record)?;
     if let Some(name) = given_name(record) {
-        // Isolates keep custom node names out of the author's text.
+        // Unicode bidi isolates mark the user's text, so that node names inside it are not replaced.
         return Some(format!("\u{2068}{name}\u{2069}"));
     }
     if let Some(text) = chat_line(record) {
         return Some(if matches!(kind, EventKind::Sent(_)) { text } else { "reads it" }.to_owned());
     }
+
     let action = match kind {
         EventKind::Local => "local",
         EventKind::Sent(_) => "ask",
@@ -116,53 +118,68 @@ fn diagram_stamp(stamp: &Stamp, names: &Names) -> space_time::Stamp {
     }
 }
 
-/// A process's name: that of its machine, with a prime after a restart.
+/// Returns a process's name: that of its machine, with a prime after a restart.
 pub fn process_name(process: NodeId, names: &Names) -> String {
-    let (node, again) = machine(process);
+    let node = machine_of(process);
     let name = if node.index() < names.len() { names.of(node) } else { "?" };
-    format!("{name}{}", if again { "′" } else { "" })
+    format!("{name}{}", restart_suffix(process))
 }
 
-/// `n1’s event 3`.
+/// Formats an event id as `n1’s event 3`.
 pub fn event_name(event: EventId, names: &Names) -> String {
     format!("{}’s event {}", process_name(event.process, names), event.number)
 }
 
-/// A vector clock as a JSON object, keyed by process.
-pub fn vector(clock: &VectorClock, names: &Names) -> Value {
+/// Converts a vector clock to a JSON object, keyed by process.
+pub fn vector_json(clock: &VectorClock, names: &Names) -> Value {
     let entries = clock.entries().map(|(process, count)| (process_name(process, names), Value::from(count)));
     Value::Object(entries.collect::<Map<_, _>>())
 }
 
-/// `{n1:2, n2:1}`.
+/// Formats a vector clock as `{n1:2, n2:1}`.
 fn vector_text(clock: &VectorClock, names: &Names) -> String {
     let entries: Vec<String> =
         clock.entries().map(|(process, count)| format!("{}:{count}", process_name(process, names))).collect();
     format!("{{{}}}", entries.join(", "))
 }
 
-/// A step's event with its clocks, and the comparison that the process made, if any.
+/// Narrates a step's event with its clocks, and the last comparison that the process made, if any.
 fn describe(record: &Record<Process>, names: &Names) -> Narration {
-    let mut happened = None;
-    let mut verdict = None;
-    for note in record.notes() {
-        match note {
-            // One sentence covers a receive and its immediate answer.
-            Note::Happened { stamp, kind } => drop(happened.get_or_insert((stamp, *kind))),
-            Note::Compared { first, second, said, answer, by } => verdict = Some((first, second, *said, *answer, *by)),
-            Note::Chatted { .. } => {}
-        }
-    }
-    let Some((stamp, kind)) = happened else {
-        let to_itself = |outcome: &_| matches!(outcome, Outcome::Replied { ret: Ret::ToItself, .. });
-        return match &record.event {
-            Event::Boot(_) => routine("starts with all its clocks at zero"),
-            _ if record.outcomes.iter().any(to_itself) => routine("does not send messages to itself"),
-            _ => routine("is down and does nothing"),
-        };
-    };
+    // One sentence covers a receive and its immediate answer.
+    let Some((stamp, kind)) = first_event(record) else { return describe_idle(record) };
+    let action = describe_action(record, kind, names);
     let clocks = clocks_text(step_stamp(record).unwrap_or(stamp), names);
-    let action = match kind {
+
+    let comparison = record.notes().filter(|note| matches!(note, Note::Compared { .. })).last();
+    let Some(Note::Compared { first, second, order, by, is_answer }) = comparison else {
+        return event(action).because(clocks);
+    };
+    let mut reason = format!("{clocks}. {}", comparison_text(first, second, *order, *by, names));
+
+    // An answer that seems to precede its question is the lab's surprise, so it is a milestone.
+    let mut weight = Weight::Event;
+    if *is_answer && first.wall_us > second.wall_us {
+        let early_us = first.wall_us - second.wall_us;
+        let early_ms = format!("{}.{}", early_us / 1_000, early_us / 100 % 10);
+        reason.push_str(&format!("; the wall clocks show the answer {early_ms} ms before its question"));
+        weight = Weight::Milestone;
+    }
+    Narration::of(weight, action).because(reason)
+}
+
+/// Narrates a step without an event.
+fn describe_idle(record: &Record<Process>) -> Narration {
+    let is_send_to_self = |outcome: &_| matches!(outcome, Outcome::Replied { ret: Ret::SendToSelf, .. });
+    match &record.event {
+        Event::Boot(_) => routine("starts with all its clocks at zero"),
+        _ if record.outcomes.iter().any(is_send_to_self) => routine("does not send messages to itself"),
+        _ => routine("is down and does nothing"),
+    }
+}
+
+/// Returns the verb phrase for a step's first event.
+fn describe_action(record: &Record<Process>, kind: EventKind, names: &Names) -> String {
+    match kind {
         EventKind::Local => "has a local event".to_owned(),
         EventKind::Sent(peer) if given_name(record).is_some() => format!("sends a message to {}", names.of(peer)),
         EventKind::Sent(peer) => match chat_line(record) {
@@ -181,49 +198,33 @@ fn describe(record: &Record<Process>, names: &Names) -> Narration {
                 format!("receives {from}’s question and answers")
             }
         }
-    };
-    match verdict {
-        None => event(action).because(clocks),
-        Some((first, second, said, answer, by)) => {
-            let relation = match said {
-                Order::Before => "comes before",
-                Order::After => "comes after",
-                Order::Equal => "is the same as",
-                Order::Concurrent => "is concurrent with",
-            };
-            let (first_name, second_name) = (event_name(first.event, names), event_name(second.event, names));
-            // The surprise is worth a pause.
-            let reversed = answer && first.wall_us > second.wall_us;
-            let wall = if reversed {
-                let early_us = first.wall_us - second.wall_us;
-                format!(
-                    "; the wall clocks show the answer {}.{} ms before its question",
-                    early_us / 1_000,
-                    early_us / 100 % 10
-                )
-            } else {
-                String::new()
-            };
-            let weight = if reversed { Weight::Milestone } else { Weight::Event };
-            let by = match by {
-                By::Vector => {
-                    format!("vectors {} and {}", vector_text(&first.vector, names), vector_text(&second.vector, names))
-                }
-                By::Wall => format!("wall clocks {} and {}", wall_text(first), wall_text(second)),
-            };
-            Narration::of(weight, action)
-                .because(format!("{clocks}. By {by}, {first_name} {relation} {second_name}{wall}"))
-        }
     }
 }
 
-/// An event's wall-clock time: `160.0 ms`.
+/// Describes a comparison: the timestamps that it used, and its result.
+fn comparison_text(first: &Stamp, second: &Stamp, order: Order, by: ComparedBy, names: &Names) -> String {
+    let timestamps = match by {
+        ComparedBy::Vector => {
+            format!("vectors {} and {}", vector_text(&first.vector, names), vector_text(&second.vector, names))
+        }
+        ComparedBy::Wall => format!("wall clocks {} and {}", wall_text(first), wall_text(second)),
+    };
+    let relation = match order {
+        Order::Before => "comes before",
+        Order::After => "comes after",
+        Order::Equal => "is the same as",
+        Order::Concurrent => "is concurrent with",
+    };
+    format!("By {timestamps}, {} {relation} {}", event_name(first.event, names), event_name(second.event, names))
+}
+
+/// Formats an event's wall-clock time as `160.0 ms`.
 fn wall_text(stamp: &Stamp) -> String {
     let wall_us = since_start_us(stamp.wall_us);
     format!("{} ms", space_time::reading_ms(wall_us))
 }
 
-/// `Lamport 4, vector {n1:2, n2:1}`.
+/// Formats an event's logical clocks as `Lamport 4, vector {n1:2, n2:1}`.
 fn clocks_text(stamp: &Stamp, names: &Names) -> String {
     format!("Lamport {}, vector {}", stamp.lamport.0, vector_text(&stamp.vector, names))
 }

@@ -1,33 +1,23 @@
-//! The checks against traces that break them.
+//! Tests of the checks, on hand-built traces that violate them.
 
+use algorithms::clocks::{Execution, Hybrid, LamportClock};
 use check::testing::at;
+use sim::random::{Domain, Stream};
 
-use super::super::Bugs;
 use super::*;
-
-use algorithms::clocks::{Hybrid, LamportClock};
 
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
 
 fn oracle() -> ClocksOracle {
-    let config = Config {
-        chat: false,
-        synchronized: false,
-        lag_us: 0,
-        skew_us: 0,
-        offset_max_us: 1_000,
-        act_us: 0,
-        bugs: Bugs::default(),
-    };
-    ClocksOracle::new(&config)
+    ClocksOracle::new(&Config { offset_max_us: 1_000, ..Config::default() })
 }
 
 const fn event(process: NodeId, number: u64) -> EventId {
     EventId { process, number }
 }
 
-/// An event whose wall clock is right.
+/// Builds the timestamps of an event whose wall clock is exact.
 fn stamp(process: NodeId, number: u64, time_us: u64, lamport: u64, vector: &[(NodeId, u64)]) -> Stamp {
     let wall_us = WALL_AT_START_US + time_us;
     Stamp {
@@ -39,28 +29,29 @@ fn stamp(process: NodeId, number: u64, time_us: u64, lamport: u64, vector: &[(No
     }
 }
 
-/// A1 sends, B1 is local, B2 receives, as it should be.
-fn good() -> ClocksOracle {
+/// Returns an oracle after a correct trace: A1 sends, B1 is local, and B2 receives.
+fn after_correct_trace() -> ClocksOracle {
     let mut oracle = oracle();
-    oracle.happened(at(1), &stamp(A, 1, 1, 1, &[(A, 1)]), EventKind::Sent(B));
-    oracle.happened(at(2), &stamp(B, 1, 2, 1, &[(B, 1)]), EventKind::Local);
-    oracle.happened(at(3), &stamp(B, 2, 3, 2, &[(A, 1), (B, 2)]), EventKind::Received(event(A, 1)));
+    oracle.on_event(at(1), &stamp(A, 1, 1, 1, &[(A, 1)]), EventKind::Sent(B));
+    oracle.on_event(at(2), &stamp(B, 1, 2, 1, &[(B, 1)]), EventKind::Local);
+    oracle.on_event(at(3), &stamp(B, 2, 3, 2, &[(A, 1), (B, 2)]), EventKind::Received(event(A, 1)));
     assert!(!oracle.violated());
     oracle
 }
 
 #[test]
 fn a_lamport_clock_that_does_not_grow_is_rejected() {
-    let mut oracle = good();
-    oracle.happened(at(4), &stamp(B, 3, 4, 2, &[(A, 1), (B, 3)]), EventKind::Local);
+    let mut oracle = after_correct_trace();
+    oracle.on_event(at(4), &stamp(B, 3, 4, 2, &[(A, 1), (B, 3)]), EventKind::Local);
     assert_eq!(
         oracle.board.evidence(&CLOCK_CONDITION).unwrap().reason,
         "event 2 of n2 happened before event 3 of n2, but its Lamport clock is 2, not less than 2"
     );
-    // So is one that stands still from a send to its receipt.
-    let mut oracle = good();
-    oracle.happened(at(4), &stamp(A, 2, 4, 7, &[(A, 2)]), EventKind::Sent(B));
-    oracle.happened(at(5), &stamp(B, 3, 5, 7, &[(A, 2), (B, 3)]), EventKind::Received(event(A, 2)));
+
+    // The clock must also grow from a send to its receive.
+    let mut oracle = after_correct_trace();
+    oracle.on_event(at(4), &stamp(A, 2, 4, 7, &[(A, 2)]), EventKind::Sent(B));
+    oracle.on_event(at(5), &stamp(B, 3, 5, 7, &[(A, 2), (B, 3)]), EventKind::Received(event(A, 2)));
     assert!(
         oracle
             .board
@@ -73,28 +64,31 @@ fn a_lamport_clock_that_does_not_grow_is_rejected() {
 
 #[test]
 fn a_hybrid_clock_that_goes_back_is_rejected() {
-    let mut oracle = good();
+    let mut oracle = after_correct_trace();
     let mut late = stamp(B, 3, 3, 3, &[(A, 1), (B, 3)]);
     late.hybrid.count = 0;
-    oracle.happened(at(3), &late, EventKind::Local);
+
+    oracle.on_event(at(3), &late, EventKind::Local);
+
     assert!(oracle.board.evidence(&CLOCK_CONDITION).unwrap().reason.contains("hybrid clock is not less"));
 }
 
 #[test]
-fn a_vector_clock_that_forgets_or_invents_is_rejected() {
-    for (vector, wanted) in [
+fn a_vector_clock_that_omits_or_invents_a_cause_is_rejected() {
+    for (vector, expected) in [
         (&[(B, 3)][..], "is before event 3 of n2, and the vector clocks say concurrent"),
         (&[(A, 1), (B, 2)], "event 2 of n2 is before event 3 of n2, and the vector clocks say equal"),
     ] {
-        let mut oracle = good();
-        oracle.happened(at(4), &stamp(B, 3, 4, 3, vector), EventKind::Local);
+        let mut oracle = after_correct_trace();
+        oracle.on_event(at(4), &stamp(B, 3, 4, 3, vector), EventKind::Local);
         let reason = &oracle.board.evidence(&VECTOR_CHARACTERIZES).unwrap().reason;
-        assert!(reason.contains(wanted), "{reason}");
+        assert!(reason.contains(expected), "{reason}");
     }
-    // It claims to know of an event of A that it has not heard of.
-    let mut oracle = good();
-    oracle.happened(at(4), &stamp(A, 2, 4, 2, &[(A, 2)]), EventKind::Local);
-    oracle.happened(at(5), &stamp(B, 3, 5, 3, &[(A, 2), (B, 3)]), EventKind::Local);
+
+    // B's vector counts an event of A that B has not heard of.
+    let mut oracle = after_correct_trace();
+    oracle.on_event(at(4), &stamp(A, 2, 4, 2, &[(A, 2)]), EventKind::Local);
+    oracle.on_event(at(5), &stamp(B, 3, 5, 3, &[(A, 2), (B, 3)]), EventKind::Local);
     assert_eq!(
         oracle.board.evidence(&VECTOR_CHARACTERIZES).unwrap().reason,
         "event 2 of n1 is concurrent with event 3 of n2, and the vector clocks say before"
@@ -102,74 +96,82 @@ fn a_vector_clock_that_forgets_or_invents_is_rejected() {
 }
 
 #[test]
-fn a_hybrid_clock_that_is_not_the_largest_wall_clock_known_is_rejected() {
-    // A1, by A's wall clock, is heard of at B1, whose own wall clock and l are these.
-    let with = |sent_us: u64, wall_us: u64, l_us: u64| {
+fn a_hybrid_clock_that_differs_from_the_largest_known_wall_clock_is_rejected() {
+    // A1 is sent at wall time `sent_us`. B1 receives it at wall time `wall_us`, with the physical part `l_us`.
+    let observe = |sent_us: u64, wall_us: u64, l_us: u64| {
         let mut oracle = oracle();
         let mut sent = stamp(A, 1, 5_000, 1, &[(A, 1)]);
-        (sent.wall_us, sent.hybrid.wall_us) = (WALL_AT_START_US + sent_us, WALL_AT_START_US + sent_us);
-        oracle.happened(at(5_000), &sent, EventKind::Sent(B));
-        let mut heard = stamp(B, 1, 5_000, 2, &[(A, 1), (B, 1)]);
-        heard.wall_us = WALL_AT_START_US + wall_us;
-        heard.hybrid = Hybrid { wall_us: WALL_AT_START_US + l_us, count: 1 };
-        oracle.happened(at(5_000), &heard, EventKind::Received(event(A, 1)));
+        sent.wall_us = WALL_AT_START_US + sent_us;
+        sent.hybrid.wall_us = sent.wall_us;
+        oracle.on_event(at(5_000), &sent, EventKind::Sent(B));
+
+        let mut received = stamp(B, 1, 5_000, 2, &[(A, 1), (B, 1)]);
+        received.wall_us = WALL_AT_START_US + wall_us;
+        received.hybrid = Hybrid { wall_us: WALL_AT_START_US + l_us, count: 1 };
+        oracle.on_event(at(5_000), &received, EventKind::Received(event(A, 1)));
         oracle
     };
-    for (l_us, said) in [(5_200, "5.2"), (5_399, "5.399"), (4_999, "4.999")] {
-        let oracle = with(5_400, 5_000, l_us);
+
+    for (l_us, reported) in [(5_200, "5.2"), (5_399, "5.399"), (4_999, "4.999")] {
+        let oracle = observe(5_400, 5_000, l_us);
         let reason = &oracle.board.evidence(&HYBRID_BOUNDS).unwrap().reason;
-        let wanted = format!(
-            "the hybrid clock of event 1 of n2 shows {said} ms, and the largest wall clock that it knows of is 5.4 ms"
+        let expected = format!(
+            "the hybrid clock of event 1 of n2 shows {reported} ms, and the largest wall clock that it knows of is 5.4 ms"
         );
-        assert_eq!(*reason, wanted);
+        assert_eq!(*reason, expected);
     }
-    let good = with(5_400, 5_000, 5_400);
-    assert!(!good.violated() && good.board.evidence(&HYBRID_CARRIED).is_some());
-    // One's own wall clock counts as well, and what is ahead of every one is rejected however little it is.
-    assert!(!with(5_000, 5_400, 5_400).violated());
-    assert!(with(5_000, 5_400, 5_401).board.evidence(&HYBRID_BOUNDS).is_some());
-    // It carries on: a later event of the same process knows of it too.
-    let mut oracle = good;
-    oracle.happened(at(5_100), &stamp(B, 2, 5_100, 3, &[(A, 1), (B, 2)]), EventKind::Local);
+
+    let correct = observe(5_400, 5_000, 5_400);
+    assert!(!correct.violated() && correct.board.evidence(&HYBRID_CARRIED).is_some());
+
+    // The receiver's own wall clock counts too. A timestamp even 1 µs ahead of all wall clocks is rejected.
+    assert!(!observe(5_000, 5_400, 5_400).violated());
+    assert!(observe(5_000, 5_400, 5_401).board.evidence(&HYBRID_BOUNDS).is_some());
+
+    // Later events of the same process inherit the maximum.
+    let mut oracle = correct;
+    oracle.on_event(at(5_100), &stamp(B, 2, 5_100, 3, &[(A, 1), (B, 2)]), EventKind::Local);
     assert!(oracle.board.evidence(&HYBRID_BOUNDS).unwrap().reason.contains("shows 5.1 ms, and the largest wall clock"));
 }
 
 #[test]
-fn a_hybrid_clock_further_ahead_than_wall_clocks_may_differ_is_rejected() {
-    // The largest wall clock known of is right, and further ahead than two wall clocks that keep to the maximum.
-    let with = |ahead_us: u64, wall_us: u64| {
+fn a_hybrid_clock_that_leads_by_more_than_the_maximum_offset_is_rejected() {
+    // The hybrid clock shows the largest known wall clock, which is `ahead_us` ahead of the local one.
+    let observe = |ahead_us: u64, wall_us: u64| {
         let mut oracle = oracle();
-        let mut known = stamp(A, 1, 5_000, 1, &[(A, 1)]);
-        known.wall_us = WALL_AT_START_US + wall_us;
-        known.hybrid.wall_us = known.wall_us + ahead_us;
-        oracle.judge_hybrid(at(5_000), &known, known.hybrid.wall_us);
+        let mut stamped = stamp(A, 1, 5_000, 1, &[(A, 1)]);
+        stamped.wall_us = WALL_AT_START_US + wall_us;
+        stamped.hybrid.wall_us = stamped.wall_us + ahead_us;
+        oracle.check_hybrid(at(5_000), &stamped, stamped.hybrid.wall_us);
         oracle
     };
-    assert!(!with(1_000, 5_000).violated());
-    assert!(with(1_001, 5_000).board.evidence(&HYBRID_BOUNDS).unwrap().reason.contains("1.001 ms ahead"));
-    // Where a wall clock is further off than is allowed that is not promised.
-    assert!(!with(1_502, 4_499).violated());
+
+    assert!(!observe(1_000, 5_000).violated());
+    assert!(observe(1_001, 5_000).board.evidence(&HYBRID_BOUNDS).unwrap().reason.contains("1.001 ms ahead"));
+    // The bound does not apply once a wall clock is further off than assumed.
+    assert!(!observe(1_502, 4_499).violated());
 }
 
 #[test]
-fn what_is_said_the_wrong_way_round_is_rejected_whatever_it_goes_by() {
-    for by in [By::Wall, By::Vector] {
-        let mut oracle = good();
-        oracle.compared(at(4), NodeId(0), event(A, 1), event(B, 2), Order::After, by);
+fn a_reversed_comparison_is_rejected_for_both_wall_and_vector_clocks() {
+    for by in [ComparedBy::Wall, ComparedBy::Vector] {
+        let mut oracle = after_correct_trace();
+        oracle.on_comparison(at(4), NodeId(0), event(A, 1), event(B, 2), Order::After, by);
         assert_eq!(
             oracle.board.evidence(&NO_REVERSAL).unwrap().reason,
             "event 1 of n1 happened before event 2 of n2, but the process orders it after"
         );
     }
-    let mut oracle = good();
-    oracle.compared(at(4), NodeId(0), event(A, 1), event(B, 1), Order::After, By::Wall);
-    assert!(!oracle.violated(), "of concurrent events a wall clock may say what it likes");
+
+    let mut oracle = after_correct_trace();
+    oracle.on_comparison(at(4), NodeId(0), event(A, 1), event(B, 1), Order::After, ComparedBy::Wall);
+    assert!(!oracle.violated(), "wall clocks may order concurrent events either way");
     assert!(oracle.board.evidence(&CONCURRENT_SEEN).is_some());
 }
 
 #[test]
-fn a_verdict_that_is_not_exact_is_rejected() {
-    for (first, second, said, wanted) in [
+fn an_inexact_vector_comparison_is_rejected() {
+    for (first, second, reported, expected) in [
         (
             event(A, 1),
             event(A, 1),
@@ -189,25 +191,26 @@ fn a_verdict_that_is_not_exact_is_rejected() {
             "event 1 of n1 is concurrent with event 1 of n2, but the comparison says before",
         ),
     ] {
-        let mut oracle = good();
-        oracle.compared(at(4), NodeId(0), first, second, said, By::Vector);
-        assert_eq!(oracle.board.evidence(&EXACT_VERDICTS).unwrap().reason, wanted);
+        let mut oracle = after_correct_trace();
+        oracle.on_comparison(at(4), NodeId(0), first, second, reported, ComparedBy::Vector);
+        assert_eq!(oracle.board.evidence(&EXACT_VERDICTS).unwrap().reason, expected);
     }
-    let mut oracle = good();
-    oracle.compared(at(4), NodeId(0), event(A, 1), event(B, 2), Order::Before, By::Vector);
-    oracle.compared(at(4), NodeId(0), event(A, 1), event(B, 1), Order::Concurrent, By::Vector);
-    oracle.compared(at(4), NodeId(0), event(B, 2), event(B, 2), Order::Equal, By::Vector);
+
+    let mut oracle = after_correct_trace();
+    oracle.on_comparison(at(4), NodeId(0), event(A, 1), event(B, 2), Order::Before, ComparedBy::Vector);
+    oracle.on_comparison(at(4), NodeId(0), event(A, 1), event(B, 1), Order::Concurrent, ComparedBy::Vector);
+    oracle.on_comparison(at(4), NodeId(0), event(B, 2), event(B, 2), Order::Equal, ComparedBy::Vector);
     assert!(!oracle.violated());
 }
 
 #[test]
-fn what_the_oracle_takes_for_the_truth_is_what_happened() {
-    // Its truth is a vector of its own; here it is held against the graph.
-    use algorithms::clocks::Execution;
-    use sim::random::{Domain, Stream};
+fn the_oracles_causal_histories_match_a_search_of_the_event_graph() {
     let mut stream = Stream::new(5, Domain::Faults, 1);
-    let (mut oracle, mut graph, mut events) = (oracle(), Execution::default(), Vec::<EventId>::new());
+    let mut oracle = oracle();
+    let mut graph = Execution::default();
+    let mut events: Vec<EventId> = Vec::new();
     let mut counts = [0u64; 4];
+
     for time_us in 0..120 {
         let process = stream.range(0, 3) as u32;
         counts[process as usize] += 1;
@@ -215,12 +218,13 @@ fn what_the_oracle_takes_for_the_truth_is_what_happened() {
         let id = event(NodeId(process), counts[process as usize]);
         graph.add(process, source.map(|source| source as u32));
         let kind = source.map_or(EventKind::Local, |source| EventKind::Received(events[source as usize]));
-        oracle.happened(at(time_us), &stamp(id.process, id.number, time_us, 0, &[]), kind);
+        oracle.on_event(at(time_us), &stamp(id.process, id.number, time_us, 0, &[]), kind);
         events.push(id);
     }
+
     for (first, a) in events.iter().enumerate() {
         for (second, b) in events.iter().enumerate() {
-            let order = oracle.known[a].truth.compare(&oracle.known[b].truth);
+            let order = oracle.events[a].history.compare(&oracle.events[b].history);
             assert_eq!(order, graph.order(first as u32, second as u32));
         }
     }

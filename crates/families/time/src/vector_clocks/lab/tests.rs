@@ -4,7 +4,7 @@ use check::{Oracle, Status};
 use sim::LinkChange;
 use testkit::Scenario;
 
-use super::super::CONVERGENCE;
+use super::super::oracle::CONVERGENCE;
 use super::*;
 
 /// Three processes that run anti-entropy, and do nothing else on their own.
@@ -21,6 +21,7 @@ fn feeds_converge_once_links_work_and_anti_entropy_runs() {
     let loss = LinkChange { loss_ppm: Some(1_000_000), ..LinkChange::default() };
     let lossy = idle().at_ms(0, cmd::link("n1", "n3", loss)).at_ms(1, post_photo());
     let repaired = lossy.clone().at_ms(50, cmd::link("n1", "n3", LinkChange::default()));
+
     assert_eq!(repaired.run_until_ms(5_000).status(&CONVERGENCE), Status::Met);
     for scenario in [lossy, repaired.set("ask-every-ms=0")] {
         assert_eq!(scenario.run_until_ms(5_000).status(&CONVERGENCE), Status::Pending);
@@ -39,6 +40,7 @@ fn violates_convergence_if_a_post_never_arrives_even_beside_a_crashed_process() 
     assert_eq!(run.violated(), ["convergence"]);
     let reason = run.violation(&CONVERGENCE);
     assert!(reason.contains("n3 does not show post 1 of n1, which another process had shown"), "{reason}");
+
     let citations = run.oracle().citations(&CONVERGENCE, run.time_us()).unwrap();
     assert_eq!(citations.involved, [run.id("n1"), run.id("n3")]);
     assert_eq!(citations.steps.len(), 2, "the post and the start of the round");

@@ -1,16 +1,19 @@
-//! What any running process has, all have before long.
+//! Checks eventual consistency: an update at any running process reaches all of them within a bounded time.
+//!
+//! The check runs in rounds. Each round starts with a snapshot of all updates, and lasts long enough for anti-entropy
+//! to spread them. Every command except a request starts a new round.
 
 use check::works::Bounds;
-use check::{Board, Property, Reason};
+use check::{At, Board, Property, Reason};
 use sim::{Command, Event, Map, NodeId, Record, Set, World};
 
-use super::delivery::Delivery;
-use super::registers::Registers;
-use super::{At, host, who};
-use crate::clocks::EventId;
-use crate::vector_clocks::{Note, PostId, Process};
+use super::delivery::DeliveryCheck;
+use super::process_name;
+use super::registers::RegisterCheck;
+use crate::stamp::{EventId, machine_of};
+use crate::vector_clocks::{Note, PostId, Process, Register};
 
-/// What any running process has, all have before long.
+/// An update at any running process eventually reaches all of them.
 pub const CONVERGENCE: Property = Property::eventually(
     "convergence",
     "Eventual Consistency",
@@ -18,313 +21,375 @@ pub const CONVERGENCE: Property = Property::eventually(
 );
 
 /// Reasons for suspending the check.
-const NOBODY_ASKS: &str = "anti-entropy is off";
-const UNORDERED: &str = "a post was shown early, so what it depends on may be lost";
+const ANTI_ENTROPY_OFF: &str = "anti-entropy is off";
+const DELIVERED_EARLY: &str = "a post was shown early, so what it depends on may be lost";
 
-/// A clock that is off by more than this is outside every promise, in parts per million.
+/// The check is suspended while a clock drifts by more than this, in parts per million.
 const DRIFT_PPM_MAX: u32 = 100_000;
 
-/// What all running processes are to have before long.
+/// The updates that all running processes must have by a deadline.
 #[derive(Clone, Debug)]
 struct Round {
-    begin_step: u64,
-    begin_us: u64,
-    end_us: u64,
+    start_step: u64,
+    start_us: u64,
+    deadline_us: u64,
+    /// The posts that were in any feed at the start.
     posts: Set<PostId>,
-    /// The writes whose values somebody had, by register.
+    /// The writes that any replica held at the start, by key.
     writes: Map<String, Set<EventId>>,
-    /// Registers that have changed somewhere since.
-    changed: Set<String>,
+    /// The keys of the registers that have changed at any replica since the start.
+    changed_keys: Set<String>,
 }
 
-/// Rounds, one after the other, in each of which everybody can hear of everything.
+impl Round {
+    fn duration_ms(&self) -> u64 {
+        (self.deadline_us - self.start_us) / 1_000
+    }
+
+    /// Builds a reason that involves two processes, and cites the start of the round.
+    fn reason(&self, text: String, processes: [NodeId; 2]) -> Reason {
+        Reason::new(text).involves(processes.map(machine_of)).cites([self.start_step])
+    }
+}
+
+/// The check of eventual consistency.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Convergence {
-    /// Why the running processes may not hear of everything.
+pub(super) struct ConvergenceCheck {
+    /// The reason why updates may not reach every running process, if any.
     obstacle: Option<&'static str>,
     round: Option<Round>,
+    /// The highest machine id so far, which bounds the number of peers.
     machine_max: u32,
-    /// Since the last disturbance, a round in which there was something to hear of has ended well.
-    converged: bool,
+    /// Whether a round with at least one update has succeeded since the last disturbance.
+    has_converged: bool,
 }
 
-impl Convergence {
-    /// Nothing has begun.
+impl ConvergenceCheck {
+    /// Creates the check, and marks its property as pending.
     pub(super) fn new(board: &mut Board) -> Self {
         board.lack(&CONVERGENCE);
         Self::default()
     }
 
-    /// How long it takes at most until all have what one has, where nothing disturbs them, in µs: everybody asks
-    /// everybody in turn, with some room for clocks that are slow.
-    fn bound_us(&self, world: &World<Process>) -> u64 {
-        let latency_us = latency_us(world);
-        let turns = u64::from(self.machine_max.max(1));
-        turns * 2 * world.config().ask_us + 8 * latency_us + 500_000
-    }
-
-    /// Starts and checks rounds, as long as nothing disturbs the processes.
+    /// Starts and checks rounds, unless the check is suspended.
     pub(super) fn observe(
         &mut self,
         board: &mut Board,
         at: At,
         record: &Record<Process>,
         world: &World<Process>,
-        registers: &Registers,
-        delivery: &Delivery,
+        registers: &RegisterCheck,
+        delivery: &DeliveryCheck,
     ) {
-        match &record.event {
-            Event::Boot(node) => {
-                self.machine_max = self.machine_max.max(node.0);
-                self.obstacle = obstacle(world);
-            }
-            Event::Command(command) => {
-                if let Command::AddNode(node) = command {
-                    self.machine_max = self.machine_max.max(node.0);
-                }
-                if !matches!(command, Command::Request { .. }) {
-                    (self.obstacle, self.round, self.converged) = (obstacle(world), None, false);
-                }
-            }
-            _ => {}
+        self.track_disturbances(&record.event, world);
+
+        if self.obstacle == Some(ANTI_ENTROPY_OFF) && world.config().chat {
+            return self.check_chat(board, at, world, registers, delivery);
         }
-        if self.obstacle == Some(NOBODY_ASKS) && world.config().chat {
-            return self.judge_chat(board, at, world, registers, delivery);
+        if let Some(obstacle) = self.obstacle {
+            return board.excuse(&CONVERGENCE, obstacle);
         }
-        // What was shown early may depend on what is lost, and nobody who keeps to the rule would ever show it.
-        if let Some(why) = self.obstacle.or((delivery.unordered && world.config().causal_delivery).then_some(UNORDERED))
-        {
-            return board.excuse(&CONVERGENCE, why);
+        // A post that was delivered early may depend on a lost one. With causal delivery, the others then never deliver
+        // it.
+        if delivery.was_out_of_order && world.config().causal_delivery {
+            return board.excuse(&CONVERGENCE, DELIVERED_EARLY);
         }
         if board.evidence(&CONVERGENCE).is_some() {
             return;
         }
+
         if let Some(round) = &mut self.round {
-            // Before the round is judged: what changes at its very end has not had any time.
-            round.changed.extend(record.notes().filter_map(|note| match note {
-                Note::Took { key, .. } => Some(key.clone()),
+            // This comes before the check, because a change in the round's last step has had no time to spread.
+            round.changed_keys.extend(record.notes().filter_map(|note| match note {
+                Note::Updated { key, .. } => Some(key.clone()),
                 _ => None,
             }));
-        }
-        match &self.round {
-            None => self.begin(board, self.next_round(at, world)),
-            Some(round) if at.time_us >= round.end_us => {
-                let processes: Vec<&Process> = running(world).filter_map(|id| world.node(id)).collect();
-                match apart(round, &processes, registers, delivery) {
-                    Some(reason) => board.miss_with(&CONVERGENCE, at, |_| reason),
-                    None => self.converged |= !round.posts.is_empty() || !round.writes.is_empty(),
-                }
-                self.begin(board, self.next_round(at, world));
+            if at.time_us < round.deadline_us {
+                return;
             }
-            Some(_) => {}
+            match find_divergence(round, &running_processes(world), registers, delivery) {
+                Some(reason) => board.miss_with(&CONVERGENCE, at, |_| reason),
+                None => self.has_converged |= !round.posts.is_empty() || !round.writes.is_empty(),
+            }
+        }
+        self.start_round(board, at, world);
+    }
+
+    /// Looks for obstacles after a boot or a command. Every command except a request discards the round.
+    fn track_disturbances(&mut self, event: &Event<Process>, world: &World<Process>) {
+        if let Event::Boot(node) | Event::Command(Command::AddNode(node)) = event {
+            self.machine_max = self.machine_max.max(node.0);
+        }
+
+        match event {
+            Event::Boot(_) => self.obstacle = find_obstacle(world),
+            Event::Command(command) if !matches!(command, Command::Request { .. }) => {
+                self.obstacle = find_obstacle(world);
+                self.round = None;
+                self.has_converged = false;
+            }
+            _ => {}
         }
     }
 
-    /// A chat has no anti-entropy, and needs none until a message goes missing.
-    fn judge_chat(
+    /// Checks the opening chat. It has no anti-entropy, and needs none until a message is lost.
+    fn check_chat(
         &self,
         board: &mut Board,
         at: At,
         world: &World<Process>,
-        registers: &Registers,
-        delivery: &Delivery,
+        registers: &RegisterCheck,
+        delivery: &DeliveryCheck,
     ) {
-        let processes: Vec<&Process> = running(world).filter_map(|id| world.node(id)).collect();
-        if apart(&self.next_round(at, world), &processes, registers, delivery).is_none() {
+        if find_divergence(&self.new_round(at, world), &running_processes(world), registers, delivery).is_none() {
             board.meet(&CONVERGENCE);
         } else if world.flights().is_empty() {
-            board.excuse(&CONVERGENCE, NOBODY_ASKS);
+            board.excuse(&CONVERGENCE, ANTI_ENTROPY_OFF);
         } else {
             board.lack(&CONVERGENCE);
         }
     }
 
-    fn next_round(&self, at: At, world: &World<Process>) -> Round {
-        let (mut posts, mut writes) = (Set::new(), Map::<String, Set<EventId>>::new());
-        for process in running(world).filter_map(|id| world.node(id)) {
-            posts.extend(process.feed.posts().iter().map(|post| post.id));
-            for key in process.registers.keys() {
-                writes.entry(key.clone()).or_default().extend(held(process, key));
-            }
-        }
-        let end_us = at.time_us + self.bound_us(world);
-        Round { begin_step: at.step, begin_us: at.time_us, end_us, posts, writes, changed: Set::new() }
-    }
-
-    fn begin(&mut self, board: &mut Board, round: Round) {
-        if self.converged {
+    fn start_round(&mut self, board: &mut Board, at: At, world: &World<Process>) {
+        if self.has_converged {
             board.meet(&CONVERGENCE);
         } else {
             board.lack(&CONVERGENCE);
         }
-        self.round = Some(round);
+        self.round = Some(self.new_round(at, world));
     }
 
-    /// How long the round has lasted, while none has ended well.
+    /// Builds a round from the updates that the running processes have now.
+    fn new_round(&self, at: At, world: &World<Process>) -> Round {
+        let mut posts = Set::new();
+        let mut writes: Map<String, Set<EventId>> = Map::new();
+        for process in running_processes(world) {
+            posts.extend(process.feed.posts().iter().map(|post| post.id));
+            for key in process.registers.keys() {
+                writes.entry(key.clone()).or_default().extend(held_writes(process, key));
+            }
+        }
+
+        let deadline_us = at.time_us + self.round_duration_us(world);
+        Round { start_step: at.step, start_us: at.time_us, deadline_us, posts, writes, changed_keys: Set::new() }
+    }
+
+    /// Returns the time in which every process asks each of its peers, with a margin for slow clocks, in µs.
+    fn round_duration_us(&self, world: &World<Process>) -> u64 {
+        let peers = u64::from(self.machine_max.max(1));
+        peers * 2 * world.config().sync_interval_us + 8 * cluster_latency_max_us(world) + 500_000
+    }
+
+    /// Describes the progress of the current round. The text is empty once a round has succeeded.
     pub(super) fn basis(&self, now_us: u64) -> String {
-        self.round.as_ref().filter(|_| !self.converged).map_or_else(String::new, |round| {
-            let since_ms = now_us.saturating_sub(round.begin_us) / 1_000;
-            format!("waiting for {since_ms} ms of {}", (round.end_us - round.begin_us) / 1_000)
-        })
+        match &self.round {
+            Some(round) if !self.has_converged => {
+                let elapsed_ms = now_us.saturating_sub(round.start_us) / 1_000;
+                format!("waiting for {elapsed_ms} ms of {}", round.duration_ms())
+            }
+            _ => String::new(),
+        }
     }
 
-    /// The writes that the end of the round asks after.
-    pub(super) fn needed(&self) -> impl Iterator<Item = EventId> + '_ {
+    /// Returns the writes that the current round will check, which the oracle must not forget.
+    pub(super) fn needed_writes(&self) -> impl Iterator<Item = EventId> + '_ {
         self.round.iter().flat_map(|round| round.writes.values().flatten().copied())
     }
 }
 
-/// The writes whose values a process has.
-fn held<'a>(process: &'a Process, key: &str) -> impl Iterator<Item = EventId> + 'a {
-    let siblings = process.registers.get(key).map_or(&[][..], |register| register.siblings());
+/// Returns the writes whose values a process holds in a register.
+fn held_writes<'a>(process: &'a Process, key: &str) -> impl Iterator<Item = EventId> + 'a {
+    let siblings = process.registers.get(key).map_or(&[][..], Register::siblings);
     siblings.iter().map(|version| version.write)
 }
 
-fn latency_us(world: &World<Process>) -> u64 {
+/// Returns an upper bound on the latency of all links, in µs.
+fn cluster_latency_max_us(world: &World<Process>) -> u64 {
     let nodes: Vec<NodeId> = world.node_ids().collect();
     let pairs = nodes.iter().flat_map(|&from| nodes.iter().map(move |&to| (from, to)));
-    pairs.filter(|(from, to)| from != to).map(|(from, to)| latency_max_us(world, from, to)).max().unwrap_or(0)
+    pairs.filter(|(from, to)| from != to).map(|(from, to)| link_latency_max_us(world, from, to)).max().unwrap_or(0)
 }
 
-fn latency_max_us(world: &World<Process>, from: NodeId, to: NodeId) -> u64 {
+fn link_latency_max_us(world: &World<Process>, from: NodeId, to: NodeId) -> u64 {
     let profile = world.link_profile(from, to);
-    let ((x, y), (other_x, other_y)) = (world.place(from), world.place(to));
-    let distance = u64::from(x.abs_diff(other_x)) + u64::from(y.abs_diff(other_y));
+    let (from_x, from_y) = world.place(from);
+    let (to_x, to_y) = world.place(to);
+    let distance = u64::from(from_x.abs_diff(to_x)) + u64::from(from_y.abs_diff(to_y));
     2 * profile.latency_us.1 + u64::from(profile.distance_us) * distance
 }
 
-fn running(world: &World<Process>) -> impl Iterator<Item = NodeId> {
+fn running_nodes(world: &World<Process>) -> impl Iterator<Item = NodeId> {
     world.node_ids().filter(|&node| world.is_up(node) && !world.is_paused(node))
 }
 
-/// Why the running processes may not hear of everything. The bound grows with latency, and nothing is on disk.
-fn obstacle(world: &World<Process>) -> Option<&'static str> {
-    if world.config().ask_us == 0 {
-        return Some(NOBODY_ASKS);
-    }
-    if running(world).any(|node| world.clock(node).drift_ppm().unsigned_abs() > DRIFT_PPM_MAX) {
-        return Some("a clock that it depends on drifts too much");
-    }
-    let bounds = Bounds { way_us: u64::MAX, ..Bounds::GENEROUS };
-    let outgoing = |from| running(world).filter(|&to| to != from).find_map(|to| bounds.link_fault(world, from, to));
-    running(world).find_map(outgoing)
+fn running_processes(world: &World<Process>) -> Vec<&Process> {
+    running_nodes(world).filter_map(|node| world.node(node)).collect()
 }
 
-/// What somebody has not got, or has otherwise than another one, if anything.
-fn apart(round: &Round, processes: &[&Process], registers: &Registers, delivery: &Delivery) -> Option<Reason> {
-    let waited_ms = (round.end_us - round.begin_us) / 1_000;
-    let reason =
-        |text: String, parties: [NodeId; 2]| Reason::new(text).involves(parties.map(host)).cites([round.begin_step]);
-    for process in processes {
-        if let Some(post) = round.posts.iter().find(|&&post| !process.feed.has_shown(post)) {
-            let (here, author, number) = (who(process.me), who(post.author), post.number);
-            let text = format!(
-                "{here} does not show post {number} of {author}, which another process had shown {waited_ms} ms ago"
-            );
-            return Some(reason(text, [process.me, post.author]).cites(delivery.step_of(*post)));
-        }
+/// Returns the reason why updates may not reach every running process, if any.
+///
+/// Slow links and disks are no obstacle: a round grows with the latency, and nothing is on disk.
+fn find_obstacle(world: &World<Process>) -> Option<&'static str> {
+    if world.config().sync_interval_us == 0 {
+        return Some(ANTI_ENTROPY_OFF);
     }
-    for (key, writes) in &round.writes {
-        // What nobody has any more nobody can hand on.
-        let still = |write: &&EventId| processes.iter().any(|process| held(process, key).any(|held| held == **write));
-        for &write in writes.iter().filter(still) {
-            if let Some(process) = processes.iter().find(|process| !registers.covers(process.me, key, write)) {
-                let here = who(process.me);
-                let text =
-                    format!("{here} has not applied a write of {key} that another process had {waited_ms} ms ago");
-                return Some(reason(text, [process.me, write.process]).cites(registers.step_of(write)));
-            }
-        }
-        if round.changed.contains(key) {
-            continue;
-        }
-        let all = |process: &Process| held(process, key).collect::<Set<EventId>>();
-        if let Some(pair) = processes.windows(2).find(|pair| all(pair[0]) != all(pair[1])) {
-            let said = |process: &Process| {
-                let values = process.registers.get(key).map(|register| register.values()).unwrap_or_default();
-                format!("{values:?} at {}", who(process.me))
-            };
-            let (one, other) = (said(pair[0]), said(pair[1]));
-            let text = format!("{key} is {one} and {other}, and has not changed for {waited_ms} ms");
-            let (first, second) = (all(pair[0]), all(pair[1]));
-            let disputed =
-                first.iter().chain(second.iter()).find(|write| first.contains(write) != second.contains(write));
-            return Some(
-                reason(text, [pair[0].me, pair[1].me]).cites(disputed.and_then(|&write| registers.step_of(write))),
-            );
-        }
+    if running_nodes(world).any(|node| world.clock(node).drift_ppm().unsigned_abs() > DRIFT_PPM_MAX) {
+        return Some("a clock that it depends on drifts too much");
     }
-    None
+
+    let bounds = Bounds { way_us: u64::MAX, ..Bounds::GENEROUS };
+    let outgoing_fault =
+        |from| running_nodes(world).filter(|&to| to != from).find_map(|to| bounds.link_fault(world, from, to));
+    running_nodes(world).find_map(outgoing_fault)
+}
+
+/// Looks for an update of the round that a process lacks, or for a register on which two processes disagree.
+fn find_divergence(
+    round: &Round,
+    processes: &[&Process],
+    registers: &RegisterCheck,
+    delivery: &DeliveryCheck,
+) -> Option<Reason> {
+    find_missing_post(round, processes, delivery).or_else(|| {
+        round.writes.keys().find_map(|key| {
+            find_missing_write(round, key, processes, registers)
+                .or_else(|| find_disagreement(round, key, processes, registers))
+        })
+    })
+}
+
+fn find_missing_post(round: &Round, processes: &[&Process], delivery: &DeliveryCheck) -> Option<Reason> {
+    processes.iter().find_map(|process| {
+        let &post = round.posts.iter().find(|&&post| !process.feed.has_delivered(post))?;
+        let text = format!(
+            "{} does not show post {} of {}, which another process had shown {} ms ago",
+            process_name(process.me),
+            post.number,
+            process_name(post.author),
+            round.duration_ms()
+        );
+        Some(round.reason(text, [process.me, post.author]).cites(delivery.step_of(post)))
+    })
+}
+
+fn find_missing_write(round: &Round, key: &str, processes: &[&Process], registers: &RegisterCheck) -> Option<Reason> {
+    // A write that no process holds any more cannot be passed on.
+    let is_held =
+        |write: &EventId| processes.iter().any(|process| held_writes(process, key).any(|held| held == *write));
+
+    round.writes.get(key)?.iter().copied().filter(is_held).find_map(|write| {
+        let process = processes.iter().find(|process| !registers.has_arrived(process.me, key, write))?;
+        let text = format!(
+            "{} has not applied a write of {key} that another process had {} ms ago",
+            process_name(process.me),
+            round.duration_ms()
+        );
+        Some(round.reason(text, [process.me, write.process]).cites(registers.step_of(write)))
+    })
+}
+
+/// Looks for two processes with different siblings, in a register that has not changed during the round.
+fn find_disagreement(round: &Round, key: &str, processes: &[&Process], registers: &RegisterCheck) -> Option<Reason> {
+    if round.changed_keys.contains(key) {
+        return None;
+    }
+    let siblings = |process: &Process| held_writes(process, key).collect::<Set<EventId>>();
+    let pair = processes.windows(2).find(|pair| siblings(pair[0]) != siblings(pair[1]))?;
+
+    let (first, second) = (siblings(pair[0]), siblings(pair[1]));
+    let disputed = first.iter().chain(second.iter()).find(|write| first.contains(write) != second.contains(write));
+
+    let describe = |process: &Process| {
+        let values = process.registers.get(key).map(Register::values).unwrap_or_default();
+        format!("{values:?} at {}", process_name(process.me))
+    };
+    let text = format!(
+        "{key} is {} and {}, and has not changed for {} ms",
+        describe(pair[0]),
+        describe(pair[1]),
+        round.duration_ms()
+    );
+    Some(round.reason(text, [pair[0].me, pair[1].me]).cites(disputed.and_then(|&write| registers.step_of(write))))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::{A, B, C, at, event, holding, some_board, version};
+    use super::super::tests::{A, B, C, at, event, holding, local_write, new_board, version};
     use super::*;
     use crate::vector_clocks::Version;
 
-    fn round() -> Round {
+    fn empty_round() -> Round {
         Round {
-            begin_step: 1,
-            begin_us: 0,
-            end_us: 900_000,
+            start_step: 1,
+            start_us: 0,
+            deadline_us: 900_000,
             posts: Set::new(),
             writes: Map::new(),
-            changed: Set::new(),
+            changed_keys: Set::new(),
         }
     }
 
     #[test]
-    fn feeds_that_stay_apart_are_rejected() {
-        let round = Round { posts: Set::from([PostId { author: A, number: 2 }]), ..round() };
-        let reason = apart(&round, &[&holding(A, &[])], &Registers::default(), &Delivery::default()).unwrap();
-        assert_eq!(reason.text(), "n1 does not show post 2 of n1, which another process had shown 900 ms ago");
+    fn a_feed_that_lacks_a_post_is_rejected() {
+        let round = Round { posts: Set::from([PostId { author: A, number: 2 }]), ..empty_round() };
+
+        let reason = find_divergence(&round, &[&holding(A, &[])], &RegisterCheck::default(), &DeliveryCheck::default());
+
+        assert_eq!(reason.unwrap().text(), "n1 does not show post 2 of n1, which another process had shown 900 ms ago");
     }
 
-    /// A writes 100; B, which has heard of it, writes 120; both have heard of both.
-    fn heard() -> Registers {
-        let (mut registers, mut board) = (Registers::default(), some_board());
-        registers.wrote(&mut board, at(1), 1, ("x", 100), event(A, 1), None);
-        registers.arrived(&mut board, at(2), B, "x", event(A, 1));
-        registers.wrote(&mut board, at(3), 2, ("x", 120), event(B, 1), None);
-        registers.arrived(&mut board, at(4), A, "x", event(B, 1));
+    /// A writes 100. B receives that and writes 120, which A receives.
+    fn two_replicated_writes() -> RegisterCheck {
+        let mut registers = RegisterCheck::default();
+        let mut board = new_board();
+        registers.on_write(&mut board, at(1), 1, local_write(event(A, 1), 100));
+        registers.on_version(&mut board, at(2), B, "x", event(A, 1));
+        registers.on_write(&mut board, at(3), 2, local_write(event(B, 1), 120));
+        registers.on_version(&mut board, at(4), A, "x", event(B, 1));
         registers
     }
 
-    /// What is wrong at the end of a round, if anything, where processes have these values.
-    fn judged(registers: &Registers, changed: bool, values: &[(NodeId, &[Version])]) -> Option<String> {
-        let processes: Vec<Process> = values.iter().map(|(me, versions)| holding(*me, versions)).collect();
+    /// Returns the divergence at the end of a round in which the processes hold these versions of `x`, if any.
+    fn divergence(
+        registers: &RegisterCheck,
+        changed_keys: &[&str],
+        replicas: &[(NodeId, &[Version])],
+    ) -> Option<String> {
+        let processes: Vec<Process> = replicas.iter().map(|(me, versions)| holding(*me, versions)).collect();
         let round = Round {
             writes: Map::from([("x".to_owned(), Set::from([event(A, 1), event(B, 1)]))]),
-            changed: changed.then(|| "x".to_owned()).into_iter().collect(),
-            ..round()
+            changed_keys: changed_keys.iter().map(|&key| key.to_owned()).collect(),
+            ..empty_round()
         };
-        apart(&round, &processes.iter().collect::<Vec<_>>(), registers, &Delivery::default())
+        find_divergence(&round, &processes.iter().collect::<Vec<_>>(), registers, &DeliveryCheck::default())
             .map(|reason| reason.text().to_owned())
     }
 
     #[test]
-    fn registers_with_other_values_are_rejected() {
-        let (old, new) = (version(A, 1, 100), version(B, 1, 120));
-        let registers = heard();
-        let (both, one) = ([old, new.clone()], [new]);
-        assert_eq!(judged(&registers, false, &[(A, &one), (B, &one)]), None);
+    fn replicas_that_disagree_on_an_unchanged_register_are_rejected() {
+        let registers = two_replicated_writes();
+        let both = [version(A, 1, 100), version(B, 1, 120)];
+        let newest = [version(B, 1, 120)];
+
+        assert_eq!(divergence(&registers, &[], &[(A, &newest), (B, &newest)]), None);
         assert_eq!(
-            judged(&registers, false, &[(A, &both), (B, &one)]).unwrap(),
+            divergence(&registers, &[], &[(A, &both), (B, &newest)]).unwrap(),
             "x is [100, 120] at n1 and [120] at n2, and has not changed for 900 ms"
         );
-        // Where somebody has just written they may differ for a while.
-        assert_eq!(judged(&registers, true, &[(A, &both), (B, &one)]), None);
+        // After a recent write, replicas may differ for a while.
+        assert_eq!(divergence(&registers, &["x"], &[(A, &both), (B, &newest)]), None);
     }
 
     #[test]
-    fn a_register_that_stays_behind_is_rejected() {
-        let new = [version(B, 1, 120)];
-        let mut registers = heard();
-        let behind = judged(&registers, true, &[(A, &new), (B, &new), (C, &[])]);
-        assert_eq!(behind.unwrap(), "n3 has not applied a write of x that another process had 900 ms ago");
-        // What somebody has replaced since is gone, and need not arrive.
-        registers.arrived(&mut some_board(), at(5), C, "x", event(B, 1));
-        assert_eq!(judged(&registers, true, &[(A, &new), (B, &new), (C, &new)]), None);
+    fn a_replica_that_lacks_a_write_is_rejected() {
+        let mut registers = two_replicated_writes();
+        let newest = [version(B, 1, 120)];
+
+        let lagging = divergence(&registers, &["x"], &[(A, &newest), (B, &newest), (C, &[])]);
+        assert_eq!(lagging.unwrap(), "n3 has not applied a write of x that another process had 900 ms ago");
+
+        // A's write has been replaced, so it need not arrive at C.
+        registers.on_version(&mut new_board(), at(5), C, "x", event(B, 1));
+        assert_eq!(divergence(&registers, &["x"], &[(A, &newest), (B, &newest), (C, &newest)]), None);
     }
 }

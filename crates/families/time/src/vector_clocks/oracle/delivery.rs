@@ -1,169 +1,214 @@
-//! Causal delivery: what processes show, against what it depends on.
+//! Checks causal delivery: no process delivers a post before that post's true dependencies.
 
 use std::rc::Rc;
 
-use check::{Board, Names, Property, Reason};
+use algorithms::clocks::VectorClock;
+use check::{At, Board, Names, Property, Reason};
 use sim::{Map, NodeId, Set};
 
-use super::{At, host, who};
-use crate::vector_clocks::{POSTS_KEPT, Post, PostId};
-use algorithms::clocks::VectorClock;
+use super::process_name;
+use crate::stamp::machine_of;
+use crate::vector_clocks::feed::POSTS_KEPT;
+use crate::vector_clocks::{Post, PostId};
 
-/// If m → m′ nobody delivers m′ before m (Birman, Schiper, Stephenson 1991).
+/// If m → m′, no process delivers m′ before m (Birman, Schiper and Stephenson 1991).
 pub const CAUSAL_DELIVERY: Property =
     Property::always("causal-delivery", "Causal Delivery", "No post is shown before the posts that it depends on");
 
-/// A post had to wait.
+/// A post is held back.
 pub const POST_WAITED: Property =
     Property::sometimes("post-waited", "Delivery Delayed", "A post is held back until its dependencies arrive");
 
-/// What is known of a post.
+/// The delivery order that the settings promise.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Guarantee {
+    CausalOrder,
+    /// Causal delivery is switched off.
+    None,
+}
+
+/// The ground truth about a post.
 #[derive(Clone, Debug)]
-struct Known {
+struct TruePost {
+    /// The serial number of the event that made the post.
     serial: u64,
     step: u64,
     text: String,
-    /// The posts that it depends on, itself counted.
-    needs: VectorClock,
+    /// The true dependencies, including the post itself.
+    dependencies: VectorClock,
 }
 
-/// What one process has shown.
+/// The set of posts that one process has delivered.
 #[derive(Clone, Debug, Default)]
-struct Screen {
-    /// All posts of each author up to this number.
-    upto: VectorClock,
+struct DeliveredPosts {
+    /// For each author, the number up to which all posts have been delivered.
+    prefix: VectorClock,
+    /// The delivered posts after a gap.
     beyond: Set<PostId>,
+    /// The number of the newest delivered post of each author.
     newest: VectorClock,
-    /// What all that depends on.
-    past: VectorClock,
+    /// The dependencies of all delivered posts.
+    causal_past: VectorClock,
 }
 
-impl Screen {
-    fn has(&self, post: PostId) -> bool {
-        // What is that much older than the newest has scrolled away, whether or not anybody saw it.
+impl DeliveredPosts {
+    /// Whether a post has been delivered. An expired post always counts as delivered.
+    fn contains(&self, post: PostId) -> bool {
         post.number.saturating_add(POSTS_KEPT) <= self.newest.get(post.author)
-            || post.number <= self.upto.get(post.author)
+            || post.number <= self.prefix.get(post.author)
             || self.beyond.contains(&post)
     }
 
-    fn raise(&mut self, author: NodeId, number: u64) {
-        self.upto.raise(author, number);
-        let mut next = PostId { author, number: self.upto.get(author) + 1 };
+    fn insert(&mut self, post: PostId, dependencies: &VectorClock) {
+        if post.number == self.prefix.get(post.author) + 1 {
+            self.extend_prefix(post.author, post.number);
+        } else if !self.contains(post) {
+            self.beyond.insert(post);
+        }
+        self.newest.raise(post.author, post.number);
+        self.causal_past.merge(dependencies);
+    }
+
+    /// Extends an author's prefix to `number`, and then over the delivered posts that directly follow it.
+    fn extend_prefix(&mut self, author: NodeId, number: u64) {
+        self.prefix.raise(author, number);
+        let mut next = PostId { author, number: self.prefix.get(author) + 1 };
         while self.beyond.remove(&next) {
-            self.upto.tick(author);
+            self.prefix.tick(author);
             next.number += 1;
         }
         self.beyond.retain(|post| post.author != author || post.number > next.number);
     }
 
-    fn show(&mut self, post: PostId, needs: &VectorClock) {
-        if post.number == self.upto.get(post.author) + 1 {
-            self.raise(post.author, post.number);
-        } else if !self.has(post) {
-            self.beyond.insert(post);
-        }
-        self.newest.raise(post.author, post.number);
-        self.past.merge(needs);
+    /// Returns a dependency of `post` that has not been delivered, if there is one.
+    fn missing_dependency(&self, post: PostId, dependencies: &VectorClock) -> Option<PostId> {
+        dependencies.entries().find_map(|(author, count)| {
+            // Expired posts count as delivered, so an old gap does not lengthen the scan.
+            let first = self.prefix.get(author).max(self.newest.get(author).saturating_sub(POSTS_KEPT)) + 1;
+            (first..=count)
+                .map(|number| PostId { author, number })
+                .find(|&other| other != post && !self.contains(other))
+        })
     }
 }
 
-/// All posts, as far as anything can still refer to them, and what processes show.
+/// The check of causal delivery.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Delivery {
-    posts: Map<PostId, Rc<Known>>,
-    screens: Map<NodeId, Rc<Screen>>,
-    /// The newest post of each author.
+pub(super) struct DeliveryCheck {
+    /// The posts that are recent or still in use.
+    posts: Map<PostId, Rc<TruePost>>,
+    /// The delivered posts of each process.
+    feeds: Map<NodeId, Rc<DeliveredPosts>>,
+    /// The number of the newest post of each author.
     posted: VectorClock,
-    pub(super) shown: u64,
-    pub(super) waited: u64,
-    pub(super) unknown: u64,
-    /// A post was shown too early while causal delivery was off.
-    pub(super) unordered: bool,
+    /// The number of deliveries, at all processes.
+    pub(super) delivered: u64,
+    /// The number of deliveries of posts that had been held back.
+    pub(super) held_back: u64,
+    /// The number of deliveries of posts that the oracle had forgotten.
+    pub(super) unchecked: u64,
+    /// Whether a post was delivered too early while causal delivery was off.
+    pub(super) was_out_of_order: bool,
 }
 
-impl Delivery {
-    pub(super) fn posted(&mut self, at: At, serial: u64, me: NodeId, post: &Post) {
-        let screen = Rc::make_mut(self.screens.entry(me).or_default());
-        let mut needs = screen.past.clone();
-        needs.raise(post.id.author, post.id.number);
+impl DeliveryCheck {
+    /// Records a new post. It depends on the causal past of everything that its author has delivered.
+    pub(super) fn on_post(&mut self, at: At, serial: u64, author: NodeId, post: &Post) {
+        let feed = Rc::make_mut(self.feeds.entry(author).or_default());
+        let mut dependencies = feed.causal_past.clone();
+        dependencies.raise(post.id.author, post.id.number);
+        feed.insert(post.id, &dependencies);
+
         self.posted.raise(post.id.author, post.id.number);
-        screen.show(post.id, &needs);
-        self.posts.insert(post.id, Rc::new(Known { serial, step: at.step, text: post.text.clone(), needs }));
-        self.shown += 1;
+        self.posts.insert(post.id, Rc::new(TruePost { serial, step: at.step, text: post.text.clone(), dependencies }));
+        self.delivered += 1;
     }
 
-    /// The step in which a post was made, unless it has been forgotten.
-    pub(super) fn step_of(&self, post: PostId) -> Option<u64> {
-        self.posts.get(&post).map(|known| known.step)
-    }
-
-    fn name(&self, post: PostId) -> String {
-        match self.posts.get(&post) {
-            Some(known) => format!("{}’s “{}”", who(post.author), known.text),
-            None => format!("post {} of {}", post.number, who(post.author)),
-        }
-    }
-
-    /// A process shows a post; `promised` says whether it has to be in order.
-    pub(super) fn show(&mut self, board: &mut Board, at: At, me: NodeId, post: PostId, waited: bool, promised: bool) {
-        self.shown += 1;
-        self.waited += u64::from(waited);
-        let Some(known) = self.posts.get(&post).cloned() else {
-            self.unknown += 1;
+    /// Checks the delivery of a post at a process.
+    pub(super) fn on_deliver(
+        &mut self,
+        board: &mut Board,
+        at: At,
+        process: NodeId,
+        post: PostId,
+        guarantee: Guarantee,
+    ) {
+        self.delivered += 1;
+        let Some(truth) = self.posts.get(&post).cloned() else {
+            self.unchecked += 1;
             return;
         };
-        let screen = self.screens.entry(me).or_default();
-        let missing = known.needs.entries().find_map(|(author, count)| {
-            // Posts that have scrolled away count as shown, so a gap long ago does not lengthen the scan.
-            let first = screen.upto.get(author).max(screen.newest.get(author).saturating_sub(POSTS_KEPT)) + 1;
-            let posts = (first..=count).map(|number| PostId { author, number });
-            posts.into_iter().find(|&other| other != post && !screen.has(other))
-        });
-        Rc::make_mut(screen).show(post, &known.needs);
+
+        let feed = Rc::make_mut(self.feeds.entry(process).or_default());
+        let missing = feed.missing_dependency(post, &truth.dependencies);
+        feed.insert(post, &truth.dependencies);
         let Some(missing) = missing else { return };
+
         let reason = |_: &Names| {
-            let text =
-                format!("{} shows {} before {}, which it depends on", who(me), self.name(post), self.name(missing));
-            Reason::new(text)
-                .blames([host(me)])
-                .involves([host(post.author), host(missing.author)])
-                .cites([known.step])
-                .cites(self.step_of(missing))
+            let name = process_name(process);
+            Reason::new(format!(
+                "{name} shows {} before {}, which it depends on",
+                self.post_name(post),
+                self.post_name(missing)
+            ))
+            .blames([machine_of(process)])
+            .involves([machine_of(post.author), machine_of(missing.author)])
+            .cites([truth.step])
+            .cites(self.step_of(missing))
         };
-        if promised {
-            board.violate_with(&CAUSAL_DELIVERY, at, reason);
-        } else {
-            board.concede_with(&CAUSAL_DELIVERY, at, "causal delivery was switched off", reason);
-            self.unordered = true;
+        match guarantee {
+            Guarantee::CausalOrder => board.violate_with(&CAUSAL_DELIVERY, at, reason),
+            Guarantee::None => {
+                board.concede_with(&CAUSAL_DELIVERY, at, "causal delivery was switched off", reason);
+                self.was_out_of_order = true;
+            }
         }
     }
 
-    /// Old posts count as shown, as far as they really have scrolled away.
-    pub(super) fn skip(&mut self, me: NodeId, upto: &VectorClock) {
-        let screen = Rc::make_mut(self.screens.entry(me).or_default());
-        for (author, number) in upto.entries() {
-            let gone = number.min(self.posted.get(author).saturating_sub(POSTS_KEPT));
-            screen.raise(author, gone);
+    /// Counts the posts that a process skips as delivered, but only those that have really expired.
+    pub(super) fn on_skip(&mut self, process: NodeId, skipped: &VectorClock) {
+        let feed = Rc::make_mut(self.feeds.entry(process).or_default());
+        for (author, number) in skipped.entries() {
+            let expired = self.posted.get(author).saturating_sub(POSTS_KEPT);
+            feed.extend_prefix(author, number.min(expired));
         }
-        let upto = screen.upto.clone();
-        screen.past.merge(&upto);
+        feed.causal_past.merge(&feed.prefix);
     }
 
-    /// These processes are no more.
-    pub(super) fn retain(&mut self, stays: impl Fn(NodeId) -> bool) {
-        self.screens.retain(|&process, _| stays(process));
+    /// Returns the step in which a post was made, unless it has been forgotten.
+    pub(super) fn step_of(&self, post: PostId) -> Option<u64> {
+        self.posts.get(&post).map(|truth| truth.step)
     }
 
-    pub(super) fn forget(&mut self, from: u64, needed: &Set<PostId>) {
-        self.posts.retain(|post, known| known.serial > from || needed.contains(post));
+    fn post_name(&self, post: PostId) -> String {
+        match self.posts.get(&post) {
+            Some(truth) => format!("{}’s “{}”", process_name(post.author), truth.text),
+            None => format!("post {} of {}", post.number, process_name(post.author)),
+        }
+    }
+
+    /// Drops the processes of a machine that has crashed or left.
+    pub(super) fn remove_machine(&mut self, machine: NodeId) {
+        self.feeds.retain(|&process, _| machine_of(process) != machine);
+    }
+
+    /// Forgets the posts up to the serial number `cutoff`, except those that are `needed`.
+    pub(super) fn forget(&mut self, cutoff: u64, needed: &Set<PostId>) {
+        self.posts.retain(|id, truth| truth.serial > cutoff || needed.contains(id));
     }
 }
 
-/// A post that a process has received waits for another one.
-pub(super) fn waits(board: &mut Board, at: At, me: NodeId, post: &Post, missing: PostId) {
+/// Records that a process holds a post back until `missing` is delivered.
+pub(super) fn on_held_back(board: &mut Board, at: At, process: NodeId, post: &Post, missing: PostId) {
     board.see(&POST_WAITED, at, |_| {
-        let (author, text) = (who(post.id.author), &post.text);
-        format!("{author}’s “{text}” waits at {} for post {} of {}", who(me), missing.number, who(missing.author))
+        format!(
+            "{}’s “{}” waits at {} for post {} of {}",
+            process_name(post.id.author),
+            post.text,
+            process_name(process),
+            missing.number,
+            process_name(missing.author)
+        )
     });
 }
 
@@ -175,69 +220,97 @@ mod tests {
     use super::super::{EventKind, FeedOracle};
     use super::*;
 
+    const PHOTO: PostId = PostId { author: A, number: 1 };
+    const COMMENT: PostId = PostId { author: B, number: 1 };
+
+    /// Builds a post with empty vectors, because the oracle must not rely on them.
     fn post(author: NodeId, number: u64, text: &str) -> Rc<Post> {
-        // What a post says of itself is not what the oracle goes by.
-        let (depends_on, vector) = (VectorClock::EMPTY, VectorClock::EMPTY);
-        Rc::new(Post { id: PostId { author, number }, text: text.to_owned(), answers: None, depends_on, vector })
+        Rc::new(Post {
+            id: PostId { author, number },
+            text: text.to_owned(),
+            parent: None,
+            depends_on: VectorClock::EMPTY,
+            vector: VectorClock::EMPTY,
+        })
     }
 
     impl FeedOracle {
-        /// A process shows a post.
-        fn shows(&mut self, at: At, me: NodeId, post: PostId, promised: bool) {
-            self.delivery.show(&mut self.board, at, me, post, false, promised);
+        /// Reports a delivery while causal delivery is on.
+        fn deliver(&mut self, at: At, process: NodeId, post: PostId) {
+            self.delivery.on_deliver(&mut self.board, at, process, post, Guarantee::CausalOrder);
         }
     }
 
-    const PHOTO: PostId = PostId { author: A, number: 1 };
-    const NICE: PostId = PostId { author: B, number: 1 };
-
-    /// A posts a photo; B sees it and posts "nice"; C has seen neither.
-    fn posts() -> FeedOracle {
+    /// A posts a photo. B delivers it and posts a comment. C has delivered neither.
+    fn photo_and_comment() -> FeedOracle {
         let mut oracle = FeedOracle::new();
-        oracle.happened(at(1), &stamp(A, 1, &[(A, 1)]), &EventKind::Posted(post(A, 1, "photo")));
-        oracle.happened(at(2), &stamp(B, 1, &[(A, 1), (B, 1)]), &EventKind::Received(event(A, 1)));
-        oracle.shows(at(2), B, PHOTO, true);
-        oracle.happened(at(3), &stamp(B, 2, &[(A, 1), (B, 2)]), &EventKind::Posted(post(B, 1, "nice")));
+        oracle.on_event(at(1), &stamp(A, 1, &[(A, 1)]), &EventKind::Posted(post(A, 1, "photo")));
+        oracle.on_event(at(2), &stamp(B, 1, &[(A, 1), (B, 1)]), &EventKind::Received(event(A, 1)));
+        oracle.deliver(at(2), B, PHOTO);
+        oracle.on_event(at(3), &stamp(B, 2, &[(A, 1), (B, 2)]), &EventKind::Posted(post(B, 1, "nice")));
         assert!(!oracle.violated());
+        oracle
+    }
+
+    fn three_posts_by_a() -> FeedOracle {
+        let mut oracle = FeedOracle::new();
+        for number in 1..=3 {
+            oracle.delivery.on_post(at(number), number, A, &post(A, number, "post"));
+        }
         oracle
     }
 
     #[test]
     fn a_comment_before_its_photo_is_rejected() {
-        let mut oracle = posts();
-        oracle.shows(at(4), C, NICE, true);
+        let mut oracle = photo_and_comment();
+
+        oracle.deliver(at(4), C, COMMENT);
+
         let reason = "n3 shows n2’s “nice” before n1’s “photo”, which it depends on";
         assert_eq!(oracle.board.evidence(&CAUSAL_DELIVERY).unwrap().reason, reason);
         let cited = oracle.citations(&CAUSAL_DELIVERY, 4).unwrap();
         assert_eq!((cited.at_fault, cited.involved, cited.steps), (vec![C], vec![A, B], vec![1, 3]));
-        let mut oracle = posts();
-        oracle.shows(at(4), C, PHOTO, true);
-        oracle.shows(at(5), C, NICE, true);
+    }
+
+    #[test]
+    fn a_comment_after_its_photo_is_accepted() {
+        let mut oracle = photo_and_comment();
+
+        oracle.deliver(at(4), C, PHOTO);
+        oracle.deliver(at(5), C, COMMENT);
+
         assert!(!oracle.violated());
-        // Nobody who promises nothing breaks a promise, and it is said that he did not.
-        let mut oracle = posts();
-        oracle.shows(at(4), C, NICE, false);
-        assert!(!oracle.violated() && oracle.delivery.unordered);
-        // What depends on a post that was shown early depends on what that one depends on.
-        oracle.happened(at(5), &stamp(C, 1, &[(C, 1)]), &EventKind::Posted(post(C, 1, "so what")));
-        oracle.delivery.skip(NodeId(3), &VectorClock::of([(B, 1)]));
-        oracle.shows(at(6), NodeId(3), PostId { author: C, number: 1 }, true);
+    }
+
+    #[test]
+    fn an_early_delivery_is_tolerated_without_the_guarantee_but_passes_on_its_dependencies() {
+        let mut oracle = photo_and_comment();
+        oracle.delivery.on_deliver(&mut oracle.board, at(4), C, COMMENT, Guarantee::None);
+        assert!(!oracle.violated() && oracle.delivery.was_out_of_order);
+
+        // C's own post depends on the comment, and through it on the photo.
+        oracle.on_event(at(5), &stamp(C, 1, &[(C, 1)]), &EventKind::Posted(post(C, 1, "so what")));
+        oracle.delivery.on_skip(NodeId(3), &VectorClock::of([(B, 1)]));
+        oracle.deliver(at(6), NodeId(3), PostId { author: C, number: 1 });
         assert!(oracle.violated());
     }
 
     #[test]
-    fn the_posts_of_one_author_come_in_their_order_and_nothing_is_skipped_that_is_still_there() {
-        let three = || {
-            let mut oracle = FeedOracle::new();
-            (1..=3).for_each(|number| oracle.delivery.posted(at(number), number, A, &post(A, number, "post")));
-            oracle
-        };
-        let mut oracle = three();
-        oracle.shows(at(4), B, PostId { author: A, number: 2 }, true);
+    fn a_post_before_an_earlier_one_by_the_same_author_is_rejected() {
+        let mut oracle = three_posts_by_a();
+
+        oracle.deliver(at(4), B, PostId { author: A, number: 2 });
+
         assert!(oracle.violated());
-        let mut oracle = three();
-        oracle.delivery.skip(B, &VectorClock::of([(A, 2)]));
-        oracle.shows(at(4), B, PostId { author: A, number: 3 }, true);
-        assert!(oracle.violated(), "only what is long gone may be skipped");
+    }
+
+    #[test]
+    fn skipping_posts_that_have_not_expired_is_rejected() {
+        let mut oracle = three_posts_by_a();
+
+        oracle.delivery.on_skip(B, &VectorClock::of([(A, 2)]));
+        oracle.deliver(at(4), B, PostId { author: A, number: 3 });
+
+        assert!(oracle.violated());
     }
 }

@@ -1,7 +1,7 @@
-//! What must hold of vectors, feeds and registers, checked event by event against what really happened before what.
+//! The checks of vectors, feeds and registers against the true happened-before relation.
 //!
-//! The oracles keep vectors of their own, made of what processes were seen to receive and to show, and never look at
-//! those that the processes attach.
+//! The oracle keeps its own vectors, built from the receives and deliveries that it observes. It never derives the
+//! truth from the vectors that processes attach to their messages.
 
 mod convergence;
 mod delivery;
@@ -12,23 +12,21 @@ use check::{At, Board, Names, Oracle, Property, Verdict};
 use sim::{Command, Event, Metrics, NodeId, Observer, Record, Set, World};
 
 use super::{EventKind, Msg, Note, Process};
-use crate::clocks::{EventId, Stamp, machine};
-use algorithms::clocks::Order;
+use crate::stamp::{EventId, Stamp, machine_of, restart_suffix};
+use convergence::ConvergenceCheck;
+use delivery::{CAUSAL_DELIVERY, DeliveryCheck, Guarantee, POST_WAITED};
+use registers::{CONCURRENT_WRITES, ObservedWrite, RegisterCheck};
+use vectors::VectorCheck;
 
 pub use convergence::CONVERGENCE;
-use convergence::Convergence;
-pub use delivery::{CAUSAL_DELIVERY, POST_WAITED};
-use delivery::{Delivery, waits};
-use registers::Registers;
-pub use registers::{CONCURRENT_WRITES, NO_FALSE_SIBLING, NO_LOST_WRITE};
+pub use registers::{NO_FALSE_SIBLING, NO_LOST_WRITE};
 pub use vectors::VECTOR_CHARACTERIZES;
-use vectors::Vectors;
 
-/// Somebody has fetched what was lost.
-pub const CAUGHT_UP: Property =
+/// Anti-entropy repairs a lost update.
+const CAUGHT_UP: Property =
     Property::sometimes("caught-up", "Anti-Entropy", "A process fetches updates that it missed");
 
-/// What is checked, in the order in which people read it.
+/// The properties, in display order.
 const PROPERTIES: [Property; 8] = [
     VECTOR_CHARACTERIZES,
     CAUSAL_DELIVERY,
@@ -40,31 +38,12 @@ const PROPERTIES: [Property; 8] = [
     CAUGHT_UP,
 ];
 
-/// How many events, posts and writes are kept besides those that may still be needed.
+/// The number of recent events for which the oracle keeps everything. Of older ones it keeps only those still in use.
 const KEPT_MAX: usize = 256;
 
-fn who(process: NodeId) -> String {
-    let (machine, again) = machine(process);
-    format!("n{}{}", machine.0 + 1, if again { "′" } else { "" })
-}
-
-/// The machine that a process runs on.
-const fn host(process: NodeId) -> NodeId {
-    machine(process).0
-}
-
-fn name(event: EventId) -> String {
-    format!("event {} of {}", event.number, who(event.process))
-}
-
-/// How the first stands to the second, in the middle of a sentence.
-const fn stands(order: Order) -> &'static str {
-    match order {
-        Order::Before => "before",
-        Order::After => "after",
-        Order::Equal => "the same as",
-        Order::Concurrent => "concurrent with",
-    }
+/// Formats a process id as `n1`, or as `n1′` after a restart.
+fn process_name(process: NodeId) -> String {
+    format!("n{}{}", machine_of(process).0 + 1, restart_suffix(process))
 }
 
 /// The metrics of the vector clocks lab.
@@ -72,9 +51,9 @@ const fn stands(order: Order) -> &'static str {
 pub struct FeedMetrics {
     /// Events at all processes.
     pub events: u64,
-    /// Posts shown, counted at each process.
+    /// Posts delivered, counted at each process.
     pub posts_shown: u64,
-    /// Posts that were held back before they were shown.
+    /// Posts that were held back before they were delivered.
     pub posts_that_waited: u64,
     /// Writes of registers.
     pub writes: u64,
@@ -82,53 +61,46 @@ pub struct FeedMetrics {
     pub concurrent_writes: u64,
     /// Posts and values that anti-entropy supplied.
     pub fetched: u64,
-    /// The most entries that a vector has had.
+    /// The largest number of entries in any vector so far.
     pub vector_entries_max: u64,
 }
 
-/// All oracles of the feed.
+/// The oracle of the vector clocks lab. It passes each step on to the four checks.
 #[derive(Clone, Debug)]
 pub struct FeedOracle {
     board: Board,
+    /// The number of events so far. It is also the serial number of the latest one.
     events: u64,
     fetched: u64,
-    vectors: Vectors,
-    delivery: Delivery,
-    registers: Registers,
-    convergence: Convergence,
-}
-
-impl Default for FeedOracle {
-    fn default() -> Self {
-        Self::new()
-    }
+    vectors: VectorCheck,
+    delivery: DeliveryCheck,
+    registers: RegisterCheck,
+    convergence: ConvergenceCheck,
 }
 
 impl FeedOracle {
-    /// The oracles before the first event.
-    #[must_use]
+    /// Creates the oracle for the start of a run.
     pub fn new() -> Self {
-        // Processes have names of their own, see `who`.
+        // The board needs no node names, because reasons use `process_name`.
         let mut board = Board::new(&PROPERTIES, Names::servers(0));
         Self {
             events: 0,
             fetched: 0,
-            vectors: Vectors::default(),
-            delivery: Delivery::default(),
-            registers: Registers::default(),
-            convergence: Convergence::new(&mut board),
+            vectors: VectorCheck::default(),
+            delivery: DeliveryCheck::default(),
+            registers: RegisterCheck::default(),
+            convergence: ConvergenceCheck::new(&mut board),
             board,
         }
     }
 
-    /// The metrics so far.
-    #[must_use]
+    /// Returns the metrics so far.
     pub const fn metrics(&self) -> FeedMetrics {
         FeedMetrics {
             events: self.events,
-            posts_shown: self.delivery.shown,
-            posts_that_waited: self.delivery.waited,
-            writes: self.registers.written,
+            posts_shown: self.delivery.delivered,
+            posts_that_waited: self.delivery.held_back,
+            writes: self.registers.write_count,
             concurrent_writes: self.registers.concurrent,
             fetched: self.fetched,
             vector_entries_max: self.vectors.entries_max,
@@ -140,81 +112,133 @@ impl FeedOracle {
         self.board.evidence(property).is_some()
     }
 
-    fn happened(&mut self, at: At, stamp: &Stamp, kind: &EventKind) {
-        self.events += 1;
-        self.vectors.happened(&mut self.board, at, self.events, stamp, kind);
-        match kind {
-            EventKind::Posted(post) => self.delivery.posted(at, self.events, stamp.event.process, post),
-            EventKind::Wrote { key, value } => {
-                self.registers.wrote(&mut self.board, at, self.events, (key, *value), stamp.event, None);
+    /// Passes a note of the process `me` on to the checks.
+    fn on_note(&mut self, me: NodeId, note: &Note, record: &Record<Process>, guarantee: Guarantee) {
+        let at = At::of(record);
+        match note {
+            Note::Happened { stamp, kind } => {
+                self.on_event(at, stamp, kind);
+                self.on_receive(at, stamp.event, record);
             }
-            EventKind::Put { key, .. } => self.registers.puts(stamp.event, key),
+            Note::Delivered { post, was_held_back, .. } => {
+                self.count_if_fetched(at, me, record);
+                self.delivery.held_back += u64::from(*was_held_back);
+                self.delivery.on_deliver(&mut self.board, at, me, post.id, guarantee);
+            }
+            Note::HeldBack { post, missing, .. } => delivery::on_held_back(&mut self.board, at, me, post, *missing),
+            Note::Skipped(expired) => self.delivery.on_skip(me, expired),
+            Note::Updated { .. } => self.count_if_fetched(at, me, record),
+            Note::SentCatchUp(..)
+            | Note::Forwarded(_)
+            | Note::QueueFull(_)
+            | Note::Refused
+            | Note::ServedRead(..)
+            | Note::Read(..) => {}
+        }
+    }
+
+    /// Checks an event's vector, and records the post or write that it makes.
+    fn on_event(&mut self, at: At, stamp: &Stamp, kind: &EventKind) {
+        self.events += 1;
+        self.vectors.on_event(&mut self.board, at, self.events, stamp, kind);
+
+        match kind {
+            EventKind::Posted(post) => self.delivery.on_post(at, self.events, stamp.event.process, post),
+            EventKind::Wrote { key, value } => {
+                let write = ObservedWrite { key, value: *value, event: stamp.event, request: None };
+                self.registers.on_write(&mut self.board, at, self.events, write);
+            }
+            EventKind::Put { key, .. } => self.registers.on_put_sent(stamp.event, key),
             EventKind::Local
-            | EventKind::Told(_)
+            | EventKind::Sent(_)
             | EventKind::Get(..)
-            | EventKind::Asked(_)
+            | EventKind::RequestedSync(_)
             | EventKind::Received(_) => {}
         }
     }
 
-    /// What a message brings to a process, at this event of it.
-    fn received(&mut self, at: At, here: EventId, record: &Record<Process>) {
+    /// If the step receives a message, records its effect on the registers. `event` is the receive event.
+    fn on_receive(&mut self, at: At, event: EventId, record: &Record<Process>) {
         let Event::Deliver { msg, .. } = &record.event else { return };
-        let (me, board) = (here.process, &mut self.board);
-        let notes = |test: fn(&Note) -> bool| record.notes().any(test);
+        let me = event.process;
+        let board = &mut self.board;
+
         match msg {
             Msg::Write { key, versions, .. } => {
-                versions.iter().for_each(|version| self.registers.arrived(board, at, me, key, version.write));
+                for version in versions {
+                    self.registers.on_version(board, at, me, key, version.write);
+                }
             }
-            Msg::CatchUp { registers, .. } => {
-                let versions = registers.iter().flat_map(|(key, versions)| versions.iter().map(move |of| (key, of)));
-                versions.for_each(|(key, version)| self.registers.arrived(board, at, me, key, version.write));
+            Msg::CatchUp { missed, .. } => {
+                for (key, versions) in &missed.registers {
+                    for version in versions {
+                        self.registers.on_version(board, at, me, key, version.write);
+                    }
+                }
             }
-            Msg::Get { key, .. } => self.registers.hands(here, key),
-            Msg::Got { stamp, key, .. } if notes(|note| matches!(note, Note::Read(..))) => {
-                self.registers.reads(me, key, stamp.event);
+            Msg::Get { key, .. } => self.registers.on_read_served(event, key),
+            Msg::GetReply { stamp, key, .. } if record.notes().any(|note| matches!(note, Note::Read(..))) => {
+                self.registers.on_read_reply(me, key, stamp.event);
             }
-            Msg::Put { stamp, key, value, .. } if !notes(|note| matches!(note, Note::Refused)) => {
-                self.registers.wrote(board, at, self.events, (key, *value), here, Some(stamp.event));
+            Msg::Put { stamp, key, value, .. } if !record.notes().any(|note| matches!(note, Note::Refused)) => {
+                let write = ObservedWrite { key, value: *value, event, request: Some(stamp.event) };
+                self.registers.on_write(board, at, self.events, write);
             }
-            Msg::Got { .. } | Msg::Put { .. } | Msg::Post { .. } | Msg::Told { .. } | Msg::Have { .. } => {}
+            Msg::GetReply { .. } | Msg::Put { .. } | Msg::Post { .. } | Msg::Relay { .. } | Msg::SyncRequest { .. } => {
+            }
         }
     }
 
-    /// Whether this was asked for because it had been missed.
-    fn fetch(&mut self, at: At, me: NodeId, record: &Record<Process>) {
+    /// Counts an update if anti-entropy supplied it.
+    fn count_if_fetched(&mut self, at: At, me: NodeId, record: &Record<Process>) {
         if let Event::Deliver { msg: Msg::CatchUp { stamp, .. }, .. } = &record.event {
             self.fetched += 1;
-            self.board.see(&CAUGHT_UP, at, |_| format!("{} fetches from {}", who(me), who(stamp.event.process)));
+            self.board.see(&CAUGHT_UP, at, |_| {
+                format!("{} fetches from {}", process_name(me), process_name(stamp.event.process))
+            });
         }
     }
 
-    /// Forgets what nothing can refer to any more: old things that are not under way and that nobody has.
+    /// Forgets old events, posts and writes, unless a message in flight, a process or the convergence check refers to
+    /// them.
     fn forget(&mut self, world: &World<Process>) {
-        let (mut events, mut posts, mut writes) = (Set::new(), Set::new(), Set::new());
+        let mut events = Set::new();
+        let mut posts = Set::new();
+        let mut writes = Set::new();
+
         for flight in &world.flights() {
             events.insert(flight.msg.stamp().event);
             match &flight.msg {
-                Msg::Post { post, .. } => drop(posts.insert(post.id)),
-                Msg::Write { versions, .. } => writes.extend(versions.iter().map(|version| version.write)),
-                Msg::CatchUp { posts: supplied, registers, .. } => {
-                    posts.extend(supplied.iter().map(|post| post.id));
-                    writes.extend(registers.iter().flat_map(|(_, versions)| versions).map(|version| version.write));
+                Msg::Post { post, .. } => {
+                    posts.insert(post.id);
                 }
-                Msg::Told { .. } | Msg::Get { .. } | Msg::Got { .. } | Msg::Put { .. } | Msg::Have { .. } => {}
+                Msg::Write { versions, .. } => writes.extend(versions.iter().map(|version| version.write)),
+                Msg::CatchUp { missed, .. } => {
+                    posts.extend(missed.posts.iter().map(|post| post.id));
+                    writes.extend(
+                        missed.registers.iter().flat_map(|(_, versions)| versions).map(|version| version.write),
+                    );
+                }
+                Msg::Relay { .. }
+                | Msg::Get { .. }
+                | Msg::GetReply { .. }
+                | Msg::Put { .. }
+                | Msg::SyncRequest { .. } => {}
             }
         }
+
         for process in world.node_ids().filter_map(|id| world.node(id)) {
             let feed = &process.feed;
-            posts.extend(feed.posts().iter().chain(feed.waiting()).map(|post| post.id));
+            posts.extend(feed.posts().iter().chain(feed.held_back()).map(|post| post.id));
             let siblings = process.registers.values().flat_map(|register| register.siblings());
             writes.extend(siblings.map(|version| version.write));
         }
-        writes.extend(self.convergence.needed());
-        let from = self.events.saturating_sub(KEPT_MAX as u64);
-        self.vectors.forget(from, &events);
-        self.delivery.forget(from, &posts);
-        self.registers.forget(from, &writes, &events);
+        writes.extend(self.convergence.needed_writes());
+
+        let cutoff = self.events.saturating_sub(KEPT_MAX as u64);
+        self.vectors.forget(cutoff, &events);
+        self.delivery.forget(cutoff, &posts);
+        self.registers.forget(cutoff, &writes, &events);
     }
 }
 
@@ -222,41 +246,24 @@ impl Observer<Process> for FeedOracle {
     fn observe(&mut self, record: &Record<Process>, world: &World<Process>) {
         let at = At::of(record);
         self.board.observe(at);
-        if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = &record.event {
-            // Its memory is gone, and what is there later is another process.
-            let elsewhere = |process: NodeId| machine(process).0 != *node;
-            self.vectors.retain(elsewhere);
-            self.delivery.retain(elsewhere);
-            self.registers.retain(elsewhere);
+
+        if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = record.event {
+            // The process has lost its memory. After a restart, the machine runs a new one.
+            self.vectors.remove_machine(node);
+            self.delivery.remove_machine(node);
+            self.registers.remove_machine(node);
         }
-        let promised = world.config().causal_delivery;
+
         if let Some(process) = record.event.node().and_then(|node| world.node(node)) {
-            let me = process.me;
+            let guarantee = if world.config().causal_delivery { Guarantee::CausalOrder } else { Guarantee::None };
             for note in record.notes() {
-                match note {
-                    Note::Happened { stamp, kind } => {
-                        self.happened(at, stamp, kind);
-                        self.received(at, stamp.event, record);
-                    }
-                    Note::Shown { post, waited, .. } => {
-                        self.fetch(at, me, record);
-                        self.delivery.show(&mut self.board, at, me, post.id, *waited, promised);
-                    }
-                    Note::Waits { post, missing, .. } => waits(&mut self.board, at, me, post, *missing),
-                    Note::Skipped(upto) => self.delivery.skip(me, upto),
-                    Note::Took { .. } => self.fetch(at, me, record),
-                    Note::Supplied(..)
-                    | Note::PassedOn(_)
-                    | Note::NoRoom(_)
-                    | Note::Refused
-                    | Note::Handed(..)
-                    | Note::Read(..) => {}
-                }
+                self.on_note(process.me, note, record, guarantee);
             }
-            for key in touched(record) {
-                self.registers.judge(&mut self.board, at, process, key);
+            for key in touched_keys(record) {
+                self.registers.check(&mut self.board, at, process, key);
             }
         }
+
         self.convergence.observe(&mut self.board, at, record, world, &self.registers, &self.delivery);
         if self.vectors.len() > 2 * KEPT_MAX && self.events.is_multiple_of(KEPT_MAX as u64) {
             self.forget(world);
@@ -264,12 +271,12 @@ impl Observer<Process> for FeedOracle {
     }
 }
 
-/// The registers that a step may have changed.
-fn touched(record: &Record<Process>) -> Vec<&str> {
+/// Returns the keys of the registers that a step may have changed.
+fn touched_keys(record: &Record<Process>) -> Vec<&str> {
     let mut keys: Vec<&str> = match &record.event {
         Event::Deliver { msg: Msg::Write { key, .. } | Msg::Put { key, .. }, .. } => vec![key],
-        Event::Deliver { msg: Msg::CatchUp { registers, .. }, .. } => {
-            registers.iter().map(|(key, _)| key.as_str()).collect()
+        Event::Deliver { msg: Msg::CatchUp { missed, .. }, .. } => {
+            missed.registers.iter().map(|(key, _)| key.as_str()).collect()
         }
         _ => Vec::new(),
     };
@@ -283,14 +290,15 @@ fn touched(record: &Record<Process>) -> Vec<&str> {
 impl Oracle<Process> for FeedOracle {
     fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
         let Self { vectors, delivery, registers, .. } = self;
-        let checked = |count: u64, what: &str, unknown: u64| match unknown {
-            0 => format!("{count} {what} checked"),
-            _ => format!("{count} {what} checked, {unknown} not known any more"),
+        let checked = |count: u64, noun: &str, unchecked: u64| match unchecked {
+            0 => format!("{count} {noun} checked"),
+            _ => format!("{count} {noun} checked, {unchecked} not known any more"),
         };
+
         self.board.verdicts(now_us, |property| match *property {
-            VECTOR_CHARACTERIZES => checked(self.events, "events", vectors.unknown),
-            CAUSAL_DELIVERY => checked(delivery.shown, "posts", delivery.unknown),
-            NO_LOST_WRITE | NO_FALSE_SIBLING => checked(registers.written, "writes", registers.unknown),
+            VECTOR_CHARACTERIZES => checked(self.events, "events", vectors.unchecked),
+            CAUSAL_DELIVERY => checked(delivery.delivered, "posts", delivery.unchecked),
+            NO_LOST_WRITE | NO_FALSE_SIBLING => checked(registers.write_count, "writes", registers.unchecked),
             CONVERGENCE => self.convergence.basis(now_us),
             _ => String::new(),
         })
@@ -301,35 +309,28 @@ impl Oracle<Process> for FeedOracle {
     }
 }
 
+/// Helpers for the tests of the four checks.
 #[cfg(test)]
 mod tests {
+    use algorithms::clocks::{Dot, Dotted, Hybrid, LamportClock, VectorClock};
     use sim::ClusterConfig;
 
     use super::*;
-    use crate::vector_clocks::{Bugs, Config, Version};
-    use algorithms::clocks::{Dot, Dotted, Hybrid, LamportClock, VectorClock};
+    use crate::vector_clocks::{Config, Version};
 
     pub(super) const A: NodeId = NodeId(0);
     pub(super) const B: NodeId = NodeId(1);
     pub(super) const C: NodeId = NodeId(2);
 
-    pub(super) fn config() -> Config {
-        Config {
-            chat: false,
-            causal_delivery: true,
-            skew_us: 0,
-            prune_after: 0,
-            act_us: 0,
-            ask_us: 100_000,
-            bugs: Bugs::default(),
-        }
+    fn config() -> Config {
+        Config { causal_delivery: true, sync_interval_us: 100_000, ..Config::default() }
     }
 
     pub(super) const fn at(step: u64) -> At {
         At { step, time_us: step }
     }
 
-    pub(super) fn some_board() -> Board {
+    pub(super) fn new_board() -> Board {
         FeedOracle::new().board
     }
 
@@ -347,16 +348,21 @@ mod tests {
         }
     }
 
-    /// A value, and the event that wrote it; it says that its writer had seen nothing, whatever that had.
+    /// Builds a write of `x` at its own replica.
+    pub(super) const fn local_write(event: EventId, value: u64) -> ObservedWrite<'static> {
+        ObservedWrite { key: "x", value, event, request: None }
+    }
+
+    /// Builds a version with an empty context, so that it supersedes no other version.
     pub(super) fn version(process: NodeId, number: u64, value: u64) -> Version {
         let clock = Dotted { dot: Dot { node: process, number }, past: VectorClock::EMPTY };
         Version { write: event(process, number), clock, value, wall_us: 0 }
     }
 
-    /// A process with these values of `x`, whatever anybody thinks of that.
+    /// Builds a process whose register `x` holds these versions, whether or not that is correct.
     pub(super) fn holding(me: NodeId, versions: &[Version]) -> Process {
-        let cluster = ClusterConfig::of(1);
-        let mut process = World::<Process>::new(1, config(), cluster, &mut ()).node(A).cloned().expect("it is there");
+        let world = World::<Process>::new(1, config(), ClusterConfig::of(1), &mut ());
+        let mut process = world.node(A).cloned().expect("the only node is up");
         process.me = me;
         process.registers.entry("x".to_owned()).or_default().sync(versions, &config());
         process

@@ -1,382 +1,452 @@
-//! Registers: a value goes when somebody writes who has seen it, and not otherwise.
+//! Checks the registers: a value is replaced exactly when the writer of a newer one had seen it.
 //!
-//! Which writes a process or a client had seen is worked out from the values that were handed to it, one by one, and not
-//! from the contexts that are sent along.
+//! The oracle works out which writes a process or client has seen from the values that reached it. It does not use the
+//! contexts in the messages.
 
 use std::rc::Rc;
 
-use check::{Board, Property, Reason};
+use algorithms::clocks::{Dot, VectorClock};
+use check::{At, Board, Property, Reason};
 use sim::{Map, NodeId, Set};
 
-use super::{At, host, who};
-use crate::clocks::EventId;
-use crate::vector_clocks::Process;
-use algorithms::clocks::{Dot, VectorClock};
+use super::process_name;
+use crate::stamp::{EventId, machine_of};
+use crate::vector_clocks::{Process, Register, Version};
 
 /// A value is only replaced by one whose writer had seen it.
 pub const NO_LOST_WRITE: Property =
     Property::always("no-lost-write", "No Lost Updates", "A value is overwritten only by a write that had seen it");
 
-/// A value is replaced by whatever its writer had seen it for.
+/// A replica never keeps a value beside one whose writer had seen it.
 pub const NO_FALSE_SIBLING: Property =
     Property::always("no-false-sibling", "No False Siblings", "A write replaces every value that it had seen");
 
-/// A register has two values, neither of whose writers had seen the other.
+/// A register has two values, and neither writer had seen the other's.
 pub const CONCURRENT_WRITES: Property = Property::sometimes(
     "concurrent-writes",
     "Concurrent Writes",
     "Two writes are concurrent: neither had seen the other",
 );
 
-/// Writes that somebody has seen, each process's counted from 1.
+/// A set of writes to one register, each identified by its dot. Unlike a version vector, it may have gaps.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Seen {
-    /// All of each process up to this number.
-    upto: VectorClock,
+struct WriteSet {
+    /// For each process, the number up to which all writes are in the set.
+    prefix: VectorClock,
+    /// The writes after a gap.
     beyond: Set<Dot>,
 }
 
-impl Seen {
-    fn has(&self, dot: Dot) -> bool {
-        dot.is_in(&self.upto) || self.beyond.contains(&dot)
+impl WriteSet {
+    fn contains(&self, dot: Dot) -> bool {
+        dot.is_in(&self.prefix) || self.beyond.contains(&dot)
     }
 
-    fn merge(&mut self, other: &Self, dot: Dot) {
-        self.upto.merge(&other.upto);
+    /// Adds a write and its causal past.
+    fn insert(&mut self, dot: Dot, past: &Self) {
+        self.prefix.merge(&past.prefix);
         let mut beyond = std::mem::take(&mut self.beyond);
-        beyond.extend(other.beyond.iter().copied().chain([dot]));
-        // By process and number: what closes a gap comes before what it closes it for.
+        beyond.extend(past.beyond.iter().copied().chain([dot]));
+
+        // The dots are sorted by process and number, so one pass extends each prefix as far as possible.
         for dot in beyond {
-            if dot.number == self.upto.get(dot.node) + 1 {
-                self.upto.tick(dot.node);
-            } else if !dot.is_in(&self.upto) {
+            if dot.number == self.prefix.get(dot.node) + 1 {
+                self.prefix.tick(dot.node);
+            } else if !dot.is_in(&self.prefix) {
                 self.beyond.insert(dot);
             }
         }
     }
 }
 
-/// What is known of a write.
+/// A write that a replica has just accepted.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ObservedWrite<'a> {
+    pub key: &'a str,
+    pub value: u64,
+    /// The event at the replica. It identifies the write.
+    pub event: EventId,
+    /// The client's send event, or `None` for a local write.
+    pub request: Option<EventId>,
+}
+
+/// The ground truth about a write.
 #[derive(Clone, Debug)]
-struct Known {
+struct TrueWrite {
+    /// The serial number of the write's event.
     serial: u64,
     step: u64,
     value: u64,
     dot: Dot,
-    /// The writes that its writer had seen.
-    past: Seen,
+    /// The writes that the writer had seen.
+    past: WriteSet,
 }
 
-/// What one process should have in a register.
+/// The expected state of one replica of a register.
 #[derive(Clone, Debug, Default)]
-struct Replica {
-    values: Vec<EventId>,
-    /// Counts the writes of this process.
-    written: u64,
+struct ExpectedReplica {
+    siblings: Vec<EventId>,
+    /// The number of writes that the replica has accepted.
+    write_count: u64,
 }
 
-/// All writes, as far as anything can still refer to them, and what processes should have.
+/// The check for lost writes and false siblings.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Registers {
-    writes: Map<EventId, Rc<Known>>,
-    replicas: Map<(NodeId, String), Rc<Replica>>,
-    /// What a client has seen of a register, by its newest read.
-    clients: Map<(NodeId, String), Rc<Seen>>,
-    /// What was handed to a client, or had been seen by one that wrote, by the event that sent it.
-    sent: Map<EventId, Rc<Seen>>,
-    pub(super) written: u64,
+pub(super) struct RegisterCheck {
+    /// The writes that are recent or still in use.
+    writes: Map<EventId, Rc<TrueWrite>>,
+    /// The expected replicas, by process and key.
+    replicas: Map<(NodeId, String), Rc<ExpectedReplica>>,
+    /// The writes that each client saw in its last read, by process and key.
+    last_reads: Map<(NodeId, String), Rc<WriteSet>>,
+    /// The true context of each read reply and write request, by its send event.
+    sent_contexts: Map<EventId, Rc<WriteSet>>,
+    pub(super) write_count: u64,
+    /// The number of values that became siblings when they arrived.
     pub(super) concurrent: u64,
-    pub(super) unknown: u64,
+    /// The number of references to writes or contexts that the oracle had forgotten.
+    pub(super) unchecked: u64,
 }
 
-impl Registers {
-    /// What somebody has seen who sees what this process has.
-    fn seen_at(&self, me: NodeId, key: &str) -> Seen {
-        let mut seen = Seen::default();
-        let values = self.replicas.get(&(me, key.to_owned())).map_or(&[][..], |replica| &replica.values);
-        for known in values.iter().filter_map(|write| self.writes.get(write)) {
-            seen.merge(&known.past, known.dot);
+impl RegisterCheck {
+    /// Returns the writes that a read at this replica sees: the siblings and their causal pasts.
+    fn true_context(&self, process: NodeId, key: &str) -> WriteSet {
+        let mut context = WriteSet::default();
+        let siblings = self.replicas.get(&(process, key.to_owned())).map_or(&[][..], |replica| &replica.siblings);
+        for write in siblings.iter().filter_map(|id| self.writes.get(id)) {
+            context.insert(write.dot, &write.past);
         }
-        seen
+        context
     }
 
-    /// A process hands what it has to a client.
-    pub(super) fn hands(&mut self, event: EventId, key: &str) {
-        let seen = self.seen_at(event.process, key);
-        self.sent.insert(event, Rc::new(seen));
+    /// Records that a replica answers a client's read at this event.
+    pub(super) fn on_read_served(&mut self, event: EventId, key: &str) {
+        let context = self.true_context(event.process, key);
+        self.sent_contexts.insert(event, Rc::new(context));
     }
 
-    /// A client takes that.
-    pub(super) fn reads(&mut self, me: NodeId, key: &str, sent: EventId) {
-        match self.sent.get(&sent) {
-            Some(seen) => drop(self.clients.insert((me, key.to_owned()), seen.clone())),
-            None => self.unknown += 1,
+    /// Records that a client accepts the read reply that the event `reply` sent.
+    pub(super) fn on_read_reply(&mut self, client: NodeId, key: &str, reply: EventId) {
+        if let Some(context) = self.sent_contexts.get(&reply) {
+            self.last_reads.insert((client, key.to_owned()), context.clone());
+        } else {
+            self.unchecked += 1;
         }
     }
 
-    /// A client sends a write.
-    pub(super) fn puts(&mut self, event: EventId, key: &str) {
-        let seen = self.clients.get(&(event.process, key.to_owned())).cloned().unwrap_or_default();
-        self.sent.insert(event, seen);
+    /// Records that a client sends a write at this event.
+    pub(super) fn on_put_sent(&mut self, event: EventId, key: &str) {
+        let context = self.last_reads.get(&(event.process, key.to_owned())).cloned().unwrap_or_default();
+        self.sent_contexts.insert(event, context);
     }
 
-    /// A process writes: of its own accord, or what a client sent at this event.
-    pub(super) fn wrote(
-        &mut self,
-        board: &mut Board,
-        at: At,
-        serial: u64,
-        (key, value): (&str, u64),
-        write: EventId,
-        sent: Option<EventId>,
-    ) {
-        self.written += 1;
-        let me = write.process;
-        let past = match sent.map(|sent| self.sent.get(&sent)) {
-            None => self.seen_at(me, key),
-            Some(Some(seen)) => Seen::clone(seen),
+    /// Records a write, and applies it to the expected state of its replica.
+    pub(super) fn on_write(&mut self, board: &mut Board, at: At, serial: u64, write: ObservedWrite<'_>) {
+        let ObservedWrite { key, value, event, request } = write;
+        let process = event.process;
+        self.write_count += 1;
+
+        let past = match request.map(|request| self.sent_contexts.get(&request)) {
+            None => self.true_context(process, key),
+            Some(Some(context)) => WriteSet::clone(context),
             Some(None) => {
-                self.unknown += 1;
-                Seen::default()
+                self.unchecked += 1;
+                WriteSet::default()
             }
         };
-        let replica = Rc::make_mut(self.replicas.entry((me, key.to_owned())).or_default());
-        replica.written += 1;
-        let dot = Dot { node: me, number: replica.written };
-        self.writes.insert(write, Rc::new(Known { serial, step: at.step, value, dot, past }));
-        self.arrived(board, at, me, key, write);
+
+        let replica = Rc::make_mut(self.replicas.entry((process, key.to_owned())).or_default());
+        replica.write_count += 1;
+        let dot = Dot { node: process, number: replica.write_count };
+        self.writes.insert(event, Rc::new(TrueWrite { serial, step: at.step, value, dot, past }));
+        self.on_version(board, at, process, key, event);
     }
 
-    /// A value arrives at a replica.
-    pub(super) fn arrived(&mut self, board: &mut Board, at: At, me: NodeId, key: &str, write: EventId) {
+    /// Updates the expected state of a replica when the value of a write arrives there.
+    pub(super) fn on_version(&mut self, board: &mut Board, at: At, process: NodeId, key: &str, id: EventId) {
         let Self { writes, replicas, .. } = self;
-        let Some(new) = writes.get(&write) else {
-            self.unknown += 1;
+        let Some(incoming) = writes.get(&id) else {
+            self.unchecked += 1;
             return;
         };
-        let replica = Rc::make_mut(replicas.entry((me, key.to_owned())).or_default());
-        let known = |other: &EventId| writes.get(other).map(Rc::as_ref);
-        let old = |other: &EventId| *other == write || known(other).is_some_and(|other| other.past.has(new.dot));
-        if replica.values.iter().any(old) {
+        let replica = Rc::make_mut(replicas.entry((process, key.to_owned())).or_default());
+
+        let covers_incoming = |sibling: &EventId| *sibling == id || has_seen(writes, *sibling, incoming.dot);
+        if replica.siblings.iter().any(covers_incoming) {
             return;
         }
-        replica.values.retain(|other| known(other).is_some_and(|other| !new.past.has(other.dot)));
-        if let Some(other) = replica.values.first() {
+
+        replica.siblings.retain(|sibling| writes.get(sibling).is_some_and(|write| !incoming.past.contains(write.dot)));
+        if let Some(sibling) = replica.siblings.first() {
             self.concurrent += 1;
             board.see(&CONCURRENT_WRITES, at, |_| {
-                let value = known(other).map_or(0, |other| other.value);
-                let (one, two) = (who(other.process), who(write.process));
-                format!("{one}’s {key} = {value} and {two}’s {key} = {}", new.value)
+                let value = writes.get(sibling).map_or(0, |write| write.value);
+                let (first, second) = (process_name(sibling.process), process_name(id.process));
+                format!("{first}’s {key} = {value} and {second}’s {key} = {}", incoming.value)
             });
         }
-        replica.values.push(write);
+        replica.siblings.push(id);
     }
 
-    /// Whether a write, or one that had seen it, has ever arrived at a process.
-    pub(super) fn covers(&self, me: NodeId, key: &str, write: EventId) -> bool {
-        let Some(wanted) = self.writes.get(&write) else { return true };
-        let Some(replica) = self.replicas.get(&(me, key.to_owned())) else { return false };
-        let covers =
-            |other: &EventId| *other == write || self.writes.get(other).is_some_and(|other| other.past.has(wanted.dot));
-        replica.values.iter().any(covers)
+    /// Whether a write, or one that supersedes it, has arrived at a process. A forgotten write counts as arrived.
+    pub(super) fn has_arrived(&self, process: NodeId, key: &str, id: EventId) -> bool {
+        let Some(write) = self.writes.get(&id) else { return true };
+        let Some(replica) = self.replicas.get(&(process, key.to_owned())) else { return false };
+        replica.siblings.iter().any(|&sibling| sibling == id || has_seen(&self.writes, sibling, write.dot))
     }
 
-    /// The step in which a write was made, unless it has been forgotten.
-    pub(super) fn step_of(&self, write: EventId) -> Option<u64> {
-        self.writes.get(&write).map(|known| known.step)
+    /// Returns the step in which a write was made, unless it has been forgotten.
+    pub(super) fn step_of(&self, id: EventId) -> Option<u64> {
+        self.writes.get(&id).map(|write| write.step)
     }
 
-    /// A reason that blames a replica for mishandling a write, and cites that write and the one that it conflicts with.
-    fn blame(&self, replica: NodeId, write: EventId, other: Option<EventId>, text: String) -> Reason {
-        let writes = || [write].into_iter().chain(other);
-        Reason::new(text)
-            .blames([host(replica)])
-            .involves(writes().map(|write| host(write.process)))
-            .cites(writes().filter_map(|write| self.step_of(write)))
-    }
-
-    /// Whether a process has the values that it should have, and no others.
-    pub(super) fn judge(&self, board: &mut Board, at: At, process: &Process, key: &str) {
-        let me = process.me;
-        // What is wrong once goes on being wrong, in one way and another.
+    /// Checks that a process's register holds exactly the expected siblings.
+    pub(super) fn check(&self, board: &mut Board, at: At, process: &Process, key: &str) {
+        // One wrong value causes further violations of both kinds, so only the first is reported.
         if [NO_LOST_WRITE, NO_FALSE_SIBLING].iter().any(|property| board.evidence(property).is_some()) {
             return;
         }
-        let Some(replica) = self.replicas.get(&(me, key.to_owned())) else { return };
-        let there = process.registers.get(key).map_or(&[][..], |register| register.siblings());
-        let said = |write: EventId| {
-            let value = self.writes.get(&write).map_or(0, |known| known.value);
-            (who(write.process), value)
-        };
-        let here = who(me);
-        if let Some(&gone) = replica.values.iter().find(|&&write| there.iter().all(|version| version.write != write)) {
-            let (writer, value) = said(gone);
-            board.violate_with(&NO_LOST_WRITE, at, |_| {
-                let text = match there {
-                    [] => format!("at {here}, {writer}’s {key} = {value} is gone"),
-                    [left, ..] => {
-                        let (other, left) = (who(left.write.process), left.value);
-                        format!(
-                            "at {here}, {writer}’s {key} = {value} is overwritten by {other}’s {left}, which had not seen it"
-                        )
-                    }
-                };
-                self.blame(me, gone, there.first().map(|left| left.write), text)
-            });
-        } else if let Some(extra) = there.iter().find(|version| !replica.values.contains(&version.write)) {
-            let (writer, value) = (who(extra.write.process), extra.value);
-            let dot = self.writes.get(&extra.write).map(|known| known.dot);
-            let had_seen =
-                |other: &&EventId| self.writes.get(other).zip(dot).is_some_and(|(other, dot)| other.past.has(dot));
-            let successor = replica.values.iter().find(had_seen).copied();
-            board.violate_with(&NO_FALSE_SIBLING, at, |_| {
-                let text = match successor.map(said) {
-                    Some((other, by)) => {
-                        format!("at {here}, {writer}’s {key} = {value} stays beside {other}’s {by}, which had seen it")
-                    }
-                    None => format!("at {here}, {writer}’s {key} = {value} is stored, but was never received"),
-                };
-                self.blame(me, extra.write, successor, text)
-            });
+        let Some(replica) = self.replicas.get(&(process.me, key.to_owned())) else { return };
+        let expected = &replica.siblings;
+        let actual = process.registers.get(key).map_or(&[][..], Register::siblings);
+
+        if let Some(&lost) = expected.iter().find(|&&id| actual.iter().all(|version| version.write != id)) {
+            board.violate_with(&NO_LOST_WRITE, at, |_| self.lost_write_reason(process.me, key, lost, actual.first()));
+        } else if let Some(extra) = actual.iter().find(|version| !expected.contains(&version.write)) {
+            board.violate_with(&NO_FALSE_SIBLING, at, |_| self.false_sibling_reason(process.me, key, extra, expected));
         }
     }
 
-    /// These processes are no more.
-    pub(super) fn retain(&mut self, stays: impl Fn(NodeId) -> bool) {
-        self.replicas.retain(|(process, _), _| stays(*process));
-        self.clients.retain(|(process, _), _| stays(*process));
+    /// Explains that a replica lacks the write `lost`. `survivor` is a version that it has instead.
+    fn lost_write_reason(&self, replica: NodeId, key: &str, lost: EventId, survivor: Option<&Version>) -> Reason {
+        let subject = subject(replica, lost, key, self.value_of(lost));
+        let text = match survivor {
+            None => format!("{subject} is gone"),
+            Some(survivor) => {
+                let writer = process_name(survivor.write.process);
+                format!("{subject} is overwritten by {writer}’s {}, which had not seen it", survivor.value)
+            }
+        };
+        self.blame(replica, lost, survivor.map(|version| version.write), text)
     }
 
-    pub(super) fn forget(&mut self, from: u64, needed: &Set<EventId>, events: &Set<EventId>) {
-        let expected: Set<EventId> =
-            self.replicas.values().flat_map(|replica| replica.values.iter().copied()).collect();
-        self.writes.retain(|write, known| known.serial > from || needed.contains(write) || expected.contains(write));
-        self.sent.retain(|event, _| events.contains(event));
+    /// Explains that a replica holds the version `extra`, which is not among the `expected` siblings.
+    fn false_sibling_reason(&self, replica: NodeId, key: &str, extra: &Version, expected: &[EventId]) -> Reason {
+        let successor = self
+            .writes
+            .get(&extra.write)
+            .and_then(|write| expected.iter().copied().find(|&sibling| has_seen(&self.writes, sibling, write.dot)));
+
+        let subject = subject(replica, extra.write, key, extra.value);
+        let text = match successor {
+            Some(successor) => {
+                let writer = process_name(successor.process);
+                format!("{subject} stays beside {writer}’s {}, which had seen it", self.value_of(successor))
+            }
+            None => format!("{subject} is stored, but was never received"),
+        };
+        self.blame(replica, extra.write, successor, text)
     }
+
+    /// Returns the value of a write, or 0 if it has been forgotten.
+    fn value_of(&self, id: EventId) -> u64 {
+        self.writes.get(&id).map_or(0, |write| write.value)
+    }
+
+    /// Builds a reason that blames a replica for mishandling a write, and cites that write and the `other` one
+    /// involved.
+    fn blame(&self, replica: NodeId, write: EventId, other: Option<EventId>, text: String) -> Reason {
+        let writes = || [write].into_iter().chain(other);
+        Reason::new(text)
+            .blames([machine_of(replica)])
+            .involves(writes().map(EventId::machine))
+            .cites(writes().filter_map(|write| self.step_of(write)))
+    }
+
+    /// Drops the processes of a machine that has crashed or left.
+    pub(super) fn remove_machine(&mut self, machine: NodeId) {
+        self.replicas.retain(|(process, _), _| machine_of(*process) != machine);
+        self.last_reads.retain(|(process, _), _| machine_of(*process) != machine);
+    }
+
+    /// Forgets the writes up to the serial number `cutoff`, except those that are `needed` or expected at a replica.
+    /// Keeps only the contexts of the messages whose send events are `in_flight`.
+    pub(super) fn forget(&mut self, cutoff: u64, needed: &Set<EventId>, in_flight: &Set<EventId>) {
+        let expected: Set<EventId> =
+            self.replicas.values().flat_map(|replica| replica.siblings.iter().copied()).collect();
+        self.writes.retain(|id, write| write.serial > cutoff || needed.contains(id) || expected.contains(id));
+        self.sent_contexts.retain(|event, _| in_flight.contains(event));
+    }
+}
+
+/// Whether the write `id` is remembered, and its writer had seen the write with this dot.
+fn has_seen(writes: &Map<EventId, Rc<TrueWrite>>, id: EventId, dot: Dot) -> bool {
+    writes.get(&id).is_some_and(|write| write.past.contains(dot))
+}
+
+/// Formats the start of a reason: `at n2, n1’s x = 80`.
+fn subject(replica: NodeId, write: EventId, key: &str, value: u64) -> String {
+    format!("at {}, {}’s {key} = {value}", process_name(replica), process_name(write.process))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::{A, B, C, at, event, holding, some_board, version};
+    use super::super::tests::{A, B, C, at, event, holding, local_write, new_board, version};
     use super::*;
 
     const fn dot(node: NodeId, number: u64) -> Dot {
         Dot { node, number }
     }
 
-    #[test]
-    fn what_was_seen_with_gaps_is_told_from_what_was_seen_without() {
-        let mut seen = Seen::default();
-        seen.merge(&Seen::default(), dot(A, 2));
-        assert!(seen.has(dot(A, 2)) && !seen.has(dot(A, 1)));
-        let mut other = Seen::default();
-        other.merge(&Seen::default(), dot(A, 1));
-        seen.merge(&other, dot(B, 1));
-        assert_eq!(seen, Seen { upto: VectorClock::of([(A, 2), (B, 1)]), beyond: Set::new() });
+    /// Builds a write of `x` that a client sent at the event `request`.
+    const fn client_write(event: EventId, value: u64, request: EventId) -> ObservedWrite<'static> {
+        ObservedWrite { key: "x", value, event, request: Some(request) }
     }
 
-    /// A writes 120, B writes 80, neither has seen the other, and B hears of A's.
-    fn both() -> (Registers, Board) {
-        let (mut registers, mut board) = (Registers::default(), some_board());
-        registers.wrote(&mut board, at(1), 1, ("x", 120), event(A, 1), None);
-        registers.wrote(&mut board, at(1), 2, ("x", 80), event(B, 1), None);
-        registers.arrived(&mut board, at(2), B, "x", event(A, 1));
+    #[test]
+    fn a_write_set_tracks_a_gap_until_it_is_filled() {
+        let mut set = WriteSet::default();
+        set.insert(dot(A, 2), &WriteSet::default());
+        assert!(set.contains(dot(A, 2)) && !set.contains(dot(A, 1)));
+
+        let mut past = WriteSet::default();
+        past.insert(dot(A, 1), &WriteSet::default());
+        set.insert(dot(B, 1), &past);
+        assert_eq!(set, WriteSet { prefix: VectorClock::of([(A, 2), (B, 1)]), beyond: Set::new() });
+    }
+
+    /// A writes 120 and B writes 80 concurrently. Then A's write arrives at B.
+    fn concurrent_writes() -> (RegisterCheck, Board) {
+        let mut registers = RegisterCheck::default();
+        let mut board = new_board();
+        registers.on_write(&mut board, at(1), 1, local_write(event(A, 1), 120));
+        registers.on_write(&mut board, at(1), 2, local_write(event(B, 1), 80));
+        registers.on_version(&mut board, at(2), B, "x", event(A, 1));
         (registers, board)
     }
 
     #[test]
-    fn a_write_that_gives_way_to_a_concurrent_one_is_rejected() {
-        let (one, two) = (version(A, 1, 120), version(B, 1, 80));
-        let (registers, mut board) = both();
+    fn overwriting_a_concurrent_write_is_rejected() {
+        let (registers, mut board) = concurrent_writes();
         assert!(board.evidence(&CONCURRENT_WRITES).is_some());
-        registers.judge(&mut board, at(2), &holding(B, &[one.clone(), two]), "x");
+        registers.check(&mut board, at(2), &holding(B, &[version(A, 1, 120), version(B, 1, 80)]), "x");
         assert!(!board.violated());
-        registers.judge(&mut board, at(2), &holding(B, std::slice::from_ref(&one)), "x");
+
+        registers.check(&mut board, at(2), &holding(B, &[version(A, 1, 120)]), "x");
+
         assert_eq!(
             board.evidence(&NO_LOST_WRITE).unwrap().reason,
             "at n2, n2’s x = 80 is overwritten by n1’s 120, which had not seen it"
         );
-        let (registers, mut board) = both();
-        registers.judge(&mut board, at(2), &holding(B, &[]), "x");
+    }
+
+    #[test]
+    fn a_register_that_loses_all_its_values_is_rejected() {
+        let (registers, mut board) = concurrent_writes();
+
+        registers.check(&mut board, at(2), &holding(B, &[]), "x");
+
         assert_eq!(board.evidence(&NO_LOST_WRITE).unwrap().reason, "at n2, n2’s x = 80 is gone");
-        // Whoever has seen both replaces both, whatever he says of that.
-        let (mut registers, mut board) = both();
-        let three = version(B, 2, 200);
-        registers.wrote(&mut board, at(3), 3, ("x", 200), three.write, None);
-        registers.judge(&mut board, at(3), &holding(B, std::slice::from_ref(&three)), "x");
-        registers.arrived(&mut board, at(4), A, "x", three.write);
-        registers.judge(&mut board, at(4), &holding(A, &[three]), "x");
+    }
+
+    #[test]
+    fn a_writer_that_has_seen_both_siblings_may_replace_them() {
+        let (mut registers, mut board) = concurrent_writes();
+        // The version's own context is empty, but the oracle knows that B had seen both.
+        let merged = [version(B, 2, 200)];
+
+        registers.on_write(&mut board, at(3), 3, local_write(event(B, 2), 200));
+        registers.check(&mut board, at(3), &holding(B, &merged), "x");
+        registers.on_version(&mut board, at(4), A, "x", event(B, 2));
+        registers.check(&mut board, at(4), &holding(A, &merged), "x");
+
         assert!(!board.violated() && registers.concurrent == 1);
     }
 
     #[test]
-    fn a_value_that_stays_although_it_was_overwritten_is_rejected() {
-        // A writes 100; B hears of it and writes 120.
+    fn keeping_an_overwritten_or_unreceived_value_is_rejected() {
+        // A writes 100. B receives that, and writes 120.
         let (old, new) = (version(A, 1, 100), version(B, 1, 120));
-        let (mut registers, mut board) = (Registers::default(), some_board());
-        registers.wrote(&mut board, at(1), 1, ("x", 100), old.write, None);
-        registers.arrived(&mut board, at(2), B, "x", old.write);
-        registers.wrote(&mut board, at(3), 2, ("x", 120), new.write, None);
-        registers.arrived(&mut board, at(4), A, "x", new.write);
-        registers.judge(&mut board, at(4), &holding(B, std::slice::from_ref(&new)), "x");
+        let mut registers = RegisterCheck::default();
+        let mut board = new_board();
+        registers.on_write(&mut board, at(1), 1, local_write(old.write, 100));
+        registers.on_version(&mut board, at(2), B, "x", old.write);
+        registers.on_write(&mut board, at(3), 2, local_write(new.write, 120));
+        registers.on_version(&mut board, at(4), A, "x", new.write);
+        registers.check(&mut board, at(4), &holding(B, std::slice::from_ref(&new)), "x");
         assert!(!board.violated());
-        registers.judge(&mut board, at(4), &holding(A, &[old.clone(), new]), "x");
+
+        registers.check(&mut board, at(4), &holding(A, &[old, new.clone()]), "x");
         let reason = "at n1, n1’s x = 100 stays beside n2’s 120, which had seen it";
         assert_eq!(board.evidence(&NO_FALSE_SIBLING).unwrap().reason, reason);
         assert_eq!(board.evidence(&NO_LOST_WRITE), None);
-        // And so is one that nobody has brought.
-        let mut board = some_board();
-        registers.arrived(&mut board, at(5), C, "x", version(B, 1, 120).write);
-        registers.judge(&mut board, at(5), &holding(C, &[version(B, 1, 120), version(B, 7, 1)]), "x");
+
+        // C holds a value that no message carried.
+        let mut board = new_board();
+        registers.on_version(&mut board, at(5), C, "x", new.write);
+        registers.check(&mut board, at(5), &holding(C, &[new, version(B, 7, 1)]), "x");
         assert_eq!(
             board.evidence(&NO_FALSE_SIBLING).unwrap().reason,
             "at n3, n2’s x = 1 is stored, but was never received"
         );
     }
 
-    /// A has 100, which B and C read there; B's 90 comes back first, then C's 80.
-    fn two_clients() -> (Registers, Board) {
-        let (mut registers, mut board) = (Registers::default(), some_board());
-        registers.wrote(&mut board, at(1), 1, ("x", 100), event(A, 1), None);
-        for (client, handed) in [(B, event(A, 2)), (C, event(A, 3))] {
-            registers.hands(handed, "x");
-            registers.reads(client, "x", handed);
-            registers.puts(event(client, 3), "x");
+    /// B and C both read 100 at A. Then B writes 90 there, and C writes 80.
+    fn two_clients() -> (RegisterCheck, Board) {
+        let mut registers = RegisterCheck::default();
+        let mut board = new_board();
+        registers.on_write(&mut board, at(1), 1, local_write(event(A, 1), 100));
+        for (client, reply) in [(B, event(A, 2)), (C, event(A, 3))] {
+            registers.on_read_served(reply, "x");
+            registers.on_read_reply(client, "x", reply);
+            registers.on_put_sent(event(client, 3), "x");
         }
-        registers.wrote(&mut board, at(4), 2, ("x", 90), event(A, 4), Some(event(B, 3)));
-        registers.judge(&mut board, at(4), &holding(A, &[version(A, 4, 90)]), "x");
-        registers.wrote(&mut board, at(5), 3, ("x", 80), event(A, 5), Some(event(C, 3)));
+
+        registers.on_write(&mut board, at(4), 2, client_write(event(A, 4), 90, event(B, 3)));
+        registers.check(&mut board, at(4), &holding(A, &[version(A, 4, 90)]), "x");
+        registers.on_write(&mut board, at(5), 3, client_write(event(A, 5), 80, event(C, 3)));
         assert!(!board.violated());
         (registers, board)
     }
 
     #[test]
-    fn of_two_clients_at_one_server_the_second_may_not_swallow_the_first() {
-        let (first, second) = (version(A, 4, 90), version(A, 5, 80));
+    fn a_second_client_at_the_same_server_may_not_overwrite_the_first() {
         let (registers, mut board) = two_clients();
-        registers.judge(&mut board, at(5), &holding(A, &[first.clone(), second.clone()]), "x");
+        registers.check(&mut board, at(5), &holding(A, &[version(A, 4, 90), version(A, 5, 80)]), "x");
         assert!(!board.violated());
-        registers.judge(&mut board, at(5), &holding(A, std::slice::from_ref(&second)), "x");
+
+        registers.check(&mut board, at(5), &holding(A, &[version(A, 5, 80)]), "x");
+
         assert_eq!(
             board.evidence(&NO_LOST_WRITE).unwrap().reason,
             "at n1, n1’s x = 90 is overwritten by n1’s 80, which had not seen it"
         );
-        // What both had read is gone, and must not come back with a late message.
+    }
+
+    #[test]
+    fn a_late_message_may_not_bring_back_the_value_that_both_clients_read() {
         let (mut registers, mut board) = two_clients();
-        registers.arrived(&mut board, at(6), A, "x", event(A, 1));
-        registers.judge(&mut board, at(6), &holding(A, &[version(A, 1, 100), first.clone(), second.clone()]), "x");
-        assert!(
-            board.evidence(&NO_FALSE_SIBLING).unwrap().reason.starts_with("at n1, n1’s x = 100 stays beside n1’s 90")
-        );
-        // A client that reads again has seen both.
+
+        registers.on_version(&mut board, at(6), A, "x", event(A, 1));
+        let versions = [version(A, 1, 100), version(A, 4, 90), version(A, 5, 80)];
+        registers.check(&mut board, at(6), &holding(A, &versions), "x");
+
+        let reason = &board.evidence(&NO_FALSE_SIBLING).unwrap().reason;
+        assert!(reason.starts_with("at n1, n1’s x = 100 stays beside n1’s 90"), "{reason}");
+    }
+
+    #[test]
+    fn a_client_that_reads_again_must_replace_both_siblings() {
         let (mut registers, mut board) = two_clients();
-        registers.hands(event(A, 6), "x");
-        registers.reads(B, "x", event(A, 6));
-        registers.puts(event(B, 5), "x");
-        registers.wrote(&mut board, at(8), 4, ("x", 70), event(A, 7), Some(event(B, 5)));
-        registers.judge(&mut board, at(8), &holding(A, &[version(A, 7, 70)]), "x");
+        registers.on_read_served(event(A, 6), "x");
+        registers.on_read_reply(B, "x", event(A, 6));
+        registers.on_put_sent(event(B, 5), "x");
+        registers.on_write(&mut board, at(8), 4, client_write(event(A, 7), 70, event(B, 5)));
+
+        registers.check(&mut board, at(8), &holding(A, &[version(A, 7, 70)]), "x");
         assert!(!board.violated());
-        registers.judge(&mut board, at(8), &holding(A, &[first, version(A, 7, 70)]), "x");
+
+        registers.check(&mut board, at(8), &holding(A, &[version(A, 4, 90), version(A, 7, 70)]), "x");
         assert!(board.evidence(&NO_FALSE_SIBLING).is_some());
     }
 }

@@ -1,14 +1,14 @@
-//! Vector clocks against what really happened before what.
+//! Checks the event vectors against the true happened-before relation.
 
 use std::rc::Rc;
 
-use check::{Board, Property, Reason};
+use algorithms::clocks::{Order, VectorClock};
+use check::{At, Board, Property, Reason};
 use sim::{Map, NodeId, Set};
 
-use super::{At, host, name, stands};
-use crate::clocks::{EventId, Stamp};
+use super::process_name;
+use crate::stamp::{EventId, Stamp, machine_of};
 use crate::vector_clocks::EventKind;
-use algorithms::clocks::VectorClock;
 
 /// a → b exactly when V(a) < V(b) (Fidge 1988; Mattern 1989).
 pub const VECTOR_CHARACTERIZES: Property = Property::always(
@@ -17,77 +17,103 @@ pub const VECTOR_CHARACTERIZES: Property = Property::always(
     "Vector clocks say exactly what happened before what",
 );
 
-/// What is known of an event.
+/// The ground truth about an event.
 #[derive(Clone, Debug)]
-struct Known {
+struct TrueEvent {
+    /// The event's position among the events of all processes.
     serial: u64,
     step: u64,
     stamp: Stamp,
-    /// What really happened before it, in events of each process, itself counted.
-    truth: VectorClock,
+    /// The true causal history, including the event itself, as a count per process.
+    history: VectorClock,
 }
 
-/// All events, as far as anything can still refer to them.
+/// The check of the strong clock condition.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Vectors {
-    known: Map<EventId, Rc<Known>>,
-    newest: Map<NodeId, Rc<Known>>,
+pub(super) struct VectorCheck {
+    /// The events that are recent or still in use.
+    events: Map<EventId, Rc<TrueEvent>>,
+    /// The latest event of each process.
+    latest: Map<NodeId, Rc<TrueEvent>>,
+    /// The largest number of entries in any vector so far.
     pub(super) entries_max: u64,
-    pub(super) unknown: u64,
+    /// The number of receives whose send event had been forgotten.
+    pub(super) unchecked: u64,
 }
 
-impl Vectors {
+impl VectorCheck {
+    /// Returns the number of remembered events.
     pub(super) fn len(&self) -> usize {
-        self.known.len()
+        self.events.len()
     }
 
-    /// An event, by its number among all.
-    pub(super) fn happened(&mut self, board: &mut Board, at: At, serial: u64, stamp: &Stamp, kind: &EventKind) {
+    /// Works out an event's true causal history, and checks its vector against that.
+    pub(super) fn on_event(&mut self, board: &mut Board, at: At, serial: u64, stamp: &Stamp, kind: &EventKind) {
         self.entries_max = self.entries_max.max(stamp.vector.len() as u64);
-        let me = stamp.event.process;
-        let mut truth = self.newest.get(&me).map_or(VectorClock::EMPTY, |known| known.truth.clone());
+
+        let process = stamp.event.process;
+        let mut history = self.latest.get(&process).map_or(VectorClock::EMPTY, |previous| previous.history.clone());
         if let EventKind::Received(sent) = kind {
-            match self.known.get(sent) {
-                Some(source) => truth.merge(&source.truth),
-                None => self.unknown += 1,
+            match self.events.get(sent) {
+                Some(send) => history.merge(&send.history),
+                None => self.unchecked += 1,
             }
         }
-        truth.tick(me);
-        if stamp.vector != truth && board.evidence(&VECTOR_CHARACTERIZES).is_none() {
-            self.judge(board, at, stamp, &truth);
+        history.tick(process);
+
+        if stamp.vector != history && board.evidence(&VECTOR_CHARACTERIZES).is_none() {
+            self.check(board, at, stamp, &history);
         }
-        let known = Rc::new(Known { serial, step: at.step, stamp: stamp.clone(), truth });
-        self.newest.insert(me, known.clone());
-        self.known.insert(stamp.event, known);
+
+        let event = Rc::new(TrueEvent { serial, step: at.step, stamp: stamp.clone(), history });
+        self.latest.insert(process, event.clone());
+        self.events.insert(stamp.event, event);
     }
 
-    /// A vector that is not what it should be: is there an event that it stands wrongly to?
-    fn judge(&self, board: &mut Board, at: At, stamp: &Stamp, truth: &VectorClock) {
-        for other in self.known.values() {
-            let order = other.truth.compare(truth);
-            let said = other.stamp.vector.compare(&stamp.vector);
-            if said != order {
-                board.violate_with(&VECTOR_CHARACTERIZES, at, |_| {
-                    let (first, second) = (name(other.stamp.event), name(stamp.event));
-                    let text =
-                        format!("{first} is {} {second}, and the vector clocks say {}", stands(order), said.name());
-                    Reason::new(text)
-                        .blames([host(stamp.event.process)])
-                        .involves([host(other.stamp.event.process)])
-                        .cites([other.step])
-                });
-                return;
+    /// Looks for an earlier event whose order with this one the vector clocks get wrong.
+    fn check(&self, board: &mut Board, at: At, stamp: &Stamp, history: &VectorClock) {
+        for other in self.events.values() {
+            let order = other.history.compare(history);
+            let reported = other.stamp.vector.compare(&stamp.vector);
+            if reported == order {
+                continue;
             }
+
+            board.violate_with(&VECTOR_CHARACTERIZES, at, |_| {
+                let (first, second) = (event_name(other.stamp.event), event_name(stamp.event));
+                let text =
+                    format!("{first} is {} {second}, and the vector clocks say {}", relation(order), reported.name());
+                Reason::new(text)
+                    .blames([stamp.event.machine()])
+                    .involves([other.stamp.event.machine()])
+                    .cites([other.step])
+            });
+            return;
         }
     }
 
-    /// These processes are no more.
-    pub(super) fn retain(&mut self, stays: impl Fn(NodeId) -> bool) {
-        self.newest.retain(|&process, _| stays(process));
+    /// Drops the processes of a machine that has crashed or left.
+    pub(super) fn remove_machine(&mut self, machine: NodeId) {
+        self.latest.retain(|&process, _| machine_of(process) != machine);
     }
 
-    pub(super) fn forget(&mut self, from: u64, needed: &Set<EventId>) {
-        self.known.retain(|event, known| known.serial > from || needed.contains(event));
+    /// Forgets the events up to the serial number `cutoff`, except those that are `needed`.
+    pub(super) fn forget(&mut self, cutoff: u64, needed: &Set<EventId>) {
+        self.events.retain(|id, event| event.serial > cutoff || needed.contains(id));
+    }
+}
+
+fn event_name(event: EventId) -> String {
+    format!("event {} of {}", event.number, process_name(event.process))
+}
+
+/// Returns the phrase that stands between two event names.
+const fn relation(order: Order) -> &'static str {
+    match order {
+        Order::Before => "before",
+        Order::After => "after",
+        Order::Equal => "the same as",
+        Order::Concurrent => "concurrent with",
     }
 }
 
@@ -97,26 +123,26 @@ mod tests {
     use super::super::tests::{A, B, at, event, stamp};
     use super::*;
 
-    /// A1 sends to B; B2 receives; A3 is local: as it should be.
-    fn good() -> FeedOracle {
+    /// Returns an oracle after a correct trace: A1 sends, B1 receives, and A2 is local.
+    fn after_correct_trace() -> FeedOracle {
         let mut oracle = FeedOracle::new();
-        oracle.happened(at(1), &stamp(A, 1, &[(A, 1)]), &EventKind::Told(B));
-        oracle.happened(at(2), &stamp(B, 1, &[(A, 1), (B, 1)]), &EventKind::Received(event(A, 1)));
-        oracle.happened(at(3), &stamp(A, 2, &[(A, 2)]), &EventKind::Local);
+        oracle.on_event(at(1), &stamp(A, 1, &[(A, 1)]), &EventKind::Sent(B));
+        oracle.on_event(at(2), &stamp(B, 1, &[(A, 1), (B, 1)]), &EventKind::Received(event(A, 1)));
+        oracle.on_event(at(3), &stamp(A, 2, &[(A, 2)]), &EventKind::Local);
         assert!(!oracle.board.violated());
         oracle
     }
 
     #[test]
-    fn a_vector_that_forgets_or_invents_is_rejected() {
-        for (vector, wanted) in [
+    fn a_vector_that_omits_or_invents_a_cause_is_rejected() {
+        for (vector, expected) in [
             (&[(B, 2)][..], "event 1 of n1 is before event 2 of n2, and the vector clocks say concurrent"),
             (&[(A, 1), (B, 1)], "event 1 of n2 is before event 2 of n2, and the vector clocks say equal"),
             (&[(A, 2), (B, 2)], "event 2 of n1 is concurrent with event 2 of n2, and the vector clocks say before"),
         ] {
-            let mut oracle = good();
-            oracle.happened(at(4), &stamp(B, 2, vector), &EventKind::Local);
-            assert_eq!(oracle.board.evidence(&VECTOR_CHARACTERIZES).unwrap().reason, wanted);
+            let mut oracle = after_correct_trace();
+            oracle.on_event(at(4), &stamp(B, 2, vector), &EventKind::Local);
+            assert_eq!(oracle.board.evidence(&VECTOR_CHARACTERIZES).unwrap().reason, expected);
         }
     }
 }

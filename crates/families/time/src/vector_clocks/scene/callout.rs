@@ -6,21 +6,32 @@ use sim::{NodeId, World};
 
 use super::{clipped, lost_versions};
 use crate::vector_clocks::lab::PACE;
-use crate::vector_clocks::{
-    FeedOracle, NO_FALSE_SIBLING, NO_LOST_WRITE, Note, Post, Process, Taken, VECTOR_CHARACTERIZES,
-};
+use crate::vector_clocks::oracle::{FeedOracle, NO_FALSE_SIBLING, NO_LOST_WRITE, VECTOR_CHARACTERIZES};
+use crate::vector_clocks::{Note, Post, Process, RegisterUpdate};
 
-/// The room for a post's text in a callout.
+/// The maximum length of a post's text in a callout.
 const POST_CHARS: usize = 12;
 
-/// An event at one process. It is told in the past tense, so that it stays true.
+/// The text of a notice. It is in the past tense, so that it stays true while it is shown.
+#[derive(Clone, Debug)]
+struct Wording {
+    /// The title, without the node's name in front.
+    action: String,
+    text: String,
+}
+
+impl Wording {
+    fn new(action: impl Into<String>, text: impl Into<String>) -> Self {
+        Self { action: action.into(), text: text.into() }
+    }
+}
+
+/// A noteworthy event at one process.
 #[derive(Clone, Debug)]
 struct Notice {
     node: NodeId,
     time_us: u64,
-    /// The title, without the node's name in front.
-    action: String,
-    text: String,
+    wording: Wording,
 }
 
 /// The events that the callout can report.
@@ -37,47 +48,52 @@ fn quoted(text: &str) -> String {
     format!("“{}”", clipped(text, POST_CHARS))
 }
 
-fn describe_shown(post: &Post, is_early: bool) -> (String, String) {
-    let name = quoted(&post.text);
-    if is_early {
-        let text = "Without causal delivery, it appeared before a post that its author had already seen.";
-        (format!("showed {name} too early"), text.to_owned())
-    } else {
-        let text = "It was held back until every post that it depends on had been shown.";
-        (format!("showed {name} in causal order"), text.to_owned())
-    }
+fn describe_early_delivery(post: &Post) -> Wording {
+    Wording::new(
+        format!("showed {} too early", quoted(&post.text)),
+        "Without causal delivery, it appeared before a post that its author had already seen.",
+    )
 }
 
-fn describe_write(taken: &Taken) -> Option<(String, String)> {
-    match (lost_versions(taken).next(), &taken.values[..]) {
-        (Some(lost), [winner]) => Some((
+fn describe_delayed_delivery(post: &Post) -> Wording {
+    Wording::new(
+        format!("showed {} in causal order", quoted(&post.text)),
+        "It was held back until every post that it depends on had been shown.",
+    )
+}
+
+/// Describes an update that loses a write, resolves a conflict or keeps siblings.
+fn describe_write(update: &RegisterUpdate) -> Option<Wording> {
+    match (lost_versions(update).next(), &update.values[..]) {
+        (Some(lost), [winner]) => Some(Wording::new(
             format!("lost the write of {}", lost.value),
             format!("{winner} won by its wall-clock timestamp, although it was not based on {}.", lost.value),
         )),
-        (_, [value]) if taken.gone.len() > 1 => Some((
+        (_, [value]) if update.replaced.len() > 1 => Some(Wording::new(
             format!("replaced the siblings with {value}"),
-            "The new write's version vector covers all of them, so the conflict is resolved.".to_owned(),
+            "The new write's version vector covers all of them, so the conflict is resolved.",
         )),
-        (_, [first, second]) => Some((
+        (_, [first, second]) => Some(Wording::new(
             format!("kept both {first} and {second}"),
-            "Neither version covers the other, so they count as concurrent and stay as siblings.".to_owned(),
+            "Neither version covers the other, so they count as concurrent and stay as siblings.",
         )),
-        (_, values @ [_, _, _, ..]) => Some((
+        (_, values @ [_, _, _, ..]) => Some(Wording::new(
             format!("kept {} siblings", values.len()),
-            "No version covers another. They stay until a writer that has read them replaces them.".to_owned(),
+            "No version covers another. They stay until a writer that has read them replaces them.",
         )),
         _ => None,
     }
 }
 
-fn describe_violation(record: &Record<Process>, oracle: &FeedOracle) -> Option<(String, String)> {
+/// Describes the violation that the oracle has found, if any.
+fn describe_violation(record: &Record<Process>, oracle: &FeedOracle) -> Option<Wording> {
     let (action, text) = if oracle.is_violated(&NO_LOST_WRITE) {
-        let taken = record.notes().find_map(|note| match note {
-            Note::Took { taken, .. } if lost_versions(taken).next().is_some() => Some(taken),
+        let update = record.notes().find_map(|note| match note {
+            Note::Updated { update, .. } if lost_versions(update).next().is_some() => Some(update),
             _ => None,
         });
-        if let Some(taken) = taken {
-            return describe_write(taken);
+        if let Some(update) = update {
+            return describe_write(update);
         }
         ("lost a write", "The new version claims to cover a value that its writer never saw.")
     } else if oracle.is_violated(&NO_FALSE_SIBLING) {
@@ -87,16 +103,17 @@ fn describe_violation(record: &Record<Process>, oracle: &FeedOracle) -> Option<(
     } else {
         return None;
     };
-    Some((action.to_owned(), text.to_owned()))
+    Some(Wording::new(action, text))
 }
 
-/// The callout for the first process that is holding a post back.
+/// Returns the callout for the first process that is holding a post back.
 fn held_back(world: &World<Process>, names: &Names) -> Option<Callout> {
     world.node_ids().find_map(|node| {
         let feed = &world.node(node)?.feed;
-        let (post, name) = (feed.waiting().first()?, names.of(node));
-        let text = match &post.answers {
-            Some(parent) if !feed.has_shown(parent.id) => {
+        let post = feed.held_back().first()?;
+        let name = names.of(node);
+        let text = match &post.parent {
+            Some(parent) if !feed.has_delivered(parent.id) => {
                 format!(
                     "It replies to {}, which {name} has not shown yet. Its vector reveals the gap.",
                     quoted(&parent.text)
@@ -108,7 +125,7 @@ fn held_back(world: &World<Process>, names: &Names) -> Option<Callout> {
     })
 }
 
-/// The callout while there is nothing to report.
+/// Returns the callout while there is nothing to report.
 fn introduction(world: &World<Process>) -> Option<Callout> {
     let node = world.node_ids().find(|&node| world.is_up(node))?;
     let (title, text) = if world.config().bugs.one_counter {
@@ -129,38 +146,43 @@ impl Notices {
     pub fn observe(&mut self, record: &Record<Process>, oracle: &FeedOracle) {
         let Some(node) = record.event.node() else { return };
         self.active_us = record.time_us;
-        let notice = |(action, text): (String, String)| Notice { node, time_us: record.time_us, action, text };
+
+        let notice = |wording| Notice { node, time_us: record.time_us, wording };
         for note in record.notes() {
-            let words = match note {
-                Note::Shown { post, early, waited, .. } if *waited || early.is_some() => {
-                    Some(describe_shown(post, early.is_some()))
-                }
+            let wording = match note {
+                Note::Delivered { post, missing: Some(_), .. } => Some(describe_early_delivery(post)),
+                Note::Delivered { post, was_held_back: true, .. } => Some(describe_delayed_delivery(post)),
                 // Every replica keeps the same siblings. The callout stays with the first, which the guide names too.
-                Note::Took { taken, .. } if taken.values.len() > 1 => {
-                    describe_write(taken).filter(|(action, _)| self.recent().is_none_or(|it| it.action != *action))
+                Note::Updated { update, .. } if update.values.len() > 1 => {
+                    let is_new =
+                        |wording: &Wording| self.recent().is_none_or(|recent| recent.wording.action != wording.action);
+                    describe_write(update).filter(is_new)
                 }
-                Note::Took { taken, .. } => describe_write(taken),
+                Note::Updated { update, .. } => describe_write(update),
                 _ => None,
             };
-            if let Some(words) = words {
-                self.latest = Some(notice(words));
+            if let Some(wording) = wording {
+                self.latest = Some(notice(wording));
             }
         }
+
         if self.violation.is_none()
-            && let Some(words) = describe_violation(record, oracle)
+            && let Some(wording) = describe_violation(record, oracle)
         {
-            self.violation = Some(notice(words));
+            self.violation = Some(notice(wording));
             self.latest.clone_from(&self.violation);
         }
     }
 
+    /// Returns the latest notice, unless it has expired.
     fn recent(&self) -> Option<&Notice> {
         self.latest.as_ref().filter(|notice| self.active_us < notice.time_us + PACE.callout_us)
     }
 
     pub fn callout(&self, world: &World<Process>, names: &Names) -> Option<Callout> {
-        let notice = self.recent().or(self.violation.as_ref()).map(|Notice { node, action, text, .. }| {
-            Callout::new(Target::Node(node.index()), format!("{} {action}.", names.of(*node)), text.as_str())
+        let notice = self.recent().or(self.violation.as_ref()).map(|Notice { node, wording, .. }| {
+            let title = format!("{} {}.", names.of(*node), wording.action);
+            Callout::new(Target::Node(node.index()), title, wording.text.as_str())
         });
         held_back(world, names).or(notice).or_else(|| introduction(world))
     }

@@ -6,7 +6,6 @@ mod tests;
 
 use std::collections::VecDeque;
 
-use algorithms::clocks::Order;
 use lab::prelude::{LabContext, Names, Record, cmd};
 use lab::scene::*;
 use sim::{NodeId, Set, World};
@@ -14,25 +13,30 @@ use view::lens::comparison::Clock;
 use view::shapes;
 
 use self::callout::Notices;
+use super::causal_delivery::delivery_order;
+use super::feed::DeliveryOrder;
 use super::lab::{PACE, VectorClocksLab};
-use super::words::{counts, list, values_of};
-use super::{Msg, Note, Op, Process, Taken, Version, delivers_causally};
-use crate::clocks::EventId;
+use super::register::is_superseded;
+use super::words::{compact_vector, value_list, version_list};
+use super::{Msg, Note, Op, Process, RegisterUpdate, Version};
 use crate::common::People;
+use crate::stamp::EventId;
 
-/// The time before an out-of-order post arrives in which playback slows.
+/// Playback slows this long before an out-of-order post arrives.
 const APPROACH_US: u64 = 20_000;
 /// The number of lost writes that are remembered, so that each counts once and not at every replica.
 const LOST_KEPT: usize = 64;
+/// The widths of a card's row and of a message's label, in characters.
 const ROW_CHARS: usize = 20;
 const LABEL_CHARS: usize = 18;
 
+/// The scene model of the vector clocks lab.
 #[derive(Clone, Debug)]
 pub(super) struct FeedScene {
     people: People,
     notices: Notices,
     /// The key of the latest write. The cards show its values.
-    key: String,
+    latest_key: String,
     held_back: Level,
     shown_early: Level,
     keys_with_siblings: Level,
@@ -40,6 +44,7 @@ pub(super) struct FeedScene {
     recently_lost: VecDeque<EventId>,
 }
 
+/// Shortens a text to `chars` characters, with an ellipsis.
 fn clipped(text: &str, chars: usize) -> String {
     if text.chars().count() <= chars { text.to_owned() } else { text.chars().take(chars - 1).chain(['…']).collect() }
 }
@@ -48,21 +53,21 @@ fn processes(world: &World<Process>) -> impl Iterator<Item = &Process> {
     world.node_ids().filter_map(|node| world.node(node))
 }
 
-/// The versions that a replica discarded although no surviving write had seen them.
-fn lost_versions(taken: &Taken) -> impl Iterator<Item = &Version> {
-    taken.new.iter().chain(&taken.gone).filter(|version| {
-        let covers =
-            |kept: &Version| kept.write == version.write || version.clock.compare(&kept.clock) == Order::Before;
-        !taken.versions.0.iter().any(covers)
-    })
+/// Returns the versions that a replica discarded although no surviving write had seen them.
+fn lost_versions(update: &RegisterUpdate) -> impl Iterator<Item = &Version> {
+    let kept = &update.siblings.0;
+    let is_lost =
+        |version: &&Version| kept.iter().all(|other| other.write != version.write) && !is_superseded(version, kept);
+    update.incoming.iter().chain(&update.replaced).filter(is_lost)
 }
 
 /// Whether a post is about to reach a process that has not shown the post that it replies to.
 fn is_reply_overtaking(world: &World<Process>) -> bool {
     world.flights().iter().any(|flight| {
-        let (Msg::Post { post, .. }, Some(receiver)) = (flight.msg, world.node(flight.id.to)) else { return false };
+        let Msg::Post { post, .. } = flight.msg else { return false };
+        let Some(receiver) = world.node(flight.id.to) else { return false };
         let is_near = (world.time_us()..world.time_us() + APPROACH_US).contains(&flight.due_us);
-        is_near && !flight.held() && post.answers.as_ref().is_some_and(|parent| !receiver.feed.has_shown(parent.id))
+        is_near && !flight.held() && post.parent.as_ref().is_some_and(|parent| !receiver.feed.has_delivered(parent.id))
     })
 }
 
@@ -80,7 +85,7 @@ impl FeedScene {
         Self {
             people,
             notices: Notices::default(),
-            key: String::new(),
+            latest_key: String::new(),
             held_back: Level::new(PACE.window_us),
             shown_early: Level::new(PACE.window_us),
             keys_with_siblings: Level::new(PACE.window_us),
@@ -89,8 +94,8 @@ impl FeedScene {
         }
     }
 
-    fn count_lost(&mut self, taken: &Taken, time_us: u64) {
-        for version in lost_versions(taken) {
+    fn count_lost(&mut self, update: &RegisterUpdate, time_us: u64) {
+        for version in lost_versions(update) {
             if !self.recently_lost.contains(&version.write) {
                 if self.recently_lost.len() == LOST_KEPT {
                     self.recently_lost.pop_front();
@@ -103,13 +108,14 @@ impl FeedScene {
 
     fn card(&self, world: &World<Process>, node: NodeId, names: &Names) -> Card {
         let process = world.node(node);
-        let post = process.and_then(|it| it.feed.posts().last()).map(|post| post.text.clone());
-        let register = process.and_then(|it| it.registers.get(&self.key));
+        let post = process.and_then(|process| process.feed.posts().last()).map(|post| post.text.clone());
+        let register = process.and_then(|process| process.registers.get(&self.latest_key));
         let row = |label: &'static str, value: Option<String>| {
             Row::new(label, clipped(&value.unwrap_or_default(), ROW_CHARS - label.len()))
         };
-        let waiting = process.map_or(0, |it| it.feed.waiting().len());
-        let siblings = register.map_or(0, |it| it.siblings().len());
+
+        let waiting = process.map_or(0, |process| process.feed.held_back().len());
+        let siblings = register.map_or(0, |register| register.siblings().len());
         let status = if world.is_paused(node) {
             None
         } else if waiting > 0 {
@@ -117,19 +123,22 @@ impl FeedScene {
         } else {
             (siblings > 1).then(|| Status::new(StatusKind::Blocked, format!("Conflict: {siblings} values")))
         };
+
         Card {
             chars: ROW_CHARS,
-            rows: vec![row("Feed", post), row("Value", register.map(|it| list(&it.values())))],
+            rows: vec![row("Feed", post), row("Value", register.map(|register| value_list(&register.values())))],
             status,
             hue: Some(node.0 % shapes::HUES),
             remark: (waiting > 0).then(|| format!("{waiting} waiting")),
-            ..Card::new(node.index(), 0).role("process").label(process.map(|it| counts(&it.vector, names)))
+            ..Card::new(node.index(), 0)
+                .role("process")
+                .label(process.map(|process| compact_vector(&process.vector, names)))
         }
     }
 
     fn headlines(&self, world: &World<Process>) -> Vec<Headline> {
         let now_us = world.time_us();
-        let posts = if delivers_causally(world.config()) {
+        let posts = if delivery_order(world.config()) == DeliveryOrder::Causal {
             self.held_back.headline("Posts held back", now_us)
         } else {
             self.shown_early.headline("Shown too early so far", now_us).warn_above(0)
@@ -147,16 +156,20 @@ impl SceneModel<VectorClocksLab> for FeedScene {
     fn observe(&mut self, record: &Record<Process>, LabContext { world, oracle, .. }: LabContext<'_, VectorClocksLab>) {
         for note in record.notes() {
             match note {
-                Note::Shown { early: Some(_), .. } => self.shown_early.set(record.time_us, self.shown_early.get() + 1),
-                Note::Took { key, taken } => {
-                    self.key.clone_from(key);
-                    self.count_lost(taken, record.time_us);
+                Note::Delivered { missing: Some(_), .. } => {
+                    self.shown_early.set(record.time_us, self.shown_early.get() + 1)
+                }
+                Note::Updated { key, update } => {
+                    self.latest_key.clone_from(key);
+                    self.count_lost(update, record.time_us);
                 }
                 _ => {}
             }
         }
-        let waiting: usize = processes(world).map(|process| process.feed.waiting().len()).sum();
+
+        let waiting: usize = processes(world).map(|process| process.feed.held_back().len()).sum();
         self.held_back.set(record.time_us, waiting as u64);
+
         let mut keys = Set::new();
         for (key, register) in processes(world).flat_map(|process| &process.registers) {
             if register.siblings().len() > 1 {
@@ -164,6 +177,7 @@ impl SceneModel<VectorClocksLab> for FeedScene {
             }
         }
         self.keys_with_siblings.set(record.time_us, keys.len() as u64);
+
         self.notices.observe(record, oracle);
     }
 
@@ -193,14 +207,15 @@ impl SceneModel<VectorClocksLab> for FeedScene {
     fn label(&self, msg: &Msg, names: &Names) -> Option<MessageLabel> {
         let (text, row) = match msg {
             Msg::Post { post, .. } => (post.text.clone(), Some(0)),
-            Msg::Told { stamp, .. } => (counts(&stamp.vector, names), None),
-            Msg::Write { key, versions, .. } => (format!("{key} = {}", values_of(versions)), Some(1)),
+            Msg::Relay { stamp, .. } => (compact_vector(&stamp.vector, names), None),
+            Msg::Write { key, versions, .. } => (format!("{key} = {}", version_list(versions)), Some(1)),
             Msg::Get { key, .. } => (format!("read {key}"), None),
-            Msg::Got { values, .. } => (list(values), None),
+            Msg::GetReply { values, .. } => (value_list(values), None),
             Msg::Put { value, .. } => (format!("write {value}"), None),
             Msg::CatchUp { .. } => ("missed updates".to_owned(), None),
-            Msg::Have { .. } => return None,
+            Msg::SyncRequest { .. } => return None,
         };
+
         let slot = row.map(Slot::Row);
         Some(MessageLabel { text: clipped(&text, LABEL_CHARS), leaves: slot, lands: slot, ..MessageLabel::default() })
     }

@@ -1,4 +1,4 @@
-//! The scene at the key moments, in every bug, and at the extremes of the settings.
+//! Tests of the scene at the key moments, in every bug, and at the extremes of the settings.
 
 use lab::cmd;
 use testkit::Scenario;
@@ -25,6 +25,7 @@ fn the_showcase_holds_a_reply_back_until_its_photo_arrives() {
     assert_eq!(callout_title(&session), "Carol holds “nice” back.");
     assert_eq!(headline_values(&session), ["1", "0"]);
     save(&session, "key");
+
     check(&mut session, 500_000);
     assert_eq!(callout_title(&session), "Carol showed “nice” in causal order.");
     assert_eq!(headline_values(&session), ["0", "0"]);
@@ -38,6 +39,7 @@ fn without_causal_delivery_the_reply_is_shown_too_early() {
         .at_ms(10, cmd::request("n1", Op::Post("photo".into())))
         .at_ms(100, cmd::request("n2", Op::Reply("nice".into())))
         .session_at_ms(200);
+
     assert_eq!(callout_title(&session), "Carol showed “nice” too early.");
     assert_eq!(headline_values(&session), ["1", "0"]);
 }
@@ -51,10 +53,12 @@ fn the_switch_is_hidden_in_the_bug_that_ignores_it() {
 #[test]
 fn siblings_stay_until_a_write_replaces_them() {
     let scenario = conflict().at_ms(200, write("n1", 90));
+
     let session = scenario.session_at_ms(100);
     assert!(callout_title(&session).ends_with("kept both 120 and 70."));
     assert_eq!(values(&card(&session, "n3")), ["", "120 and 70"]);
     assert_eq!(headline_values(&session), ["0", "1"]);
+
     let session = scenario.session_at_ms(300);
     assert!(callout_title(&session).ends_with("replaced the siblings with 90."));
     assert_eq!(headline_values(&session), ["0", "0"]);
@@ -69,7 +73,7 @@ fn a_lost_write_counts_once_for_all_replicas() {
 
 #[test]
 fn each_bug_ends_with_its_callout() {
-    for (variant, words) in [
+    for (variant, expected) in [
         ("no-causal-delivery", "too early"),
         ("last-writer-wins", "lost the write of"),
         ("version-vectors-without-dots", "lost a write"),
@@ -80,7 +84,7 @@ fn each_bug_ends_with_its_callout() {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         session.seek(end_us);
-        assert!(callout_title(&session).contains(words), "{variant}: {}", callout_title(&session));
+        assert!(callout_title(&session).contains(expected), "{variant}: {}", callout_title(&session));
     }
 }
 
@@ -98,15 +102,17 @@ fn the_scene_fits_with_any_number_of_processes_and_after_a_restart() {
 fn the_guide_reaches_its_end_at_a_readers_pace() {
     for seed in 1..=6 {
         let mut session = Scenario::<VectorClocksLab>::opening(&ENTRY).seed(seed).session_at_ms(700 * seed);
-        for words in ["kept both 120 and 70.", "", "Carol holds “nice” back.", "Carol showed “nice” in causal order."]
+        for expected in
+            ["kept both 120 and 70.", "", "Carol holds “nice” back.", "Carol showed “nice” in causal order."]
         {
             let goal = session.goal();
             for command in &goal.actions[0].1 {
                 session.execute(command).unwrap();
             }
             session.advance(session.time_us() + 2_000_000, u32::MAX);
+
             assert_eq!(session.goal().done.len(), goal.done.len() + 1, "seed {seed}: {}", goal.title);
-            assert!(callout_title(&session).ends_with(words), "seed {seed}: {}", callout_title(&session));
+            assert!(callout_title(&session).ends_with(expected), "seed {seed}: {}", callout_title(&session));
         }
     }
 }

@@ -5,8 +5,8 @@ use std::cmp::Ordering;
 use lab::prelude::*;
 use lab::scene::{Callout, Target};
 
-use crate::clocks::Stamp;
 use crate::clocks::lab::words::wall_ms;
+use crate::stamp::Stamp;
 
 /// The timestamps of an event that a callout quotes.
 #[derive(Clone, Copy)]
@@ -17,9 +17,9 @@ pub struct Reading {
 }
 
 impl Reading {
-    /// Reads them from a stamp.
+    /// Takes the timestamps from a stamp.
     pub const fn of(stamp: &Stamp) -> Self {
-        Self { node: stamp.event.machine().0, wall_ms: wall_ms(stamp.wall_us), lamport: stamp.lamport.0 }
+        Self { node: stamp.event.machine(), wall_ms: wall_ms(stamp.wall_us), lamport: stamp.lamport.0 }
     }
 }
 
@@ -39,7 +39,7 @@ pub enum Finding {
     /// A receive's Lamport timestamp is no larger than that of its cause.
     NotAdvanced { cause: u64, received: Reading },
     /// A receive overwrote entries of the vector clock.
-    Forgot(Reading),
+    ForgotHistory(Reading),
     /// A process ordered an effect before its cause.
     EffectFirst { node: NodeId, cause: Reading, effect: Reading },
     /// A process ordered an event before itself.
@@ -51,32 +51,33 @@ pub enum Finding {
 impl Finding {
     const BUG_RANK: u8 = 3;
 
-    /// Its importance: the higher, the sooner it replaces another callout.
+    /// Returns the finding's priority. A higher one replaces another callout sooner.
     pub const fn rank(&self) -> u8 {
         match self {
             Self::InOrder { .. } => 0,
             Self::Concurrent(..) | Self::CaughtUp(_) => 1,
             Self::Reversed { .. } | Self::Replied { .. } => 2,
             Self::NotAdvanced { .. }
-            | Self::Forgot(_)
+            | Self::ForgotHistory(_)
             | Self::EffectFirst { .. }
             | Self::Duplicate(_)
             | Self::FalseConflict(_) => Self::BUG_RANK,
         }
     }
 
-    /// Whether only a bug variant can cause it.
+    /// Whether only a bug variant can cause this finding.
     pub const fn is_bug(&self) -> bool {
         self.rank() == Self::BUG_RANK
     }
 
-    /// Builds its callout. `shows_lamport` says whether the diagram has Lamport timestamps beside its dots.
+    /// Builds the callout. `shows_lamport` says whether the diagram has Lamport timestamps beside its dots.
     pub fn callout(&self, names: &Names, shows_lamport: bool) -> Callout {
         let at = |node: NodeId, title: &str, text: String| Callout::new(Target::Node(node.index()), title, text);
         let message = |sent: Reading, received: Reading| {
             let (from, to) = (names.of(sent.node), names.of(received.node));
             format!("{from} sent @{}, {to} received @{}.", sent.wall_ms, received.wall_ms)
         };
+
         match *self {
             Self::InOrder { sent, received } => at(
                 received.node,
@@ -125,7 +126,7 @@ impl Finding {
                     received.lamport
                 ),
             ),
-            Self::Forgot(event) => at(
+            Self::ForgotHistory(event) => at(
                 event.node,
                 "A process forgot its own history.",
                 format!(
@@ -164,12 +165,14 @@ impl Finding {
 }
 
 fn reply_callout(question: Reading, reply: Reading, names: &Names, shows_lamport: bool) -> Callout {
-    let (asker, replier) = (names.of(question.node), names.of(reply.node));
+    let asker = names.of(question.node);
+    let replier = names.of(reply.node);
     let (order, clock, verdict) = match reply.wall_ms.cmp(&question.wall_ms) {
         Ordering::Less => ("sorts before", "slower clock", "Only by wall clock"),
         Ordering::Equal => ("ties with", "slower clock", "Only by wall clock"),
         Ordering::Greater => ("sorts after", "clock", "That holds on both clocks"),
     };
+
     let text = if shows_lamport {
         format!(
             "{verdict}. Lamport clocks count events: the question is {}, the reply {}.",

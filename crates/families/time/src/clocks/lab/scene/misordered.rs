@@ -1,21 +1,22 @@
-//! The headlines: how many of the events in the sorted lists each clock fails to put after their causes.
+//! The headlines: the number of recent events that each clock fails to order after their causes.
 
 use std::collections::VecDeque;
 
 use algorithms::clocks::Order;
 use lab::scene::{Headline, Level};
 
-use crate::clocks::Stamp;
 use crate::clocks::lab::PACE;
 use crate::clocks::oracle::ClocksOracle;
+use crate::stamp::Stamp;
 
-/// The number of latest events that the lists below the diagram judge.
+/// The number of recent events in the sorted lists below the diagram.
 const LISTED: usize = 4;
 
+/// The recent events, and the number that the wall clock and the Lamport clock misorder.
 #[derive(Clone)]
 pub struct Misordered {
     listed: VecDeque<Stamp>,
-    /// The time of the latest event. The sparklines stand still while nobody talks.
+    /// The time of the latest event. The sparklines pause while there are no events.
     latest_us: u64,
     wall: Level,
     lamport: Level,
@@ -37,9 +38,10 @@ impl Misordered {
             self.listed.pop_front();
         }
         self.listed.push_back(stamp.clone());
+
         self.latest_us = now_us;
-        self.wall.set(now_us, self.count(oracle, |it| it.wall_us));
-        self.lamport.set(now_us, self.count(oracle, |it| it.lamport.0));
+        self.wall.set(now_us, self.count(oracle, |stamp| stamp.wall_us));
+        self.lamport.set(now_us, self.count(oracle, |stamp| stamp.lamport.0));
     }
 
     pub fn by_wall_clock(&self) -> Headline {
@@ -54,11 +56,12 @@ impl Misordered {
         level.headline(label, self.latest_us).warn_if(level.get() > 0)
     }
 
-    fn count(&self, oracle: &ClocksOracle, time: fn(&Stamp) -> u64) -> u64 {
+    /// Counts the listed events whose `timestamp` is no larger than that of a listed cause.
+    fn count(&self, oracle: &ClocksOracle, timestamp: fn(&Stamp) -> u64) -> u64 {
         let is_misordered = |effect: &&Stamp| {
             let mut causes =
-                self.listed.iter().filter(|it| oracle.order(it.event, effect.event) == Some(Order::Before));
-            causes.any(|cause| time(cause) >= time(effect))
+                self.listed.iter().filter(|other| oracle.order(other.event, effect.event) == Some(Order::Before));
+            causes.any(|cause| timestamp(cause) >= timestamp(effect))
         };
         self.listed.iter().filter(is_misordered).count() as u64
     }

@@ -13,8 +13,9 @@ use super::words::{events, first_event, wall_ms};
 use crate::clocks::chat::SMALL_TALK;
 use crate::clocks::lab::{INFO, PACE};
 use crate::clocks::oracle::ClocksOracle;
-use crate::clocks::{EventId, EventKind, Msg, Note, Op, Process, Stamp};
+use crate::clocks::{EventKind, Msg, Note, Op, Process};
 use crate::common::People;
+use crate::stamp::{EventId, Stamp};
 use callouts::{Finding, Reading};
 use misordered::Misordered;
 
@@ -26,12 +27,19 @@ const EXPIRY_US: u64 = 1_000_000;
 /// The clocks in the order in which the steps of the guide name them.
 const GUIDE_CLOCKS: &[Clock] = &[Clock::Wall, Clock::Lamport, Clock::Vector];
 
+/// The origin of a finding. The result of a user's request takes priority.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Origin {
+    UserRequest,
+    Background,
+}
+
 /// The finding in the callout.
 #[derive(Clone)]
 struct Shown {
     finding: Finding,
     since_us: u64,
-    /// Whether it follows from the user's request.
+    /// Whether the finding follows from the user's request.
     requested: bool,
 }
 
@@ -49,7 +57,7 @@ pub struct ClocksScene {
     people: People,
     /// The number of chat lines that were not replies. It selects the next question.
     chats: usize,
-    /// The time of the latest receive. A callout does not expire while nobody talks.
+    /// The time of the latest receive. A callout does not expire while no messages arrive.
     received_us: u64,
     /// The step that the guide has reached, from 0.
     guide_step: usize,
@@ -73,24 +81,29 @@ impl ClocksScene {
 
     /// Returns the event before `stamp` in the same process.
     fn previous(&self, stamp: &Stamp) -> Option<&Stamp> {
-        self.latest.get(&stamp.event.machine().0).filter(|previous| previous.event.process == stamp.event.process)
+        self.latest.get(&stamp.event.machine()).filter(|previous| previous.event.process == stamp.event.process)
     }
 
     /// Classifies a receive.
     fn on_receive(&mut self, now_us: u64, sent: &Stamp, received: &Stamp) -> Finding {
         self.received_us = now_us;
+
         let previous = self.previous(received);
         let cause = previous.map_or(sent.lamport, |previous| previous.lamport.max(sent.lamport));
         let forgot = previous.is_some_and(|previous| {
             let me = received.event.process;
-            // A tick hides the loss of one own event, but then the Lamport clock moves and the vector's own entry does not.
+            // If the overwrite lost exactly one of the process's own events, the tick hides the loss. It then shows as
+            // a Lamport clock that has advanced while the process's own vector entry has not.
             let reuses_count = received.lamport != cause && received.vector.get(me) == previous.vector.get(me);
             reuses_count || !previous.vector.at_most(&received.vector)
         });
-        let (stuck, reversed) = (received.lamport <= cause, received.wall_us < sent.wall_us);
-        let (sent, received) = (Reading::of(sent), Reading::of(received));
+        let stuck = received.lamport <= cause;
+        let reversed = received.wall_us < sent.wall_us;
+
+        let sent = Reading::of(sent);
+        let received = Reading::of(received);
         if forgot {
-            Finding::Forgot(received)
+            Finding::ForgotHistory(received)
         } else if stuck {
             Finding::NotAdvanced { cause: cause.0, received }
         } else if reversed {
@@ -106,6 +119,7 @@ impl ClocksScene {
         if was_ahead && stamp.hybrid.wall_us == stamp.wall_us {
             return Some(Finding::CaughtUp(Reading::of(stamp)));
         }
+
         let other = self.last_dot.as_ref()?;
         let concurrent = oracle.order(other.event, stamp.event) == Some(Order::Concurrent)
             && other.vector.compare(&stamp.vector) == Order::Concurrent;
@@ -113,16 +127,19 @@ impl ClocksScene {
     }
 
     /// Shows a finding, unless the current one is more important or too recent to have been read.
-    fn offer(&mut self, finding: Finding, now_us: u64, requested: bool) {
+    fn offer(&mut self, finding: Finding, now_us: u64, origin: Origin) {
+        let requested = origin == Origin::UserRequest;
         let replaces = self.shown.as_ref().is_none_or(|shown| {
             let age_us = now_us.saturating_sub(shown.since_us);
             if finding.is_bug() != shown.finding.is_bug() {
                 return finding.is_bug() || age_us >= STALE_US;
             }
-            let (rank, shown_rank) = (finding.rank(), shown.finding.rank());
-            let outranks = rank > shown_rank && !shown.requested;
-            requested || outranks || age_us >= if rank >= shown_rank { PACE.callout_us } else { STALE_US }
+
+            let outranks = finding.rank() > shown.finding.rank() && !shown.requested;
+            let min_age_us = if finding.rank() >= shown.finding.rank() { PACE.callout_us } else { STALE_US };
+            requested || outranks || age_us >= min_age_us
         });
+
         if replaces {
             self.shown = Some(Shown { finding, since_us: now_us, requested });
         }
@@ -131,8 +148,8 @@ impl ClocksScene {
 
 /// Returns the finding for a comparison whose result contradicts the two vector clocks.
 fn wrong_comparison(node: NodeId, note: &Note) -> Option<Finding> {
-    let Note::Compared { first, second, said, .. } = note else { return None };
-    match (first.vector.compare(&second.vector), *said) {
+    let Note::Compared { first, second, order, .. } = note else { return None };
+    match (first.vector.compare(&second.vector), *order) {
         (Order::Before, Order::After) => {
             Some(Finding::EffectFirst { node, cause: Reading::of(first), effect: Reading::of(second) })
         }
@@ -145,16 +162,16 @@ fn wrong_comparison(node: NodeId, note: &Note) -> Option<Finding> {
     }
 }
 
-/// A node's wall-clock time at its last event. The node itself shows its Lamport clock.
+/// Builds a node's card, with the wall-clock time of its last event. The node's label is its Lamport clock.
 fn card(node: NodeId, process: Option<&Process>) -> Card {
     let time = match process {
-        Some(process) if process.events > 0 => format!("@{}", wall_ms(process.wall_us)),
+        Some(process) if process.event_count > 0 => format!("@{}", wall_ms(process.wall_us)),
         _ => String::new(),
     };
     Card {
         rows: vec![Row::new("Last event", time)],
         hue: Some(node.0 % shapes::HUES),
-        ..Card::new(node.index(), 0).role("process").label(process.map(|it| format!("L {}", it.lamport.0)))
+        ..Card::new(node.index(), 0).role("process").label(process.map(|process| format!("L {}", process.lamport.0)))
     }
 }
 
@@ -166,43 +183,45 @@ impl SceneModel<ClocksLab> for ClocksScene {
         {
             self.guide_step += 1;
         }
+
         let Some((stamp, kind)) = first_event(record) else { return };
         let dot = events(record).last().map_or(stamp, |(last, _)| last);
         let now_us = record.time_us;
         if events(record).any(|(_, kind)| !matches!(kind, EventKind::Received(_))) {
             self.misordered.add(dot, now_us, context.oracle);
         }
+
         let is_command = matches!(record.event, Event::Command(_));
         if let Event::Deliver { msg, .. } = &record.event {
             let sent = msg.stamp();
             let finding = self.on_receive(now_us, sent, stamp);
-            let requested = self.question.take_if(|question| *question == sent.event).is_some();
+            let is_requested = self.question.take_if(|question| *question == sent.event).is_some();
+            let origin = if is_requested { Origin::UserRequest } else { Origin::Background };
             // In a chat, the callout is about the replies.
             if finding.is_bug() || !matches!(msg, Msg::Chat { .. }) {
-                self.offer(finding, now_us, requested);
+                self.offer(finding, now_us, origin);
             }
         } else if kind == EventKind::Local {
             if let Some(finding) = self.on_local_event(stamp, context.oracle) {
-                self.offer(finding, now_us, is_command);
+                self.offer(finding, now_us, if is_command { Origin::UserRequest } else { Origin::Background });
             }
         } else if is_command {
             self.question = Some(stamp.event);
         }
         self.last_dot = Some(dot.clone());
+
         for (node, note) in record.noted() {
             if let Note::Happened { stamp, .. } = note {
                 self.latest.insert(node, stamp.clone());
             } else if let Note::Chatted { question, .. } = note {
-                match question {
-                    Some(question) => self.offer(
-                        Finding::Replied { question: Reading::of(question), reply: Reading::of(stamp) },
-                        now_us,
-                        true,
-                    ),
-                    None => self.chats += 1,
+                if let Some(question) = question {
+                    let finding = Finding::Replied { question: Reading::of(question), reply: Reading::of(stamp) };
+                    self.offer(finding, now_us, Origin::UserRequest);
+                } else {
+                    self.chats += 1;
                 }
             } else if let Some(finding) = wrong_comparison(node, note) {
-                self.offer(finding, now_us, false);
+                self.offer(finding, now_us, Origin::Background);
             }
         }
     }
@@ -221,12 +240,15 @@ impl SceneModel<ClocksLab> for ClocksScene {
         let conversation =
             self.people.conversation(world, &GUIDE_CLOCKS[..=self.guide_step], |node| world.config().offset_us(node));
         let shows_lamport = conversation.clocks.last() == Some(&Clock::Lamport);
+
         let mut headlines = vec![self.misordered.by_wall_clock()];
         if conversation.clocks.contains(&Clock::Lamport) {
             headlines.push(self.misordered.by_lamport());
         }
+
         let shown = self.shown.as_ref().filter(|shown| self.received_us < shown.since_us + EXPIRY_US);
-        let is_users = |msg: &Msg| matches!(msg, Msg::Question { stamp } if Some(stamp.event) == self.question);
+        let is_users_question =
+            |msg: &Msg| matches!(msg, Msg::Question { stamp } if Some(stamp.event) == self.question);
         Scene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|node| card(node, world.node(node))).collect(),
@@ -234,7 +256,7 @@ impl SceneModel<ClocksLab> for ClocksScene {
             conversation: Some(conversation),
             headlines,
             controls: vec![Control::slider(LATENCY.key, "Latency", (10, 150), 10)],
-            key_moment: self.question.is_some() && world.flights().iter().any(|flight| is_users(flight.msg)),
+            key_moment: self.question.is_some() && world.flights().iter().any(|flight| is_users_question(flight.msg)),
             ..Scene::default()
         }
     }

@@ -1,4 +1,4 @@
-//! The scene at the lab's key moments.
+//! Tests of the scene at the lab's key moments.
 
 use lab::prelude::*;
 use testkit::Scenario;
@@ -18,12 +18,14 @@ fn question() -> Scenario<ClocksLab> {
 #[test]
 fn skew_misorders_the_question_but_not_the_answer() {
     assert!(scene(&question().session_at_ms(110)).key_moment);
+
     let session = question().session_at_ms(150);
     let callout = scene(&session).callout.unwrap();
     assert_eq!(callout.title, REVERSED);
     assert_eq!(callout.text, "Alice sent @160, Bob received @60. Lamport clocks had it right: 1 < 2.");
     assert_eq!(headline_values(&session), ["1", "0"]);
     assert!(!scene(&session).key_moment);
+
     let diagram = session::picture::stage(&session, 150_000.0, view::Theme::Light);
     assert!(diagram.contains("ask @160") && diagram.contains("answer @60"));
     assert_eq!(values(&card(&session, "n2")), ["@60"]);
@@ -48,6 +50,7 @@ fn local_events_show_concurrency_and_the_hybrid_clock() {
         scene(&concurrent.session_at_ms(170)).callout.unwrap().text,
         "No chain of messages links Alice @220 (Lamport 5) and Carol @195 (Lamport 1)."
     );
+
     let caught_up = question().at_ms(300, cmd::request("n2", Op::Local)).session_at_ms(310);
     assert_eq!(callout_title(&caught_up), "A wall clock caught up with its hybrid clock.");
 }
