@@ -1,4 +1,5 @@
-//! The clients in the ledger. Each wants a measurement or a correction once per poll interval, whichever side starts the exchange.
+//! The client model. Each client expects a measurement or a correction once per poll interval, whichever side starts
+//! the exchange.
 
 use lab::prelude::*;
 
@@ -7,12 +8,16 @@ use super::oracle::PhysicalOracle;
 use super::{Config, Node, Note, SERVER, Scheme, TIMEOUT_US, Timer};
 
 const SYNC: &str = "clock sync";
-/// A client waits for one at a time.
+/// The id of every request in the ledger, because a client waits for one sync at a time.
 const SYNC_ID: u64 = 0;
-/// While a node is silent, Berkeley's corrections leave together with the next requests, and about half are overtaken.
-const BERKELEY_ROUNDS: u64 = 24;
-const ROUNDS: u64 = 3;
 
+/// The number of polls after which a client counts as unserved.
+const ROUNDS: u64 = 3;
+/// Berkeley needs more: while a node is silent, corrections leave together with the next requests, and about half are
+/// overtaken.
+const BERKELEY_ROUNDS: u64 = 24;
+
+/// The client model of the clock synchronization lab.
 #[derive(Clone, Default)]
 pub struct SyncClients {
     /// The longest poll interval so far. A timer that was set with it may still be running.
@@ -24,15 +29,12 @@ impl ClientModel<PhysicalClocksLab> for SyncClients {
 
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>, _: &PhysicalOracle, ledger: &mut ClientLedger) {
         self.poll_max_us = self.poll_max_us.max(world.config().poll_us);
+
         match record.event {
             Event::Boot(node) | Event::Timer { node, timer: Timer::Poll, .. } if node != SERVER => {
                 ledger.begin(node, SYNC_ID, SYNC)
             }
-            Event::Deliver { id, .. }
-                if record
-                    .notes()
-                    .any(|note| matches!(note, Note::Measured { .. } | Note::Slewing(_) | Note::Stepped(_))) =>
-            {
+            Event::Deliver { id, .. } if record.notes().any(is_sync_result) => {
                 ledger.end(id.to, SYNC_ID, Service::Served);
             }
             _ => {}
@@ -53,15 +55,22 @@ impl ClientModel<PhysicalClocksLab> for SyncClients {
         _: &PhysicalOracle,
     ) -> Result<(), Cause> {
         health.path(&[flow.client, SERVER])?;
-        let (config, exchange_us) = (world.config(), exchange_us(world.config(), world.cluster()));
-        let patience_us = if config.scheme == Scheme::Ptp { config.poll_us } else { config.poll_us.max(TIMEOUT_US) };
-        if exchange_us >= patience_us { Err(Cause::Other("replies come after the next poll")) } else { Ok(()) }
+
+        let config = world.config();
+        let exchange_us = exchange_us(config, world.cluster());
+        let timeout_us = if config.scheme == Scheme::Ptp { config.poll_us } else { config.poll_us.max(TIMEOUT_US) };
+        if exchange_us >= timeout_us { Err(Cause::Other("replies come after the next poll")) } else { Ok(()) }
     }
 }
 
-/// The longest time from a request to its reply.
+/// Whether a note reports a measurement or a correction.
+const fn is_sync_result(note: &Note) -> bool {
+    matches!(note, Note::Measured { .. } | Note::Slewing(_) | Note::Stepped(_))
+}
+
+/// Returns the longest time from a request to its reply.
 fn exchange_us(config: &Config, cluster: &ClusterConfig) -> u64 {
-    round_trip_us(cluster) + 2 * config.wait_us + config.serve_us
+    round_trip_us(cluster) + 2 * config.queueing_us + config.processing_us
 }
 
 #[cfg(test)]
@@ -74,6 +83,7 @@ mod tests {
     #[test]
     fn each_client_syncs_once_per_poll() {
         let run = Scenario::<PhysicalClocksLab>::new(&ENTRY).run_until_ms(5_000);
+
         let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
         assert_eq!((figures, run.service_text().as_str()), ([30, 0, 0], "30 clock syncs have succeeded"));
     }
@@ -81,6 +91,7 @@ mod tests {
     #[test]
     fn no_clock_syncs_without_the_server() {
         let run = Scenario::<PhysicalClocksLab>::new(&ENTRY).at_ms(1_000, cmd::crash("n1")).run_until_ms(10_000);
+
         let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
         assert_eq!(
             (figures, run.service_text().as_str()),

@@ -1,18 +1,18 @@
-//! Defines the clock synchronization lab: its catalog entry, its setup and its narration.
+//! The lab definition: settings, operations, guide and fault model.
 
 #[cfg(test)]
 mod tests;
 
-use super::client_model::SyncClients;
-use super::panes;
-use super::scene::ClockScene;
-use super::words::{plain_ms, signed_ms};
-use crate::physical_clocks::{
-    Added, Bugs, Claim, Config, HardwareClock, Msg, Node, Note, Op, PhysicalMetrics, PhysicalOracle, Ret, SERVER,
-    Scheme, Timer, reference_us, towards,
-};
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
+
+use super::client_model::SyncClients;
+use super::clock::difference_us;
+use super::config::towards_server;
+use super::oracle::{PhysicalMetrics, PhysicalOracle, hardware_clock, reference_us};
+use super::scene::ClockScene;
+use super::words::{narrate_event, narrate_notes, topic};
+use super::{Bugs, Config, ErrorEstimate, HardwareClock, Msg, Node, Op, SERVER, Scheme, Timer, panes};
 
 const NODES: ParamInfo = params::number("nodes", "Nodes, including the server", 4, (2, 7), "");
 pub(super) const TOWARDS: ParamInfo =
@@ -23,7 +23,7 @@ pub static ENTRY: Entry = Entry::of::<PhysicalClocksLab>(&INFO);
 
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
-/// The lab.
+/// The lab's description, settings and guide.
 static INFO: LabInfo = LabInfo {
     id: "physical-clocks",
     title: "Clock synchronization",
@@ -139,31 +139,27 @@ const SCHEMES: PlannedOps<Op> = PlannedOps {
     },
 };
 
-/// Paths get asymmetric, and symmetric again half of the time.
+/// Random changes of the extra latency to the server. Half of them make the paths symmetric again.
 const ASYMMETRIES: PlannedOps<Op> = PlannedOps {
     interval_us: 600_000,
     until_us: CHAOS_US,
     swarm: true,
     next: |stream, _| {
-        let more_ms = if stream.happens(500_000) { 0 } else { stream.range(1, 80) };
-        Some(Command::Set { key: TOWARDS.id(), value: (more_ms, more_ms) })
+        let extra_ms = if stream.happens(500_000) { 0 } else { stream.range(1, 80) };
+        Some(Command::Set { key: TOWARDS.id(), value: (extra_ms, extra_ms) })
     },
 };
 
 /// The clock synchronization lab.
 pub struct PhysicalClocksLab;
 
-/// Reads a node's hardware clock.
-fn hardware_clock(world: &World<Node>, node: NodeId) -> HardwareClock {
-    world.config().hardware_clock_at(node, world.clock(node), world.time_us())
-}
-
 /// Returns the true error of a node's software clock in µs and the node's own estimate, or `None` while it is down.
-pub(super) fn error_and_estimate(world: &World<Node>, id: NodeId) -> Option<(i64, Option<Claim>)> {
-    let (node, hardware) = (world.node(id)?, hardware_clock(world, id));
-    let error_us = i128::from(node.shown_us(hardware)) - i128::from(reference_us(world.time_us()));
-    let claim = if id == SERVER { None } else { node.claim(hardware, world.config().phi_ppm()) };
-    Some((i64::try_from(error_us).unwrap_or(0), claim))
+pub(super) fn error_and_estimate(world: &World<Node>, id: NodeId) -> Option<(i64, Option<ErrorEstimate>)> {
+    let node = world.node(id)?;
+    let hardware = hardware_clock(world, id);
+    let error_us = difference_us(node.software_time_us(hardware), reference_us(world.time_us()));
+    let estimate = if id == SERVER { None } else { node.error_estimate(hardware, world.config().phi_ppm()) };
+    Some((error_us, estimate))
 }
 
 impl Lab for PhysicalClocksLab {
@@ -174,9 +170,11 @@ impl Lab for PhysicalClocksLab {
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let nodes = run.count(&NODES);
         let config = Config { bugs: run.bugs(), ..run.config() };
-        let (names, calm_us) = (check::Names::servers(nodes), CALM_US.max(24 * config.poll_us));
+        let names = check::Names::servers(nodes);
+        let calm_us = CALM_US.max(24 * config.poll_us);
+
         let mut setup = Setup::new(names.clone(), config, PhysicalOracle::new(names), layout::fan(nodes as usize));
-        setup.cluster.link.towards = towards(run.us(&TOWARDS));
+        setup.cluster.link.towards = towards_server(run.us(&TOWARDS));
         setup.fault_model = FaultModel {
             interval_us: 200_000,
             drift_ppm_max: 800,
@@ -195,9 +193,9 @@ impl Lab for PhysicalClocksLab {
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         let server = Some(SERVER.0);
         match msg {
-            Msg::Ask { .. } | Msg::DelayRequest { .. } => (MessageShape::Triangle, None),
-            Msg::Answer { .. } | Msg::DelayResponse { .. } => (MessageShape::Diamond, server),
-            Msg::Adjust { .. } => (MessageShape::Square, server),
+            Msg::TimeRequest { .. } | Msg::DelayRequest { .. } => (MessageShape::Triangle, None),
+            Msg::TimeReply(_) | Msg::DelayResponse { .. } => (MessageShape::Diamond, server),
+            Msg::Adjust(_) => (MessageShape::Square, server),
             Msg::Sync { .. } => (MessageShape::Circle, server),
             Msg::FollowUp { .. } => (MessageShape::Ring, server),
         }
@@ -206,13 +204,13 @@ impl Lab for PhysicalClocksLab {
     /// `added_us` is the total correction once slewing ends, `delay_us` the round trip of the measurement in use, and
     /// `unanswered` the number of timeouts. A node does not know its true error.
     fn detail(node: &Node, _: &Names) -> Value {
-        // What has been added so far depends on the moment; where it is heading does not.
-        let Added { target_us, .. } = node.added(HardwareClock { counter_us: u64::MAX, base_us: 0 });
+        // The target of the correction is the same at every moment, so any clock reading will do.
+        let correction = node.correction(HardwareClock { counter_us: u64::MAX, base_us: 0 });
         json!({
-            "added_us": target_us,
-            "delay_us": node.counting().map(|counting| counting.delay_us),
-            "waits": node.waits(),
-            "unanswered": node.unanswered(),
+            "added_us": correction.target_us,
+            "delay_us": node.selected.map(|sample| sample.delay_us),
+            "waits": !node.pending.is_empty(),
+            "unanswered": node.timeouts,
         })
     }
 
@@ -229,120 +227,11 @@ impl Lab for PhysicalClocksLab {
     }
 
     fn opening_us(world: &World<Node>) -> u64 {
-        let polls = |id: NodeId| match world.config().scheme {
-            Scheme::Cristian | Scheme::Ntp => id != SERVER,
-            Scheme::Berkeley | Scheme::Ptp => id == SERVER,
-        };
-        before_first(world, OPENING_LEAD_US, |id, timer| polls(id) && timer == Timer::Poll)
+        let scheme = world.config().scheme;
+        before_first(world, OPENING_LEAD_US, |id, timer| scheme.is_poller(id) && timer == Timer::Poll)
     }
 
-    fn pane(_: &str, look: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
-        panes::clock_error(look, ask)
-    }
-}
-
-fn topic(record: &Record<Node>) -> Topic {
-    match &record.event {
-        Event::Boot(_) => ("boot", "boots"),
-        Event::Deliver { .. } => ("message", "messages"),
-        Event::Timer { timer: Timer::Serve(_) | Timer::Leave(_), .. } => ("message sent", "messages sent"),
-        Event::Timer { timer: Timer::Poll, .. } => ("poll", "polls"),
-        Event::Command(_) | Event::Synced(_) | Event::Vanish { .. } => ("event", "events"),
-    }
-}
-
-/// Narrates all notes of a step, in order: what the node measured, and how it corrects its clock.
-fn narrate_notes(record: &Record<Node>, names: &Names) -> Option<Narration> {
-    let mut actions = Vec::new();
-    let mut weight = Weight::Routine;
-    let mut weigh = |more: Weight| weight = weight.max(more);
-    for note in record.notes() {
-        match note {
-            Note::Measured { peer, measured, behind_us, counts, .. } => {
-                let off = match *behind_us {
-                    0 => "no offset".to_owned(),
-                    us if us > 0 => format!("that it is {} behind", plain_ms(us.unsigned_abs())),
-                    us => format!("that it is {} ahead", plain_ms(us.unsigned_abs())),
-                };
-                let delay = plain_ms(measured.delay_us);
-                let unused = if *counts { "" } else { "; it keeps an older, faster sample" };
-                if *peer == SERVER {
-                    actions.push(format!("measures {off}, with a round trip of {delay}{unused}"));
-                } else {
-                    let whom = names.of(*peer);
-                    let off = match *behind_us {
-                        0 => "has no offset".to_owned(),
-                        us if us > 0 => format!("is {} ahead", plain_ms(us.unsigned_abs())),
-                        us => format!("is {} behind", plain_ms(us.unsigned_abs())),
-                    };
-                    actions.push(format!("measures that {whom} {off}, with a round trip of {delay}{unused}"));
-                }
-                weigh(Weight::Event);
-            }
-            Note::Slewing(0) => actions.push("has nothing to correct".to_owned()),
-            Note::Slewing(us) => {
-                let way = if *us > 0 { "faster" } else { "slower" };
-                actions.push(format!("slews by {}, running {way}", plain_ms(us.unsigned_abs())));
-                weigh(Weight::Event);
-            }
-            Note::Stepped(us) => {
-                let way = if *us > 0 { "forward" } else { "back" };
-                actions.push(format!("steps its clock {way} by {}", plain_ms(us.unsigned_abs())));
-                weigh(Weight::Milestone);
-            }
-            Note::Unanswered(peer) => {
-                actions.push(format!("got no reply from {}", names.of(*peer)));
-                weigh(Weight::Event);
-            }
-            Note::ClockSet(us) => {
-                actions.push(format!(
-                    "notices that its clock was set by {}, and discards its measurements",
-                    signed_ms(*us)
-                ));
-                weigh(Weight::Event);
-            }
-        }
-    }
-    if actions.is_empty() {
-        return None;
-    }
-    let narration = Narration::of(weight, actions.join(&format!("; {} ", actor(record, names))));
-    Some(match (record.notes().next(), &actions[..]) {
-        (Some(Note::Unanswered(_)), [action]) => narration.plural(action),
-        _ => narration,
-    })
-}
-
-/// Narrates a step that has no notes.
-fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
-    let me = actor(record, names);
-    match &record.event {
-        Event::Boot(_) => routine("starts, and has not measured its clock yet"),
-        Event::Deliver { id, msg } => {
-            let from = names.of(id.from);
-            match msg {
-                Msg::Ask { .. } => routine(format!("asks {me} for the time")).by(from),
-                Msg::Answer { .. } => routine(format!("ignores a late or duplicate reply from {from}")),
-                Msg::Adjust { .. } => routine("ignores a correction from an earlier round"),
-                Msg::Sync { .. } => routine("receives a sync and records the time"),
-                Msg::FollowUp { .. } => routine(format!("learns when the sync left {from}")),
-                Msg::DelayRequest { .. } => routine(format!("timestamps {from}’s delay request and replies")),
-                Msg::DelayResponse { .. } => routine("ignores a late or duplicate delay response"),
-            }
-        }
-        Event::Timer { timer: Timer::Serve(_), .. } => routine("prepares its reply"),
-        Event::Timer { timer: Timer::Leave(_), .. } => routine(format!("a message leaves {me}")).no_subject(),
-        Event::Timer { timer: Timer::Poll, .. } => routine("checks whether it is time to poll"),
-        _ => {
-            let replied = record.outcomes.iter().find_map(|outcome| match outcome {
-                Outcome::Replied { ret, .. } => Some(*ret),
-                _ => None,
-            });
-            match replied {
-                Some(Ret::Asked) => routine("asks for the time"),
-                Some(Ret::OthersAsk) => routine("does not poll").because("in this scheme others do"),
-                None => routine("is down and does nothing"),
-            }
-        }
+    fn pane(_: &str, context: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
+        panes::clock_error(context, ask)
     }
 }

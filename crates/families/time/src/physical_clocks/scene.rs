@@ -9,7 +9,7 @@ use lab::scene::*;
 
 use super::lab::{PACE, PhysicalClocksLab, TOWARDS, error_and_estimate};
 use super::words::{plain_ms, short_ms, signed_ms, time_of_day};
-use super::{Added, Claim, Config, Msg, Node, Note, SERVER, Scheme, TIMEOUT_US};
+use super::{Config, Correction, ErrorEstimate, Msg, Node, Note, SERVER, Scheme, TIMEOUT_US};
 
 /// An error of this size or more is shown as wrong.
 const WRONG_US: u64 = 10_000;
@@ -23,18 +23,19 @@ const ESTIMATE_ROW: usize = 0;
 struct Reading {
     node: NodeId,
     error_us: i64,
-    claim: Option<Claim>,
+    estimate: Option<ErrorEstimate>,
     /// The offset from the server that will remain after slewing. The client cannot see it.
     hidden_us: i64,
 }
 
 impl Reading {
+    /// Whether the clock will still be wrong once it has finished slewing.
     fn is_misled(&self) -> bool {
         self.hidden_us.unsigned_abs() >= WRONG_US
     }
 
     fn is_slewing(&self) -> bool {
-        self.claim.is_some_and(|claim| claim.error_us.unsigned_abs() >= SETTLED_US)
+        self.estimate.is_some_and(|estimate| estimate.error_us.unsigned_abs() >= SETTLED_US)
     }
 
     fn is_wrong_and_unaware(&self) -> bool {
@@ -46,19 +47,19 @@ impl Reading {
 fn readings(world: &World<Node>) -> impl Iterator<Item = Reading> {
     let server_us = error_and_estimate(world, SERVER).map(|(error_us, _)| error_us);
     world.node_ids().filter(|&node| node != SERVER).filter_map(move |node| {
-        let (error_us, claim) = error_and_estimate(world, node)?;
-        let hidden_us = match (server_us, claim) {
-            (Some(server_us), Some(claim)) => error_us.saturating_sub(server_us).saturating_sub(claim.error_us),
+        let (error_us, estimate) = error_and_estimate(world, node)?;
+        let hidden_us = match (server_us, estimate) {
+            (Some(server_us), Some(estimate)) => error_us.saturating_sub(server_us).saturating_sub(estimate.error_us),
             _ => 0,
         };
-        Some(Reading { node, error_us, claim, hidden_us })
+        Some(Reading { node, error_us, estimate, hidden_us })
     })
 }
 
-/// The largest true error and the largest estimated error among running clients, in µs.
+/// Returns the largest true error and the largest estimated error among running clients, in µs.
 fn largest_errors(world: &World<Node>) -> (Option<u64>, Option<u64>) {
     readings(world).fold((None, None), |(actual, estimated), reading| {
-        let estimate_us = reading.claim.map(|claim| claim.error_us.unsigned_abs());
+        let estimate_us = reading.estimate.map(|estimate| estimate.error_us.unsigned_abs());
         (actual.max(Some(reading.error_us.unsigned_abs())), estimated.max(estimate_us))
     })
 }
@@ -107,7 +108,9 @@ impl ClockScene {
 
     /// Explains a bug or a fault.
     fn fault_callout(&self, world: &World<Node>) -> Option<Callout> {
-        let (now_us, config) = (world.time_us(), world.config());
+        let now_us = world.time_us();
+        let config = world.config();
+
         if let Some(StepBack { node, at_us, by_us }) = self.step_back
             && now_us < at_us + PACE.callout_us
         {
@@ -115,16 +118,19 @@ impl ClockScene {
                 format!("{} went back by {}. Later events can get earlier timestamps.", name(node), plain_ms(by_us));
             return Some(point_at(node, "A clock jumped backward.", text));
         }
+
         if !world.is_up(SERVER) {
             let text = "No client can sync. Their clocks keep drifting, and their error bounds grow.";
             return Some(point_at(SERVER, "The time server is down.", text));
         }
+
         if let Some(Timeout { node, peer, at_us }) = self.timeout
             && now_us < at_us + 2 * TIMEOUT_US + config.poll_us
         {
             let text = format!("{} got no reply from {}. Without syncing, clocks drift apart.", name(node), name(peer));
             return Some(point_at(node, "A time request went unanswered.", text));
         }
+
         if let Some(node) = self.first_to_measure
             && config.bugs.ignores_delay
         {
@@ -135,6 +141,7 @@ impl ClockScene {
     }
 }
 
+/// Returns a node's display name: `Time server`, `Client A` and so on.
 fn name(node: NodeId) -> String {
     match u8::try_from(node.0) {
         Ok(0) => "Time server".to_owned(),
@@ -147,7 +154,7 @@ fn point_at(node: NodeId, title: &str, text: impl Into<String>) -> Callout {
     Callout::new(Target::Node(node.index()), title, text)
 }
 
-/// `25 ms ahead of`, or `25 ms behind`.
+/// Formats an offset as `25 ms ahead of` or `25 ms behind`.
 fn relative(us: i64) -> String {
     format!("{} {}", plain_ms(us.unsigned_abs()), if us < 0 { "behind" } else { "ahead of" })
 }
@@ -156,8 +163,9 @@ fn relative(us: i64) -> String {
 fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
     let scheme = world.config().scheme;
     if let Some(client) = clients.iter().find(|client| client.is_wrong_and_unaware()) {
-        let offset_us = client.hidden_us.saturating_add(client.claim.map_or(0, |claim| claim.error_us));
-        let (name, offset) = (name(client.node), relative(offset_us));
+        let offset_us = client.hidden_us.saturating_add(client.estimate.map_or(0, |estimate| estimate.error_us));
+        let name = name(client.node);
+        let offset = relative(offset_us);
         // Unequal delays put a clock ahead by half their difference.
         let bias_us = world.cluster().link.towards.map(|(_, extra_us)| i64::from(extra_us / 2));
         let text = if bias_us.is_some_and(|us| us.abs_diff(client.hidden_us) < WRONG_US) {
@@ -167,11 +175,13 @@ fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
         };
         return Some(point_at(client.node, "Synchronized, and still wrong.", text));
     }
+
     if let Some(client) = clients.iter().find(|client| client.is_misled()) {
         let text =
             format!("{} is slewing toward a time {} the server’s.", name(client.node), relative(client.hidden_us));
         return Some(point_at(client.node, "A clock is heading for the wrong time.", text));
     }
+
     if world.cluster().link.towards.is_some() {
         let text = if scheme == Scheme::Ntp {
             "NTP trusts the fastest of its last 8 samples, so a change can take 8 polls to show."
@@ -180,16 +190,21 @@ fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
         };
         return Some(point_at(SERVER, "The path to the server is slower.", text));
     }
+
     if let Some(client) = clients.iter().find(|client| client.is_slewing()) {
-        let pace = if client.claim.is_some_and(|claim| claim.error_us > 0) { "slow" } else { "fast" };
+        let pace = if client.estimate.is_some_and(|estimate| estimate.error_us > 0) { "slow" } else { "fast" };
         let text = format!("{} runs {pace} until its offset is gone, so its time never jumps.", name(client.node));
         return Some(point_at(client.node, "Slewing corrects a clock gradually.", text));
     }
-    if let Some(client) = clients.iter().find(|it| it.claim.is_none() && it.error_us.unsigned_abs() >= WRONG_US) {
+
+    if let Some(client) =
+        clients.iter().find(|client| client.estimate.is_none() && client.error_us.unsigned_abs() >= WRONG_US)
+    {
         let text =
             format!("{} is {} true time. Only the server can tell it.", name(client.node), relative(client.error_us));
         return Some(point_at(client.node, "A clock cannot see its own error.", text));
     }
+
     let (server_us, _) = error_and_estimate(world, SERVER)?;
     if scheme == Scheme::Berkeley && server_us.unsigned_abs() >= SETTLED_US {
         let text = format!("Berkeley follows the average, so even the server is {} true time.", relative(server_us));
@@ -198,14 +213,25 @@ fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
     None
 }
 
-/// The range of latencies from the clients to the server, or in the other direction.
-fn latency(world: &World<Node>, to_server: bool) -> String {
+/// The direction of the links between the clients and the server.
+#[derive(Clone, Copy)]
+enum Direction {
+    ToServer,
+    FromServer,
+}
+
+/// Formats the range of latencies in one direction.
+fn latency(world: &World<Node>, direction: Direction) -> String {
     if world.cluster().link.distance_us > 0 {
         return "varies".to_owned();
     }
+
     let (mut low_ms, mut high_ms) = (u64::MAX, 0);
     for client in world.node_ids().filter(|&node| node != SERVER) {
-        let (from, to) = if to_server { (client, SERVER) } else { (SERVER, client) };
+        let (from, to) = match direction {
+            Direction::ToServer => (client, SERVER),
+            Direction::FromServer => (SERVER, client),
+        };
         let link = world.link_profile(from, to);
         let extra_us = match link.towards {
             Some((node, extra_us)) if node == to => u64::from(extra_us),
@@ -214,6 +240,7 @@ fn latency(world: &World<Node>, to_server: bool) -> String {
         low_ms = low_ms.min((link.latency_us.0 + extra_us) / 1_000);
         high_ms = high_ms.max((link.latency_us.1 + extra_us) / 1_000);
     }
+
     if low_ms > high_ms {
         String::new()
     } else if low_ms == high_ms {
@@ -227,13 +254,17 @@ fn latency(world: &World<Node>, to_server: bool) -> String {
 
 fn server_card(world: &World<Node>) -> Card {
     let error_us = error_and_estimate(world, SERVER).map(|(error_us, _)| error_us);
-    let rows = vec![Row::new("delay in", latency(world, true)), Row::new("delay out", latency(world, false))];
+    let rows = vec![
+        Row::new("delay in", latency(world, Direction::ToServer)),
+        Row::new("delay out", latency(world, Direction::FromServer)),
+    ];
     let role = match world.config().scheme {
         Scheme::Berkeley => "coordinator",
         Scheme::Ptp => "master",
         Scheme::Cristian | Scheme::Ntp => "time server",
     };
     let remark = world.cluster().link.towards.map_or(role.into(), |(_, us)| format!("+{} ms inbound", us / 1_000));
+
     Card {
         rows,
         chars: 19,
@@ -244,22 +275,26 @@ fn server_card(world: &World<Node>) -> Card {
 }
 
 fn client_card(node: NodeId, reading: Option<&Reading>) -> Card {
-    let claim = reading.and_then(|reading| reading.claim);
-    let estimate = claim.map(|claim| short_ms(claim.error_us)).unwrap_or_default();
-    let rows = vec![Row { mark: Mark::Running, ..Row::new("est. error", estimate) }];
+    let estimate = reading.and_then(|reading| reading.estimate);
+    let text = estimate.map(|estimate| short_ms(estimate.error_us)).unwrap_or_default();
+    let rows = vec![Row { mark: Mark::Running, ..Row::new("est. error", text) }];
     let status = match reading {
         Some(reading) if reading.is_wrong_and_unaware() => Some(Status::new(StatusKind::Trouble, "Wrong but unaware")),
         Some(reading) if reading.is_slewing() => Some(Status::new(StatusKind::Blocked, "Slewing")),
-        Some(Reading { claim: None, .. }) => Some(Status::new(StatusKind::Idle, "Unsynced")),
+        Some(Reading { estimate: None, .. }) => Some(Status::new(StatusKind::Idle, "Unsynced")),
         _ => None,
     };
+
     Card {
         rows,
         status,
         chars: 22,
         hue: Some(node.0 % shapes::HUES),
-        remark: Some(claim.map_or("no measurement yet".into(), |it| format!("estimates {}", signed_ms(it.error_us)))),
-        ..Card::new(node.index(), 0).role("client").label(reading.map(|it| short_ms(it.error_us)))
+        remark: Some(
+            estimate
+                .map_or("no measurement yet".into(), |estimate| format!("estimates {}", signed_ms(estimate.error_us))),
+        ),
+        ..Card::new(node.index(), 0).role("client").label(reading.map(|reading| short_ms(reading.error_us)))
     }
 }
 
@@ -270,14 +305,16 @@ fn headline(label: &'static str, value_us: Option<u64>, level: &Level, now_us: u
         .warn_if(value_us.is_some_and(|us| us >= WRONG_US))
 }
 
-/// The software clock's time at a reading of the hardware clock.
-fn corrected(hardware_us: u64, added: Added) -> String {
-    time_of_day(hardware_us.saturating_add_signed(added.target_us.saturating_sub(added.left_us)))
+/// Formats the software clock's time at a reading of the hardware clock.
+fn corrected(hardware_us: u64, correction: Correction) -> String {
+    time_of_day(hardware_us.saturating_add_signed(correction.target_us.saturating_sub(correction.remaining_us)))
 }
 
 impl SceneModel<PhysicalClocksLab> for ClockScene {
     fn observe(&mut self, record: &Record<Node>, context: LabContext<'_, PhysicalClocksLab>) {
-        let (world, at_us) = (context.world, context.world.time_us());
+        let world = context.world;
+        let at_us = world.time_us();
+
         if let Some(node) = record.event.node() {
             for note in record.notes() {
                 match *note {
@@ -293,9 +330,11 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
                 }
             }
         }
+
         let (actual_us, estimated_us) = largest_errors(world);
         self.true_error.set(at_us, actual_us.unwrap_or(0));
         self.estimated_error.set(at_us, estimated_us.unwrap_or(0));
+
         let is_unaware = readings(world).any(|client| client.is_wrong_and_unaware());
         self.unaware_since_us = is_unaware.then_some(self.unaware_since_us.unwrap_or(at_us));
     }
@@ -305,13 +344,17 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
     }
 
     fn scene(&self, context: LabContext<'_, PhysicalClocksLab>) -> Scene {
-        let (world, now_us) = (context.world, context.world.time_us());
+        let world = context.world;
+        let now_us = world.time_us();
         let clients: Vec<Reading> = readings(world).collect();
-        let (mut cards, mut wires) = (vec![server_card(world)], Vec::new());
+
+        let mut cards = vec![server_card(world)];
+        let mut wires = Vec::new();
         for node in world.node_ids().filter(|&node| node != SERVER) {
             cards.push(client_card(node, clients.iter().find(|client| client.node == node)));
             wires.push(Wire::new(node.index(), SERVER.index()));
         }
+
         let (actual_us, estimated_us) = largest_errors(world);
         let key_us = self.unaware_since_us.max(self.step_back.map(|step| step.at_us));
         Scene {
@@ -338,13 +381,15 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         Some(match *msg {
-            Msg::Ask { .. } => MessageLabel::new("Time?"),
-            Msg::Answer { sent_us, added, .. } => MessageLabel::new(corrected(sent_us, added)),
-            Msg::Adjust { total_us, .. } => {
-                MessageLabel::new(format!("Offset {}", short_ms(total_us))).lands(Slot::Row(ESTIMATE_ROW))
+            Msg::TimeRequest { .. } => MessageLabel::new("Time?"),
+            Msg::TimeReply(reply) => MessageLabel::new(corrected(reply.sent_us, reply.correction)),
+            Msg::Adjust(adjustment) => {
+                MessageLabel::new(format!("Offset {}", short_ms(adjustment.target_us))).lands(Slot::Row(ESTIMATE_ROW))
             }
             Msg::Sync { .. } => MessageLabel::new("Sync"),
-            Msg::FollowUp { left_us, added, .. } => MessageLabel::new(format!("Sent {}", corrected(left_us, added))),
+            Msg::FollowUp { sync_sent_us, correction, .. } => {
+                MessageLabel::new(format!("Sent {}", corrected(sync_sent_us, correction)))
+            }
             Msg::DelayRequest { .. } => MessageLabel::new("Delay request"),
             Msg::DelayResponse { .. } => MessageLabel::new("Delay response").lands(Slot::Row(ESTIMATE_ROW)),
         })

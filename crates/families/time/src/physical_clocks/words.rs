@@ -1,76 +1,121 @@
-//! Formats times and durations.
+//! The narration of the clock synchronization lab.
 
-use super::WALL_AT_START_US;
+mod format;
 
-/// Formats a clock reading as `12:00:01.234`. A run starts at noon.
-#[must_use]
-pub fn time_of_day(reading_us: u64) -> String {
-    let ms = (reading_us / 1_000 + 12 * 3_600_000 - WALL_AT_START_US / 1_000) % (24 * 3_600_000);
-    format!("{:02}:{:02}:{:02}.{:03}", ms / 3_600_000, ms / 60_000 % 60, ms / 1_000 % 60, ms % 1_000)
-}
+use lab::prelude::*;
 
-/// `+12.3 ms`, with a true minus; whole milliseconds from a hundred on, seconds from ten thousand on.
-#[must_use]
-pub fn signed_ms(us: i64) -> String {
-    let tenths = (us.unsigned_abs() + 50) / 100;
-    let sign = match us {
-        _ if tenths == 0 => "",
-        0.. => "+",
-        _ => "−",
-    };
-    format!("{sign}{}", plain_ms(us.unsigned_abs()))
-}
+use super::{Msg, Node, Note, Ret, SERVER, Timer};
 
-/// As [`signed_ms`], and from ten on in whole milliseconds, where there is little room: `+12 ms`.
-#[must_use]
-pub fn short_ms(us: i64) -> String {
-    match us.unsigned_abs() {
-        9_950..9_999_500 => format!("{}{} ms", if us < 0 { '−' } else { '+' }, (us.unsigned_abs() + 500) / 1_000),
-        _ => signed_ms(us),
+pub use format::{plain_ms, short_ms, signed_ms, time_of_day};
+
+/// Returns the topic under which the story counts a step.
+pub fn topic(record: &Record<Node>) -> Topic {
+    match &record.event {
+        Event::Boot(_) => ("boot", "boots"),
+        Event::Deliver { .. } => ("message", "messages"),
+        Event::Timer { timer: Timer::Serve(_) | Timer::Transmit(_), .. } => ("message sent", "messages sent"),
+        Event::Timer { timer: Timer::Poll, .. } => ("poll", "polls"),
+        Event::Command(_) | Event::Synced(_) | Event::Vanish { .. } => ("event", "events"),
     }
 }
 
-/// `12.3 ms`; see [`signed_ms`].
-#[must_use]
-pub fn plain_ms(us: u64) -> String {
-    let tenths = (us.saturating_add(50)) / 100;
-    match tenths {
-        0..1_000 => format!("{}.{} ms", tenths / 10, tenths % 10),
-        1_000..100_000 => format!("{} ms", us.saturating_add(500) / 1_000),
-        _ => format!("{} s", us.saturating_add(500_000) / 1_000_000),
+/// Narrates all notes of a step, in order: what the node measured, and how it corrects its clock.
+pub fn narrate_notes(record: &Record<Node>, names: &Names) -> Option<Narration> {
+    let weight = record.notes().map(weight_of).max()?;
+    let actions: Vec<String> = record.notes().map(|note| describe_note(note, names)).collect();
+
+    let narration = Narration::of(weight, actions.join(&format!("; {} ", actor(record, names))));
+    Some(match (record.notes().next(), &actions[..]) {
+        (Some(Note::Unanswered(_)), [action]) => narration.plural(action),
+        _ => narration,
+    })
+}
+
+const fn weight_of(note: &Note) -> Weight {
+    match note {
+        Note::Slewing(0) => Weight::Routine,
+        Note::Stepped(_) => Weight::Milestone,
+        Note::Measured { .. } | Note::Slewing(_) | Note::Unanswered(_) | Note::ClockSet(_) => Weight::Event,
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+/// Returns the verb phrase for a note.
+fn describe_note(note: &Note, names: &Names) -> String {
+    match *note {
+        Note::Measured { peer, measured, behind_us, is_selected, .. } => {
+            let offset = describe_offset(peer, behind_us, names);
+            let filtered = if is_selected { "" } else { "; it keeps an older, faster sample" };
+            format!("measures {offset}, with a round trip of {}{filtered}", plain_ms(measured.delay_us))
+        }
+        Note::Slewing(0) => "has nothing to correct".to_owned(),
+        Note::Slewing(us) => {
+            let speed = if us > 0 { "faster" } else { "slower" };
+            format!("slews by {}, running {speed}", plain_ms(us.unsigned_abs()))
+        }
+        Note::Stepped(us) => {
+            let direction = if us > 0 { "forward" } else { "back" };
+            format!("steps its clock {direction} by {}", plain_ms(us.unsigned_abs()))
+        }
+        Note::Unanswered(peer) => format!("got no reply from {}", names.of(peer)),
+        Note::ClockSet(us) => {
+            format!("notices that its clock was set by {}, and discards its measurements", signed_ms(us))
+        }
+    }
+}
 
-    #[test]
-    fn a_run_starts_at_noon() {
-        assert_eq!(time_of_day(WALL_AT_START_US + 61_234_000), "12:01:01.234");
-        assert_eq!(time_of_day(WALL_AT_START_US - 60_000), "11:59:59.940");
+/// Describes a measured offset. A client speaks of its own clock, and Berkeley's coordinator of the client's.
+fn describe_offset(peer: NodeId, behind_us: i64, names: &Names) -> String {
+    let amount = plain_ms(behind_us.unsigned_abs());
+    if peer == SERVER {
+        return match behind_us {
+            0 => "no offset".to_owned(),
+            1.. => format!("that it is {amount} behind"),
+            _ => format!("that it is {amount} ahead"),
+        };
     }
 
-    #[test]
-    fn amounts_are_short_and_signed() {
-        let told: Vec<String> =
-            [0, 49, 50, -49, -12_345, 25_000, 99_949, 99_950, -1_234_567, 12_000_000].map(signed_ms).to_vec();
-        let wanted = [
-            "0.0 ms",
-            "0.0 ms",
-            "+0.1 ms",
-            "0.0 ms",
-            "−12.3 ms",
-            "+25.0 ms",
-            "+99.9 ms",
-            "+100 ms",
-            "−1235 ms",
-            "+12 s",
-        ];
-        assert_eq!(told, wanted);
-        let short: Vec<String> = [0, -9_949, 9_950, -12_345, 99_600, 9_999_499, 20_000_000].map(short_ms).to_vec();
-        assert_eq!(short, ["0.0 ms", "−9.9 ms", "+10 ms", "−12 ms", "+100 ms", "+9999 ms", "+20 s"]);
-        assert_eq!((plain_ms(35_040), plain_ms(u64::MAX).ends_with(" s")), ("35.0 ms".to_owned(), true));
-        let _ = (signed_ms(i64::MIN), signed_ms(i64::MAX));
+    let client = names.of(peer);
+    match behind_us {
+        0 => format!("that {client} has no offset"),
+        1.. => format!("that {client} is {amount} ahead"),
+        _ => format!("that {client} is {amount} behind"),
+    }
+}
+
+/// Narrates a step that has no notes.
+pub fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
+    let me = actor(record, names);
+    match &record.event {
+        Event::Boot(_) => routine("starts, and has not measured its clock yet"),
+        Event::Deliver { id, msg } => {
+            let from = names.of(id.from);
+            match msg {
+                Msg::TimeRequest { .. } => routine(format!("asks {me} for the time")).by(from),
+                Msg::TimeReply(_) => routine(format!("ignores a late or duplicate reply from {from}")),
+                Msg::Adjust(_) => routine("ignores a correction from an earlier round"),
+                Msg::Sync { .. } => routine("receives a sync and records the time"),
+                Msg::FollowUp { .. } => routine(format!("learns when the sync left {from}")),
+                Msg::DelayRequest { .. } => routine(format!("timestamps {from}’s delay request and replies")),
+                Msg::DelayResponse { .. } => routine("ignores a late or duplicate delay response"),
+            }
+        }
+        Event::Timer { timer: Timer::Serve(_), .. } => routine("prepares its reply"),
+        Event::Timer { timer: Timer::Transmit(_), .. } => routine(format!("a message leaves {me}")).no_subject(),
+        Event::Timer { timer: Timer::Poll, .. } => routine("checks whether it is time to poll"),
+        _ => narrate_request(record),
+    }
+}
+
+/// Narrates a user's request to poll, which a stopped node does not answer.
+fn narrate_request(record: &Record<Node>) -> Narration {
+    let ret = record.outcomes.iter().find_map(|outcome| match outcome {
+        Outcome::Replied { ret, .. } => Some(*ret),
+        _ => None,
+    });
+
+    match ret {
+        Some(Ret::Polled) => routine("asks for the time"),
+        Some(Ret::NotPoller) => routine("does not poll").because("in this scheme others do"),
+        None => routine("is down and does nothing"),
     }
 }

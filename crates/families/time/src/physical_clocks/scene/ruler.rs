@@ -1,4 +1,5 @@
-//! All clocks on one ruler, each client with the interval in which it believes the server's time to be.
+//! A ruler with the true errors of all clocks. Each client has a bar for the interval that it expects to hold the
+//! server's time.
 
 use lab::prelude::*;
 use lab::scene::*;
@@ -8,11 +9,13 @@ use super::super::lab::error_and_estimate;
 use super::super::words::{plain_ms, short_ms};
 use super::{WRONG_US, name};
 
-/// The distance from the middle of the ruler to its ends. It grows in large steps, so that the scale rarely changes.
+/// Returns the distance from the middle of the ruler to its ends. It grows in large steps, so that the scale rarely
+/// changes.
 fn reach_ms(world: &World<Node>) -> u64 {
     let mut needed_us = world.config().skew_us;
-    for (error_us, claim) in world.node_ids().filter_map(|node| error_and_estimate(world, node)) {
-        let bar_us = claim.map_or(0, |claim| error_us.abs_diff(claim.error_us).saturating_add(claim.bound_us));
+    for (error_us, estimate) in world.node_ids().filter_map(|node| error_and_estimate(world, node)) {
+        let bar_us =
+            estimate.map_or(0, |estimate| error_us.abs_diff(estimate.error_us).saturating_add(estimate.bound_us));
         needed_us = needed_us.max(error_us.unsigned_abs()).max(bar_us);
     }
     [20, 100, 200, 400, 1_000, 4_000, 20_000].into_iter().find(|ms| ms * 1_000 >= needed_us).unwrap_or(100_000)
@@ -20,16 +23,18 @@ fn reach_ms(world: &World<Node>) -> u64 {
 
 fn row(world: &World<Node>, node: NodeId, reach_ms: u64) -> RulerRow {
     let label = name(node);
-    let Some((error_us, claim)) = error_and_estimate(world, node) else {
+    let Some((error_us, estimate)) = error_and_estimate(world, node) else {
         return RulerRow { label, text: "down".to_owned(), ..RulerRow::default() };
     };
+
     let text = short_ms(error_us);
-    let note = claim.map(|claim| format!("bound ±{}", plain_ms(claim.bound_us))).unwrap_or_default();
-    let bounds_us = claim.map(|claim| {
-        let middle_us = error_us.saturating_sub(claim.error_us);
-        (middle_us.saturating_sub_unsigned(claim.bound_us), middle_us.saturating_add_unsigned(claim.bound_us))
+    let note = estimate.map(|estimate| format!("bound ±{}", plain_ms(estimate.bound_us))).unwrap_or_default();
+    let bounds_us = estimate.map(|estimate| {
+        let middle_us = error_us.saturating_sub(estimate.error_us);
+        (middle_us.saturating_sub_unsigned(estimate.bound_us), middle_us.saturating_add_unsigned(estimate.bound_us))
     });
     let drag = Drag { id: node.0, label: format!("Clock of {label}"), min: 0, max: 2 * reach_ms, step: reach_ms / 20 };
+
     RulerRow {
         label,
         error_us: Some(error_us),
@@ -41,16 +46,18 @@ fn row(world: &World<Node>, node: NodeId, reach_ms: u64) -> RulerRow {
     }
 }
 
+/// Builds the ruler.
 pub fn part(world: &World<Node>) -> BoardPart {
     let reach_ms = reach_ms(world);
     let rows = world.node_ids().map(|node| row(world, node, reach_ms)).collect();
     BoardPart::new("", Content::Ruler(Ruler { reach_ms, legend: "where a client thinks the right time is", rows }))
 }
 
-/// Sets a clock to a position on the ruler.
+/// Returns the command that sets a clock to a position on the ruler.
 pub fn set_clock(world: &World<Node>, node: NodeId, position_ms: u64) -> Option<cmd::LabCommand> {
     let (error_us, _) = error_and_estimate(world, node)?;
-    let (clock, reach_ms) = (world.clock(node), reach_ms(world));
-    let wanted_us = (position_ms.min(2 * reach_ms) as i64 - reach_ms as i64) * 1_000;
-    Some(cmd::clock(node, clock.offset_us() + wanted_us - error_us, clock.drift_ppm()))
+    let clock = world.clock(node);
+    let reach_ms = reach_ms(world);
+    let target_us = (position_ms.min(2 * reach_ms) as i64 - reach_ms as i64) * 1_000;
+    Some(cmd::clock(node, clock.offset_us() + target_us - error_us, clock.drift_ppm()))
 }

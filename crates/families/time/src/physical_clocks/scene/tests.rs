@@ -25,6 +25,7 @@ fn the_opening_shows_errors_that_the_clients_cannot_see() {
     let mut session = opening();
     assert_eq!(callout_title(&session), "A clock cannot see its own error.");
     assert_eq!(headline_values(&session), ["60.0 ms", "unknown"]);
+
     session.seek(session.time_us() + 50_000);
     assert!(message_labels(&session).contains(&"Time?".to_owned()));
     save(&session, "opening");
@@ -37,6 +38,7 @@ fn the_first_button_misleads_a_client_whenever_it_is_pressed() {
         let mut session = opening();
         session.seek(session.time_us() + wait_us);
         session.apply(&json!({"do": "set", "key": "towards-ms", "value": 50})).unwrap();
+
         let limit_us = session.time_us() + 1_300_000;
         let is_surprising = |session: &Session| callout_title(session) == "Synchronized, and still wrong.";
         assert!(step_until(&mut session, limit_us, is_surprising), "after {wait_us} µs");
@@ -50,6 +52,7 @@ fn an_asymmetric_path_shows_as_a_true_error_with_no_estimated_error() {
     assert_eq!(callout_title(&scenario.session_at_ms(1_000)), "Slewing corrects a clock gradually.");
     assert_eq!(callout_title(&scenario.session_at_ms(2_400)), "");
     assert_eq!(callout_title(&scenario.session_at_ms(3_000)), "The path to the server is slower.");
+
     let session = scenario.session_at_ms(8_000);
     assert_eq!(values(&card(&session, "n1")), ["60 ms", "10 ms"]);
     assert_eq!(values(&card(&session, "n2")), ["0.0 ms"]);
@@ -58,6 +61,7 @@ fn an_asymmetric_path_shows_as_a_true_error_with_no_estimated_error() {
     assert_eq!(headline_values(&session), ["25.0 ms", "0.0 ms"]);
     let text = testkit::scene::scene(&session).callout.unwrap().text;
     assert_eq!(text, "The delays in and out are unequal, which puts Client A 25.0 ms ahead of the server.");
+
     let mut session = still(&ENTRY);
     assert_eq!(callout_title(&session), "Synchronized, and still wrong.");
     save(&session, "key");
@@ -75,6 +79,7 @@ fn berkeley_moves_the_server_away_from_true_time() {
 fn faults_are_explained() {
     let crashed = exact().at_ms(2_000, cmd::crash("n1")).session_at_ms(2_100);
     assert_eq!(callout_title(&crashed), "The time server is down.");
+
     let mut session = exact().session_at_ms(2_000);
     session.apply(&json!({"do": "cut", "from": "n1", "to": "n2"})).unwrap();
     session.seek(4_500_000);
@@ -102,7 +107,9 @@ fn the_smallest_and_largest_settings_fit() {
 }
 
 fn ruler_of(session: &Session) -> Ruler {
-    let Content::Ruler(ruler) = testkit::scene::scene(session).board.remove(0).content else { panic!("no ruler") };
+    let Content::Ruler(ruler) = testkit::scene::scene(session).board.remove(0).content else {
+        panic!("expected a ruler")
+    };
     ruler
 }
 
@@ -119,10 +126,12 @@ fn a_dragged_clock_lands_where_it_is_dropped_and_syncs_again() {
         let mut session = exact().set("scheme=cristian serve-us=0").session_at_ms(3_000);
         let position = ruler_of(&session).reach_ms.saturating_add_signed(error_ms);
         let session::BoardEffect::Commands(commands) = session.board_effect(2, position).unwrap() else {
-            panic!("a restart")
+            panic!("expected commands, found a restart")
         };
+
         session.execute(&commands[0]).unwrap();
         assert_eq!(ruler_of(&session).rows[2].error_us, Some(error_ms * 1_000));
+
         session.seek(8_000_000);
         assert_eq!(ruler_of(&session).rows[2].text, "0.0 ms");
         assert!(session.violation().is_none());
