@@ -1,29 +1,31 @@
-//! The people in the family's conversations.
+//! First names for the nodes, and the conversation view that the labs of this family share.
 
 use lab::prelude::*;
 use lab::scene::{Conversation, Identity, NodeKind};
 use view::lens::comparison::Clock;
 use view::lens::sorting::CLOCKS;
 
-/// While it is off, the stage lists only the clocks that the guide has named. It does not affect the run.
+/// A display setting. While it is off, the stage lists only the clocks that the guide has introduced.
+/// It does not affect the run.
 pub const ALL_CLOCKS: ParamInfo = switch("all-clocks", "Show all clocks from the start", true);
 
 const NAMES: [&str; 8] = ["Alice", "Bob", "Carol", "Dave", "Erin", "Frank", "Grace", "Heidi"];
 
-/// The cast of a run.
+/// The people of a run, one per node, and the display settings of their conversation.
 #[derive(Clone, Copy, Debug)]
 pub struct People {
-    /// The initial number of nodes. Those that are added later go by their ids.
+    /// The initial number of nodes. Nodes that are added later are shown by their ids.
     count: usize,
+    /// The longest pause that the diagram draws to scale, in µs.
     pause_us: u64,
     shows_all_clocks: bool,
 }
 
 impl People {
     pub fn new(run: RunConfig<'_>, nodes: &ParamInfo) -> Self {
-        // A pause gets a little more room than a message.
         Self {
             count: run.count(nodes) as usize,
+            // A pause may be slightly longer than the slowest message.
             pause_us: (run.range_us(&LATENCY).1 * 5 / 4).max(25_000),
             shows_all_clocks: run.count(&ALL_CLOCKS) != 0,
         }
@@ -39,8 +41,8 @@ impl People {
         check::Names::new(nodes.map(|node| self.name(node).unwrap_or_else(|| ids.of(node)).to_owned())).into()
     }
 
-    /// Describes the clocks. `named` are the kinds that the guide has named.
-    /// `offset_us` is the error that the lab's settings add to a machine's own.
+    /// Builds the conversation view. `named` lists the clocks that the guide has introduced.
+    /// `offset_us` returns the skew that the lab's settings add to a machine's clock.
     pub fn conversation<P: sim::Protocol>(
         self,
         world: &World<P>,
@@ -48,9 +50,11 @@ impl People {
         offset_us: impl Fn(NodeId) -> i64,
     ) -> Conversation {
         let skew_ms = |node: NodeId| {
-            let (clock, now_us) = (world.clock(node), world.time_us());
+            let clock = world.clock(node);
+            let now_us = world.time_us();
             (clock.monotonic_us(now_us) as i64 - now_us as i64 + clock.offset_us() + offset_us(node)) / 1_000
         };
+
         Conversation {
             skews_ms: world.node_ids().map(skew_ms).collect(),
             pause_us: self.pause_us,

@@ -1,4 +1,4 @@
-//! The conversations as the stage shows them: their orders, their gestures and their layout.
+//! Tests of the conversation view: the sorted lists, the gestures and the layout.
 
 use lab::command::NamedCommand;
 use lab::prelude::*;
@@ -27,12 +27,14 @@ fn chat() -> Session {
     opening(&clocks::ENTRY, "correct")
 }
 
-/// The order and verdict of the wall, Lamport, hybrid and vector clocks.
+/// Returns the order and verdict of the wall, Lamport, hybrid and vector clocks.
 fn orders(session: &Session) -> Vec<String> {
     let diagram = session.displayed_space_time();
     let describe = |sorting: view::lens::sorting::Sorting| {
-        let events =
-            sorting.events.iter().map(|it| "∥".repeat(it.concurrent_with) + &diagram.events[it.event as usize].label);
+        let events = sorting
+            .events
+            .iter()
+            .map(|entry| "∥".repeat(entry.concurrent_with) + &diagram.events[entry.event as usize].label);
         format!("{}: {}", events.collect::<Vec<_>>().join(" / "), sorting.verdict)
     };
     sortings(&diagram, &diagram.index(), session.step_count(), &CLOCKS, 4).into_iter().map(describe).collect()
@@ -62,8 +64,9 @@ fn only_the_wall_clock_puts_the_reply_first() {
 }
 
 #[test]
-fn a_broken_vector_clock_is_judged_by_the_messages() {
+fn a_single_counter_is_flagged_for_inventing_a_cause() {
     assert!(orders(&opening(&vector_clocks::ENTRY, "correct"))[3].ends_with("Shows concurrency"));
+
     let mut session = opening(&vector_clocks::ENTRY, "counter-called-vector-clock");
     for node in ["n1", "n1", "n1", "n2"] {
         session.apply(&json!({"do": "request", "node": node, "op": "local"})).unwrap();
@@ -74,24 +77,32 @@ fn a_broken_vector_clock_is_judged_by_the_messages() {
 #[test]
 fn shifting_a_clock_restamps_the_chat_as_previewed_and_can_be_undone() {
     let mut session = chat();
-    let (before, preview) = (orders(&session), session.with_shifted_clock("n2", 90_000).unwrap());
+    let before = orders(&session);
+    let preview = session.with_shifted_clock("n2", 90_000).unwrap();
+
     session.shift_clock("n2", 40_000).unwrap();
     session.shift_clock("n2", 50_000).unwrap();
+
     assert_eq!(session.commands().len(), 1);
     assert_eq!(scene(&session).conversation.unwrap().skews_ms, [0, 0, 0]);
     assert_eq!(orders(&session)[0], "Lunch? / Yes, at noon / I’m out today: No cause reversed");
     assert_eq!(orders(&session)[1..], before[1..]);
     assert_eq!(session.displayed_space_time(), preview.displayed_space_time());
+
     assert!(session.undo() && session.undo());
     assert_eq!(orders(&session), before);
+
     assert!(session.shift_clock("n9", 1).is_err() && session.shift_clock("n2", i64::MAX).is_err());
 }
 
 #[test]
 fn the_first_button_makes_the_wall_clock_right() {
     let mut session = chat();
-    session.goal().actions[0].1.iter().for_each(|command| session.execute(command).unwrap());
+    for command in &session.goal().actions[0].1 {
+        session.execute(command).unwrap();
+    }
     session.seek(600_000);
+
     assert_eq!(callout_title(&session), "Bob’s reply sorts after the question.");
     assert!(orders(&session)[0].ends_with("Coffee? / Yes, please: No cause reversed"));
 }
@@ -102,6 +113,7 @@ fn delaying_the_question_delays_the_reply_and_is_one_undo() {
     let step = session.displayed_space_time().events[event(&session, "reads it") as usize].step;
     session.as_one_edit(|session| retime(session, step, 380_000)).unwrap();
     assert!(shows(&session, "320 ms"));
+
     assert!(session.undo() && !session.can_undo());
     assert!(shows(&session, "280 ms"));
 }
@@ -109,7 +121,9 @@ fn delaying_the_question_delays_the_reply_and_is_one_undo() {
 #[test]
 fn a_message_drawn_in_the_past_makes_concurrent_events_ordered() {
     let mut session = chat();
-    let BoardEffect::Commands(commands) = session.board_effect(0, 2).unwrap() else { panic!("a restart") };
+    let BoardEffect::Commands(commands) = session.board_effect(0, 2).unwrap() else {
+        panic!("expected commands, found a restart")
+    };
     session.insert(&commands, 310_000).unwrap();
     assert!(session.displayed_space_time().past(event(&session, "I’m out today"))[event(&session, "Lunch?") as usize]);
 }
@@ -126,12 +140,14 @@ fn outages_agree_with_the_network_and_are_named() {
         session.apply(&command).unwrap();
         session.seek(session.time_us() + 100_000);
         assert!(shows(&session, text), "{text}");
+
         let outage = session.displayed_space_time().outages.pop().unwrap();
         for link in session.stage().links {
             let (a, b) = (link.a as u32, link.b as u32);
             assert_eq!((outage.cuts(a, b), outage.cuts(b, a)), (!link.forward, !link.backward));
         }
     }
+
     session.execute(&NamedCommand::HealAll).unwrap();
     assert!(session.displayed_space_time().outages.iter().all(|outage| outage.until_us.is_some()));
 }
@@ -151,6 +167,7 @@ fn the_openings_stay_readable_at_every_size_however_long_they_idle() {
                 for line in lines {
                     assert_eq!(sorted.texts().filter(|(text, _)| *text == line).count(), 5, "{line} at {size:?}");
                 }
+
                 let compared = on_stage(&session, size, Some([event(&session, lines[0]), event(&session, lines[2])]));
                 assert_eq!(compared.problems(), [""; 0], "{size:?}");
                 assert!(compared.texts().any(|(text, _)| text == "1 and 2 are concurrent"));
@@ -165,6 +182,7 @@ fn no_text_overlaps_or_leaves_a_busy_stage() {
         let mut run = Run::of_entry(entry);
         run.settings.set(entry.info.params, "nodes", nodes).unwrap();
         let mut session = run.open().unwrap();
+
         let node = || "n2".to_owned();
         for command in [
             NamedCommand::Crash(node()),
@@ -174,6 +192,7 @@ fn no_text_overlaps_or_leaves_a_busy_stage() {
         ] {
             session.execute(&command).unwrap();
             session.seek(session.time_us() + 400_000);
+
             let last = session.displayed_space_time().events.len() as u32 - 1;
             for (size, picked) in SIZES.into_iter().flat_map(|size| [(size, None), (size, Some([last / 2, last]))]) {
                 let mut problems = on_stage(&session, size, picked).problems();
@@ -188,14 +207,17 @@ fn no_text_overlaps_or_leaves_a_busy_stage() {
 #[test]
 fn a_chat_converges_without_anti_entropy_until_a_message_is_lost() {
     let status = |session: &Session| {
-        let verdict = session.state().verdicts.into_iter().find(|it| it.property == "convergence").unwrap();
+        let verdict = session.state().verdicts.into_iter().find(|verdict| verdict.property == "convergence").unwrap();
         verdict.suspended.unwrap_or(verdict.status)
     };
+
     let mut session = opening(&vector_clocks::ENTRY, "correct");
     assert_eq!(status(&session), "met");
+
     session.apply(&json!({"do": "cut", "from": "n1", "to": "n3"})).unwrap();
     session.apply(&json!({"do": "request", "node": "n1", "op": {"post": "photo"}})).unwrap();
     assert_eq!(status(&session), "pending");
+
     session.seek(2_000_000);
     assert_eq!(status(&session), "anti-entropy is off");
 }
@@ -205,23 +227,26 @@ fn the_thumbnail_shows_only_the_chat() {
     assert_eq!(orders(&testkit::scene::still(&clocks::ENTRY)), orders(&chat()));
 }
 
+/// Opens a lab as a first-time visitor sees it, with its plain settings.
 fn plain(entry: &'static Entry) -> Session {
     let mut session = Run::of_opening(entry).unwrap().into_plain().unwrap().open().unwrap().with_display_names();
     session.go_to_opening();
     session
 }
 
+/// Presses the guide's first button, and plays for 300 ms.
 fn press(session: &mut Session) {
     session.execute_all(&session.goal().actions[0].1).unwrap();
     session.seek(session.time_us() + 300_000);
 }
 
 #[test]
-fn the_clocks_arrive_as_the_guide_names_them() {
+fn each_clock_appears_when_the_guide_introduces_it() {
     let mut session = plain(&clocks::ENTRY);
     assert_eq!(session.digest(), chat().digest());
     assert_eq!(scene(&session).conversation.unwrap().clocks, [Clock::Wall]);
     assert_eq!(scene(&session).headlines.len(), 1);
+
     for name in ["Lamport", "Vector"] {
         assert!(!shows(&session, name));
         press(&mut session);
@@ -231,7 +256,7 @@ fn the_clocks_arrive_as_the_guide_names_them() {
 }
 
 #[test]
-fn the_guide_and_the_callout_agree_on_who_keeps_both_values() {
+fn the_guide_and_the_callout_name_the_same_node_as_keeping_both_values() {
     let mut session = plain(&vector_clocks::ENTRY);
     press(&mut session);
     assert_eq!(session.goal().title, "Neither wins: Bob keeps both values.");
@@ -256,9 +281,10 @@ fn a_phone_keeps_the_timestamps_and_each_clocks_verdict() {
 fn a_short_list_keeps_the_verdict_and_the_events_behind_it() {
     let mut session = chat();
     session.apply(&json!({"do": "request", "node": "n3", "op": {"say": ["n1", "Bye"]}})).unwrap();
+
     let diagram = session.displayed_space_time();
     let wall = sortings(&diagram, &diagram.index(), session.step_count(), &[Clock::Wall], 3).remove(0);
-    let listed: Vec<u32> = wall.events.iter().map(|it| it.event).collect();
+    let listed: Vec<u32> = wall.events.iter().map(|entry| entry.event).collect();
     assert_eq!(listed, ["Yes, at noon", "Lunch?", "Bye"].map(|label| event(&session, label)));
     assert!(wall.is_wrong);
 }
@@ -270,6 +296,7 @@ fn a_headline_warns_exactly_when_its_list_is_wrong() {
     for mut session in [fixed, Run::of_entry(&clocks::ENTRY).open().unwrap()] {
         for _ in 0..100 {
             session.seek(session.time_us() + 20_000);
+
             let diagram = session.displayed_space_time();
             let lists = sortings(&diagram, &diagram.index(), session.step_count(), &[Clock::Wall, Clock::Lamport], 4);
             for (list, headline) in lists.iter().zip(scene(&session).headlines) {

@@ -8,6 +8,7 @@ use super::sequence::SeqSet;
 /// A link is congested once it is this many payloads ahead of its oldest unacknowledged one.
 pub const WINDOW: u64 = 128;
 
+/// A payload with its sequence number on the link, or the acknowledgment of a sequence number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Packet<T> {
     Data { seq: u64, payload: T },
@@ -39,14 +40,18 @@ impl<T: Message> Message for Packet<T> {
     }
 }
 
+/// A payload that has not been acknowledged yet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Unacked<T> {
     payload: T,
+    /// The time of the next transmission.
     due_us: u64,
 }
 
+/// The state of the link to one peer, in both directions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Link<T> {
+    /// The sequence number of the latest payload.
     sent: u64,
     unacked: Map<u64, Unacked<T>>,
     received: SeqSet,
@@ -56,12 +61,13 @@ struct Link<T> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Links<T> {
     links: Map<NodeId, Link<T>>,
+    /// The acknowledgments to send with the next commit.
     acks: Vec<(NodeId, u64)>,
     retry_us: u64,
 }
 
 impl<T: Clone> Links<T> {
-    /// A node that is not among the first `members` gets no links.
+    /// Creates the links of node `me`. A node that is not among the first `members` gets no links.
     pub fn new(me: NodeId, members: u32, retry_us: u64) -> Self {
         let peers = (0..members).map(NodeId).filter(|&peer| peer != me && me.0 < members);
         let link = Link { sent: 0, unacked: Map::new(), received: SeqSet::default() };
@@ -87,7 +93,7 @@ impl<T: Clone> Links<T> {
         self.links.keys().any(|&peer| !self.has_room(peer))
     }
 
-    /// The most unacknowledged payloads on any link.
+    /// Returns the largest number of unacknowledged payloads on any link.
     pub fn backlog(&self) -> u64 {
         self.links.values().map(|link| link.unacked.len() as u64).max().unwrap_or(0)
     }
@@ -106,7 +112,8 @@ impl<T: Clone> Links<T> {
         }
     }
 
-    /// Handles a packet, and returns a new payload with its number. Without room, it is left to be sent again.
+    /// Handles a packet, and returns its sequence number and payload if they are new.
+    /// Unless the receiver `has_room`, a new payload is not acknowledged, so the sender will retransmit it.
     pub fn receive(&mut self, from: NodeId, packet: Packet<T>, has_room: bool) -> Option<(u64, T)> {
         let link = self.links.get_mut(&from)?;
         match packet {
@@ -124,13 +131,15 @@ impl<T: Clone> Links<T> {
         }
     }
 
-    /// The receiver, number and payload of everything that one step has sent, given the links before it.
+    /// Returns the receiver, sequence number and payload of everything that one step has sent, given the links before
+    /// it.
     pub fn sent_since<'a>(&'a self, before: &'a Self) -> impl Iterator<Item = (NodeId, u64, &'a T)> {
         self.links.iter().flat_map(|(&to, link)| {
-            link.unacked.range(before.links[&to].sent + 1..).map(move |(&seq, it)| (to, seq, &it.payload))
+            link.unacked.range(before.links[&to].sent + 1..).map(move |(&seq, unacked)| (to, seq, &unacked.payload))
         })
     }
 
+    /// Returns the packets to send now: new and overdue payloads, and then the acknowledgments.
     pub(super) fn take_due(&mut self, now_us: u64) -> Vec<(NodeId, Packet<T>)> {
         let mut packets = Vec::new();
         for (to, link) in self.peers().into_iter().zip(self.links.values_mut()) {
@@ -142,11 +151,13 @@ impl<T: Clone> Links<T> {
                 true
             });
         }
+
         packets.extend(self.acks.drain(..).map(|(to, seq)| (to, Packet::Ack(seq))));
         packets
     }
 
+    /// Returns the time of the next retransmission, if any payload is unacknowledged.
     pub(super) fn next_due_us(&self) -> Option<u64> {
-        self.links.values().flat_map(|link| link.unacked.values()).map(|it| it.due_us).min()
+        self.links.values().flat_map(|link| link.unacked.values()).map(|unacked| unacked.due_us).min()
     }
 }

@@ -1,7 +1,7 @@
 //! Reliable links and durable state, which the snapshot, TrueTime and broadcast algorithms assume.
 //!
-//! Each handler ends in [`commit`], which saves the node and only then sends. Messages are resent until they are acknowledged.
-//! So to the algorithm, a crash with a restart or a healed partition is only a delay.
+//! Each handler ends in [`commit`], which saves the node and only then sends. Messages are resent until they are
+//! acknowledged. So to the algorithm, a crash with a restart or a healed partition is only a delay.
 
 pub mod lab;
 mod links;
@@ -15,6 +15,7 @@ use sim::{Aside, Disk, Fx, Named, Protocol, cell};
 pub use links::{Links, Packet, WINDOW};
 pub use sequence::{FifoBuffer, SeqSet};
 
+/// The only disk cell: the node's whole state.
 #[derive(Clone, Debug, Hash, Named)]
 pub enum Cell<P> {
     State(Aside<Rc<P>>),
@@ -28,7 +29,7 @@ pub trait ReliableNode<T>: Protocol<Msg = Packet<T>, Cell = Cell<Self>> {
     fn links(&mut self) -> &mut Links<T>;
 }
 
-/// The state that a node saved last.
+/// Returns the state that a node saved last.
 pub fn recover<P: Protocol<Cell = Cell<P>>>(disk: &Disk<P>) -> Option<P> {
     cell!(disk, Cell::State).map(|state| P::clone(&state.0))
 }
@@ -37,10 +38,12 @@ pub fn recover<P: Protocol<Cell = Cell<P>>>(disk: &Disk<P>) -> Option<P> {
 pub fn commit<T: Clone, P: ReliableNode<T>>(node: &mut P, fx: &mut Fx<'_, P>) {
     let now_us = fx.monotonic_us();
     let packets = node.links().take_due(now_us);
+
     fx.save(Cell::State(Aside(Rc::new(node.clone()))));
     for (to, packet) in packets {
         fx.send_durable(to, packet);
     }
+
     match node.links().next_due_us() {
         Some(due_us) => fx.set_timer(P::RETRY, due_us - now_us),
         None => fx.cancel_timer(P::RETRY),

@@ -22,7 +22,8 @@ pub struct Step<P: Protocol> {
     pub after: Rc<P>,
 }
 
-/// Follows the disks. A step counts once it is durable: until then nobody has seen its effects, and a crash may undo it.
+/// Tracks which steps are on disk. A step counts once it is durable: until then no other node has seen its effects,
+/// and a crash may undo it.
 #[derive(Clone, Debug)]
 pub struct DurableSteps<P: Protocol> {
     unsynced: Map<NodeId, VecDeque<Step<P>>>,
@@ -34,7 +35,7 @@ impl<P: Protocol<Cell = Cell<P>>> DurableSteps<P> {
         Self { unsynced: Map::new(), durable: Map::new() }
     }
 
-    /// A node's state on disk.
+    /// Returns a node's state on disk.
     pub fn state(&self, node: NodeId) -> Option<&P> {
         self.durable.get(&node).map(|state| &**state)
     }
@@ -43,6 +44,7 @@ impl<P: Protocol<Cell = Cell<P>>> DurableSteps<P> {
     pub fn observe(&mut self, record: &Record<P>, world: &World<P>) -> Vec<Step<P>> {
         let Some(node) = record.event.node() else { return Vec::new() };
         let queue = self.unsynced.entry(node).or_default();
+
         for outcome in &record.outcomes {
             match outcome {
                 Outcome::Wrote { write: Write::Save(Cell::State(state)), .. } => {
@@ -62,6 +64,7 @@ impl<P: Protocol<Cell = Cell<P>>> DurableSteps<P> {
                 _ => {}
             }
         }
+
         if queue.is_empty() {
             return Vec::new();
         }
@@ -73,7 +76,7 @@ impl<P: Protocol<Cell = Cell<P>>> DurableSteps<P> {
     }
 }
 
-/// The deadline for the oldest unfinished piece of work. Each fault or repair restarts it.
+/// A deadline for the oldest unfinished piece of work. Each fault or repair restarts it.
 #[derive(Clone, Debug)]
 pub struct Deadline {
     property: Property,
@@ -85,14 +88,15 @@ pub struct Deadline {
 }
 
 impl Deadline {
-    /// Enough for two retransmissions and this many hops.
+    /// The deadline allows for two retransmissions and this many hops.
     const HOPS: u64 = 12;
 
     pub fn new(property: Property, missing: &'static str, retry_us: u64) -> Self {
         Self { property, missing, retry_us, oldest: None, backlogs: Backlogs::default() }
     }
 
-    /// `oldest` identifies the work. It is due only while `nodes` and their links are healthy.
+    /// Updates the deadline after a step. `oldest` identifies the work, which is due only while `nodes` and their links
+    /// are healthy.
     pub fn observe<P: Protocol>(
         &mut self,
         board: &mut Board,
@@ -107,18 +111,22 @@ impl Deadline {
         if oldest == self.oldest && !is_disturbed && !has_caught_up {
             return;
         }
+
         self.oldest = oldest;
         board.meet(&self.property);
         if oldest.is_none() {
             return;
         }
-        let (bounds, nodes) = (Bounds::configured(world), nodes.collect::<Vec<_>>());
+
+        let bounds = Bounds::configured(world);
+        let nodes: Vec<NodeId> = nodes.collect();
         if let Some(fault) = bounds.fault(world, &nodes) {
             return board.excuse(&self.property, fault);
         }
         if nodes.iter().any(|&node| self.backlogs.contains(node)) {
             return board.excuse(&self.property, "a disk that it depends on is catching up");
         }
+
         let bound_us = 2 * self.retry_us + Self::HOPS * (bounds.way_us + bounds.sync_us);
         board.wait_for(
             &self.property,

@@ -7,6 +7,7 @@ use sim::{Map, Set};
 pub struct SeqSet {
     /// All numbers up to this one are in the set.
     prefix: u64,
+    /// The numbers after the first gap.
     beyond: Set<u64>,
 }
 
@@ -28,6 +29,7 @@ impl SeqSet {
 /// A hold-back queue that releases one sender's items in order. The sender's window bounds it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct FifoBuffer<T> {
+    /// The sequence number of the last item released.
     released: u64,
     held: Map<u64, T>,
 }
