@@ -1,139 +1,148 @@
-//! A verdict on a history of any shape: one budget for all keys, and the earliest answer that nothing explains.
-
-use std::collections::BTreeMap;
+//! Checks an arbitrary history under one budget for all keys, and finds its earliest violation.
 
 use sim::order::sorted_pairs;
 
-use super::explanation::{Pretend, Told};
-use super::search::{Ending, Search};
-use super::{Model, Part};
+use super::Model;
+use super::replay::ReplayOutcome;
+use super::search::{Search, SearchOutcome};
+use super::subhistory::{Alteration, Subhistory, positions_by_key};
 use crate::operations::History;
 
-/// What a search may cost in the first round, in states for each operation. Every round quadruples it.
-const FIRST_STATES_EACH: u64 = 64;
-/// A state is charged once more for every so many words in it and operations open beside it. That way the budget
-/// bounds time and memory too.
+/// The budget of a search in the first round, in states per operation. Each round quadruples it.
+const FIRST_STATES_PER_OPERATION: u64 = 64;
+/// A state costs one extra unit of budget per this many words of state and concurrent operations, so that the budget
+/// also bounds time and memory.
 const WORDS_PER_STATE: u64 = 32;
-/// The most open operations with which the breadth-first procedure is worth a try.
-const TOLD_WIDTH_MAX: u64 = 128;
+/// The highest concurrency at which the breadth-first replay is worth trying.
+const REPLAY_CONCURRENCY_MAX: u64 = 128;
 
 /// The result of [`decide`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Decision {
     /// The number of states explored.
     pub explored: u64,
-    /// The position of an operation such that the history up to its answer is not linearizable.
+    /// The position of an operation such that the history up to its response is not linearizable.
     pub unexplained: Option<u32>,
-    /// Whether the history is known to be linearizable before that answer, or to its end if there is none. If not, the
-    /// budget ran out.
+    /// Whether the history is known to be linearizable before that response, or to its end if there is none. If not,
+    /// the budget ran out.
     pub complete: bool,
 }
 
-/// One key, and how much of it is explained.
-struct Progress<'a, M: Model> {
-    part: Part<'a, M>,
-    /// Event and position of each answer that still matters, in order.
-    answers: Vec<(u32, u32)>,
-    /// So many of them are explained.
-    explained: usize,
-    /// Whether the answer after these is known to be unexplained, so that the first such is found by bisection.
+/// The progress of the check on one key.
+struct KeyProgress<'a, M: Model> {
+    subhistory: Subhistory<'a, M>,
+    /// The event number and position of each response before the earliest known violation, in order.
+    responses: Vec<(u32, u32)>,
+    /// The length of the prefix of `responses` that is known to be linearizable.
+    verified: usize,
+    /// Whether this key has a known violation. If so, the earliest one is found by bisection.
     violated: bool,
-    /// The most operations that are open at once.
-    width: u64,
+    /// The maximum number of operations that are pending at once.
+    concurrency: u64,
 }
 
-impl<'a, M: Model> Progress<'a, M> {
-    fn new(part: Part<'a, M>) -> Self {
-        let answered = |&position: &u32| Some((part.operation(position).answer()?.0, position));
-        let answers = sorted_pairs(part.positions.iter().filter_map(answered));
-        let open = part.positions.iter().enumerate().map(|(before, &position)| {
-            before + 1 - answers.partition_point(|&(event, _)| event < part.operation(position).asked_event)
+impl<'a, M: Model> KeyProgress<'a, M> {
+    fn new(subhistory: Subhistory<'a, M>) -> Self {
+        let responses = sorted_pairs(subhistory.responses());
+        let pending_counts = subhistory.positions.iter().enumerate().map(|(index, &position)| {
+            index + 1 - responses.partition_point(|&(event, _)| event < subhistory.operation(position).asked_event)
         });
-        let width = open.max().unwrap_or(0) as u64;
-        Self { part, answers, explained: 0, violated: false, width }
+        let concurrency = pending_counts.max().unwrap_or(0) as u64;
+        Self { subhistory, responses, verified: 0, violated: false, concurrency }
     }
 
-    /// What one state costs.
-    fn weight(&self, state_words: u64) -> u64 {
-        1 + (state_words + self.width) / WORDS_PER_STATE
+    /// Returns the units of budget that one state costs.
+    fn state_cost(&self, state_words: u64) -> u64 {
+        1 + (state_words + self.concurrency) / WORDS_PER_STATE
     }
 
-    /// Whether an answer before this event is left to explain.
-    fn is_open(&mut self, until: u32) -> bool {
-        self.answers.truncate(self.answers.partition_point(|&(event, _)| event < until));
-        self.explained < self.answers.len()
+    /// Drops the responses from `event` on, and returns whether any of the rest are unverified.
+    fn has_work_before(&mut self, event: u32) -> bool {
+        self.responses.truncate(self.responses.partition_point(|&(response_event, _)| response_event < event));
+        self.verified < self.responses.len()
     }
 
-    /// Tries to explain more. Returns the states explored, and event and position of an answer that cannot be explained.
+    /// Tries to verify more responses. Returns the number of states explored and, if it finds a violation, the event
+    /// number and position of that response.
     fn advance(&mut self, states_max: u64) -> (u64, Option<(u32, u32)>) {
-        let last = self.answers.len() - 1;
-        let target = if self.violated { usize::midpoint(self.explained, last) } else { last };
-        let items = self.part.items(self.answers[target].0, Pretend::Nothing);
-        let found = Search::run(&items, &self.part, states_max, u32::MAX);
-        let (mut explored, mut unexplained) = (found.explored, None);
-        match found.end {
-            Ending::Placed => self.explained = target + 1,
-            Ending::Impossible => unexplained = Some(self.answers[target]),
-            Ending::Exhausted if self.width > TOLD_WIDTH_MAX => {}
-            Ending::Exhausted => {
-                let (told, cost) = self.part.tell(states_max / 4);
-                explored += cost;
-                match told {
-                    Told::Explained => self.explained = last + 1,
-                    Told::Violated(blow) => {
-                        self.explained = self.answers.iter().take_while(|answer| answer.1 != blow.position).count();
-                        unexplained = self.answers.get(self.explained).copied();
+        let last = self.responses.len() - 1;
+        let target = if self.violated { usize::midpoint(self.verified, last) } else { last };
+        let (target_event, _) = self.responses[target];
+        let items = self.subhistory.items(target_event, Alteration::None);
+        let result = Search::run(&items, &self.subhistory, states_max, u32::MAX);
+
+        let mut explored = result.explored;
+        let mut violating = None;
+        match result.outcome {
+            SearchOutcome::Linearized => self.verified = target + 1,
+            SearchOutcome::Impossible => violating = Some(self.responses[target]),
+            SearchOutcome::Exhausted if self.concurrency > REPLAY_CONCURRENCY_MAX => {}
+            SearchOutcome::Exhausted => {
+                let (outcome, replay_states) = self.subhistory.replay(states_max / 4);
+                explored += replay_states;
+                match outcome {
+                    ReplayOutcome::Linearizable => self.verified = last + 1,
+                    ReplayOutcome::Violated(violation) => {
+                        self.verified =
+                            self.responses.iter().take_while(|&&(_, position)| position != violation.position).count();
+                        violating = self.responses.get(self.verified).copied();
                     }
-                    Told::Unsure => {}
+                    ReplayOutcome::Inconclusive => {}
                 }
             }
         }
-        self.violated |= unexplained.is_some();
-        (explored, unexplained)
+
+        self.violated |= violating.is_some();
+        (explored, violating)
     }
 }
 
 /// Checks a whole history within about `states_max` states, none of which is larger than `state_words` 32-bit words.
 ///
-/// Keys take turns with a growing allowance, so a hard key does not hide a plain violation on another. Once there is a
-/// violation, only what came before it is searched.
+/// Keys take turns with a growing allowance, so a hard key does not hide an obvious violation on another. Once there is
+/// a violation, only the events before it are searched.
 #[must_use]
 pub fn decide<M: Model>(history: &History<M::Op, M::Ret>, states_max: u64, state_words: u64) -> Decision {
     let mut decision = Decision { explored: 0, unexplained: None, complete: false };
     if history.first() > 0 {
         return decision;
     }
-    let mut keys: BTreeMap<M::Key, Vec<u32>> = BTreeMap::new();
-    for (position, operation) in history.numbered() {
-        keys.entry(M::key(&operation.op)).or_default().push(position);
-    }
-    let parts = keys.iter().map(|(key, positions)| Part::<M> { history, root: M::init(key), positions });
-    let mut open: Vec<_> = parts.map(Progress::new).collect();
-    let (mut left, mut each, mut until) = (states_max, FIRST_STATES_EACH, u32::MAX);
-    while left > 0 && !open.is_empty() {
-        for key in &mut open {
-            let weight = key.weight(state_words);
-            let allowance = each.saturating_mul(key.part.positions.len() as u64);
-            while left > 0 && key.is_open(until) {
-                let before = key.explained;
-                let (explored, unexplained) = key.advance(allowance.min(left.div_ceil(weight)));
+
+    let keys = positions_by_key::<M>(history);
+    let subhistories =
+        keys.iter().map(|(key, positions)| Subhistory::<M> { history, initial_state: M::init(key), positions });
+    let mut undecided: Vec<_> = subhistories.map(KeyProgress::new).collect();
+
+    let mut budget = states_max;
+    let mut states_per_operation = FIRST_STATES_PER_OPERATION;
+    let mut violation_event = u32::MAX;
+    while budget > 0 && !undecided.is_empty() {
+        for key in &mut undecided {
+            let state_cost = key.state_cost(state_words);
+            let allowance = states_per_operation.saturating_mul(key.subhistory.positions.len() as u64);
+            while budget > 0 && key.has_work_before(violation_event) {
+                let verified_before = key.verified;
+                let (explored, violating) = key.advance(allowance.min(budget.div_ceil(state_cost)));
                 decision.explored += explored;
-                left = left.saturating_sub(explored.max(1).saturating_mul(weight));
-                match unexplained {
-                    Some((event, position)) => (until, decision.unexplained) = (event, Some(position)),
-                    None if key.explained == before => break,
-                    None => {}
+                budget = budget.saturating_sub(explored.max(1).saturating_mul(state_cost));
+
+                if let Some((event, position)) = violating {
+                    violation_event = event;
+                    decision.unexplained = Some(position);
+                } else if key.verified == verified_before {
+                    break;
                 }
             }
         }
-        open.retain_mut(|key| key.is_open(until));
-        each = each.saturating_mul(4);
+
+        undecided.retain_mut(|key| key.has_work_before(violation_event));
+        states_per_operation = states_per_operation.saturating_mul(4);
     }
-    Decision { complete: open.is_empty(), ..decision }
+    Decision { complete: undecided.is_empty(), ..decision }
 }
 
-/// Searches a history of one key for a linearization, with a budget as in [`decide`]. Returns the states explored and, if it
-/// found one, the positions of the operations in that order.
+/// Searches a history of one key for a linearization, with a budget as in [`decide`]. Returns the states explored and,
+/// if it found one, the positions of the operations in that order.
 #[must_use]
 pub fn linearize<M: Model>(
     history: &History<M::Op, M::Ret>,
@@ -142,9 +151,11 @@ pub fn linearize<M: Model>(
 ) -> (u64, Option<Vec<u32>>) {
     let positions: Vec<u32> = history.numbered().map(|(position, _)| position).collect();
     let Some(first) = history.get(0) else { return (0, positions.is_empty().then(Vec::new)) };
-    let key = Progress::new(Part::<M> { history, root: M::init(&M::key(&first.op)), positions: &positions });
-    let items = key.part.items(u32::MAX, Pretend::Nothing);
-    let found = Search::run(&items, &key.part, states_max / key.weight(state_words), u32::MAX);
-    let order = found.order.iter().map(|&item| items[item as usize].position);
-    (found.explored, (found.end == Ending::Placed).then(|| order.collect()))
+    let initial_state = M::init(&M::key(&first.op));
+    let key = KeyProgress::new(Subhistory::<M> { history, initial_state, positions: &positions });
+
+    let items = key.subhistory.items(u32::MAX, Alteration::None);
+    let result = Search::run(&items, &key.subhistory, states_max / key.state_cost(state_words), u32::MAX);
+    let order = result.order.iter().map(|&item| items[item as usize].position);
+    (result.explored, (result.outcome == SearchOutcome::Linearized).then(|| order.collect()))
 }

@@ -1,17 +1,19 @@
-//! Judging a history while it grows.
+//! The online linearizability checker, which checks a history as it grows.
 
 use std::fmt;
 use std::rc::Rc;
 
 use sim::Map;
 
-use super::explanation::Blow;
 use super::frontier::Frontier;
-use super::{Judgement, Model, Part, Witness};
+use super::replay::Violation;
+use super::search::SearchOutcome;
+use super::subhistory::Subhistory;
+use super::{Judgement, Model, Witness};
 use crate::operations::{History, OpId};
 use crate::verdict::At;
 
-/// How often the whole history of one key may be searched.
+/// The maximum number of searches of one key's whole history.
 const SEARCHES_MAX: u32 = 64;
 
 /// The search and memory budgets of an [`Incremental`] checker.
@@ -30,9 +32,8 @@ pub struct Limits {
 }
 
 impl Default for Limits {
-    /// In the tests' runs, five clients of a register need no more than 256 configurations unless
-    /// operations that were given up may still happen. Natively, a million states take about a
-    /// third of a second.
+    /// Returns the default budgets. In the tests, five clients of a register need at most 256 configurations, unless
+    /// abandoned operations may still take effect. A million states take about a third of a second in native code.
     fn default() -> Self {
         Self { states_max: 2_000, configurations_max: 256, search_states_max: 1_000_000, operations_min: u32::MAX }
     }
@@ -64,7 +65,8 @@ impl Default for Limits {
 /// use check::{linearizability::Incremental, operations::OpId, testing::at};
 ///
 /// let id = |at_us| OpId { at_us, node: sim::NodeId(0), ordinal: 0 };
-/// let (write, read) = (id(1_000), id(3_000));
+/// let write = id(1_000);
+/// let read = id(3_000);
 /// let mut checker = Incremental::<Register>::default();
 /// checker.invoke(write, at(1_000), RegisterOp::Write(7));
 /// assert!(!checker.answer(write, at(2_000), RegisterRet::Written));
@@ -83,8 +85,8 @@ pub struct Incremental<M: Model> {
     unknown_keys: u32,
     explored: u64,
     searches: u64,
-    /// How many operations there were when this round began.
-    round: u32,
+    /// The length of the history when the current epoch began. An epoch lasts [`Limits::operations_min`] invocations.
+    epoch_start: u32,
 }
 
 impl<M: Model> Clone for Incremental<M> {
@@ -123,7 +125,7 @@ impl<M: Model> Incremental<M> {
             unknown_keys: 0,
             explored: 0,
             searches: 0,
-            round: 0,
+            epoch_start: 0,
         }
     }
 
@@ -134,29 +136,37 @@ impl<M: Model> Incremental<M> {
     /// As [`History::invoke`].
     pub fn invoke(&mut self, id: OpId, at: At, op: M::Op) {
         if self.violation.is_none() {
-            if self.history.len() - self.round >= self.limits.operations_min.max(1) {
-                self.turn();
+            if self.history.len() - self.epoch_start >= self.limits.operations_min.max(1) {
+                self.end_epoch();
             }
+
             let key = M::key(&op);
             let frontier = self.keys.entry(key.clone()).or_insert_with(|| Rc::new(Frontier::new(M::init(&key))));
-            if !frontier.lost {
+            if !frontier.unknown {
                 let frontier = Rc::make_mut(frontier);
-                let before = frontier.explored;
+                let explored_before = frontier.explored;
                 frontier.invoke(self.history.len(), &op);
-                self.explored += frontier.explored - before;
+                self.explored += frontier.explored - explored_before;
             }
         }
+
         self.history.invoke(id, at, op);
     }
 
-    /// Ends a round: what was asked for before it began is forgotten.
-    fn turn(&mut self) {
-        let event = self.history.event_count();
+    /// Ends the current epoch, and discards the finished operations that were invoked before it began.
+    fn end_epoch(&mut self) {
+        let next_event = self.history.event_count();
         for frontier in self.keys.values_mut() {
-            Rc::make_mut(frontier).turn(event, self.round > 0);
+            let frontier = Rc::make_mut(frontier);
+            if self.epoch_start == 0 {
+                frontier.end_first_epoch();
+            } else {
+                frontier.end_epoch(next_event);
+            }
         }
-        self.history.forget(self.round);
-        self.round = self.history.len();
+
+        self.history.forget(self.epoch_start);
+        self.epoch_start = self.history.len();
     }
 
     /// Records a response and returns whether this response reveals a violation.
@@ -167,45 +177,58 @@ impl<M: Model> Incremental<M> {
     pub fn answer(&mut self, id: OpId, at: At, ret: M::Ret) -> bool {
         let position = self.history.answer(id, at, ret.clone());
         let key = self.key_at(position);
-        let Some(frontier) = self.keys.get_mut(&key).filter(|frontier| !frontier.lost) else { return false };
+        let Some(frontier) = self.keys.get_mut(&key).filter(|frontier| !frontier.unknown) else { return false };
         let frontier = Rc::make_mut(frontier);
-        let before = frontier.explored;
-        let mut possible = frontier.answer(position, &ret, self.limits);
+
+        let explored_before = frontier.explored;
+        let mut possible = frontier.respond(position, &ret, self.limits);
         let mut violated = false;
         if frontier.configurations.is_empty() {
-            let root = frontier.known_from();
-            // What was asked for before the root is over, and part of its state.
+            // The operations invoked before the checkpoint have finished, and its state includes their effects.
+            let checkpoint = frontier.earliest_checkpoint();
             let positions: Vec<u32> = (self.history.numbered())
-                .filter(|(_, operation)| root.as_ref().is_some_and(|root| operation.asked_event >= root.event))
+                .filter(|(_, operation)| {
+                    checkpoint.as_ref().is_some_and(|checkpoint| operation.asked_event >= checkpoint.event)
+                })
                 .filter(|(_, operation)| M::key(&operation.op) == key)
                 .map(|(position, _)| position)
                 .collect();
-            let part = root.map(|root| Part::<M> { history: &self.history, root: root.state, positions: &positions });
+            let subhistory = checkpoint.map(|checkpoint| Subhistory::<M> {
+                history: &self.history,
+                initial_state: checkpoint.state,
+                positions: &positions,
+            });
+
+            // An empty frontier proves a violation only if it is exact. Otherwise a full search has to decide.
             violated = frontier.exact;
             if !frontier.exact {
                 possible = None;
                 self.searches += 1;
                 frontier.searches += 1;
                 let states_max = if frontier.searches > SEARCHES_MAX { 0 } else { self.limits.search_states_max };
-                violated = part.as_ref().is_some_and(|part| frontier.search(part, states_max));
+                if let Some(subhistory) = &subhistory {
+                    violated = frontier.search(subhistory, states_max) == SearchOutcome::Impossible;
+                }
                 if frontier.configurations.is_empty() && !violated {
-                    frontier.lost = true;
+                    frontier.unknown = true;
                     frontier.pending.clear();
                     self.unknown_keys += 1;
                 }
             }
+
             if violated {
-                let blow = Blow { position, possible };
-                let witness = match &part {
-                    Some(part) => part.explain(blow),
-                    None => Witness::brief::<M>(&self.history, blow),
+                let violation = Violation { position, possible };
+                let witness = match &subhistory {
+                    Some(subhistory) => subhistory.explain(violation),
+                    None => Witness::without_context::<M>(&self.history, violation),
                 };
                 self.violation = Some(Rc::new((key.clone(), witness)));
             }
         } else {
-            frontier.settle(self.history.event_count());
+            frontier.try_checkpoint(self.history.event_count());
         }
-        self.explored += frontier.explored - before;
+
+        self.explored += frontier.explored - explored_before;
         if violated {
             self.keys.clear();
         }
@@ -220,13 +243,13 @@ impl<M: Model> Incremental<M> {
     pub fn give_up(&mut self, id: OpId, at: At) {
         let position = self.history.give_up(id, at);
         let key = self.key_at(position);
-        if let Some(frontier) = self.keys.get_mut(&key).filter(|frontier| !frontier.lost) {
-            Rc::make_mut(frontier).give_up(position);
+        if let Some(frontier) = self.keys.get_mut(&key).filter(|frontier| !frontier.unknown) {
+            Rc::make_mut(frontier).abandon(position);
         }
     }
 
-    /// Stops judging the keys below `first`, for workloads that keep making new keys. Their state is gone, so the caller
-    /// must not invoke operations on them again.
+    /// Stops checking the keys below `first`, for workloads that keep creating keys. Their state is discarded, so the
+    /// caller must not invoke operations on them again.
     pub fn forget_keys_below(&mut self, first: &M::Key) {
         self.keys.retain(|key, _| key >= first);
     }
@@ -272,7 +295,7 @@ impl<M: Model> Incremental<M> {
     }
 
     fn key_at(&self, position: u32) -> M::Key {
-        M::key(&self.history.get(position).expect("the history has just said so").op)
+        M::key(&self.history.get(position).expect("the operation has just finished").op)
     }
 }
 
@@ -282,7 +305,7 @@ mod tests {
 
     use super::*;
 
-    /// One register per key.
+    /// One register per key. An operation is a key and the value to write, or `None` to read.
     struct Registers;
 
     impl Model for Registers {
@@ -308,7 +331,7 @@ mod tests {
         }
     }
 
-    fn tell(checker: &mut Incremental<Registers>, number: u64, key: u32) {
+    fn write_key(checker: &mut Incremental<Registers>, number: u64, key: u32) {
         let at = At { step: number, time_us: number };
         let id = OpId { at_us: number, node: NodeId(0), ordinal: 0 };
         checker.invoke(id, at, (key, Some(7)));
@@ -316,23 +339,25 @@ mod tests {
     }
 
     #[test]
-    fn a_clone_shares_the_keys_that_do_not_change() {
+    fn a_clone_shares_unchanged_keys() {
         let mut checker = Incremental::<Registers>::default();
         for number in 0..100 {
-            tell(&mut checker, number, number as u32);
+            write_key(&mut checker, number, number as u32);
         }
+
         let branch = checker.clone();
-        tell(&mut checker, 100, 42);
+        write_key(&mut checker, 100, 42);
+
         let shared = |key: &u32| Rc::ptr_eq(&checker.keys[key], &branch.keys[key]);
         assert!((0..100).all(|key| shared(&key) == (key != 42)));
         assert_eq!((checker.history().len(), branch.history().len()), (101, 100));
     }
 
     #[test]
-    fn what_is_quiet_has_one_configuration() {
+    fn a_quiescent_key_has_one_configuration() {
         let mut checker = Incremental::<Registers>::default();
         for number in 0..1000 {
-            tell(&mut checker, number, 0);
+            write_key(&mut checker, number, 0);
             assert_eq!((checker.keys[&0].configurations.len(), checker.keys[&0].pending.len()), (1, 0));
         }
         assert_eq!(checker.explored(), 1000);

@@ -20,24 +20,27 @@
 //! Budgets count explored states (calls to [`Model::step`]), never elapsed time. An exhausted budget yields
 //! [`Judgement::Unknown`].
 //!
-//! Configurations are remembered by 128-bit fingerprints. A collision could hide an order and
+//! Configurations are memoized as 128-bit fingerprints. A collision could hide an order and
 //! report a violation where there is none; at a billion states, its probability is below 10⁻²⁰.
 //!
 //! This module does not check weaker models, such as sequential consistency or k-atomicity. To check multi-key
 //! operations, a model must map them to one common key.
 
+mod configuration;
 mod decision;
 mod explanation;
 mod frontier;
 mod incremental;
+mod replay;
 mod search;
 mod sets;
+mod subhistory;
 
-use std::collections::BTreeMap;
 use std::hash::Hash;
 
-use self::explanation::{Pretend, Told};
-use self::search::{Ending, Search};
+use self::replay::ReplayOutcome;
+use self::search::{Search, SearchOutcome};
+use self::subhistory::{Alteration, Subhistory, positions_by_key};
 use crate::operations::{History, OpId};
 use crate::verdict::At;
 
@@ -79,7 +82,7 @@ pub trait Model: 'static {
     type Op: Clone;
     /// A response.
     type Ret: Clone + Eq + Hash;
-    /// The state of the object that one key names.
+    /// The state of the object that a key identifies.
     type State: Clone + Eq + Hash;
     /// Identifies an independent object: operations on different keys must not affect each other. Use `()` for a single
     /// object.
@@ -137,7 +140,7 @@ pub struct Witness {
     pub answer: OpId,
     /// The step and time of the response.
     pub at: At,
-    /// The longest partial linearization that was found, of the key's history up to that answer.
+    /// The longest partial linearization that was found, of the key's history up to that response.
     pub order: Vec<OpId>,
     /// The candidates to follow `order`, none of which is valid.
     pub stuck: Vec<OpId>,
@@ -149,9 +152,9 @@ pub struct Witness {
     pub reason: String,
 }
 
-/// How many states the first search of a key may cost, and how many more for each of its operations.
+/// The budget of a key's first search, in states: a base amount, and an extra amount per operation.
 const FIRST_STATES: u64 = 10_000;
-const FIRST_STATES_EACH: u64 = 32;
+const FIRST_STATES_PER_OPERATION: u64 = 32;
 
 /// Checks a complete history for linearizability.
 ///
@@ -160,59 +163,49 @@ const FIRST_STATES_EACH: u64 = 32;
 /// Keys are checked in order. The first violation is reported even if an earlier key exhausted its budget.
 #[must_use]
 pub fn check<M: Model>(history: &History<M::Op, M::Ret>, states_max: u64) -> Judgement<M::Key> {
-    let mut keys: BTreeMap<M::Key, Vec<u32>> = BTreeMap::new();
-    for (position, operation) in history.numbered() {
-        keys.entry(M::key(&operation.op)).or_default().push(position);
-    }
-    // Without its beginning a history says nothing.
+    // A history whose beginning was discarded cannot be checked.
     if history.first() > 0 {
         return Judgement::Unknown { explored: 0 };
     }
-    let (mut explored, mut unknown) = (0, false);
-    for (key, positions) in keys {
-        let part = Part::<M> { history, root: M::init(&key), positions: &positions };
-        let items = part.items(u32::MAX, Pretend::Nothing);
-        let search = |states_max: u64| Search::run(&items, &part, states_max, u32::MAX);
-        let mut found = search(states_max.min(FIRST_STATES + FIRST_STATES_EACH * items.len() as u64));
-        explored += found.explored;
-        // What is not decided soon is told answer by answer before the search may take all it can get: many clients at
-        // once have so many orders that to try them all takes far longer than to follow what is possible.
-        if found.end == Ending::Exhausted && found.explored < states_max {
-            let (told, cost) = part.tell(states_max - found.explored);
-            explored += cost;
-            match told {
-                Told::Explained => continue,
-                Told::Violated(blow) => {
-                    let witness = part.explain(blow);
-                    return Judgement::Violated { key, witness };
+
+    let mut explored = 0;
+    let mut unknown = false;
+    for (key, positions) in positions_by_key::<M>(history) {
+        let subhistory = Subhistory::<M> { history, initial_state: M::init(&key), positions: &positions };
+        let items = subhistory.items(u32::MAX, Alteration::None);
+        let search = |states_max: u64| Search::run(&items, &subhistory, states_max, u32::MAX);
+        let mut result = search(states_max.min(FIRST_STATES + FIRST_STATES_PER_OPERATION * items.len() as u64));
+        explored += result.explored;
+
+        // If the short search is inconclusive, try the replay before a search with the full budget. With many
+        // concurrent clients, tracking configurations is far cheaper than trying every order.
+        if result.outcome == SearchOutcome::Exhausted && result.explored < states_max {
+            let (outcome, replay_states) = subhistory.replay(states_max - result.explored);
+            explored += replay_states;
+            match outcome {
+                ReplayOutcome::Linearizable => continue,
+                ReplayOutcome::Violated(violation) => {
+                    return Judgement::Violated { key, witness: subhistory.explain(violation) };
                 }
-                Told::Unsure => {
-                    found = search(states_max);
-                    explored += found.explored;
+                ReplayOutcome::Inconclusive => {
+                    result = search(states_max);
+                    explored += result.explored;
                 }
             }
         }
-        match found.end {
-            Ending::Placed => {}
-            Ending::Exhausted => unknown = true,
-            Ending::Impossible => {
-                let blow = match part.tell(u64::MAX).0 {
-                    Told::Violated(blow) => blow,
-                    Told::Explained | Told::Unsure => part.bisect(states_max),
+
+        match result.outcome {
+            SearchOutcome::Linearized => {}
+            SearchOutcome::Exhausted => unknown = true,
+            SearchOutcome::Impossible => {
+                let violation = match subhistory.replay(u64::MAX).0 {
+                    ReplayOutcome::Violated(violation) => violation,
+                    ReplayOutcome::Linearizable | ReplayOutcome::Inconclusive => subhistory.bisect(states_max),
                 };
-                let witness = part.explain(blow);
-                return Judgement::Violated { key, witness };
+                return Judgement::Violated { key, witness: subhistory.explain(violation) };
             }
         }
     }
-    if unknown { Judgement::Unknown { explored } } else { Judgement::Linearizable { explored } }
-}
 
-/// One key's share of a history, or what is left of it.
-struct Part<'a, M: Model> {
-    history: &'a History<M::Op, M::Ret>,
-    /// The state before the first of these operations.
-    root: M::State,
-    /// Positions in the history, ascending.
-    positions: &'a [u32],
+    if unknown { Judgement::Unknown { explored } } else { Judgement::Linearizable { explored } }
 }

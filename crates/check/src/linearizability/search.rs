@@ -1,44 +1,35 @@
-//! Depth first: is there an order of these operations that explains their answers? (Wing, Gong; Lowe.)
+//! Depth-first search for a linearization of one key's history (Wing and Gong, with Lowe's memoization).
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use sim::order::sorted_pairs;
 
-use super::sets::{COMPARISONS_MAX, fingerprint, is_subset, member, with};
-use super::{Model, Part};
+use super::Model;
+use super::sets::{COMPARISONS_MAX, fingerprint, is_subset, with_member, zobrist_key};
+use super::subhistory::{Item, Subhistory};
 
-/// An operation as the search sees it.
-pub(super) struct Item<'a, M: Model> {
-    pub(super) position: u32,
-    pub(super) op: &'a M::Op,
-    /// Absent while the operation is open.
-    pub(super) ret: Option<&'a M::Ret>,
-    pub(super) asked: u32,
-    /// `u32::MAX` while the operation is open.
-    pub(super) answered: u32,
-}
-
-/// The items that are not linearized yet, as a doubly linked list from which one can be taken and,
-/// in reverse order, put back in constant time (Knuth: "Dancing links", 2000).
-struct Links {
+/// A doubly linked list of item indices. An item can be removed and, in reverse order of removal, restored in constant
+/// time (Knuth: "Dancing links", 2000).
+struct DancingLinks {
     next: Vec<u32>,
     previous: Vec<u32>,
 }
 
-impl Links {
-    /// Links `order`, a selection of the items below `count`; position `count` is both ends.
-    fn new(count: u32, order: impl Iterator<Item = u32>) -> Self {
-        let size = count as usize + 1;
-        let mut links = Self { next: vec![count; size], previous: vec![count; size] };
-        let mut last = count;
+impl DancingLinks {
+    /// Links the items in `order`, which are all below `sentinel`. The sentinel marks both ends of the list.
+    fn new(sentinel: u32, order: impl Iterator<Item = u32>) -> Self {
+        let size = sentinel as usize + 1;
+        let mut links = Self { next: vec![sentinel; size], previous: vec![sentinel; size] };
+
+        let mut last = sentinel;
         for item in order {
             links.next[last as usize] = item;
             links.previous[item as usize] = last;
             last = item;
         }
-        links.next[last as usize] = count;
-        links.previous[count as usize] = last;
+        links.next[last as usize] = sentinel;
+        links.previous[sentinel as usize] = last;
         links
     }
 
@@ -46,204 +37,233 @@ impl Links {
         self.next[item as usize]
     }
 
-    fn take(&mut self, item: u32) {
-        let (previous, next) = (self.previous[item as usize], self.next[item as usize]);
+    fn remove(&mut self, item: u32) {
+        let previous = self.previous[item as usize];
+        let next = self.next[item as usize];
         self.next[previous as usize] = next;
         self.previous[next as usize] = previous;
     }
 
-    fn put_back(&mut self, item: u32) {
-        let (previous, next) = (self.previous[item as usize], self.next[item as usize]);
+    fn restore(&mut self, item: u32) {
+        let previous = self.previous[item as usize];
+        let next = self.next[item as usize];
         self.next[previous as usize] = item;
         self.previous[next as usize] = item;
     }
 }
 
+/// The reason that a search ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Ending {
-    /// All answered operations are placed, or as many as were asked for.
-    Placed,
+pub(super) enum SearchOutcome {
+    /// All completed operations are linearized, or the requested number of them.
+    Linearized,
+    /// No linearization exists.
     Impossible,
+    /// The budget ran out.
     Exhausted,
 }
 
-/// What a search came to.
-pub(super) struct Found {
-    pub(super) end: Ending,
+/// The result of [`Search::run`].
+pub(super) struct SearchResult {
+    pub(super) outcome: SearchOutcome,
+    /// The number of states explored.
     pub(super) explored: u64,
-    /// The most answered operations that were placed at once.
-    pub(super) placed_best: u32,
-    /// Items in the order in which they are placed at the end of the search.
+    /// The number of completed operations in the longest partial linearization.
+    pub(super) longest: u32,
+    /// The items that were linearized when the search ended, in order.
     pub(super) order: Vec<u32>,
-    /// Answered items that could come next at the end of the search.
+    /// The completed items that real-time order allows to follow `order`.
     pub(super) stuck: Vec<u32>,
 }
 
-/// A configuration on the way, and what is left to try from it.
+/// A frame of the search stack: a configuration, and the candidates to linearize next.
 struct Frame<S> {
     state: S,
-    /// The item whose placement led here; none at the root.
+    /// The item that was linearized last, or `None` at the root.
     item: Option<u32>,
-    /// Answered items placed so far, as a set.
-    answered: u128,
-    /// Open items placed so far, ascending.
-    optional: Rc<[u32]>,
+    /// The Zobrist hash of the completed items linearized so far.
+    completed: u128,
+    /// The pending items linearized so far, ascending.
+    pending: Rc<[u32]>,
     candidates: Vec<u32>,
+    /// The number of candidates already tried.
     tried: usize,
 }
 
+/// The state of a depth-first search.
 pub(super) struct Search<'a, M: Model> {
     items: &'a [Item<'a, M>],
-    /// Items not placed, by question.
-    asked: Links,
-    /// Answered items not placed, by answer.
-    answered: Links,
-    placed: u32,
+    /// The items that are not yet linearized, in invocation order.
+    invocations: DancingLinks,
+    /// The completed items that are not yet linearized, in response order.
+    responses: DancingLinks,
+    /// The number of completed items that are linearized.
+    linearized: u32,
     explored: u64,
-    /// For each set of answered items and state: the sets of open items with which it was reached.
-    known: BTreeMap<u128, Vec<Rc<[u32]>>>,
+    /// Maps the hash of a state and its completed items to the sets of pending items with which it was reached.
+    visited: BTreeMap<u128, Vec<Rc<[u32]>>>,
 }
 
 impl<'a, M: Model> Search<'a, M> {
-    /// Searches for an order of `items`, until `target` answered items are placed or all of them.
-    pub(super) fn run(items: &'a [Item<'a, M>], part: &Part<'_, M>, states_max: u64, target: u32) -> Found {
+    /// Searches for a linearization of `items`. Stops once `target` completed items, or all of them, are linearized.
+    pub(super) fn run(
+        items: &'a [Item<'a, M>],
+        subhistory: &Subhistory<'_, M>,
+        states_max: u64,
+        target: u32,
+    ) -> SearchResult {
         let count = items.len() as u32;
-        let is_answered = |&(_, item): &(u32, u32)| items[item as usize].ret.is_some();
-        let by_answer = sorted_pairs((0..count).map(|item| (items[item as usize].answered, item)).filter(is_answered));
-        let target = target.min(by_answer.len() as u32);
+        let is_completed = |&item: &u32| items[item as usize].ret.is_some();
+        let by_response =
+            sorted_pairs((0..count).filter(is_completed).map(|item| (items[item as usize].response_event, item)));
+        let target = target.min(by_response.len() as u32);
         let mut search = Self {
             items,
-            asked: Links::new(count, 0..count),
-            answered: Links::new(count, by_answer.into_iter().map(|(_, item)| item)),
-            placed: 0,
+            invocations: DancingLinks::new(count, 0..count),
+            responses: DancingLinks::new(count, by_response.into_iter().map(|(_, item)| item)),
+            linearized: 0,
             explored: 0,
-            known: BTreeMap::new(),
+            visited: BTreeMap::new(),
         };
-        let root = part.root.clone();
-        let candidates = search.candidates(&root);
-        let mut frames =
-            vec![Frame { state: root, item: None, answered: 0, optional: Rc::new([]), candidates, tried: 0 }];
-        let mut placed_best = 0;
-        // Every turn explores a state or takes a frame back, and a frame costs a state: the budget
-        // bounds the loop.
-        let end = loop {
-            placed_best = placed_best.max(search.placed);
-            if search.placed == target {
-                break Ending::Placed;
+
+        let state = subhistory.initial_state.clone();
+        let candidates = search.candidates(&state);
+        let mut frames = vec![Frame { state, item: None, completed: 0, pending: Rc::new([]), candidates, tried: 0 }];
+        let mut longest = 0;
+
+        // Each iteration explores a state or pops a frame, and pushing a frame costs a state, so the budget bounds the
+        // loop.
+        let outcome = loop {
+            longest = longest.max(search.linearized);
+            if search.linearized == target {
+                break SearchOutcome::Linearized;
             }
             if search.explored >= states_max {
-                break Ending::Exhausted;
+                break SearchOutcome::Exhausted;
             }
-            let Some(frame) = frames.last_mut() else { break Ending::Impossible };
+
+            let Some(frame) = frames.last_mut() else { break SearchOutcome::Impossible };
             if let Some(&item) = frame.candidates.get(frame.tried) {
                 frame.tried += 1;
-                if let Some(next) = search.place(&frames, item) {
+                if let Some(next) = search.linearize(&frames, item) {
                     frames.push(next);
                 }
             } else if let Some(item) = frames.pop().and_then(|frame| frame.item) {
-                search.asked.put_back(item);
-                if search.items[item as usize].ret.is_some() {
-                    search.answered.put_back(item);
-                    search.placed -= 1;
-                }
+                search.backtrack(item);
             }
         };
-        let stuck = search.next_up().filter(|&item| items[item as usize].ret.is_some()).collect();
+
+        let stuck = search.minimal_items().filter(is_completed).collect();
         let order = frames.iter().filter_map(|frame| frame.item).collect();
-        Found { end, explored: search.explored, placed_best, order, stuck }
+        SearchResult { outcome, explored: search.explored, longest, order, stuck }
     }
 
-    /// The items that may come next: those asked for before the first answer to one that is not
-    /// placed.
-    fn next_up(&self) -> impl Iterator<Item = u32> {
-        let end = self.items.len() as u32;
-        let first = self.answered.after(end);
-        let horizon = if first == end { u32::MAX } else { self.items[first as usize].answered };
-        let following = move |&item: &u32| Some(self.asked.after(item));
-        std::iter::successors(following(&end), following)
-            .take_while(move |&item| item != end && self.items[item as usize].asked < horizon)
+    /// Iterates over the items that real-time order allows next: those invoked before the earliest response of any
+    /// item that is not yet linearized.
+    fn minimal_items(&self) -> impl Iterator<Item = u32> {
+        let sentinel = self.items.len() as u32;
+        let earliest = self.responses.after(sentinel);
+        let horizon = if earliest == sentinel { u32::MAX } else { self.items[earliest as usize].response_event };
+
+        let next = move |&item: &u32| Some(self.invocations.after(item));
+        std::iter::successors(next(&sentinel), next)
+            .take_while(move |&item| item != sentinel && self.items[item as usize].invocation_event < horizon)
     }
 
-    /// What to try from here, the best first.
+    /// Returns the items to try in `state`, the most promising first.
     fn candidates(&mut self, state: &M::State) -> Vec<u32> {
-        let mut candidates: Vec<u32> = self.next_up().collect();
-        // A read that was answered and fits can be placed at once and nothing else has to be tried:
-        // in any order that places it later it can be moved here. One that does not fit has to
-        // wait, and one that is open is never needed.
-        let mut fits = None;
+        let mut candidates: Vec<u32> = self.minimal_items().collect();
+
+        // A completed read that matches the state is the only candidate needed: any linearization that has it later
+        // stays valid if it moves here. A read that does not match has to wait, and a pending read is never needed.
+        let mut matching_read = None;
         candidates.retain(|&item| {
             let Item { op, ret, .. } = self.items[item as usize];
-            if fits.is_some() || !M::reads_only(op) {
-                return fits.is_none();
+            if matching_read.is_some() || !M::reads_only(op) {
+                return matching_read.is_none();
             }
             if let Some(ret) = ret {
                 self.explored += 1;
                 if M::same(&M::step(state, op).1, ret) {
-                    fits = Some(item);
+                    matching_read = Some(item);
                 }
             }
             false
         });
-        if let Some(item) = fits {
+        if let Some(item) = matching_read {
             return vec![item];
         }
-        // The most urgent first, and what is open last: an order that places operations no earlier
-        // than needed is rarely wrong. When the most urgent one is a read that does not fit, what
-        // makes it fit comes before everything else.
-        let urgent = &self.items[self.answered.after(self.items.len() as u32) as usize % self.items.len()];
-        let needed = urgent.ret.filter(|_| M::reads_only(urgent.op));
-        let ranked = sorted_pairs(candidates.into_iter().map(|item| (self.items[item as usize].answered, item)));
+
+        // Try the earliest response first and pending operations last: linearizing an operation no earlier than
+        // necessary is rarely wrong.
+        let ranked = sorted_pairs(candidates.into_iter().map(|item| (self.items[item as usize].response_event, item)));
         let ranked = ranked.into_iter().map(|(_, item)| item);
-        let Some(ret) = needed else { return ranked.collect() };
-        let (mut first, rest): (Vec<u32>, Vec<u32>) = ranked.partition(|&item| {
+
+        // If the earliest response belongs to a read, start with the operations that make that read match.
+        let earliest = &self.items[self.responses.after(self.items.len() as u32) as usize % self.items.len()];
+        let ret = match earliest.ret {
+            Some(ret) if M::reads_only(earliest.op) => ret,
+            _ => return ranked.collect(),
+        };
+        let (mut preferred, rest): (Vec<u32>, Vec<u32>) = ranked.partition(|&item| {
             self.explored += 2;
-            M::same(&M::step(&M::step(state, self.items[item as usize].op).0, urgent.op).1, ret)
+            let (next_state, _) = M::step(state, self.items[item as usize].op);
+            M::same(&M::step(&next_state, earliest.op).1, ret)
         });
-        first.extend(rest);
-        first
+        preferred.extend(rest);
+        preferred
     }
 
-    /// The configuration after placing `item`, unless it does not fit or is known.
-    fn place(&mut self, frames: &[Frame<M::State>], item: u32) -> Option<Frame<M::State>> {
-        let frame = frames.last().expect("there is something to go on from");
+    /// Linearizes `item` and returns the next frame, or `None` if its response does not match or the branch is
+    /// redundant.
+    fn linearize(&mut self, frames: &[Frame<M::State>], item: u32) -> Option<Frame<M::State>> {
+        let frame = frames.last().expect("the item comes from the top frame");
         let Item { op, ret, .. } = self.items[item as usize];
+
         self.explored += 1;
         let (state, expected) = M::step(&frame.state, op);
-        let (answered, optional) = match ret {
-            Some(ret) => {
-                if !M::same(&expected, ret) {
-                    return None;
-                }
-                (frame.answered ^ member(item), frame.optional.clone())
-            }
-            // Leaving an open operation out is as good as placing it where it changes nothing.
+        let (completed, pending) = match ret {
+            Some(ret) if !M::same(&expected, ret) => return None,
+            Some(_) => (frame.completed ^ zobrist_key(item), frame.pending.clone()),
+            // Linearizing a pending operation that changes nothing is the same as omitting it.
             None if state == frame.state => return None,
-            None => (frame.answered, with(&frame.optional, item).into()),
+            None => (frame.completed, with_member(&frame.pending, item).into()),
         };
-        // An open operation that leaves no trace, because this one comes right after it and would
-        // have done the same without it, was placed in vain.
-        if let [.., before, Frame { item: Some(last), .. }] = frames
-            && self.items[*last as usize].ret.is_none()
+
+        // If the previous item is pending and this one has the same result without it, the previous one was redundant.
+        if let [.., parent, Frame { item: Some(previous), .. }] = frames
+            && self.items[*previous as usize].ret.is_none()
         {
             self.explored += 1;
-            let (without, expected) = M::step(&before.state, op);
-            if without == state && ret.is_none_or(|ret| M::same(&expected, ret)) {
+            let (state_without, expected) = M::step(&parent.state, op);
+            if state_without == state && ret.is_none_or(|ret| M::same(&expected, ret)) {
                 return None;
             }
         }
-        let known = self.known.entry(answered ^ fingerprint(&state)).or_default();
-        // What was impossible, or is being tried, with fewer open operations used up is impossible,
-        // or covered, with more of them.
-        if known.iter().take(COMPARISONS_MAX).any(|fewer| is_subset(fewer, &optional)) {
+
+        // A visit that used only a subset of these pending items subsumes this one, whether it has failed or is still
+        // in progress.
+        let visits = self.visited.entry(completed ^ fingerprint(&state)).or_default();
+        if visits.iter().take(COMPARISONS_MAX).any(|earlier| is_subset(earlier, &pending)) {
             return None;
         }
-        known.push(optional.clone());
-        self.asked.take(item);
+        visits.push(pending.clone());
+
+        self.invocations.remove(item);
         if ret.is_some() {
-            self.answered.take(item);
-            self.placed += 1;
+            self.responses.remove(item);
+            self.linearized += 1;
         }
         let candidates = self.candidates(&state);
-        Some(Frame { state, item: Some(item), answered, optional, candidates, tried: 0 })
+        Some(Frame { state, item: Some(item), completed, pending, candidates, tried: 0 })
+    }
+
+    /// Undoes the linearization of `item`, which must be the latest.
+    fn backtrack(&mut self, item: u32) {
+        self.invocations.restore(item);
+        if self.items[item as usize].ret.is_some() {
+            self.responses.restore(item);
+            self.linearized -= 1;
+        }
     }
 }

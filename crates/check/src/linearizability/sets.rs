@@ -1,13 +1,13 @@
-//! Sets of operations, and fingerprints that stand for what was explored.
+//! Sets of operations, and the fingerprints that identify visited configurations.
 
 use std::hash::{Hash, Hasher};
 
 use sim::hash::{StableHasher, mix};
 
-/// The most configurations with which a new one is compared.
+/// The maximum number of earlier configurations that a new one is compared with for subsumption.
 pub(super) const COMPARISONS_MAX: usize = 32;
 
-/// 128 bits that stand for a value: two hashes from different starting points.
+/// Returns a 128-bit hash of a value, made of two 64-bit hashes with different seeds.
 pub(super) fn fingerprint<T: Hash>(value: &T) -> u128 {
     let half = |seed| {
         let mut hasher = StableHasher::new(seed);
@@ -17,26 +17,26 @@ pub(super) fn fingerprint<T: Hash>(value: &T) -> u128 {
     half(0x6c69_6e65) << 64 | half(0x6172_697a)
 }
 
-/// 128 bits that stand for an operation as a member of a set; a set is the XOR of its members
+/// Returns an operation's 128-bit Zobrist key. The hash of a set is the XOR of its members' keys
 /// (Zobrist: "A new hashing method with application for game playing", 1970).
-pub(super) fn member(item: u32) -> u128 {
+pub(super) fn zobrist_key(item: u32) -> u128 {
     u128::from(mix(u64::from(item) ^ 0x5a6f_6272_0000_0000)) << 64 | u128::from(mix(!u64::from(item)))
 }
 
-/// A sorted list with one more member.
-pub(super) fn with(set: &[u32], member: u32) -> Vec<u32> {
-    let at = set.partition_point(|&known| known < member);
-    let mut more = Vec::with_capacity(set.len() + 1);
-    more.extend_from_slice(&set[..at]);
-    more.push(member);
-    more.extend_from_slice(&set[at..]);
-    more
+/// Returns a copy of a sorted list with `member` inserted.
+pub(super) fn with_member(set: &[u32], member: u32) -> Vec<u32> {
+    let index = set.partition_point(|&known| known < member);
+    let mut result = Vec::with_capacity(set.len() + 1);
+    result.extend_from_slice(&set[..index]);
+    result.push(member);
+    result.extend_from_slice(&set[index..]);
+    result
 }
 
-/// Whether a sorted list contains another.
-pub(super) fn is_subset(fewer: &[u32], more: &[u32]) -> bool {
-    let mut rest = more.iter();
-    fewer.iter().all(|member| rest.any(|candidate| candidate == member))
+/// Returns whether every member of `subset` is in `superset`. Both must be sorted.
+pub(super) fn is_subset(subset: &[u32], superset: &[u32]) -> bool {
+    let mut rest = superset.iter();
+    subset.iter().all(|member| rest.any(|candidate| candidate == member))
 }
 
 #[cfg(test)]
@@ -44,14 +44,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sets_of_operations_are_told_apart() {
-        let mut sets = std::collections::BTreeSet::new();
+    fn distinct_pairs_have_distinct_zobrist_hashes() {
+        let mut hashes = std::collections::BTreeSet::new();
         for one in 0..200 {
             for other in 0..one {
-                assert!(sets.insert(member(one) ^ member(other)));
+                assert!(hashes.insert(zobrist_key(one) ^ zobrist_key(other)));
             }
         }
+    }
+
+    #[test]
+    fn sorted_lists_support_subset_tests_and_insertion() {
         assert!(is_subset(&[2, 5], &[1, 2, 5]) && !is_subset(&[2, 4], &[1, 2, 5]) && is_subset(&[], &[]));
-        assert_eq!(with(&[1, 5], 3), [1, 3, 5]);
+        assert_eq!(with_member(&[1, 5], 3), [1, 3, 5]);
     }
 }
