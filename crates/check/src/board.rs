@@ -10,14 +10,14 @@
 //! # extern crate netsplit_check as check;
 //!
 //! const AGREEMENT: Property =
-//!     Property::always("agreement", "Atomic Commitment", "Nobody commits what another aborts");
+//!     Property::always("agreement", "Atomic Commitment", "No node commits while another aborts");
 //! const DECIDED: Property =
-//!     Property::eventually("decided", "Termination", "Everybody decides");
+//!     Property::eventually("decided", "Termination", "Every node decides");
 //!
 //! let mut board = Board::new(&[AGREEMENT, DECIDED], Names::servers(3));
 //! let at = At { step: 7, time_us: 7_000 };
-//! board.observe(at); // At each step, before anything else: deadlines pass.
-//! board.wait(&DECIDED, at, 1_000_000, "everybody works", "n2 has not decided");
+//! board.observe(at); // Call this first at every step, so that deadlines can expire.
+//! board.wait(&DECIDED, at, 1_000_000, "all nodes have been healthy", "n2 has not decided");
 //! board.violate(&AGREEMENT, at, |names| format!("{} commits, {} has aborted", names.of(NodeId(0)), names.of(NodeId(2))));
 //! let verdicts = board.verdicts(8_000, |property| match *property {
 //!     AGREEMENT => "1 transaction checked".to_owned(),
@@ -37,8 +37,8 @@
 //!   [`Board::excuse`] suspends the check while its premise is false. An oracle that tracks its own deadline, because
 //!   its goal changes, calls [`Board::lack`] and then [`Board::miss`].
 //!
-//! [`Board::violate_with`], [`Board::miss_with`] and [`Board::wait_for`] also record the nodes and steps that a violation
-//! is about, as [`Citations`]. Tools that explain a violation read those, never its sentence.
+//! [`Board::violate_with`], [`Board::miss_with`] and [`Board::wait_for`] also record the nodes and steps that a
+//! violation concerns, as [`Citations`]. Tools that explain a violation read those, never its sentence.
 
 use std::rc::Rc;
 
@@ -48,48 +48,60 @@ use crate::names::Names;
 use crate::property::{At, Evidence, Kind, Property, Status, Verdict};
 use crate::reason::{Citations, NodeBits, Reason};
 
-/// How a property that has to come true in time stands, apart from its evidence.
+/// The state of a liveness check. A safety property is `Suspended` after it is conceded, and `Met` otherwise.
 #[derive(Clone, Debug)]
-enum Wait {
+enum Progress {
     Met,
-    Waiting { since_us: u64, bound_us: u64, premise: &'static str, missing: &'static str, step: u64, nodes: NodeBits },
-    Lacking,
-    Excused(&'static str),
+    /// A deadline is running. It started at `step`, at the time `since_us`.
+    Waiting {
+        since_us: u64,
+        bound_us: u64,
+        premise: &'static str,
+        missing: &'static str,
+        step: u64,
+        nodes: NodeBits,
+    },
+    /// The property is not met yet, and the oracle tracks the deadline itself.
+    Pending,
+    /// The premise does not hold, for the given reason.
+    Suspended(&'static str),
 }
 
+/// The board's record of one property.
 #[derive(Clone, Debug)]
 struct Entry {
     property: Property,
-    evidence: Option<Rc<Kept>>,
-    wait: Wait,
+    evidence: Option<Rc<CitedEvidence>>,
+    progress: Progress,
 }
 
-/// The first evidence for a property.
+/// The first evidence for a property, with its citations.
 #[derive(Debug)]
-struct Kept {
+struct CitedEvidence {
     evidence: Evidence,
     citations: Citations,
 }
 
-impl Kept {
+impl CitedEvidence {
     fn new(at: At, reason: Reason) -> Self {
         Self { evidence: at.evidence(reason.text), citations: reason.citations }
     }
 }
 
 impl Entry {
-    /// The evidence of a missed deadline, if it has passed at `at`.
-    fn overdue(&self, at: At) -> Option<Kept> {
-        match self.wait {
-            Wait::Waiting { since_us, bound_us, premise, missing, step, nodes }
-                if at.time_us > since_us.saturating_add(bound_us) =>
-            {
-                let (since_ms, bound_ms) = (since_us / 1_000, bound_us / 1_000);
-                let text = format!("{premise} since {since_ms} ms, and {bound_ms} ms later {missing}");
-                Some(Kept::new(at, Reason::new(text).involves(nodes.iter()).cites([step])))
-            }
-            _ => None,
+    /// Returns the evidence of a missed deadline, if the deadline has passed at `at`.
+    fn overdue(&self, at: At) -> Option<CitedEvidence> {
+        let Progress::Waiting { since_us, bound_us, premise, missing, step, nodes } = self.progress else {
+            return None;
+        };
+        if at.time_us <= since_us.saturating_add(bound_us) {
+            return None;
         }
+
+        let since_ms = since_us / 1_000;
+        let bound_ms = bound_us / 1_000;
+        let text = format!("{premise} since {since_ms} ms, and {bound_ms} ms later {missing}");
+        Some(CitedEvidence::new(at, Reason::new(text).involves(nodes.iter()).cites([step])))
     }
 }
 
@@ -114,8 +126,8 @@ pub struct Board {
     entries: Vec<Entry>,
     names: Names,
     violated: bool,
-    /// The first moment at which a bound may have passed.
-    alarm_us: u64,
+    /// The earliest time at which a deadline may expire.
+    next_deadline_us: u64,
     last_step: u64,
 }
 
@@ -123,9 +135,9 @@ impl Board {
     /// Creates a board that reports `properties` in the given order and refers to nodes by `names`.
     #[must_use]
     pub fn new(properties: &[Property], names: Names) -> Self {
-        let entry = |&property: &Property| Entry { property, evidence: None, wait: Wait::Met };
+        let entry = |&property: &Property| Entry { property, evidence: None, progress: Progress::Met };
         let entries = properties.iter().map(entry).collect();
-        Self { entries, names, violated: false, alarm_us: u64::MAX, last_step: 0 }
+        Self { entries, names, violated: false, next_deadline_us: u64::MAX, last_step: 0 }
     }
 
     /// Returns the nodes' display names.
@@ -152,7 +164,7 @@ impl Board {
     pub fn citations(&self, property: &Property, now_us: u64) -> Option<Citations> {
         let entry = self.entries.iter().find(|entry| entry.property.id == property.id)?;
         match &entry.evidence {
-            Some(kept) => Some(kept.citations.clone()),
+            Some(cited) => Some(cited.citations.clone()),
             None => Some(entry.overdue(self.moment(now_us))?.citations),
         }
     }
@@ -163,7 +175,7 @@ impl Board {
     #[inline]
     pub fn observe(&mut self, at: At) {
         self.last_step = at.step;
-        if at.time_us > self.alarm_us {
+        if at.time_us > self.next_deadline_us {
             self.expire(at);
         }
     }
@@ -176,11 +188,15 @@ impl Board {
     /// Like [`Board::violate`], with a [`Reason`] that cites nodes and steps.
     pub fn violate_with(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> Reason) {
         debug_assert_eq!(property.kind, Kind::Always, "{}", property.id);
-        let entry = entry(&mut self.entries, property);
-        if matches!(entry.wait, Wait::Excused(_)) {
-            (entry.wait, entry.evidence) = (Wait::Met, None);
+
+        // A violation replaces the evidence of a concession.
+        let entry = entry_mut(&mut self.entries, property);
+        if matches!(entry.progress, Progress::Suspended(_)) {
+            entry.progress = Progress::Met;
+            entry.evidence = None;
         }
-        self.keep(property, at, reason);
+
+        self.record_evidence(property, at, reason);
         self.violated = true;
     }
 
@@ -201,19 +217,20 @@ impl Board {
         reason: impl FnOnce(&Names) -> Reason,
     ) {
         debug_assert_eq!(property.kind, Kind::Always, "{}", property.id);
-        if entry(&mut self.entries, property).evidence.is_none() {
-            self.keep(property, at, |names| {
+
+        if entry_mut(&mut self.entries, property).evidence.is_none() {
+            self.record_evidence(property, at, |names| {
                 let Reason { text, citations } = reason(names);
                 Reason { text: format!("{text}; {why}, so nothing is promised"), citations }
             });
-            entry(&mut self.entries, property).wait = Wait::Excused(why);
+            entry_mut(&mut self.entries, property).progress = Progress::Suspended(why);
         }
     }
 
-    /// Marks a *sometimes* property as seen. Only the first occurrence is kept, and `reason` is called only then.
+    /// Marks a coverage property as seen. Only the first occurrence is kept, and `reason` is called only then.
     pub fn see(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> String) {
         debug_assert_eq!(property.kind, Kind::Sometimes, "{}", property.id);
-        self.keep(property, at, |names| Reason::new(reason(names)));
+        self.record_evidence(property, at, |names| Reason::new(reason(names)));
     }
 
     /// Starts a deadline of `bound_us` for a liveness property, unless one is already running.
@@ -224,8 +241,8 @@ impl Board {
         self.wait_for(property, at, bound_us, premise, missing, []);
     }
 
-    /// Like [`Board::wait`]. A missed deadline involves `nodes` and cites the step of `at`, where the wait began. `nodes`
-    /// is only iterated when a wait begins, and nothing is allocated.
+    /// Like [`Board::wait`]. A missed deadline involves `nodes` and cites the step of `at`, where the wait began.
+    /// `nodes` is only iterated when a wait begins, and nothing is allocated.
     pub fn wait_for(
         &mut self,
         property: &Property,
@@ -235,11 +252,12 @@ impl Board {
         missing: &'static str,
         nodes: impl IntoIterator<Item = NodeId>,
     ) {
-        let entry = self.eventually(property);
-        if !matches!(entry.wait, Wait::Waiting { .. }) && entry.evidence.is_none() {
+        let entry = self.liveness_entry(property);
+        if !matches!(entry.progress, Progress::Waiting { .. }) && entry.evidence.is_none() {
             let nodes = NodeBits::of(nodes);
-            entry.wait = Wait::Waiting { since_us: at.time_us, bound_us, premise, missing, step: at.step, nodes };
-            self.alarm_us = self.alarm_us.min(at.time_us.saturating_add(bound_us));
+            entry.progress =
+                Progress::Waiting { since_us: at.time_us, bound_us, premise, missing, step: at.step, nodes };
+            self.next_deadline_us = self.next_deadline_us.min(at.time_us.saturating_add(bound_us));
         }
     }
 
@@ -248,7 +266,7 @@ impl Board {
     /// The oracle tracks the deadline itself, and reports progress in the verdict's basis.
     #[doc(alias = "pending")]
     pub fn lack(&mut self, property: &Property) {
-        self.eventually(property).wait = Wait::Lacking;
+        self.liveness_entry(property).progress = Progress::Pending;
     }
 
     /// Records that a liveness property missed a deadline tracked by the oracle. Only the first miss is kept, and
@@ -260,19 +278,19 @@ impl Board {
     /// Like [`Board::miss`], with a [`Reason`] that cites nodes and steps.
     pub fn miss_with(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> Reason) {
         debug_assert_eq!(property.kind, Kind::Eventually, "{}", property.id);
-        self.keep(property, at, reason);
+        self.record_evidence(property, at, reason);
         self.violated = true;
     }
 
     /// Marks a liveness property as currently met and clears its deadline.
     pub fn meet(&mut self, property: &Property) {
-        self.eventually(property).wait = Wait::Met;
+        self.liveness_entry(property).progress = Progress::Met;
     }
 
     /// Suspends a liveness check because its premise does not hold, as explained by `why`.
     #[doc(alias = "suspend")]
     pub fn excuse(&mut self, property: &Property, why: &'static str) {
-        self.eventually(property).wait = Wait::Excused(why);
+        self.liveness_entry(property).progress = Progress::Suspended(why);
     }
 
     /// Returns the reason that a property is excused or conceded, if any.
@@ -280,8 +298,8 @@ impl Board {
     pub fn suspension(&self, property: &Property) -> Option<&'static str> {
         let entry = self.entries.iter().find(|entry| entry.property.id == property.id)?;
         let missed = entry.property.kind == Kind::Eventually && entry.evidence.is_some();
-        match entry.wait {
-            Wait::Excused(why) if !missed => Some(why),
+        match entry.progress {
+            Progress::Suspended(why) if !missed => Some(why),
             _ => None,
         }
     }
@@ -302,26 +320,28 @@ impl Board {
         let verdict = |entry: &Entry| {
             let property = entry.property;
             let evidence = match &entry.evidence {
-                Some(kept) => Some(kept.evidence.clone()),
-                None => entry.overdue(now).map(|kept| kept.evidence),
+                Some(cited) => Some(cited.evidence.clone()),
+                None => entry.overdue(now).map(|cited| cited.evidence),
             };
-            let (status, basis) = match (property.kind, &evidence, &entry.wait) {
+
+            let (status, basis) = match (property.kind, &evidence, &entry.progress) {
                 (Kind::Always, None, _) => (Status::Holds, basis(&property)),
-                (Kind::Always, Some(_), Wait::Excused(_)) => (Status::Pending, basis(&property)),
+                (Kind::Always, Some(_), Progress::Suspended(_)) => (Status::Pending, basis(&property)),
                 (Kind::Always, Some(_), _) => (Status::Violated, basis(&property)),
                 (Kind::Sometimes, None, _) => (Status::Unseen, basis(&property)),
                 (Kind::Sometimes, Some(_), _) => (Status::Met, basis(&property)),
                 (Kind::Eventually, Some(_), _) => (Status::Violated, String::new()),
-                (Kind::Eventually, None, Wait::Met) => (Status::Met, basis(&property)),
-                (Kind::Eventually, None, Wait::Lacking) => (Status::Pending, basis(&property)),
-                (Kind::Eventually, None, Wait::Excused(why)) => (Status::Pending, (*why).to_owned()),
-                (Kind::Eventually, None, Wait::Waiting { since_us, bound_us, .. }) => {
+                (Kind::Eventually, None, Progress::Met) => (Status::Met, basis(&property)),
+                (Kind::Eventually, None, Progress::Pending) => (Status::Pending, basis(&property)),
+                (Kind::Eventually, None, Progress::Suspended(why)) => (Status::Pending, (*why).to_owned()),
+                (Kind::Eventually, None, Progress::Waiting { since_us, bound_us, .. }) => {
                     let waited_ms = now_us.saturating_sub(*since_us) / 1_000;
                     (Status::Pending, format!("waiting for {waited_ms} of {} ms", bound_us / 1_000))
                 }
             };
             Verdict { property, status, evidence, basis }
         };
+
         self.entries.iter().map(verdict).collect()
     }
 
@@ -337,38 +357,39 @@ impl Board {
         verdict.unwrap_or_else(|| panic!("{} was not declared", property.id)).status
     }
 
-    fn keep(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> Reason) {
-        let entry = entry(&mut self.entries, property);
+    /// Stores the evidence for a property, unless it already has some.
+    fn record_evidence(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> Reason) {
+        let entry = entry_mut(&mut self.entries, property);
         if entry.evidence.is_none() {
-            entry.evidence = Some(Rc::new(Kept::new(at, reason(&self.names))));
+            entry.evidence = Some(Rc::new(CitedEvidence::new(at, reason(&self.names))));
         }
     }
 
-    fn eventually(&mut self, property: &Property) -> &mut Entry {
+    fn liveness_entry(&mut self, property: &Property) -> &mut Entry {
         debug_assert_eq!(property.kind, Kind::Eventually, "{}", property.id);
-        entry(&mut self.entries, property)
+        entry_mut(&mut self.entries, property)
     }
 
-    /// Turns waits that are over into violations, and finds out when the next one may be.
+    /// Records the expired deadlines as violations, and finds the next deadline.
     #[cold]
     fn expire(&mut self, at: At) {
-        self.alarm_us = u64::MAX;
+        self.next_deadline_us = u64::MAX;
         for entry in &mut self.entries {
             if let Some(evidence) = entry.overdue(at) {
                 entry.evidence.get_or_insert_with(|| Rc::new(evidence));
-                entry.wait = Wait::Met;
+                entry.progress = Progress::Met;
                 self.violated = true;
             }
-            if let Wait::Waiting { since_us, bound_us, .. } = entry.wait {
-                self.alarm_us = self.alarm_us.min(since_us.saturating_add(bound_us));
+            if let Progress::Waiting { since_us, bound_us, .. } = entry.progress {
+                self.next_deadline_us = self.next_deadline_us.min(since_us.saturating_add(bound_us));
             }
         }
     }
 }
 
-fn entry<'a>(entries: &'a mut [Entry], property: &Property) -> &'a mut Entry {
-    let found = entries.iter_mut().find(|entry| entry.property.id == property.id);
-    found.unwrap_or_else(|| panic!("{} was not declared", property.id))
+fn entry_mut<'a>(entries: &'a mut [Entry], property: &Property) -> &'a mut Entry {
+    let entry = entries.iter_mut().find(|entry| entry.property.id == property.id);
+    entry.unwrap_or_else(|| panic!("{} was not declared", property.id))
 }
 
 #[cfg(test)]
@@ -377,12 +398,12 @@ mod tests {
 
     use super::*;
 
-    const SAFE: Property = Property::always("safe", "Safe", "It is safe");
-    const LIVE: Property = Property::eventually("live", "Live", "It gets there");
-    const RICH: Property = Property::sometimes("rich", "Rich", "It is seen");
+    const SAFE: Property = Property::always("safe", "Safe", "Nothing bad happens");
+    const LIVE: Property = Property::eventually("live", "Live", "Something good happens");
+    const COVERED: Property = Property::sometimes("covered", "Covered", "A rare case occurs");
 
     fn board() -> Board {
-        Board::new(&[SAFE, LIVE, RICH], Names::servers(2))
+        Board::new(&[SAFE, LIVE, COVERED], Names::servers(2))
     }
 
     fn statuses(board: &Board, now_us: u64) -> Vec<Status> {
@@ -390,74 +411,82 @@ mod tests {
     }
 
     #[test]
-    fn the_first_evidence_counts() {
+    fn only_the_first_evidence_is_kept() {
         let mut board = board();
         assert_eq!(statuses(&board, 0), [Status::Holds, Status::Met, Status::Unseen]);
+
         for time_us in [3_000, 5_000] {
             board.violate(&SAFE, at(time_us), |names| format!("{} at {time_us}", names.of(NodeId(1))));
-            board.see(&RICH, at(time_us), |_| format!("seen at {time_us}"));
+            board.see(&COVERED, at(time_us), |_| format!("seen at {time_us}"));
         }
+
         assert_eq!(statuses(&board, 9_000), [Status::Violated, Status::Met, Status::Met]);
         assert_eq!(board.evidence(&SAFE), Some(&Evidence { step: 3, time_us: 3_000, reason: "n2 at 3000".into() }));
-        assert_eq!(board.evidence(&RICH).unwrap().reason, "seen at 3000");
+        assert_eq!(board.evidence(&COVERED).unwrap().reason, "seen at 3000");
         assert!(board.violated());
     }
 
     #[test]
-    fn what_is_seen_is_no_violation() {
+    fn seeing_a_coverage_property_is_not_a_violation() {
         let mut board = board();
-        board.see(&RICH, at(1), |_| String::new());
+        board.see(&COVERED, at(1), |_| String::new());
         assert!(!board.violated());
     }
 
     #[test]
-    fn a_wait_is_violated_by_the_first_look_after_its_bound() {
+    fn a_deadline_expires_at_the_first_query_or_step_after_its_bound() {
         let mut waiting = board();
-        waiting.wait(&LIVE, at(1_000), 10_000, "all has been well", "nothing has come");
-        waiting.wait(&LIVE, at(9_000), 10_000, "all has been well", "nothing has come");
+        waiting.wait(&LIVE, at(1_000), 10_000, "the cluster has been healthy", "no response has arrived");
+        waiting.wait(&LIVE, at(9_000), 10_000, "the cluster has been healthy", "no response has arrived");
         waiting.observe(at(11_000));
         assert_eq!(statuses(&waiting, 11_000)[1], Status::Pending);
         assert_eq!(waiting.verdicts(6_500, |_| "unused".into())[1].basis, "waiting for 5 of 10 ms");
-        // Whether somebody looks or a step passes, the reason is the same.
-        let looked = waiting.verdicts(12_000, |_| String::new()).remove(1);
+
+        // A query between steps and an observed step give the same reason.
+        let queried = waiting.verdicts(12_000, |_| String::new()).remove(1);
         waiting.observe(at(12_000));
         assert!(waiting.violated());
-        let stepped = waiting.verdicts(20_000, |_| String::new()).remove(1);
-        assert_eq!((looked.status, stepped.status), (Status::Violated, Status::Violated));
-        let reason = "all has been well since 1 ms, and 10 ms later nothing has come";
-        assert_eq!(looked.evidence, Some(Evidence { step: 11, time_us: 12_000, reason: reason.into() }));
-        assert_eq!(stepped.evidence, Some(Evidence { step: 12, time_us: 12_000, reason: reason.into() }));
-        // It stays so, whatever comes later.
+        let observed = waiting.verdicts(20_000, |_| String::new()).remove(1);
+        assert_eq!((queried.status, observed.status), (Status::Violated, Status::Violated));
+        let reason = "the cluster has been healthy since 1 ms, and 10 ms later no response has arrived";
+        assert_eq!(queried.evidence, Some(Evidence { step: 11, time_us: 12_000, reason: reason.into() }));
+        assert_eq!(observed.evidence, Some(Evidence { step: 12, time_us: 12_000, reason: reason.into() }));
+
+        // Meeting the property later does not undo the violation.
         waiting.meet(&LIVE);
         assert_eq!(statuses(&waiting, 30_000)[1], Status::Violated);
     }
 
     #[test]
-    fn a_wait_that_ends_or_is_excused_begins_anew() {
-        for end in [Board::meet as fn(&mut Board, &Property), |board, property| board.excuse(property, "all is cut")] {
+    fn a_deadline_restarts_after_the_property_is_met_or_excused() {
+        for end in [Board::meet as fn(&mut Board, &Property), |board, property| board.excuse(property, "a link is cut")]
+        {
             let mut board = board();
             board.wait(&LIVE, at(0), 10_000, "", "");
             end(&mut board, &LIVE);
             board.observe(at(50_000));
+
             board.wait(&LIVE, at(50_000), 10_000, "", "");
             board.observe(at(60_000));
             assert_eq!(statuses(&board, 60_000)[1], Status::Pending);
             assert_eq!(statuses(&board, 60_001)[1], Status::Violated);
         }
+
         let mut board = board();
-        board.excuse(&LIVE, "all is cut");
+        board.excuse(&LIVE, "a link is cut");
         let verdict = board.verdicts(1 << 60, |_| String::new()).remove(1);
-        assert_eq!((verdict.status, verdict.basis.as_str()), (Status::Pending, "all is cut"));
+        assert_eq!((verdict.status, verdict.basis.as_str()), (Status::Pending, "a link is cut"));
     }
 
     #[test]
-    fn an_oracle_may_mind_the_time_itself() {
+    fn an_oracle_can_track_its_own_deadline() {
         let mut board = board();
         board.lack(&LIVE);
-        let verdict = board.verdicts(1 << 60, |_| "1 of 2 is there".into()).remove(1);
-        assert_eq!((verdict.status, verdict.basis.as_str()), (Status::Pending, "1 of 2 is there"));
+        let verdict = board.verdicts(1 << 60, |_| "1 of 2 delivered".into()).remove(1);
+        assert_eq!((verdict.status, verdict.basis.as_str()), (Status::Pending, "1 of 2 delivered"));
         board.observe(at(5_000));
         assert!(!board.violated());
+
         for late in [5_000, 6_000] {
             board.miss(&LIVE, at(late), |names| format!("{} is late at {late}", names.of(NodeId(1))));
         }
@@ -469,45 +498,51 @@ mod tests {
     }
 
     #[test]
-    fn what_was_not_promised_is_no_violation_until_it_was() {
+    fn a_concession_is_not_a_violation_and_a_violation_overrides_it() {
         let mut board = board();
         board.concede(&SAFE, at(3_000), "links were cut", |names| format!("{} is not safe", names.of(NodeId(0))));
         assert_eq!((statuses(&board, 4_000)[0], board.violated()), (Status::Pending, false));
         let conceded = "n1 is not safe; links were cut, so nothing is promised";
         assert_eq!(board.evidence(&SAFE), Some(&Evidence { step: 3, time_us: 3_000, reason: conceded.into() }));
+
         board.violate(&SAFE, at(5_000), |_| "with all links up".into());
         board.violate(&SAFE, at(6_000), |_| "again".into());
         assert_eq!((statuses(&board, 7_000)[0], board.violated()), (Status::Violated, true));
         assert_eq!(board.evidence(&SAFE).unwrap().reason, "with all links up");
+
         board.concede(&SAFE, at(8_000), "links were cut", |_| "once more".into());
-        assert_eq!(statuses(&board, 9_000)[0], Status::Violated, "and stays one");
+        assert_eq!(statuses(&board, 9_000)[0], Status::Violated, "a concession does not undo a violation");
     }
 
     #[test]
     fn only_an_excused_or_conceded_property_is_suspended() {
         let mut board = board();
         board.wait(&LIVE, at(0), 10_000, "", "");
-        assert_eq!([SAFE, LIVE, RICH].map(|property| board.suspension(&property)), [None; 3]);
+        assert_eq!([SAFE, LIVE, COVERED].map(|property| board.suspension(&property)), [None; 3]);
+
         board.excuse(&LIVE, "a link is cut");
         board.concede(&SAFE, at(1_000), "a clock drifts", |_| String::new());
         assert_eq!(
             [SAFE, LIVE].map(|property| board.suspension(&property)),
             ["a clock drifts", "a link is cut"].map(Some)
         );
+
         board.violate(&SAFE, at(2_000), |_| String::new());
         board.miss(&LIVE, at(2_000), |_| String::new());
         assert_eq!([SAFE, LIVE].map(|property| board.suspension(&property)), [None; 2]);
     }
 
     #[test]
-    fn citations_belong_to_the_evidence_that_counts() {
+    fn citations_come_from_the_first_violation() {
         let [n1, n2] = [0, 1].map(NodeId);
         let mut board = board();
         assert_eq!(board.citations(&SAFE, 0), None);
+
         board.concede_with(&SAFE, at(3_000), "links were cut", |_| Reason::new("conceded").blames([n1]));
         let first = Reason::new("first").blames([n2]).involves([n1]).cites([2]);
         board.violate_with(&SAFE, at(5_000), |_| first.clone());
         board.violate_with(&SAFE, at(6_000), |_| unreachable!("only the first reason is built"));
+
         assert_eq!(board.citations(&SAFE, 9_000).as_ref(), Some(first.citations()));
         assert_eq!(board.evidence(&SAFE).unwrap().reason, "first");
     }
@@ -518,6 +553,7 @@ mod tests {
         board.wait_for(&LIVE, at(2_000), 10_000, "", "", [NodeId(1)]);
         board.wait_for(&LIVE, at(3_000), 10_000, "", "", [NodeId(0)]);
         assert_eq!(board.citations(&LIVE, 12_000), None);
+
         let expected = Some(Citations { at_fault: vec![], involved: vec![NodeId(1)], steps: vec![2] });
         assert_eq!(board.citations(&LIVE, 12_001), expected, "between steps");
         board.observe(at(13_000));
@@ -525,7 +561,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clone_is_a_board_of_its_own() {
+    fn a_clone_is_independent_of_the_original() {
         let mut board = board();
         let before = board.clone();
         board.violate(&SAFE, at(1), |_| String::new());

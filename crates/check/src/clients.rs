@@ -11,7 +11,8 @@
 //! use sim::NodeId;
 //! # extern crate netsplit_check as check;
 //!
-//! let (at, client) = (At { step: 1, time_us: 10 }, NodeId(3));
+//! let at = At { step: 1, time_us: 10 };
+//! let client = NodeId(3);
 //! let mut board = Board::new(&[LINEARIZABILITY], Names::servers_and_clients(3, 1));
 //! let mut clients = ClientHistory::<Map, u64>::default();
 //! clients.invoke(at, client, 1, MapOp::Get { key: "x".into() });
@@ -59,18 +60,19 @@ pub const LIMITS: Limits =
 /// ```
 #[derive(Clone, Debug)]
 pub struct ClientHistory<M: Model, T> {
-    check: Incremental<M>,
-    /// Operations that are open, and what the history calls them.
-    open: Map<T, OpId>,
-    newest: Option<OpId>,
-    asked: u64,
-    answered: u64,
+    checker: Incremental<M>,
+    /// Maps the protocol's id of each pending operation to its id in the history.
+    pending: Map<T, OpId>,
+    /// The id of the latest invocation.
+    latest: Option<OpId>,
+    invoked: u64,
+    completed: u64,
 }
 
 impl<M: Model, T> Default for ClientHistory<M, T> {
     fn default() -> Self {
-        let check = Incremental::new(LIMITS);
-        Self { check, open: Map::new(), newest: None, asked: 0, answered: 0 }
+        let checker = Incremental::new(LIMITS);
+        Self { checker, pending: Map::new(), latest: None, invoked: 0, completed: 0 }
     }
 }
 
@@ -78,67 +80,70 @@ impl<M: Model, T: Ord + Copy> ClientHistory<M, T> {
     /// Returns the numbers of completed and of invoked operations, in that order.
     #[must_use]
     pub const fn counts(&self) -> (u64, u64) {
-        (self.answered, self.asked)
+        (self.completed, self.invoked)
     }
 
     /// Returns the recorded history.
     #[must_use]
     pub const fn history(&self) -> &History<M::Op, M::Ret> {
-        self.check.history()
+        self.checker.history()
     }
 
     /// Returns the witness of the first linearizability violation, if any.
     #[must_use]
     pub fn witness(&self) -> Option<&Witness> {
-        self.check.violation().map(|(_, witness)| witness)
+        self.checker.violation().map(|(_, witness)| witness)
     }
 
     /// Returns `false` if the result is unknown because a key exceeded [`LIMITS`].
     #[must_use]
     pub fn is_complete(&self) -> bool {
-        !matches!(self.check.judgement(), Judgement::Unknown { .. })
+        !matches!(self.checker.judgement(), Judgement::Unknown { .. })
     }
 
     /// Describes how much was checked, for use as a verdict's basis.
     #[must_use]
     pub fn basis(&self) -> String {
-        let (answered, asked) = (self.answered, self.asked);
-        match self.check.judgement() {
-            Judgement::Unknown { .. } => format!("{answered} of {asked} answers; some keys were too much to check"),
-            _ => format!("{answered} of {asked} operations answered"),
+        let Self { completed, invoked, .. } = self;
+        match self.checker.judgement() {
+            Judgement::Unknown { .. } => format!("{completed} of {invoked} answers; some keys were too much to check"),
+            _ => format!("{completed} of {invoked} operations answered"),
         }
     }
 
-    /// Records an invocation. `node` is the client, or the server if it has no other client.
-    pub fn invoke(&mut self, at: At, node: NodeId, name: T, op: M::Op) {
-        if self.check.history().is_full() {
+    /// Records an invocation. `node` is the client, or the server itself if there is no separate client.
+    pub fn invoke(&mut self, at: At, node: NodeId, op_id: T, op: M::Op) {
+        if self.checker.history().is_full() {
             return;
         }
+
         let at_us = at.time_us;
-        let ordinal = match self.newest {
-            Some(newest) if newest.at_us == at_us => newest.ordinal + 1,
+        let ordinal = match self.latest {
+            Some(latest) if latest.at_us == at_us => latest.ordinal + 1,
             _ => 0,
         };
         let id = OpId { at_us, node, ordinal };
-        self.newest = Some(id);
-        self.open.insert(name, id);
-        self.asked += 1;
-        self.check.invoke(id, at, op);
+
+        self.latest = Some(id);
+        self.pending.insert(op_id, id);
+        self.invoked += 1;
+        self.checker.invoke(id, at, op);
     }
 
     /// Records a response, and returns a witness if this response reveals a violation. Duplicate responses are ignored.
-    pub fn answer(&mut self, at: At, name: T, ret: M::Ret) -> Option<&Witness> {
-        let id = self.open.remove(&name)?;
-        self.answered += 1;
-        let shows = self.check.answer(id, at, ret);
-        self.witness().filter(|_| shows)
+    pub fn answer(&mut self, at: At, op_id: T, ret: M::Ret) -> Option<&Witness> {
+        let id = self.pending.remove(&op_id)?;
+        self.completed += 1;
+        let violated = self.checker.answer(id, at, ret);
+        if violated { self.witness() } else { None }
     }
 
-    /// Like [`ClientHistory::answer`], but returns a [`Reason`]. It involves the clients of the wrong answer and of the
-    /// operation that it conflicts with, and cites the steps of both answers. The caller may add the server at fault.
-    pub fn check_answer(&mut self, at: At, name: T, ret: M::Ret) -> Option<Reason> {
-        let witness = self.answer(at, name, ret)?;
+    /// Like [`ClientHistory::answer`], but returns a [`Reason`]. It involves the clients of the invalid response and of
+    /// the conflicting operation, and cites the steps of both responses. The caller may add the server at fault.
+    pub fn check_answer(&mut self, at: At, op_id: T, ret: M::Ret) -> Option<Reason> {
+        let witness = self.answer(at, op_id, ret)?;
         let ids = [Some(witness.answer), witness.blamed];
+
         let mut reason = Reason::new(&witness.reason).involves(ids.iter().flatten().map(|id| id.node));
         for operation in self.history().iter().filter(|operation| ids.contains(&Some(operation.id))) {
             if let End::Answered { at, .. } = operation.end {
@@ -149,22 +154,23 @@ impl<M: Model, T: Ord + Copy> ClientHistory<M, T> {
     }
 
     /// Abandons an operation that will get no response. It may have taken effect, or may still do so.
-    pub fn give_up(&mut self, at: At, name: T) {
-        if let Some(id) = self.open.remove(&name) {
-            self.check.give_up(id, at);
+    pub fn give_up(&mut self, at: At, op_id: T) {
+        if let Some(id) = self.pending.remove(&op_id) {
+            self.checker.give_up(id, at);
         }
     }
 
     /// See [`Incremental::forget_keys_below`].
     pub fn forget_keys_below(&mut self, first: &M::Key) {
-        self.check.forget_keys_below(first);
+        self.checker.forget_keys_below(first);
     }
 
     /// Abandons the pending operations of a node that crashes or is removed in this step.
     pub fn observe<P: Protocol>(&mut self, record: &Record<P>) {
         if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = record.event {
-            let gone = self.open.extract_if(.., |_, id| id.node == node);
-            gone.for_each(|(_, id)| self.check.give_up(id, At::of(record)));
+            for (_, id) in self.pending.extract_if(.., |_, id| id.node == node) {
+                self.checker.give_up(id, At::of(record));
+            }
         }
     }
 }
@@ -179,13 +185,15 @@ mod tests {
     }
 
     #[test]
-    fn operations_of_one_moment_are_told_apart_and_a_second_answer_is_ignored() {
+    fn simultaneous_operations_get_distinct_ids_and_duplicate_responses_are_ignored() {
         let mut clients = ClientHistory::<Register, &str>::default();
         clients.invoke(at(1), NodeId(0), "one", RegisterOp::Write(1));
         clients.invoke(at(1), NodeId(0), "two", RegisterOp::Read);
+
         assert!(clients.answer(at(2), "two", RegisterRet::Value(Some(1))).is_none());
         assert!(clients.answer(at(3), "two", RegisterRet::Value(Some(9))).is_none());
         clients.give_up(at(4), "one");
+
         assert_eq!((clients.counts(), clients.history().len()), ((1, 2), 2));
         assert!(matches!(clients.history().get(0).unwrap().end, End::GivenUp { .. }));
     }
@@ -195,16 +203,18 @@ mod tests {
         let mut clients = ClientHistory::<Register, u32>::default();
         clients.invoke(at(1), NodeId(0), 1, RegisterOp::Write(1));
         assert_eq!(clients.check_answer(at(2), 1, RegisterRet::Written), None);
+
         clients.invoke(at(3), NodeId(1), 2, RegisterOp::Read);
         let citations = clients.check_answer(at(4), 2, RegisterRet::Value(None)).unwrap().citations;
         assert_eq!((citations.involved, citations.steps), (vec![NodeId(0), NodeId(1)], vec![2, 4]));
     }
 
     #[test]
-    fn an_answer_that_cannot_be_is_shown_once() {
+    fn only_the_first_invalid_response_returns_a_witness() {
         let mut clients = ClientHistory::<Register, u32>::default();
         clients.invoke(at(1), NodeId(0), 1, RegisterOp::Read);
         clients.invoke(at(1), NodeId(1), 2, RegisterOp::Read);
+
         assert!(clients.answer(at(2), 1, RegisterRet::Value(Some(5))).is_some());
         assert!(clients.answer(at(3), 2, RegisterRet::Value(Some(6))).is_none());
         assert!(clients.witness().is_some());

@@ -1,7 +1,7 @@
 //! Models beyond registers, after Jepsen's workloads of the same names: a set, a list and a bank.
 //!
-//! A read returns the whole object, so one read exposes what a register would hide behind a later write: a lost element, a
-//! duplicate, half a transfer.
+//! A read returns the whole object, so it exposes anomalies that a later write to a register would hide: a lost
+//! element, a duplicate or a partial transfer.
 
 use crate::linearizability::Model;
 
@@ -41,8 +41,8 @@ impl<const IS_SET: bool> Model for Collection<IS_SET> {
         let CollectionOp::Add(element) = *op else { return (next, Some(state.clone())) };
         if !IS_SET {
             next.push(element);
-        } else if let Err(place) = next.binary_search(&element) {
-            next.insert(place, element);
+        } else if let Err(index) = next.binary_search(&element) {
+            next.insert(index, element);
         }
         (next, None)
     }
@@ -67,11 +67,11 @@ impl<const IS_SET: bool> Model for Collection<IS_SET> {
 /// An operation on a [`Bank`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BankOp {
-    /// Moves money between two accounts, which count from 0.
+    /// Moves money between two accounts, which are numbered from 0.
     Transfer {
-        /// The account that pays.
+        /// The source account.
         from: usize,
-        /// The account that is paid.
+        /// The destination account.
         to: usize,
         /// The amount to transfer.
         amount: u64,
@@ -80,10 +80,10 @@ pub enum BankOp {
     Read,
 }
 
-/// The answer to a [`BankOp`].
+/// The response to a [`BankOp`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum BankRet {
-    /// The money has moved.
+    /// The transfer succeeded.
     Done,
     /// The funds are insufficient, or an account does not exist.
     Declined,
@@ -91,7 +91,7 @@ pub enum BankRet {
     Balances(Vec<u64>),
 }
 
-/// Accounts that open with the same balance and cannot be overdrawn.
+/// The model of a bank whose accounts open with the same balance and cannot be overdrawn.
 #[derive(Clone, Copy, Debug)]
 pub struct Bank<const ACCOUNTS: usize, const OPENING: u32>;
 
@@ -149,25 +149,29 @@ mod tests {
     use crate::operations::OpId;
     use crate::verdict::At;
 
-    /// Whether a history is linearizable. Rounds follow each other, and the operations of a round overlap.
-    fn accepts<M: Model<Key = ()>>(rounds: &[&[(M::Op, M::Ret)]]) -> bool {
-        let (mut checker, mut step) = (Incremental::<M>::default(), 0);
+    /// Returns whether a history is linearizable. Rounds are sequential, and the operations within a round are
+    /// concurrent.
+    fn is_linearizable<M: Model<Key = ()>>(rounds: &[&[(M::Op, M::Ret)]]) -> bool {
+        let mut checker = Incremental::<M>::default();
+        let mut step = 0;
         let mut now = || {
             step += 1;
             At { step, time_us: step }
         };
+
         for round in rounds {
-            let mut open = Vec::new();
+            let mut pending = Vec::new();
             for (client, (op, ret)) in (0..).zip(*round) {
                 let at = now();
                 let id = OpId { at_us: at.time_us, node: NodeId(client), ordinal: 0 };
                 checker.invoke(id, at, op.clone());
-                open.push((id, ret.clone()));
+                pending.push((id, ret.clone()));
             }
-            for (id, ret) in open {
+            for (id, ret) in pending {
                 checker.answer(id, now(), ret);
             }
         }
+
         matches!(checker.judgement(), Judgement::Linearizable { .. })
     }
 
@@ -181,23 +185,24 @@ mod tests {
 
     #[test]
     fn a_set_may_lack_an_element_only_while_it_is_being_added() {
-        assert!(accepts::<GrowSet>(&[&[add(2)], &[add(1), read(&[2])], &[add(2)], &[read(&[1, 2])]]));
-        assert!(!accepts::<GrowSet>(&[&[add(2)], &[add(1)], &[read(&[2])]]));
+        assert!(is_linearizable::<GrowSet>(&[&[add(2)], &[add(1), read(&[2])], &[add(2)], &[read(&[1, 2])]]));
+        assert!(!is_linearizable::<GrowSet>(&[&[add(2)], &[add(1)], &[read(&[2])]]));
     }
 
     #[test]
     fn a_list_has_each_append_once_and_in_one_order() {
-        assert!(accepts::<List>(&[&[add(1), add(2)], &[read(&[2, 1]), read(&[2, 1])]]));
-        assert!(!accepts::<List>(&[&[add(1), add(2)], &[read(&[2, 1]), read(&[1, 2])]]));
-        assert!(!accepts::<List>(&[&[add(1)], &[read(&[1, 1])]]));
+        assert!(is_linearizable::<List>(&[&[add(1), add(2)], &[read(&[2, 1]), read(&[2, 1])]]));
+        assert!(!is_linearizable::<List>(&[&[add(1), add(2)], &[read(&[2, 1]), read(&[1, 2])]]));
+        assert!(!is_linearizable::<List>(&[&[add(1)], &[read(&[1, 1])]]));
     }
 
     #[test]
-    fn a_bank_shows_no_half_transfer_and_spends_nothing_twice() {
-        let pay = |ret| (BankOp::Transfer { from: 0, to: 1, amount: 7 }, ret);
-        let sees = |balances: [u64; 2]| (BankOp::Read, BankRet::Balances(balances.to_vec()));
-        let beside_a_transfer = |other| accepts::<Bank<2, 10>>(&[&[pay(BankRet::Done), other]]);
-        assert_eq!([[10, 10], [3, 17], [3, 10]].map(sees).map(beside_a_transfer), [true, true, false]);
-        assert_eq!([BankRet::Declined, BankRet::Done].map(pay).map(beside_a_transfer), [true, false]);
+    fn a_bank_rejects_partial_transfers_and_double_spending() {
+        let transfer = |ret| (BankOp::Transfer { from: 0, to: 1, amount: 7 }, ret);
+        let read_balances = |balances: [u64; 2]| (BankOp::Read, BankRet::Balances(balances.to_vec()));
+        let concurrent_with_transfer = |other| is_linearizable::<Bank<2, 10>>(&[&[transfer(BankRet::Done), other]]);
+
+        assert_eq!([[10, 10], [3, 17], [3, 10]].map(read_balances).map(concurrent_with_transfer), [true, true, false]);
+        assert_eq!([BankRet::Declined, BankRet::Done].map(transfer).map(concurrent_with_transfer), [true, false]);
     }
 }

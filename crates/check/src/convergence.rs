@@ -1,7 +1,8 @@
 //! Checks strong eventual consistency: replicas accept updates without coordination and still converge.
 //!
-//! Every update reaches all replicas, and those that have received the same updates are equal, at every moment and without a
-//! round of agreement (Shapiro, Preguiça, Baquero, Zawirski, "Conflict-free Replicated Data Types", SSS 2011, definition 2.3).
+//! Every update reaches all replicas, and those that have received the same updates are equal, at every moment and
+//! without a round of agreement (Shapiro, Preguiça, Baquero, Zawirski, "Conflict-free Replicated Data Types", SSS 2011,
+//! definition 2.3).
 //!
 //! Replicas that all discard the same updates also converge, so check for lost updates separately.
 
@@ -39,30 +40,32 @@ pub trait Received: Clone {
 
 impl<R: Received, const N: usize> Received for [R; N] {
     fn at_most(&self, other: &Self) -> bool {
-        self.iter().zip(other).all(|(mine, others)| mine.at_most(others))
+        self.iter().zip(other).all(|(ours, theirs)| ours.at_most(theirs))
     }
 
     fn merge(&mut self, other: &Self) {
-        self.iter_mut().zip(other).for_each(|(mine, others)| mine.merge(others));
+        for (ours, theirs) in self.iter_mut().zip(other) {
+            ours.merge(theirs);
+        }
     }
 }
 
 /// Compares the values of two replicas that have received the same updates, and reports a violation of
 /// [`STRONG_CONVERGENCE`] if they differ.
-pub fn compare(board: &mut Board, at: At, (one, value): (NodeId, &str), (other, others): (NodeId, &str)) {
-    if value != others {
+pub fn compare(board: &mut Board, at: At, (node, value): (NodeId, &str), (other_node, other_value): (NodeId, &str)) {
+    if value != other_value {
         board.violate_with(&STRONG_CONVERGENCE, at, |names| {
-            let replicas = [one, other];
-            let (one, other) = (names.of(one), names.of(other));
+            let one = names.of(node);
+            let other = names.of(other_node);
             let text = format!(
-                "{one} and {other} have received the same updates, but {one} has “{value}” and {other} “{others}”"
+                "{one} and {other} have received the same updates, but {one} has “{value}” and {other} “{other_value}”"
             );
-            Reason::new(text).blames(replicas)
+            Reason::new(text).blames([node, other_node])
         });
     }
 }
 
-/// Checks that every update reaches every replica, while all machines and links work.
+/// Checks that every update reaches every replica, while all nodes and links are healthy.
 ///
 /// # Examples
 ///
@@ -94,17 +97,18 @@ pub fn compare(board: &mut Board, at: At, (one, value): (NodeId, &str), (other, 
 /// ```
 #[derive(Clone, Debug)]
 pub struct Deliveries<R> {
-    works: bool,
+    /// Whether the premise holds, so that a deadline may start.
+    healthy: bool,
     /// The replicas that are checked, after [`regroup`](Self::regroup).
     group: Group,
-    /// What everybody should receive, and since when, in µs.
-    due: Option<(R, u64)>,
+    /// The updates that every replica must receive, and the time at which the wait began, in µs.
+    awaited: Option<(R, u64)>,
     longest_us: u64,
 }
 
 impl<R> Default for Deliveries<R> {
     fn default() -> Self {
-        Self { works: false, group: Group::default(), due: None, longest_us: 0 }
+        Self { healthy: false, group: Group::default(), awaited: None, longest_us: 0 }
     }
 }
 
@@ -115,10 +119,13 @@ impl<R: Received> Deliveries<R> {
         self.longest_us
     }
 
-    /// Resets the check after nodes or links change. The check is suspended unless `works` says that all are healthy.
-    pub fn turn(&mut self, board: &mut Board, works: bool) {
-        (self.works, self.group, self.due) = (works, Group::default(), None);
-        if works {
+    /// Resets the check after nodes or links change. The check is suspended unless all are `healthy`.
+    pub fn turn(&mut self, board: &mut Board, healthy: bool) {
+        self.healthy = healthy;
+        self.group = Group::default();
+        self.awaited = None;
+
+        if healthy {
             board.meet(&EVENTUAL_DELIVERY);
         } else {
             board.excuse(&EVENTUAL_DELIVERY, "not everything works");
@@ -131,8 +138,10 @@ impl<R: Received> Deliveries<R> {
     /// the updates of the [`members`](Self::members). While they agree, the check is reported as suspended for the
     /// rest.
     pub fn regroup(&mut self, board: &mut Board, group: Group) {
-        (self.works, self.group, self.due) = (true, group, None);
-        self.settle(board);
+        self.healthy = true;
+        self.group = group;
+        self.awaited = None;
+        self.clear_deadline(board);
     }
 
     /// Returns the replicas of the last [`regroup`](Self::regroup).
@@ -141,7 +150,8 @@ impl<R: Received> Deliveries<R> {
         &self.group.members
     }
 
-    fn settle(&self, board: &mut Board) {
+    /// Marks the property as met, or as suspended if the group excludes some replicas.
+    fn clear_deadline(&self, board: &mut Board) {
         match self.group.fault {
             Some(why) => board.excuse(&EVENTUAL_DELIVERY, why),
             None => board.meet(&EVENTUAL_DELIVERY),
@@ -150,12 +160,12 @@ impl<R: Received> Deliveries<R> {
 
     /// Clears the deadline if every replica in `received` has the awaited updates.
     pub fn arrive(&mut self, board: &mut Board, at: At, received: &[R]) {
-        if let Some((_, since_us)) = self.due.take_if(|(due, _)| received.iter().all(|received| due.at_most(received)))
-        {
+        let delivered = self.awaited.take_if(|(awaited, _)| received.iter().all(|updates| awaited.at_most(updates)));
+        if let Some((_, since_us)) = delivered {
             if self.group.fault.is_none() {
                 self.longest_us = self.longest_us.max(at.time_us - since_us);
             }
-            self.settle(board);
+            self.clear_deadline(board);
         }
     }
 
@@ -163,14 +173,19 @@ impl<R: Received> Deliveries<R> {
     /// every replica within `bound_us`.
     pub fn look(&mut self, board: &mut Board, at: At, bound_us: u64, received: &[R]) {
         self.arrive(board, at, received);
+
         let [first, others @ ..] = received else { return };
-        if !self.works || self.due.is_some() || others.iter().all(|other| first.at_most(other) && other.at_most(first))
-        {
+        let equals_first = |other: &R| first.at_most(other) && other.at_most(first);
+        if !self.healthy || self.awaited.is_some() || others.iter().all(equals_first) {
             return;
         }
-        let mut due = first.clone();
-        others.iter().for_each(|other| due.merge(other));
-        self.due = Some((due, at.time_us));
+
+        let mut awaited = first.clone();
+        for other in others {
+            awaited.merge(other);
+        }
+        self.awaited = Some((awaited, at.time_us));
+
         let (premise, missing) = match self.group.fault {
             None => ("machines and links have worked", "an update has not reached all replicas"),
             Some(_) => ("some replicas have reached each other", "an update has not spread among them"),
@@ -188,7 +203,7 @@ mod tests {
     use crate::testing::at;
     use crate::verdict::Status;
 
-    /// How many updates there were, at a single place.
+    /// A count of the updates from a single source.
     impl Received for u64 {
         fn at_most(&self, other: &Self) -> bool {
             self <= other
@@ -206,48 +221,56 @@ mod tests {
     #[test]
     fn replicas_that_differ_after_the_same_updates_are_rejected() {
         let mut board = board();
-        let (one, other) = (NodeId(0), NodeId(1));
+        let [one, other] = [0, 1].map(NodeId);
         compare(&mut board, at(1_000), (one, "tea"), (other, "tea"));
         assert!(!board.violated());
+
         compare(&mut board, at(2_000), (one, "tea"), (other, ""));
-        let wanted = "n1 and n2 have received the same updates, but n1 has “tea” and n2 “”";
-        assert_eq!(board.evidence(&STRONG_CONVERGENCE).unwrap().reason, wanted);
+        let expected = "n1 and n2 have received the same updates, but n1 has “tea” and n2 “”";
+        assert_eq!(board.evidence(&STRONG_CONVERGENCE).unwrap().reason, expected);
         assert_eq!(board.citations(&STRONG_CONVERGENCE, 2_000).unwrap().at_fault, [one, other]);
     }
 
     #[test]
-    fn an_update_that_reaches_nobody_is_rejected_and_one_that_is_late_but_in_time_is_not() {
+    fn an_update_is_a_violation_only_if_it_misses_its_deadline() {
         let status = |board: &Board, now_us| board.verdicts(now_us, |_| String::new())[1].status;
-        for (second, wanted) in [(3, Status::Pending), (2, Status::Violated)] {
-            let (mut board, mut deliveries) = (board(), Deliveries::default());
+        for (second, expected) in [(3, Status::Pending), (2, Status::Violated)] {
+            let mut board = board();
+            let mut deliveries = Deliveries::default();
             deliveries.look(&mut board, at(1_000), 10_000, &[3, 1]);
-            assert_eq!(status(&board, 90_000), Status::Met, "nothing is promised yet");
+            assert_eq!(status(&board, 90_000), Status::Met, "no deadline runs before the cluster is healthy");
+
             deliveries.turn(&mut board, true);
             deliveries.look(&mut board, at(100_000), 10_000, &[3, 1]);
-            // What is new meanwhile has its own time.
+            // An update that appears during the wait gets a deadline of its own.
             deliveries.look(&mut board, at(109_000), 10_000, &[4, second]);
-            assert_eq!(status(&board, 112_000), wanted);
+            assert_eq!(status(&board, 112_000), expected);
         }
     }
 
     #[test]
     fn a_late_update_involves_the_group_and_cites_the_step_at_which_it_became_due() {
-        let (mut board, mut deliveries) = (board(), Deliveries::default());
+        let mut board = board();
+        let mut deliveries = Deliveries::default();
         let members = vec![NodeId(1), NodeId(4)];
         deliveries.regroup(&mut board, Group { members: members.clone(), fault: None });
         deliveries.look(&mut board, at(3_000), 10_000, &[3_u64, 1]);
+
         let citations = board.citations(&EVENTUAL_DELIVERY, 20_000).unwrap();
         assert_eq!((citations.involved, citations.steps), (members, vec![3]));
     }
 
     #[test]
-    fn nothing_is_due_while_something_is_broken() {
-        let (mut board, mut deliveries) = (board(), Deliveries::default());
+    fn no_deadline_runs_while_the_cluster_is_unhealthy() {
+        let mut board = board();
+        let mut deliveries = Deliveries::default();
         deliveries.turn(&mut board, true);
         deliveries.look(&mut board, at(1_000), 10_000, &[3_u64, 1]);
+
         deliveries.turn(&mut board, false);
         deliveries.look(&mut board, at(2_000), 10_000, &[3, 1]);
         board.observe(at(90_000));
+
         assert_eq!(board.verdicts(90_000, |_| String::new())[1].status, Status::Pending);
     }
 }

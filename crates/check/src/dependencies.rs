@@ -10,7 +10,7 @@
 //! # extern crate netsplit_check as check;
 //!
 //! let (x, y) = (1, 2);
-//! // Each reads what the other one writes: write skew.
+//! // Write skew: each transaction reads the object that the other writes.
 //! let tx = |tx, reads, writes| Transaction {
 //!     tx,
 //!     committed: true,
@@ -75,7 +75,7 @@ pub struct Write {
 pub struct Transaction {
     /// A unique, nonzero transaction id.
     pub tx: u64,
-    /// Whether it has committed; otherwise it was aborted.
+    /// Whether the transaction committed. Otherwise it aborted.
     pub committed: bool,
     /// The read set.
     pub reads: Vec<Read>,
@@ -84,6 +84,7 @@ pub struct Transaction {
 }
 
 impl Transaction {
+    /// Returns the transaction's final write to an object, if any.
     fn write(&self, object: u64) -> Option<&Write> {
         self.writes.iter().find(|write| write.object == object)
     }
@@ -107,9 +108,9 @@ pub struct Edge {
     pub from: u64,
     /// The later transaction.
     pub to: u64,
-    /// The kind of dependency between two transactions.
+    /// The kind of dependency.
     pub kind: Kind,
-    /// The object that they share.
+    /// The object that both transactions access.
     pub object: u64,
     /// Whether the dependency comes from a predicate read.
     pub predicate: bool,
@@ -120,7 +121,8 @@ impl Edge {
     #[doc(alias = "describe")]
     #[must_use]
     pub fn told(&self, name: &dyn Fn(u64) -> String) -> String {
-        let (from, to, object) = (self.from, self.to, name(self.object));
+        let Self { from, to, .. } = self;
+        let object = name(self.object);
         match self.kind {
             Kind::WriteWrite => format!("T{from} writes {object} before T{to} does"),
             Kind::WriteRead => format!("T{to} reads {object} as T{from} has written it"),
@@ -134,7 +136,7 @@ impl Edge {
 pub enum Anomaly {
     /// Dirty write: a cycle of write-write edges.
     G0,
-    /// Aborted read: a committed transaction has read what an aborted one wrote.
+    /// Aborted read: a committed transaction read a version that an aborted one wrote.
     G1a,
     /// Intermediate read: a committed transaction read a version that its writer later overwrote.
     G1b,
@@ -179,13 +181,13 @@ impl Witness {
     #[doc(alias = "describe")]
     #[must_use]
     pub fn told(&self, name: &dyn Fn(u64) -> String) -> String {
-        let mut told = self.edges.iter().map(|edge| edge.told(name)).collect::<Vec<_>>().join(", and ");
+        let mut text = self.edges.iter().map(|edge| edge.told(name)).collect::<Vec<_>>().join(", and ");
         match self.anomaly {
-            Anomaly::G1a => told.push_str(", and that is aborted"),
-            Anomaly::G1b => told.push_str(" for the time being"),
+            Anomaly::G1a => text.push_str(", and that is aborted"),
+            Anomaly::G1b => text.push_str(" for the time being"),
             _ => {}
         }
-        format!("{}: {told}", self.anomaly.name())
+        format!("{}: {text}", self.anomaly.name())
     }
 }
 
@@ -210,40 +212,48 @@ impl Witness {
 /// ```
 #[derive(Clone, Debug, Default)]
 pub struct Dependencies {
-    /// In the order in which they have ended.
-    ended: VecDeque<Rc<Transaction>>,
-    /// Of each object the last version whose writer is not kept any more, with its place.
-    before: Map<u64, (u64, u64)>,
+    /// The latest transactions, in the order in which they finished.
+    window: VecDeque<Rc<Transaction>>,
+    /// The latest version of each object whose writer has left the window.
+    evicted: Map<u64, EvictedVersion>,
     witness: Option<Witness>,
 }
 
-/// How many read-write edges a cycle may have, and whether only write-write edges count: from the worst anomaly on.
-const CYCLES: [(Anomaly, usize); 4] =
+/// A committed version whose writer has left the window.
+#[derive(Clone, Copy, Debug, Default)]
+struct EvictedVersion {
+    writer: u64,
+    /// The position in the object's version order.
+    place: u64,
+}
+
+/// A path in the breadth-first search for a cycle, stored as its last edge and a link to the rest.
+#[derive(Clone, Copy)]
+struct Path {
+    edge: Edge,
+    /// The index of the path without `edge`, or `None` if `edge` is the first.
+    parent: Option<usize>,
+    /// The number of read-write edges on the path.
+    anti_dependencies: usize,
+}
+
+/// The classes of cycles, most severe first, each with its maximum number of read-write edges.
+const CYCLE_CLASSES: [(Anomaly, usize); 4] =
     [(Anomaly::G0, 0), (Anomaly::G1c, 0), (Anomaly::GSingle, 1), (Anomaly::G2Item, usize::MAX)];
 
 impl Dependencies {
     /// Adds a finished transaction, and returns a witness if it reveals the first anomaly.
-    pub fn add(&mut self, ended: Transaction) -> Option<&Witness> {
-        let tx = ended.tx;
-        self.ended.push_back(Rc::new(ended));
-        if self.ended.len() > WINDOW {
-            self.forget();
+    pub fn add(&mut self, transaction: Transaction) -> Option<&Witness> {
+        let tx = transaction.tx;
+        self.window.push_back(Rc::new(transaction));
+        if self.window.len() > WINDOW {
+            self.evict_oldest();
         }
         if self.witness.is_some() {
             return None;
         }
-        // Whoever has read from this one before it ended learns only now what comes behind that.
-        let readers = self.committed().filter(|other| other.reads.iter().any(|read| read.version.tx == tx));
-        let about: Vec<u64> = [tx].into_iter().chain(readers.map(|reader| reader.tx)).collect();
-        self.witness = self.wrong_read(tx).or_else(|| {
-            // Nearly always there is no cycle at all, which is one search.
-            let found = about.iter().find(|&&start| self.cycle(start, Anomaly::G2Item, usize::MAX).is_some())?;
-            let cycle = |&(anomaly, most): &(Anomaly, usize)| Some((anomaly, self.cycle(*found, anomaly, most)?));
-            let (anomaly, edges) = CYCLES.iter().find_map(cycle)?;
-            let by_condition = edges.iter().any(|edge| edge.predicate && edge.kind == Kind::ReadWrite);
-            let anomaly = if anomaly == Anomaly::G2Item && by_condition { Anomaly::G2 } else { anomaly };
-            Some(Witness { anomaly, edges })
-        });
+
+        self.witness = self.find_dirty_read(tx).or_else(|| self.find_cycle_anomaly(tx));
         self.witness.as_ref()
     }
 
@@ -255,7 +265,7 @@ impl Dependencies {
 
     /// Iterates over the committed transactions in the window, oldest first.
     pub fn committed(&self) -> impl DoubleEndedIterator<Item = &Transaction> {
-        self.ended.iter().map(|tx| &**tx).filter(|tx| tx.committed)
+        self.window.iter().map(|tx| &**tx).filter(|tx| tx.committed)
     }
 
     /// Returns the outgoing edges of a committed transaction.
@@ -268,93 +278,127 @@ impl Dependencies {
                 edges.push(Edge { from, to, kind, object, predicate });
             }
         };
+
         for write in &tx.writes {
-            if let Some(next) = self.next(write.object, write.place) {
+            if let Some(next) = self.next_writer(write.object, write.place) {
                 add(next, Kind::WriteWrite, write.object, false);
             }
         }
+
         for other in self.committed() {
             for read in other.reads.iter().filter(|read| read.version.tx == from) {
                 add(other.tx, Kind::WriteRead, read.object, read.predicate);
             }
         }
+
         for read in &tx.reads {
-            if let Some(next) = self.place(read).and_then(|place| self.next(read.object, place)) {
+            if let Some(next) = self.place_of(read).and_then(|place| self.next_writer(read.object, place)) {
                 add(next, Kind::ReadWrite, read.object, read.predicate);
             }
         }
         edges
     }
 
-    /// Who has written the version of an object that follows this place.
-    fn next(&self, object: u64, place: u64) -> Option<u64> {
+    /// Returns the transaction that wrote the next version of an object after `place`.
+    fn next_writer(&self, object: u64, place: u64) -> Option<u64> {
         let writes = self.committed().filter_map(|tx| Some((tx.write(object)?.place, tx.tx)));
         writes.filter(|(next, _)| *next > place).min().map(|(_, tx)| tx)
     }
 
-    /// The place of a version that was read; none where that is not known, or not any more.
-    fn place(&self, read: &Read) -> Option<u64> {
+    /// Returns the position in the version order of the version that was read, or `None` if it is not yet or no longer
+    /// known.
+    fn place_of(&self, read: &Read) -> Option<u64> {
         let writer = read.version.tx;
-        let known = || self.ended.iter().find(|tx| tx.tx == writer && tx.committed)?.write(read.object);
-        let before = || self.before.get(&read.object).filter(|(tx, _)| *tx == writer).map(|(_, place)| *place);
-        if writer == 0 { Some(0) } else { known().map(|write| write.place).or_else(before) }
+        if writer == Version::INITIAL.tx {
+            return Some(0);
+        }
+        if let Some(write) = self.committed().find(|tx| tx.tx == writer).and_then(|tx| tx.write(read.object)) {
+            return Some(write.place);
+        }
+
+        let evicted = self.evicted.get(&read.object)?;
+        (evicted.writer == writer).then_some(evicted.place)
     }
 
-    /// Drops the oldest transaction.
-    fn forget(&mut self) {
-        let Some(gone) = self.ended.pop_front().filter(|gone| gone.committed) else { return };
-        for write in &gone.writes {
-            let before = self.before.entry(write.object).or_default();
-            if write.place > before.1 {
-                *before = (gone.tx, write.place);
+    /// Removes the oldest transaction from the window, and remembers the versions that it installed.
+    fn evict_oldest(&mut self) {
+        let Some(oldest) = self.window.pop_front().filter(|oldest| oldest.committed) else { return };
+        for write in &oldest.writes {
+            let evicted = self.evicted.entry(write.object).or_default();
+            if write.place > evicted.place {
+                *evicted = EvictedVersion { writer: oldest.tx, place: write.place };
             }
         }
     }
 
-    /// What a committed transaction should not have read, where this one is reader or writer.
-    fn wrong_read(&self, about: u64) -> Option<Witness> {
-        let judge = |reader: &Transaction, read: &Read| {
-            let writer = read.version.tx;
-            if writer == reader.tx || (about != writer && about != reader.tx) {
+    /// Finds an aborted read (G1a) or an intermediate read (G1b) in which `tx` is the reader or the writer.
+    fn find_dirty_read(&self, tx: u64) -> Option<Witness> {
+        let check_read = |reader: &Transaction, read: &Read| {
+            let writer_id = read.version.tx;
+            if writer_id == reader.tx || (tx != writer_id && tx != reader.tx) {
                 return None;
             }
-            let written = self.ended.iter().find(|tx| tx.tx == writer)?;
-            let anomaly = match written.write(read.object) {
-                _ if !written.committed => Anomaly::G1a,
+
+            let writer = self.window.iter().find(|other| other.tx == writer_id)?;
+            let anomaly = match writer.write(read.object) {
+                _ if !writer.committed => Anomaly::G1a,
                 Some(write) if read.version.write < write.count => Anomaly::G1b,
                 _ => return None,
             };
-            let (object, predicate) = (read.object, read.predicate);
-            let edge = Edge { from: writer, to: reader.tx, kind: Kind::WriteRead, object, predicate };
+
+            let Read { object, predicate, .. } = *read;
+            let edge = Edge { from: writer_id, to: reader.tx, kind: Kind::WriteRead, object, predicate };
             Some(Witness { anomaly, edges: vec![edge] })
         };
-        self.committed().find_map(|reader| reader.reads.iter().find_map(|read| judge(reader, read)))
+        self.committed().find_map(|reader| reader.reads.iter().find_map(|read| check_read(reader, read)))
     }
 
-    /// The shortest cycle through a transaction that has at most so many read-write edges; of G0, none but write-write edges.
-    fn cycle(&self, start: u64, anomaly: Anomaly, most: usize) -> Option<Vec<Edge>> {
-        // Each with the step before it, and how many read-write edges there are up to here.
-        let mut steps: Vec<(Edge, Option<usize>, usize)> = Vec::new();
-        let (mut at, mut last, mut count) = (start, None, 0);
+    /// Finds and classifies a cycle that adding `tx` has closed.
+    fn find_cycle_anomaly(&self, tx: u64) -> Option<Witness> {
+        // A transaction that read from `tx` before it finished gets its read-write edges only now.
+        let readers = self.committed().filter(|other| other.reads.iter().any(|read| read.version.tx == tx));
+        let mut starts = std::iter::once(tx).chain(readers.map(|reader| reader.tx));
+
+        // There is almost never a cycle, and one unrestricted search per start shows that.
+        let start = starts.find(|&start| self.shortest_cycle(start, Anomaly::G2Item, usize::MAX).is_some())?;
+        let (anomaly, edges) = CYCLE_CLASSES
+            .iter()
+            .find_map(|&(anomaly, limit)| Some((anomaly, self.shortest_cycle(start, anomaly, limit)?)))?;
+
+        let has_predicate = edges.iter().any(|edge| edge.predicate && edge.kind == Kind::ReadWrite);
+        let anomaly = if anomaly == Anomaly::G2Item && has_predicate { Anomaly::G2 } else { anomaly };
+        Some(Witness { anomaly, edges })
+    }
+
+    /// Returns the shortest cycle through `start` with at most `anti_dependencies_max` read-write edges. For G0, it
+    /// follows only write-write edges.
+    fn shortest_cycle(&self, start: u64, anomaly: Anomaly, anti_dependencies_max: usize) -> Option<Vec<Edge>> {
+        // The paths found so far, which are also the queue. `current` is the index of the one being extended.
+        let mut paths: Vec<Path> = Vec::new();
+        let mut current: Option<usize> = None;
+
         loop {
-            for edge in self.edges(at) {
-                let count = count + usize::from(edge.kind == Kind::ReadWrite);
-                let counts = anomaly != Anomaly::G0 || edge.kind == Kind::WriteWrite;
-                // With fewer of these edges one gets at least as far from there.
-                let seen = steps.iter().any(|(step, _, fewer)| step.to == edge.to && (*fewer <= count || most > 1));
-                if counts && count <= most && !seen {
-                    steps.push((edge, last, count));
+            let (tx, count_so_far) = match current {
+                Some(index) => (paths[index].edge.to, paths[index].anti_dependencies),
+                None => (start, 0),
+            };
+            for edge in self.edges(tx) {
+                let count = count_so_far + usize::from(edge.kind == Kind::ReadWrite);
+                let allowed = anomaly != Anomaly::G0 || edge.kind == Kind::WriteWrite;
+                // An earlier path to the same transaction with no more read-write edges gets at least as far.
+                let redundant = paths.iter().any(|path| {
+                    path.edge.to == edge.to && (path.anti_dependencies <= count || anti_dependencies_max > 1)
+                });
+                if allowed && count <= anti_dependencies_max && !redundant {
+                    paths.push(Path { edge, parent: current, anti_dependencies: count });
                 }
             }
-            let next = last.map_or(0, |last| last + 1);
-            let &(edge, _, so_far) = steps.get(next)?;
-            (at, last, count) = (edge.to, Some(next), so_far);
-            if at == start {
-                let mut cycle = Vec::new();
-                while let Some((edge, before, _)) = last.map(|last| steps[last]) {
-                    cycle.push(edge);
-                    last = before;
-                }
+
+            let next = current.map_or(0, |index| index + 1);
+            current = Some(next);
+            if paths.get(next)?.edge.to == start {
+                let indices = std::iter::successors(current, |&index| paths[index].parent);
+                let mut cycle: Vec<Edge> = indices.map(|index| paths[index].edge).collect();
                 cycle.reverse();
                 return Some(cycle);
             }
@@ -377,30 +421,35 @@ mod tests {
         Read { object, version: Version { tx, write: u32::from(tx > 0) }, predicate: false }
     }
 
-    /// A committed transaction that reads these objects of these writers, and writes others at these places.
+    /// Builds a committed transaction. A read is an object and its writer; a write is an object and its version's
+    /// position.
     fn tx(tx: u64, reads: &[(u64, u64)], writes: &[(u64, u64)]) -> Transaction {
         let write = |&(object, place): &(u64, u64)| Write { object, place, count: 1 };
         let reads = reads.iter().copied().map(read).collect();
         Transaction { tx, committed: true, reads, writes: writes.iter().map(write).collect() }
     }
 
-    /// What is found in a history, in words; empty where it is serializable.
-    fn judge<const N: usize>(history: [Transaction; N]) -> String {
+    /// Returns the description of a history's anomaly, or an empty string if the history is serializable.
+    fn find_anomaly<const N: usize>(history: [Transaction; N]) -> String {
         let mut dependencies = Dependencies::default();
-        history.into_iter().for_each(|tx| drop(dependencies.add(tx).cloned()));
+        for transaction in history {
+            dependencies.add(transaction);
+        }
         dependencies.witness().map_or_else(String::new, |witness| witness.told(&name))
     }
 
     #[test]
     fn dirty_writes_are_rejected() {
-        let history = |second| judge([tx(1, &[], &[(X, 1), (Y, second)]), tx(2, &[], &[(X, 2), (Y, 3 - second)])]);
+        let history =
+            |second| find_anomaly([tx(1, &[], &[(X, 1), (Y, second)]), tx(2, &[], &[(X, 2), (Y, 3 - second)])]);
         assert_eq!(history(2), "G0: T2 writes y before T1 does, and T1 writes x before T2 does");
         assert_eq!(history(1), "");
     }
 
     #[test]
     fn aborted_reads_are_rejected() {
-        let history = |committed| judge([tx(2, &[(X, 1)], &[]), Transaction { committed, ..tx(1, &[], &[(X, 1)]) }]);
+        let history =
+            |committed| find_anomaly([tx(2, &[(X, 1)], &[]), Transaction { committed, ..tx(1, &[], &[(X, 1)]) }]);
         assert_eq!(history(false), "G1a: T2 reads x as T1 has written it, and that is aborted");
         assert_eq!(history(true), "");
     }
@@ -410,7 +459,7 @@ mod tests {
         let history = |count| {
             let mut writer = tx(1, &[], &[(X, 1)]);
             writer.writes[0].count = count;
-            judge([writer, tx(2, &[(X, 1)], &[])])
+            find_anomaly([writer, tx(2, &[(X, 1)], &[])])
         };
         assert_eq!(history(2), "G1b: T2 reads x as T1 has written it for the time being");
         assert_eq!(history(1), "");
@@ -418,19 +467,20 @@ mod tests {
 
     #[test]
     fn circular_information_flow_is_rejected() {
-        let history = |from| judge([tx(1, &[(Y, from)], &[(X, 1)]), tx(2, &[(X, 1)], &[(Y, 2)])]);
+        let history = |from| find_anomaly([tx(1, &[(Y, from)], &[(X, 1)]), tx(2, &[(X, 1)], &[(Y, 2)])]);
         assert_eq!(history(2), "G1c: T1 reads y as T2 has written it, and T2 reads x as T1 has written it");
         assert_eq!(history(0), "");
     }
 
     #[test]
     fn lost_updates_and_read_skew_are_rejected() {
-        let update = |from| judge([tx(1, &[(X, 0)], &[(X, 1)]), tx(2, &[(X, from)], &[(X, 2)])]);
-        assert_eq!(update(0), "G-single: T2 reads x before T1 writes it, and T1 writes x before T2 does");
-        assert_eq!(update(1), "");
-        let report = |from| judge([tx(1, &[], &[(X, 1), (Y, 1)]), tx(2, &[(X, 0), (Y, from)], &[])]);
-        assert_eq!(report(1), "G-single: T2 reads x before T1 writes it, and T2 reads y as T1 has written it");
-        assert_eq!(report(0), "");
+        let lost_update = |from| find_anomaly([tx(1, &[(X, 0)], &[(X, 1)]), tx(2, &[(X, from)], &[(X, 2)])]);
+        assert_eq!(lost_update(0), "G-single: T2 reads x before T1 writes it, and T1 writes x before T2 does");
+        assert_eq!(lost_update(1), "");
+
+        let read_skew = |from| find_anomaly([tx(1, &[], &[(X, 1), (Y, 1)]), tx(2, &[(X, 0), (Y, from)], &[])]);
+        assert_eq!(read_skew(1), "G-single: T2 reads x before T1 writes it, and T2 reads y as T1 has written it");
+        assert_eq!(read_skew(0), "");
     }
 
     #[test]
@@ -438,12 +488,13 @@ mod tests {
         let history = |predicate| {
             let mut second = tx(2, &[(Y, 0)], &[(X, 1)]);
             second.reads[0].predicate = predicate;
-            judge([tx(1, &[(X, 0)], &[(Y, 1)]), second])
+            find_anomaly([tx(1, &[(X, 0)], &[(Y, 1)]), second])
         };
         let skew = "T2 reads y before T1 writes it, and T1 reads x before T2 writes it";
         assert_eq!([history(false), history(true)], [format!("G2-item: {skew}"), format!("G2: {skew}")]);
-        // Whoever reads what the other has written comes behind it.
-        assert_eq!(judge([tx(1, &[(X, 0)], &[(Y, 1)]), tx(2, &[(Y, 1)], &[(X, 1)])]), "");
+
+        // If T2 reads T1's write instead, T2 simply follows T1.
+        assert_eq!(find_anomaly([tx(1, &[(X, 0)], &[(Y, 1)]), tx(2, &[(Y, 1)], &[(X, 1)])]), "");
     }
 
     #[test]
@@ -454,8 +505,10 @@ mod tests {
             assert!(dependencies.add(tx(other, &[(X, 1)], &[(Y, other)])).is_none());
         }
         assert_eq!(dependencies.committed().count(), WINDOW);
+
         assert!(dependencies.add(tx(1_000, &[(X, 1)], &[(X, 2)])).is_none());
         assert!(dependencies.add(tx(1_001, &[(X, 1)], &[(X, 3)])).is_some(), "a lost update, long after the first one");
+
         assert!(dependencies.add(tx(1_002, &[(X, 1)], &[(X, 4)])).is_none());
         assert_eq!(dependencies.witness().unwrap().edges[0].from, 1_001);
     }

@@ -30,21 +30,21 @@ pub enum FaultKind {
     Pause,
     /// Makes a link lose up to 50 % and duplicate up to 30 % of its messages.
     Loss,
-    /// A clock runs fast or slow for a while, by up to [`FaultModel::drift_ppm_max`].
+    /// Makes a clock run fast or slow, by up to [`FaultModel::drift_ppm_max`].
     ClockDrift,
-    /// A wall clock is ahead or behind for a while, by up to [`FaultModel::offset_us_max`].
+    /// Sets a wall clock ahead or back, by up to [`FaultModel::offset_us_max`].
     ClockOffset,
     /// Makes a disk lose all unsynced writes on a crash, and crashes its node during the fault half of the time.
     LoseUnsynced,
     /// Makes a disk leave a torn record on a crash, and crashes its node during the fault half of the time.
     TornWrites,
-    /// A disk is slow for a while.
+    /// Makes a disk slow.
     SlowDisk,
-    /// A disk is full for a while.
+    /// Makes a disk full.
     FullDisk,
-    /// A link is slow for a while: up to [`FaultModel::spike_us_max`] one way.
+    /// Raises a link's one-way latency to at most [`FaultModel::spike_us_max`].
     LatencySpike,
-    /// A link holds its messages for a while and then lets them all go.
+    /// Holds a link's messages and later releases them all.
     Hold,
     /// Drops one message in flight.
     DropMessage,
@@ -99,7 +99,8 @@ impl FaultKind {
 ///
 /// // One second of faults, then two seconds to recover.
 /// let model = FaultModel::of(&FaultKind::ALL, 1_000_000, 2_000_000);
-/// let (seed, nodes) = (42, 3);
+/// let seed = 42;
+/// let nodes = 3;
 /// let plan = model.plan::<()>(seed, nodes);
 /// assert_eq!(plan, model.plan(seed, nodes));
 /// assert_eq!(plan.last(), Some(&Stamped::at(1_000_000, Command::HealAll)));
@@ -111,17 +112,17 @@ pub struct FaultModel {
     /// The number of servers, which precede clients in id order. [`FaultModel::plan`] injects process, clock and disk
     /// faults only on servers, and network faults on all nodes.
     pub servers: u32,
-    /// Faults act until this time, in µs; then everything is healed and restarted.
+    /// The end of the chaos phase, in µs. All faults are repaired by then.
     pub chaos_us: u64,
     /// The end time of the run, in µs.
     pub horizon_us: u64,
-    /// Typical time between faults of one kind at full intensity, in µs.
+    /// The typical time between faults of one kind at full intensity, in µs.
     pub interval_us: u64,
-    /// Largest drift of a clock, either way, in parts per million.
+    /// The maximum clock drift in either direction, in parts per million.
     pub drift_ppm_max: u32,
-    /// Largest offset of a wall clock, either way, in µs.
+    /// The maximum wall clock offset in either direction, in µs.
     pub offset_us_max: u64,
-    /// Longest latency in a spike, one way, in µs.
+    /// The maximum one-way latency during a spike, in µs.
     pub spike_us_max: u64,
 }
 
@@ -166,8 +167,10 @@ impl<Op> PlannedOps<Op> {
             if planned.swarm && stream.happens(500_000) {
                 continue;
             }
-            each_moment(&mut stream, planned.interval_us, planned.until_us, |at_us, stream| {
-                plan.extend((planned.next)(stream, nodes).map(|command| Stamped::at(at_us, command)));
+            at_random_times(&mut stream, planned.interval_us, planned.until_us, |at_us, stream| {
+                if let Some(command) = (planned.next)(stream, nodes) {
+                    plan.push(Stamped::at(at_us, command));
+                }
             });
         }
         plan
@@ -197,7 +200,8 @@ impl FaultModel {
             if stream.happens(500_000) {
                 continue;
             }
-            each_moment(&mut stream, self.interval_us, self.chaos_us, |at_us, stream| {
+
+            at_random_times(&mut stream, self.interval_us, self.chaos_us, |at_us, stream| {
                 // Short faults race with messages, long ones with timeouts.
                 let length_us =
                     if stream.happens(500_000) { stream.range(1_000, 30_000) } else { stream.range(30_000, 1_000_000) };
@@ -205,6 +209,7 @@ impl FaultModel {
                 self.push_fault(kind, nodes, span_us, stream, &mut plan);
             });
         }
+
         plan.extend(requests);
         plan.push(Stamped::at(self.chaos_us, Command::HealAll));
         plan.sort_by_key(|stamped| stamped.at_us);
@@ -220,42 +225,43 @@ impl FaultModel {
         stream: &mut Stream,
         plan: &mut Vec<Stamped<Op>>,
     ) {
-        let pick = |stream: &mut Stream, below: u32| NodeId(stream.range(0, u64::from(below.max(1)) - 1) as u32);
-        let server = |stream: &mut Stream| pick(stream, nodes.min(self.servers));
-        let either_way = |stream: &mut Stream, max: u64| stream.range(0, 2 * max) as i64 - max as i64;
+        let servers = nodes.min(self.servers);
         let mut push = |at_us: u64, command: Command<Op>| plan.push(Stamped::at(at_us, command));
+
         match kind {
             FaultKind::Crash => {
-                let node = server(stream);
+                let node = random_node(stream, servers);
                 push(at_us, Command::Crash(node));
                 push(end_us, Command::Restart(node));
             }
             FaultKind::Pause => {
-                let node = server(stream);
+                let node = random_node(stream, servers);
                 push(at_us, Command::Pause(node));
                 push(end_us, Command::Resume(node));
             }
-            FaultKind::ClockDrift | FaultKind::ClockOffset => {
-                let node = server(stream);
-                let (mut offset_us, mut drift_ppm) = (0, 0);
-                if kind == FaultKind::ClockDrift {
-                    drift_ppm = either_way(stream, u64::from(self.drift_ppm_max)) as i32;
-                } else {
-                    offset_us = either_way(stream, self.offset_us_max);
-                }
-                push(at_us, Command::Clock { node, offset_us, drift_ppm });
+            FaultKind::ClockDrift => {
+                let node = random_node(stream, servers);
+                let drift_ppm = random_signed(stream, u64::from(self.drift_ppm_max)) as i32;
+                push(at_us, Command::Clock { node, offset_us: 0, drift_ppm });
+                push(end_us, Command::Clock { node, offset_us: 0, drift_ppm: 0 });
+            }
+            FaultKind::ClockOffset => {
+                let node = random_node(stream, servers);
+                let offset_us = random_signed(stream, self.offset_us_max);
+                push(at_us, Command::Clock { node, offset_us, drift_ppm: 0 });
                 push(end_us, Command::Clock { node, offset_us: 0, drift_ppm: 0 });
             }
             FaultKind::LoseUnsynced | FaultKind::TornWrites | FaultKind::SlowDisk | FaultKind::FullDisk => {
-                let node = server(stream);
+                let node = random_node(stream, servers);
                 let mode = match kind {
                     FaultKind::LoseUnsynced => DiskMode::LoseUnsynced,
                     FaultKind::TornWrites => DiskMode::Torn,
                     FaultKind::SlowDisk => DiskMode::Slow,
                     _ => DiskMode::Full,
                 };
+
                 push(at_us, Command::Disk { node, mode, sync_us: None });
-                // What a crash leaves shows only in a crash.
+                // These two modes have no effect unless the node crashes.
                 if matches!(mode, DiskMode::LoseUnsynced | DiskMode::Torn) && stream.happens(500_000) {
                     push(stream.range(at_us, end_us), Command::Crash(node));
                     push(end_us, Command::Restart(node));
@@ -273,12 +279,13 @@ impl FaultModel {
                 }
             }
             FaultKind::Cut | FaultKind::Hold | FaultKind::Loss | FaultKind::LatencySpike => {
-                let (from, to) = (pick(stream, nodes), pick(stream, nodes));
+                let from = random_node(stream, nodes);
+                let to = random_node(stream, nodes);
                 let both = stream.happens(700_000);
                 let change = match kind {
                     FaultKind::LatencySpike => {
-                        let high = stream.range(1, self.spike_us_max.max(1));
-                        LinkChange { latency_us: Some((high / 4, high)), ..LinkChange::default() }
+                        let high_us = stream.range(1, self.spike_us_max.max(1));
+                        LinkChange { latency_us: Some((high_us / 4, high_us)), ..LinkChange::default() }
                     }
                     _ => LinkChange {
                         loss_ppm: Some(stream.range(0, 500_000) as u32),
@@ -289,7 +296,8 @@ impl FaultModel {
                 if from == to {
                     return;
                 }
-                let (start, end) = match kind {
+
+                let (fault, repair) = match kind {
                     FaultKind::Cut => (Command::Cut { from, to, both }, Command::Heal { from, to, both }),
                     FaultKind::Hold => (Command::Hold { from, to, both }, Command::Release { from, to, both }),
                     _ => {
@@ -297,8 +305,8 @@ impl FaultModel {
                         (link(change), link(LinkChange::default()))
                     }
                 };
-                push(at_us, start);
-                push(end_us, end);
+                push(at_us, fault);
+                push(end_us, repair);
             }
             FaultKind::DropMessage | FaultKind::DuplicateMessage => {
                 let act = if kind == FaultKind::DropMessage { MessageAct::Drop } else { MessageAct::Duplicate };
@@ -308,9 +316,24 @@ impl FaultModel {
     }
 }
 
-/// Calls `act` at moments below `until_us` that are about `interval_us` apart, or two, four or eight
-/// times as much: intensity differs by seed, from storms to rare events.
-pub(crate) fn each_moment(stream: &mut Stream, interval_us: u64, until_us: u64, mut act: impl FnMut(u64, &mut Stream)) {
+/// Draws one of the first `count` nodes.
+pub(crate) fn random_node(stream: &mut Stream, count: u32) -> NodeId {
+    NodeId(stream.range(0, u64::from(count.max(1)) - 1) as u32)
+}
+
+/// Draws a number from `-max` to `max`.
+fn random_signed(stream: &mut Stream, max: u64) -> i64 {
+    stream.range(0, 2 * max) as i64 - max as i64
+}
+
+/// Calls `act` at random times before `until_us`. The typical gap is `interval_us` times 1, 2, 4 or 8, so the
+/// intensity varies by seed, from frequent events to rare ones.
+pub(crate) fn at_random_times(
+    stream: &mut Stream,
+    interval_us: u64,
+    until_us: u64,
+    mut act: impl FnMut(u64, &mut Stream),
+) {
     let interval_us = interval_us.max(4) << stream.range(0, 3);
     let mut at_us = stream.range(0, interval_us);
     while at_us < until_us {
@@ -327,45 +350,90 @@ mod tests {
         FaultModel { servers: 4, ..FaultModel::of(&FaultKind::ALL, 4_000_000, 4_000_000) }
     }
 
+    /// The faults that are active on a node.
+    #[derive(Clone, Copy, Debug, PartialEq)]
+    struct NodeFaults {
+        crashed: bool,
+        paused: bool,
+        disk: DiskMode,
+        offset_us: i64,
+        drift_ppm: i32,
+    }
+
+    const HEALTHY: NodeFaults =
+        NodeFaults { crashed: false, paused: false, disk: DiskMode::Normal, offset_us: 0, drift_ppm: 0 };
+
+    /// The faults that are active on a directed link.
+    #[derive(Clone, Copy, Debug, Default, PartialEq)]
+    struct LinkFaults {
+        cut: bool,
+        held: bool,
+        change: LinkChange,
+    }
+
+    /// The faults that are active in a cluster of five nodes.
+    #[derive(Debug, PartialEq)]
+    struct ActiveFaults {
+        nodes: [NodeFaults; 5],
+        links: [[LinkFaults; 5]; 5],
+    }
+
+    impl ActiveFaults {
+        fn none() -> Self {
+            Self { nodes: [HEALTHY; 5], links: Default::default() }
+        }
+
+        fn apply(&mut self, command: &Command<()>) {
+            match *command {
+                Command::Crash(node) => self.nodes[node.index()].crashed = true,
+                Command::Restart(node) => self.nodes[node.index()].crashed = false,
+                Command::Pause(node) => self.nodes[node.index()].paused = true,
+                Command::Resume(node) => self.nodes[node.index()].paused = false,
+                Command::Disk { node, mode, sync_us: None } => self.nodes[node.index()].disk = mode,
+                Command::Clock { node, offset_us, drift_ppm } => {
+                    assert!(drift_ppm.abs() <= 50_000 && offset_us.abs() <= 1_000_000);
+                    self.nodes[node.index()].offset_us = offset_us;
+                    self.nodes[node.index()].drift_ppm = drift_ppm;
+                }
+                Command::Cut { from, to, both } => self.update_link(from, to, both, |link| link.cut = true),
+                Command::Heal { from, to, both } => self.update_link(from, to, both, |link| link.cut = false),
+                Command::Hold { from, to, both } => self.update_link(from, to, both, |link| link.held = true),
+                Command::Release { from, to, both } => self.update_link(from, to, both, |link| link.held = false),
+                Command::Link { from, to, both, change } => {
+                    self.update_link(from, to, both, |link| link.change = change)
+                }
+                Command::HealAll => {
+                    for link in self.links.iter_mut().flatten() {
+                        link.cut = false;
+                    }
+                }
+                Command::Partition(ref groups) => assert_eq!(groups.iter().map(Vec::len).sum::<usize>(), 5),
+                Command::Message { id, .. } => assert!(id.is_any()),
+                ref other => panic!("{other:?} is not a fault"),
+            }
+        }
+
+        fn update_link(&mut self, from: NodeId, to: NodeId, both: bool, update: impl Fn(&mut LinkFaults)) {
+            update(&mut self.links[from.index()][to.index()]);
+            if both {
+                update(&mut self.links[to.index()][from.index()]);
+            }
+        }
+    }
+
     #[test]
-    fn a_plan_is_ordered_and_ends_as_it_began() {
+    fn a_plan_is_sorted_and_repairs_every_fault() {
         for seed in 0..300 {
             let plan = model().plan::<()>(seed, 5);
             assert!(plan.is_sorted_by_key(|stamped| stamped.at_us));
             assert!(plan.iter().all(|stamped| stamped.at_us <= 4_000_000));
-            let mut machines = [(true, true, DiskMode::Normal, (0i64, 0i32)); 5];
-            let mut links = [[(true, false, LinkChange::default()); 5]; 5];
+
+            let mut faults = ActiveFaults::none();
             for stamped in &plan {
-                let mut each = |from: NodeId, to: NodeId, both: bool, act: &dyn Fn(&mut (bool, bool, LinkChange))| {
-                    act(&mut links[from.index()][to.index()]);
-                    if both {
-                        act(&mut links[to.index()][from.index()]);
-                    }
-                };
-                match &stamped.command {
-                    Command::Crash(node) => machines[node.index()].0 = false,
-                    Command::Restart(node) => machines[node.index()].0 = true,
-                    Command::Pause(node) => machines[node.index()].1 = false,
-                    Command::Resume(node) => machines[node.index()].1 = true,
-                    Command::Disk { node, mode, sync_us: None } => machines[node.index()].2 = *mode,
-                    Command::Clock { node, offset_us, drift_ppm } => {
-                        assert!(drift_ppm.abs() <= 50_000 && offset_us.abs() <= 1_000_000);
-                        machines[node.index()].3 = (*offset_us, *drift_ppm);
-                    }
-                    Command::Cut { from, to, both } => each(*from, *to, *both, &|link| link.0 = false),
-                    Command::Heal { from, to, both } => each(*from, *to, *both, &|link| link.0 = true),
-                    Command::Hold { from, to, both } => each(*from, *to, *both, &|link| link.1 = true),
-                    Command::Release { from, to, both } => each(*from, *to, *both, &|link| link.1 = false),
-                    Command::Link { from, to, both, change } => each(*from, *to, *both, &|link| link.2 = *change),
-                    Command::HealAll => links.iter_mut().flatten().for_each(|link| link.0 = true),
-                    Command::Partition(groups) => assert_eq!(groups.iter().map(Vec::len).sum::<usize>(), 5),
-                    Command::Message { id, .. } => assert!(id.is_any()),
-                    other => panic!("{other:?} is no fault"),
-                }
-                assert_eq!(machines[4], (true, true, DiskMode::Normal, (0, 0)), "the fifth node is no server");
+                faults.apply(&stamped.command);
+                assert_eq!(faults.nodes[4], HEALTHY, "the fifth node is not a server");
             }
-            assert_eq!(machines, [(true, true, DiskMode::Normal, (0, 0)); 5], "seed {seed}");
-            assert_eq!(links, [[(true, false, LinkChange::default()); 5]; 5], "seed {seed}");
+            assert_eq!(faults, ActiveFaults::none(), "seed {seed}");
         }
     }
 
@@ -373,14 +441,14 @@ mod tests {
     fn each_kind_is_off_in_about_half_of_the_seeds() {
         for kind in FaultKind::ALL {
             let model = FaultModel { kinds: vec![kind], ..model() };
-            let on = (0..400).filter(|&seed| model.plan::<()>(seed, 5).len() > 1).count();
-            assert!((150..250).contains(&on), "{kind:?} is on in {on} of 400 seeds");
+            let enabled = (0..400).filter(|&seed| model.plan::<()>(seed, 5).len() > 1).count();
+            assert!((150..250).contains(&enabled), "{kind:?} is on in {enabled} of 400 seeds");
         }
     }
 
     #[test]
-    fn kinds_and_operations_do_not_shift_each_other() {
-        let ops = |index: usize| {
+    fn adding_a_workload_does_not_change_the_other_commands() {
+        let workload = |index: usize| {
             let next: fn(&mut Stream, u32) -> Option<Command<u64>> = |stream, nodes| {
                 let node = NodeId(stream.range(0, u64::from(nodes) - 1) as u32);
                 stream.happens(900_000).then(|| Command::Request { node, op: stream.range(0, 9) })
@@ -388,15 +456,19 @@ mod tests {
             PlannedOps { interval_us: 20_000, until_us: 6_000_000, swarm: index == 1, next }
         };
         let model = FaultModel { kinds: vec![FaultKind::Crash], ..model() };
+
         for seed in 0..50 {
             let faults = model.plan::<u64>(seed, 5);
-            let (one, two) = (model.plan_with(seed, 5, &[ops(0)]), model.plan_with(seed, 5, &[ops(0), ops(1)]));
-            assert!(one.len() > faults.len() + 10 && one.is_sorted_by_key(|stamped| stamped.at_us));
-            assert!(faults.iter().all(|fault| one.contains(fault)));
-            assert!(one.iter().all(|stamped| two.contains(stamped)));
+            let with_one = model.plan_with(seed, 5, &[workload(0)]);
+            let with_two = model.plan_with(seed, 5, &[workload(0), workload(1)]);
+            assert!(with_one.len() > faults.len() + 10 && with_one.is_sorted_by_key(|stamped| stamped.at_us));
+            assert!(faults.iter().all(|fault| with_one.contains(fault)));
+            assert!(with_one.iter().all(|stamped| with_two.contains(stamped)));
         }
-        let swarmed =
-            (0..100).filter(|&seed| model.plan_with(seed, 5, &[ops(1)]).len() > model.plan::<u64>(seed, 5).len());
-        assert!((30..70).contains(&swarmed.count()));
+
+        // A swarm workload is enabled in about half of the seeds.
+        let enabled_seeds =
+            (0..100).filter(|&seed| model.plan_with(seed, 5, &[workload(1)]).len() > model.plan::<u64>(seed, 5).len());
+        assert!((30..70).contains(&enabled_seeds.count()));
     }
 }

@@ -16,7 +16,7 @@
 //!
 //! let (x, y) = (1, 2);
 //! let op = |client, key, access| Operation { client: NodeId(client), key, access };
-//! // Each client writes, and does not see the other one's write.
+//! // Each client writes, and then misses the other's write.
 //! let history = [
 //!     op(1, x, Access::Write(1)),
 //!     op(2, y, Access::Write(2)),
@@ -49,7 +49,7 @@ pub const CAUSAL: Property = Property::always(
 
 /// The maximum number of operations that [`causal`] accepts.
 pub const OPERATIONS_MAX: usize = 64;
-/// After so many states [`sequential`] gives up.
+/// The number of states after which [`sequential`] gives up.
 pub(crate) const STATES_MAX: usize = 10_000;
 
 /// A read or a write of one key.
@@ -59,6 +59,16 @@ pub enum Access {
     Write(i64),
     /// A read and its result, which is `None` for an empty key.
     Read(Option<i64>),
+}
+
+impl Access {
+    /// Returns the value that a read returned, or `None` for a write or a read of an empty key.
+    const fn value_read(self) -> Option<i64> {
+        match self {
+            Self::Read(value) => value,
+            Self::Write(_) => None,
+        }
+    }
 }
 
 /// An operation in a history. Each client's operations must appear in program order.
@@ -86,11 +96,13 @@ impl Witness {
     #[must_use]
     pub fn words(&self, history: &[Operation], names: &Names, value: impl Fn(u64, Option<i64>) -> String) -> String {
         let Operation { client, key, access } = history[self.read];
-        let said = |access| value(key, if let Access::Read(said) = access { said } else { None });
-        let (client, read) = (names.of(client), said(access));
+        let client = names.of(client);
+        let read = value(key, access.value_read());
+
         match self.hidden.map(|hidden| history[hidden]) {
             Some(Operation { client: writer, access: Access::Write(newer), .. }) => {
-                let (writer, newer) = (names.of(writer), value(key, Some(newer)));
+                let writer = names.of(writer);
+                let newer = value(key, Some(newer));
                 format!("{client} reads {read}, but has seen something that came after {writer} had written {newer}")
             }
             _ => format!("{client} reads {read}, which nobody had written before"),
@@ -101,35 +113,40 @@ impl Witness {
 /// Returns whether the history is sequentially consistent, or `None` if the search exceeds its budget.
 #[must_use]
 pub fn sequential(history: &[Operation]) -> Option<bool> {
-    let mut clients: Map<NodeId, Vec<Operation>> = Map::new();
+    let mut programs: Map<NodeId, Vec<Operation>> = Map::new();
     for operation in history {
-        clients.entry(operation.client).or_default().push(*operation);
+        programs.entry(operation.client).or_default().push(*operation);
     }
-    let clients: Vec<Vec<Operation>> = clients.into_values().collect();
-    let mut seen = BTreeSet::new();
-    let mut open = vec![(vec![0; clients.len()], BTreeMap::new())];
-    while let Some((mut places, memory)) = open.pop() {
-        // A read that fits can be done at once, because it changes nothing.
-        for (place, operations) in places.iter_mut().zip(&clients) {
-            while let Some(Operation { key, access: Access::Read(value), .. }) = operations.get(*place)
+    let programs: Vec<Vec<Operation>> = programs.into_values().collect();
+
+    // A depth-first search. A state is each client's position in its program, and the contents of the memory.
+    let mut visited = BTreeSet::new();
+    let mut stack = vec![(vec![0; programs.len()], BTreeMap::new())];
+    while let Some((mut cursors, memory)) = stack.pop() {
+        // A read that matches the memory changes nothing, so it can run at once.
+        for (cursor, operations) in cursors.iter_mut().zip(&programs) {
+            while let Some(Operation { key, access: Access::Read(value), .. }) = operations.get(*cursor)
                 && memory.get(key) == value.as_ref()
             {
-                *place += 1;
+                *cursor += 1;
             }
         }
-        if places.iter().zip(&clients).all(|(place, operations)| *place == operations.len()) {
+
+        if cursors.iter().zip(&programs).all(|(cursor, operations)| *cursor == operations.len()) {
             return Some(true);
         }
-        if seen.len() >= STATES_MAX {
+        if visited.len() >= STATES_MAX {
             return None;
         }
-        if seen.insert((places.clone(), memory.clone())) {
-            for (client, operations) in clients.iter().enumerate() {
-                if let Some(&Operation { key, access: Access::Write(value), .. }) = operations.get(places[client]) {
-                    let (mut places, mut memory) = (places.clone(), memory.clone());
-                    places[client] += 1;
-                    memory.insert(key, value);
-                    open.push((places, memory));
+
+        if visited.insert((cursors.clone(), memory.clone())) {
+            for (client, operations) in programs.iter().enumerate() {
+                if let Some(&Operation { key, access: Access::Write(value), .. }) = operations.get(cursors[client]) {
+                    let mut next_cursors = cursors.clone();
+                    let mut next_memory = memory.clone();
+                    next_cursors[client] += 1;
+                    next_memory.insert(key, value);
+                    stack.push((next_cursors, next_memory));
                 }
             }
         }
@@ -144,42 +161,49 @@ pub fn sequential(history: &[Operation]) -> Option<bool> {
 /// If there are more than [`OPERATIONS_MAX`] operations.
 #[must_use]
 pub fn causal(history: &[Operation]) -> Option<Witness> {
-    assert!(history.len() <= OPERATIONS_MAX, "so many operations cannot be judged");
-    let written = |key, value| {
+    assert!(history.len() <= OPERATIONS_MAX, "expected at most {OPERATIONS_MAX} operations, found {}", history.len());
+    let find_write = |key, value| {
         history.iter().position(|operation| operation.key == key && operation.access == Access::Write(value))
     };
-    let source = |read: &Operation| if let Access::Read(Some(value)) = read.access { Some(value) } else { None };
-    // Of each operation, as bits: those that come before it.
-    let mut before = vec![0_u64; history.len()];
-    for (place, operation) in history.iter().enumerate() {
-        let previous = history[..place].iter().rposition(|other| other.client == operation.client);
-        before[place] |= previous.map_or(0, |previous| 1 << previous);
-        if let Some(value) = source(operation) {
-            match written(operation.key, value) {
-                Some(write) => before[place] |= 1 << write,
-                None => return Some(Witness { read: place, hidden: None }),
+
+    // The causal past of each operation, as a bit set. It starts with program order and the reads-from relation.
+    let mut past = vec![0_u64; history.len()];
+    for (index, operation) in history.iter().enumerate() {
+        if let Some(previous) = history[..index].iter().rposition(|other| other.client == operation.client) {
+            past[index] |= 1 << previous;
+        }
+        if let Some(value) = operation.access.value_read() {
+            match find_write(operation.key, value) {
+                Some(write) => past[index] |= 1 << write,
+                None => return Some(Witness { read: index, hidden: None }),
             }
         }
     }
-    for between in 0..history.len() {
-        for place in 0..history.len() {
-            if before[place] >> between & 1 == 1 {
-                before[place] |= before[between];
+
+    // Take the transitive closure.
+    for via in 0..history.len() {
+        for index in 0..history.len() {
+            if past[index] >> via & 1 == 1 {
+                past[index] |= past[via];
             }
         }
     }
-    let comes_before = |first: usize, second: usize| before[second] >> first & 1 == 1;
+    let precedes = |first: usize, second: usize| past[second] >> first & 1 == 1;
     let reads = || history.iter().enumerate().filter(|(_, operation)| matches!(operation.access, Access::Read(_)));
-    if let Some((read, _)) = reads().find(|(read, _)| comes_before(*read, *read)) {
+
+    // A read in its own causal past lies on a cycle.
+    if let Some((read, _)) = reads().find(|(read, _)| precedes(*read, *read)) {
         return Some(Witness { read, hidden: None });
     }
+
+    // Look for a read whose value was overwritten in its causal past.
     reads().find_map(|(read, operation)| {
-        let from = source(operation).and_then(|value| written(operation.key, value));
-        let hidden = (0..history.len()).find(|&other| {
-            let write = history[other].key == operation.key && matches!(history[other].access, Access::Write(_));
-            write && comes_before(other, read) && from.is_none_or(|from| comes_before(from, other))
-        });
-        Some(Witness { read, hidden: Some(hidden?) })
+        let source = operation.access.value_read().and_then(|value| find_write(operation.key, value));
+        let overwrite = (0..history.len()).find(|&other| {
+            let writes_key = history[other].key == operation.key && matches!(history[other].access, Access::Write(_));
+            writes_key && precedes(other, read) && source.is_none_or(|source| precedes(source, other))
+        })?;
+        Some(Witness { read, hidden: Some(overwrite) })
     })
 }
 
@@ -193,21 +217,25 @@ mod tests {
     const X: u64 = 1;
     const Y: u64 = 2;
 
-    /// A history of these operations, each with its client.
+    /// Builds a history from triples of client, key and access.
     fn history(operations: &[(u32, u64, Access)]) -> Vec<Operation> {
         operations.iter().map(|&(client, key, access)| Operation { client: NodeId(client), key, access }).collect()
     }
 
-    fn judged(operations: &[(u32, u64, Access)]) -> (bool, bool) {
+    /// Returns whether a history is sequentially consistent, and whether it is causally consistent.
+    fn sequential_and_causal(operations: &[(u32, u64, Access)]) -> (bool, bool) {
         let history = history(operations);
         (sequential(&history).unwrap(), causal(&history).is_none())
     }
 
     #[test]
-    fn a_late_read_is_sequential_and_reading_back_and_forth_is_not() {
-        // As each client for itself could have seen it, whatever the clock says.
-        assert_eq!(judged(&[(1, X, Write(1)), (2, X, Read(None)), (2, X, Read(Some(1)))]), (true, true));
-        assert_eq!(judged(&[(1, X, Write(1)), (2, X, Read(Some(1))), (2, X, Read(None))]), (false, false));
+    fn a_stale_read_is_sequential_but_a_read_that_goes_back_is_not() {
+        // Only each client's program order matters, not real time.
+        assert_eq!(sequential_and_causal(&[(1, X, Write(1)), (2, X, Read(None)), (2, X, Read(Some(1)))]), (true, true));
+        assert_eq!(
+            sequential_and_causal(&[(1, X, Write(1)), (2, X, Read(Some(1))), (2, X, Read(None))]),
+            (false, false)
+        );
     }
 
     #[test]
@@ -215,55 +243,66 @@ mod tests {
         // "Independent reads of independent writes".
         let writes = [(1, X, Write(1)), (2, Y, Write(2))];
         let reads = |first, second| [(3, X, Read(Some(1))), (3, Y, first), (4, Y, Read(Some(2))), (4, X, second)];
-        assert_eq!(judged(&[&writes[..], &reads(Read(None), Read(None))].concat()), (false, true));
-        assert_eq!(judged(&[&writes[..], &reads(Read(None), Read(Some(1)))].concat()), (true, true));
+
+        assert_eq!(sequential_and_causal(&[&writes[..], &reads(Read(None), Read(None))].concat()), (false, true));
+        assert_eq!(sequential_and_causal(&[&writes[..], &reads(Read(None), Read(Some(1)))].concat()), (true, true));
     }
 
     #[test]
     fn a_reply_without_the_comment_is_not_causal() {
         let thread = [(1, X, Write(1)), (2, X, Read(Some(1))), (2, Y, Write(2)), (3, Y, Read(Some(2)))];
-        assert_eq!(judged(&[&thread[..], &[(3, X, Read(Some(1)))]].concat()), (true, true));
-        let wrong = history(&[&thread[..], &[(3, X, Read(None))]].concat());
-        let witness = causal(&wrong).unwrap();
+        assert_eq!(sequential_and_causal(&[&thread[..], &[(3, X, Read(Some(1)))]].concat()), (true, true));
+
+        let violating = history(&[&thread[..], &[(3, X, Read(None))]].concat());
+        let witness = causal(&violating).unwrap();
         assert_eq!(witness, Witness { read: 4, hidden: Some(0) });
+
         let value =
             |key, value: Option<i64>| value.map_or_else(|| format!("no k{key}"), |value| format!("k{key}={value}"));
-        let reason = witness.words(&wrong, &Names::servers(4), value);
+        let reason = witness.words(&violating, &Names::servers(4), value);
         assert_eq!(reason, "n4 reads no k1, but has seen something that came after n2 had written k1=1");
     }
 
     #[test]
-    fn what_nobody_has_written_and_what_is_written_later_cannot_be_read() {
+    fn reading_an_unwritten_or_causally_later_value_is_a_violation() {
         assert_eq!(causal(&history(&[(1, X, Read(Some(7)))])), Some(Witness { read: 0, hidden: None }));
-        let circle = [(1, X, Read(Some(1))), (1, Y, Write(2)), (2, Y, Read(Some(2))), (2, X, Write(1))];
-        assert_eq!(judged(&circle), (false, false));
+
+        let cycle = [(1, X, Read(Some(1))), (1, Y, Write(2)), (2, Y, Read(Some(2))), (2, X, Write(1))];
+        assert_eq!(sequential_and_causal(&cycle), (false, false));
     }
 
-    /// Whatever one memory answers is sequential, and with it causal; one answer changed at random often is not.
+    /// The history of a single memory is sequentially consistent, and therefore causal. With one read changed, it often
+    /// is not.
     #[test]
-    fn whatever_one_memory_answers_is_accepted() {
+    fn histories_of_a_single_memory_are_accepted_and_most_altered_ones_rejected() {
         let mut rejected = 0;
         for seed in 0..300 {
             let mut stream = Stream::new(seed, Domain::Workload, 0);
-            let (mut memory, mut told) = (Map::new(), Vec::new());
+            let mut memory = Map::new();
+            let mut operations = Vec::new();
             for value in 0..14 {
-                let (client, key) = (stream.range(1, 3) as u32, stream.range(1, 2));
+                let client = stream.range(1, 3) as u32;
+                let key = stream.range(1, 2);
                 let access = if stream.range(0, 1) == 0 {
                     memory.insert(key, value);
                     Write(value)
                 } else {
                     Read(memory.get(&key).copied())
                 };
-                told.push((client, key, access));
+                operations.push((client, key, access));
             }
-            assert_eq!(judged(&told), (true, true), "{told:?}");
-            if let Some(read) = told.iter_mut().rev().find(|(_, _, access)| matches!(access, Read(Some(_)))) {
-                read.2 = Read(None);
-                let (sequential, causal) = judged(&told);
-                assert!(causal || !sequential, "{told:?}");
+            assert_eq!(sequential_and_causal(&operations), (true, true), "{operations:?}");
+
+            if let Some((_, _, last_read)) =
+                operations.iter_mut().rev().find(|(_, _, access)| matches!(access, Read(Some(_))))
+            {
+                *last_read = Read(None);
+                let (sequential, causal) = sequential_and_causal(&operations);
+                assert!(causal || !sequential, "{operations:?}");
                 rejected += u32::from(!sequential);
             }
         }
+
         assert!(rejected > 100, "{rejected}");
     }
 }

@@ -23,12 +23,12 @@ pub enum RegisterOp {
     CompareAndSet(Option<i64>, i64),
 }
 
-/// The answer to a [`RegisterOp`].
+/// The response to a [`RegisterOp`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum RegisterRet {
     /// The write succeeded.
     Written,
-    /// The value.
+    /// The value read.
     Value(Option<i64>),
     /// Whether the compare-and-set succeeded.
     Set(bool),
@@ -131,7 +131,7 @@ impl fmt::Display for MapOp {
     }
 }
 
-/// The answer to a [`MapOp`].
+/// The response to a [`MapOp`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum MapRet {
     /// The write succeeded.
@@ -211,23 +211,25 @@ mod tests {
     use crate::operations::OpId;
     use crate::verdict::At;
 
-    /// Tells of operations one after the other; whether each answer could be explained.
-    fn told<M: Model<Key: std::fmt::Debug>>(operations: &[(M::Op, M::Ret)]) -> Vec<bool> {
+    /// Runs the operations sequentially, and returns whether the history is linearizable after each response.
+    fn linearizable_prefixes<M: Model<Key: std::fmt::Debug>>(operations: &[(M::Op, M::Ret)]) -> Vec<bool> {
         let mut checker = Incremental::<M>::default();
-        let each = (0u64..).zip(operations).map(|(time_us, (op, ret))| {
-            let (id, at) = (OpId { at_us: time_us, node: NodeId(0), ordinal: 0 }, At { step: time_us, time_us });
+        let results = (0u64..).zip(operations).map(|(time_us, (op, ret))| {
+            let id = OpId { at_us: time_us, node: NodeId(0), ordinal: 0 };
+            let at = At { step: time_us, time_us };
             checker.invoke(id, at, op.clone());
             checker.answer(id, at, ret.clone());
             matches!(checker.judgement(), Judgement::Linearizable { .. })
         });
-        each.collect()
+        results.collect()
     }
 
     #[test]
-    fn a_register_is_read_written_and_compared() {
+    fn a_register_accepts_only_responses_that_match_its_value() {
         use RegisterOp::{CompareAndSet, Read, Write};
         use RegisterRet::{Set, Value, Written};
-        let right = [
+
+        let valid = [
             (Read, Value(None)),
             (CompareAndSet(None, 1), Set(true)),
             (CompareAndSet(None, 2), Set(false)),
@@ -235,20 +237,25 @@ mod tests {
             (Write(3), Written),
             (CompareAndSet(Some(3), 4), Set(true)),
         ];
-        assert_eq!(told::<Register>(&right), [true; 6]);
-        for wrong in [(Read, Value(Some(3))), (CompareAndSet(Some(3), 5), Set(true)), (Read, Value(None))] {
-            let operations: Vec<_> = right.iter().copied().chain([wrong]).collect();
-            assert_eq!(told::<Register>(&operations), [true, true, true, true, true, true, false], "{wrong:?}");
+        assert_eq!(linearizable_prefixes::<Register>(&valid), [true; 6]);
+
+        for invalid in [(Read, Value(Some(3))), (CompareAndSet(Some(3), 5), Set(true)), (Read, Value(None))] {
+            let operations: Vec<_> = valid.iter().copied().chain([invalid]).collect();
+            assert_eq!(
+                linearizable_prefixes::<Register>(&operations),
+                [true, true, true, true, true, true, false],
+                "{invalid:?}"
+            );
         }
     }
 
     #[test]
-    fn keys_of_a_map_are_apart() {
-        let (x, y) = ("x".to_owned(), "y".to_owned());
-        let put = (MapOp::Put { key: x.clone(), value: 1 }, MapRet::Done);
-        let add = (MapOp::Add { key: y.clone(), by: 2 }, MapRet::Value(Some(2)));
-        let twice = (MapOp::Add { key: y, by: 2 }, MapRet::Value(Some(6)));
-        let get = (MapOp::Get { key: x }, MapRet::Value(Some(1)));
-        assert_eq!(told::<Map>(&[put, add, get, twice]), [true, true, true, false]);
+    fn map_keys_are_independent() {
+        let put = (MapOp::Put { key: "x".into(), value: 1 }, MapRet::Done);
+        let add = (MapOp::Add { key: "y".into(), by: 2 }, MapRet::Value(Some(2)));
+        let get = (MapOp::Get { key: "x".into() }, MapRet::Value(Some(1)));
+        let applied_twice = (MapOp::Add { key: "y".into(), by: 2 }, MapRet::Value(Some(6)));
+
+        assert_eq!(linearizable_prefixes::<Map>(&[put, add, get, applied_twice]), [true, true, true, false]);
     }
 }

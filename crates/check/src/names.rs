@@ -21,18 +21,20 @@ use sim::world::NODES_MAX;
 /// assert_eq!(names.find("n2"), Some(NodeId(1)));
 /// ```
 #[derive(Clone, Debug)]
-pub struct Names(Rc<Known>);
+pub struct Names(Rc<NameTable>);
 
 #[derive(Debug)]
-struct Known {
-    first: Box<[String]>,
-    /// Made once somebody asks for one: most runs add nobody, and a sweep makes names for each of thousands of runs.
-    later: OnceCell<Box<[String]>>,
+struct NameTable {
+    /// The names of the initial nodes.
+    initial: Box<[String]>,
+    /// The names of nodes added during a run. They are built lazily, because most runs add none and a sweep creates
+    /// a table for each of thousands of runs.
+    added: OnceCell<Box<[String]>>,
 }
 
 impl PartialEq for Names {
     fn eq(&self, other: &Self) -> bool {
-        self.0.first == other.0.first
+        self.0.initial == other.0.initial
     }
 }
 
@@ -41,16 +43,18 @@ impl Eq for Names {}
 impl Names {
     /// Assigns the given names to the initial nodes, in id order.
     #[must_use]
-    pub fn new(first: impl IntoIterator<Item = String>) -> Self {
-        Self(Rc::new(Known { first: first.into_iter().collect(), later: OnceCell::new() }))
+    pub fn new(initial: impl IntoIterator<Item = String>) -> Self {
+        Self(Rc::new(NameTable { initial: initial.into_iter().collect(), added: OnceCell::new() }))
     }
 
-    /// The names of the machines that may be added.
-    fn later(&self) -> &[String] {
-        self.0.later.get_or_init(|| {
+    /// Returns the names of the nodes that may be added during a run.
+    fn added(&self) -> &[String] {
+        self.0.added.get_or_init(|| {
             let number = |name: &String| name.strip_prefix('n').and_then(|number| number.parse::<u32>().ok());
-            let last = self.0.first.iter().filter_map(number).max().unwrap_or(0);
-            (1..=NODES_MAX.saturating_sub(self.0.first.len() as u32)).map(|next| format!("n{}", last + next)).collect()
+            let last = self.0.initial.iter().filter_map(number).max().unwrap_or(0);
+            (1..=NODES_MAX.saturating_sub(self.0.initial.len() as u32))
+                .map(|next| format!("n{}", last + next))
+                .collect()
         })
     }
 
@@ -76,9 +80,9 @@ impl Names {
     /// Returns the name of a node.
     #[must_use]
     pub fn of(&self, node: NodeId) -> &str {
-        let name = match node.index().checked_sub(self.0.first.len()) {
-            None => self.0.first.get(node.index()),
-            Some(later) => self.later().get(later),
+        let name = match node.index().checked_sub(self.0.initial.len()) {
+            None => self.0.initial.get(node.index()),
+            Some(offset) => self.added().get(offset),
         };
         name.map_or("a machine that is not there", |name| name)
     }
@@ -97,14 +101,17 @@ impl Names {
     /// Looks up a node by name, even if it has not been added yet.
     #[must_use]
     pub fn find(&self, name: &str) -> Option<NodeId> {
-        let place = |names: &[String]| names.iter().position(|known| known == name);
-        let later = || Some(self.0.first.len() + place(self.later())?);
-        place(&self.0.first).or_else(later).map(|index| NodeId(index as u32))
+        let position = |names: &[String]| names.iter().position(|known| known == name);
+        let index = match position(&self.0.initial) {
+            Some(index) => index,
+            None => self.0.initial.len() + position(self.added())?,
+        };
+        Some(NodeId(index as u32))
     }
 
-    /// Returns the names of the machines that a run starts with.
+    /// Returns the names of the initial nodes.
     pub fn first(&self) -> impl Iterator<Item = &str> {
-        self.0.first.iter().map(String::as_str)
+        self.0.initial.iter().map(String::as_str)
     }
 }
 
@@ -113,8 +120,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_machine_that_can_be_has_one_name() {
+    fn every_possible_node_has_a_unique_name() {
         let names = Names::servers_and_clients(2, 2).and("a1");
+
         assert_eq!(names.first().collect::<Vec<_>>(), ["n1", "n2", "c1", "c2", "a1"]);
         assert_eq!([0, 3, 4, 5].map(|node| names.of(NodeId(node))), ["n1", "c2", "a1", "n3"]);
         assert!((0..NODES_MAX).all(|node| names.find(names.of(NodeId(node))) == Some(NodeId(node))));
@@ -123,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_read_as_people_write_them() {
+    fn lists_are_joined_with_commas_and_a_final_and() {
         let names = Names::servers(3);
         let list = |count: u32| names.list(&(0..count).map(NodeId).collect::<Vec<_>>());
         assert_eq!([0, 1, 2, 3].map(list), ["nobody", "n1", "n1 and n2", "n1, n2 and n3"]);

@@ -21,9 +21,9 @@ pub use sim::RequestId as OpId;
 /// The maximum number of operations that a history retains.
 pub const OPERATIONS_MAX: u32 = 1_000_000;
 
-/// Operations per chunk: what is copied at most when a shared chunk is written to, and the divisor
-/// of what a clone costs. Measured with 10,000 operations: see `clones_share_chunks`.
-const CHUNK: usize = 64;
+/// The number of operations per chunk. A write to a shared chunk copies at most this many, and a clone copies one
+/// pointer per chunk. The test `clones_share_chunks` measures both with 10,000 operations.
+const CHUNK_LEN: usize = 64;
 
 /// The completion status of an operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,7 +62,7 @@ pub struct Operation<Op, Ret> {
     /// Invocations, responses and abandonments are numbered from 0. These numbers define precedence, even within one
     /// step.
     pub asked_event: u32,
-    /// The completion status of an operation.
+    /// The completion status.
     pub end: End<Ret>,
 }
 
@@ -101,32 +101,45 @@ impl<Op, Ret> Operation<Op, Ret> {
 /// ```
 #[derive(Debug)]
 pub struct History<Op, Ret> {
-    /// All but the last are full.
+    /// The retained operations. Every chunk but the last is full.
     chunks: Vec<Rc<Vec<Operation<Op, Ret>>>>,
-    /// How many chunks came before those.
-    forgotten: u32,
-    /// Operations of forgotten chunks that were open then, by position.
-    old: Map<u32, Operation<Op, Ret>>,
-    /// The operations that may still be answered, with their positions.
-    open: Map<OpId, u32>,
+    /// The number of chunks that have been discarded from the front.
+    discarded_chunks: u32,
+    /// The operations that were still pending when their chunks were discarded, by position.
+    stragglers: Map<u32, Operation<Op, Ret>>,
+    /// The position of each pending operation.
+    pending: Map<OpId, u32>,
     len: u32,
-    given_up: u32,
+    abandoned: u32,
     events: u32,
-    last: At,
+    /// The step and time of the latest event.
+    latest: At,
 }
 
-// Derived, `Default` would ask the same of `Op` and `Ret`.
 impl<Op: Clone, Ret: Clone> Clone for History<Op, Ret> {
     fn clone(&self) -> Self {
-        Self { chunks: self.chunks.clone(), old: self.old.clone(), open: self.open.clone(), ..*self }
+        Self {
+            chunks: self.chunks.clone(),
+            stragglers: self.stragglers.clone(),
+            pending: self.pending.clone(),
+            ..*self
+        }
     }
 }
 
+// A derived `Default` would require it of `Op` and `Ret` too.
 impl<Op, Ret> Default for History<Op, Ret> {
     fn default() -> Self {
-        let last = At { step: 0, time_us: 0 };
-        let (chunks, old, open) = (Vec::new(), Map::new(), Map::new());
-        Self { chunks, forgotten: 0, old, open, len: 0, given_up: 0, events: 0, last }
+        Self {
+            chunks: Vec::new(),
+            discarded_chunks: 0,
+            stragglers: Map::new(),
+            pending: Map::new(),
+            len: 0,
+            abandoned: 0,
+            events: 0,
+            latest: At { step: 0, time_us: 0 },
+        }
     }
 }
 
@@ -153,7 +166,7 @@ impl<Op, Ret> History<Op, Ret> {
     /// Returns the position from which all operations are retained.
     #[must_use]
     pub const fn first(&self) -> u32 {
-        self.forgotten * CHUNK as u32
+        self.discarded_chunks * CHUNK_LEN as u32
     }
 
     /// Discards finished operations before position `before`. It works in whole chunks, so some may remain.
@@ -162,26 +175,27 @@ impl<Op, Ret> History<Op, Ret> {
         Op: Clone,
         Ret: Clone,
     {
-        self.old.retain(|_, operation| matches!(operation.end, End::Open));
-        let more = (before.min(self.len) / CHUNK as u32).saturating_sub(self.forgotten);
-        for chunk in self.chunks.drain(..more as usize) {
-            let positions = self.forgotten * CHUNK as u32..;
-            let open = positions.zip(chunk.iter()).filter(|(_, operation)| matches!(operation.end, End::Open));
-            self.old.extend(open.map(|(position, operation)| (position, operation.clone())));
-            self.forgotten += 1;
+        self.stragglers.retain(|_, operation| matches!(operation.end, End::Open));
+
+        let chunk_count = (before.min(self.len) / CHUNK_LEN as u32).saturating_sub(self.discarded_chunks);
+        for chunk in self.chunks.drain(..chunk_count as usize) {
+            let positions = self.discarded_chunks * CHUNK_LEN as u32..;
+            let pending = positions.zip(chunk.iter()).filter(|(_, operation)| matches!(operation.end, End::Open));
+            self.stragglers.extend(pending.map(|(position, operation)| (position, operation.clone())));
+            self.discarded_chunks += 1;
         }
     }
 
     /// Returns the number of pending operations.
     #[must_use]
     pub fn open_count(&self) -> u32 {
-        self.open.len() as u32
+        self.pending.len() as u32
     }
 
     /// Returns the number of abandoned operations.
     #[must_use]
     pub const fn given_up_count(&self) -> u32 {
-        self.given_up
+        self.abandoned
     }
 
     /// Returns the total number of invocations, responses and abandonments.
@@ -193,43 +207,48 @@ impl<Op, Ret> History<Op, Ret> {
     /// Returns whether an operation is pending.
     #[must_use]
     pub fn is_open(&self, id: OpId) -> bool {
-        self.open.contains_key(&id)
+        self.pending.contains_key(&id)
     }
 
     /// Iterates over the ids of the pending operations, in ascending order.
     pub fn open(&self) -> impl Iterator<Item = OpId> {
-        self.open.keys().copied()
+        self.pending.keys().copied()
     }
 
     /// Returns the operation at a zero-based position in invocation order, if it is retained.
     #[must_use]
     pub fn get(&self, position: u32) -> Option<&Operation<Op, Ret>> {
         match position.checked_sub(self.first()) {
-            Some(place) => self.chunks.get(place as usize / CHUNK)?.get(place as usize % CHUNK),
-            None => self.old.get(&position),
+            Some(offset) => self.chunks.get(offset as usize / CHUNK_LEN)?.get(offset as usize % CHUNK_LEN),
+            None => self.stragglers.get(&position),
         }
     }
 
     /// Iterates over the retained operations in invocation order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Operation<Op, Ret>> {
-        self.old.values().chain(self.chunks.iter().flat_map(|chunk| chunk.iter()))
+        self.stragglers.values().chain(self.chunks.iter().flat_map(|chunk| chunk.iter()))
     }
 
     /// Like [`History::iter`], but also yields each position.
     pub fn numbered(&self) -> impl Iterator<Item = (u32, &Operation<Op, Ret>)> {
-        let positions = self.old.keys().copied().chain(self.first()..);
+        let positions = self.stragglers.keys().copied().chain(self.first()..);
         positions.zip(self.iter())
     }
 
-    fn event(&mut self, at: At) -> u32 {
-        assert!(at.step >= self.last.step && at.time_us >= self.last.time_us, "a history is told in order of time");
-        self.last = at;
+    /// Returns the number of a new event at `at`.
+    fn next_event(&mut self, at: At) -> u32 {
+        assert!(
+            at.step >= self.latest.step && at.time_us >= self.latest.time_us,
+            "events must be recorded in order of time"
+        );
+        self.latest = at;
         self.events += 1;
         self.events - 1
     }
 
-    fn close(&mut self, id: OpId) -> u32 {
-        self.open.remove(&id).unwrap_or_else(|| panic!("{id:?} is not open"))
+    /// Removes an operation from the pending ones, and returns its position.
+    fn remove_pending(&mut self, id: OpId) -> u32 {
+        self.pending.remove(&id).unwrap_or_else(|| panic!("{id:?} is not open"))
     }
 }
 
@@ -238,22 +257,23 @@ impl<Op: Clone, Ret: Clone> History<Op, Ret> {
     ///
     /// # Panics
     ///
-    /// If an operation with that identifier is open, if `at` lies before an earlier event, or if
-    /// the history is full. In debug builds also if one of the latest operations had that
-    /// identifier.
+    /// If an operation with this id is pending, if `at` precedes an earlier event, or if the history is full. In debug
+    /// builds, also if a recent operation had this id.
     pub fn invoke(&mut self, id: OpId, at: At, op: Op) -> u32 {
-        assert!(!self.is_full(), "a history takes at most {OPERATIONS_MAX} operations");
-        debug_assert!(self.iter().rev().take(CHUNK).all(|known| known.id != id), "{id:?} was asked for before");
-        let asked_event = self.event(at);
+        assert!(!self.is_full(), "a history holds at most {OPERATIONS_MAX} operations");
+        debug_assert!(self.iter().rev().take(CHUNK_LEN).all(|known| known.id != id), "{id:?} was invoked before");
+
+        let asked_event = self.next_event(at);
         let position = self.len;
-        assert!(self.open.insert(id, position).is_none(), "{id:?} is open already");
+        assert!(self.pending.insert(id, position).is_none(), "{id:?} is already open");
+
         let operation = Operation { id, op, asked: at, asked_event, end: End::Open };
-        if (position as usize).is_multiple_of(CHUNK) {
-            let mut chunk = Vec::with_capacity(CHUNK);
+        if (position as usize).is_multiple_of(CHUNK_LEN) {
+            let mut chunk = Vec::with_capacity(CHUNK_LEN);
             chunk.push(operation);
             self.chunks.push(Rc::new(chunk));
         } else {
-            let chunk = self.chunks.last_mut().expect("a history whose length is no multiple has a chunk");
+            let chunk = self.chunks.last_mut().expect("the last chunk is partly filled");
             Rc::make_mut(chunk).push(operation);
         }
         self.len += 1;
@@ -266,10 +286,10 @@ impl<Op: Clone, Ret: Clone> History<Op, Ret> {
     ///
     /// # Panics
     ///
-    /// If the operation is not open, or if `at` lies before an earlier event.
+    /// If the operation is not pending, or if `at` precedes an earlier event.
     pub fn answer(&mut self, id: OpId, at: At, ret: Ret) -> u32 {
-        let position = self.close(id);
-        let event = self.event(at);
+        let position = self.remove_pending(id);
+        let event = self.next_event(at);
         self.operation_mut(position).end = End::Answered { at, event, ret };
         position
     }
@@ -278,20 +298,22 @@ impl<Op: Clone, Ret: Clone> History<Op, Ret> {
     ///
     /// # Panics
     ///
-    /// If the operation is not open, or if `at` lies before an earlier event.
+    /// If the operation is not pending, or if `at` precedes an earlier event.
     #[doc(alias = "abandon")]
     pub fn give_up(&mut self, id: OpId, at: At) -> u32 {
-        let position = self.close(id);
-        let event = self.event(at);
-        self.given_up += 1;
+        let position = self.remove_pending(id);
+        let event = self.next_event(at);
+        self.abandoned += 1;
         self.operation_mut(position).end = End::GivenUp { at, event };
         position
     }
 
     fn operation_mut(&mut self, position: u32) -> &mut Operation<Op, Ret> {
         match position.checked_sub(self.first()) {
-            Some(place) => &mut Rc::make_mut(&mut self.chunks[place as usize / CHUNK])[place as usize % CHUNK],
-            None => self.old.get_mut(&position).expect("what is open is not forgotten"),
+            Some(offset) => {
+                &mut Rc::make_mut(&mut self.chunks[offset as usize / CHUNK_LEN])[offset as usize % CHUNK_LEN]
+            }
+            None => self.stragglers.get_mut(&position).expect("pending operations are never discarded"),
         }
     }
 }
@@ -311,13 +333,14 @@ mod tests {
     }
 
     #[test]
-    fn operations_are_kept_in_order_with_their_ends() {
+    fn operations_are_kept_in_invocation_order_with_their_status() {
         let mut history = History::default();
         history.invoke(id(1), at(1), "a");
         history.invoke(id(2), at(1), "b");
         history.invoke(id(3), at(2), "c");
         history.answer(id(2), at(3), 7);
         history.give_up(id(1), at(3));
+
         assert_eq!((history.len(), history.open_count(), history.given_up_count()), (3, 1, 1));
         assert_eq!(history.iter().map(|operation| operation.op).collect::<Vec<_>>(), ["a", "b", "c"]);
         assert_eq!(history.get(1).unwrap().answer(), Some((3, &7)));
@@ -326,22 +349,24 @@ mod tests {
     }
 
     #[test]
-    fn a_clone_is_its_own_history() {
+    fn a_clone_is_independent_of_the_original() {
         let mut history = History::default();
         for number in 0..200 {
             history.invoke(id(number), at(number), number);
         }
+
         let mut branch = history.clone();
         history.answer(id(3), at(300), "here");
         branch.answer(id(3), at(300), "there");
         branch.invoke(id(200), at(301), 200);
+
         assert_eq!(history.get(3).unwrap().answer(), Some((200, &"here")));
         assert_eq!(branch.get(3).unwrap().answer(), Some((200, &"there")));
         assert_eq!((history.len(), branch.len()), (200, 201));
     }
 
     #[test]
-    fn what_is_forgotten_keeps_its_number_and_may_still_be_answered() {
+    fn discarding_keeps_positions_and_pending_operations() {
         let mut history = History::default();
         for number in 0..300 {
             history.invoke(id(number), at(number), number);
@@ -349,24 +374,27 @@ mod tests {
                 history.answer(id(number), at(number), "done");
             }
         }
+
         history.forget(200);
         assert_eq!((history.first(), history.len(), history.open_count()), (192, 300, 1));
         assert_eq!((history.get(6), history.get(7).unwrap().op, history.get(299).unwrap().op), (None, 7, 299));
         assert!(history.numbered().all(|(position, operation)| u64::from(position) == operation.op));
         assert_eq!(history.numbered().count(), 1 + 108);
+
         assert_eq!(history.answer(id(7), at(300), "late"), 7);
         assert_eq!(history.get(7).unwrap().answer(), Some((599, &"late")));
+
         history.forget(200);
         assert_eq!((history.get(7), history.iter().count()), (None, 108));
+
         history.forget(u32::MAX);
         assert_eq!((history.first(), history.get(299).unwrap().op), (256, 299));
     }
 
     #[test]
     fn clones_share_chunks() {
-        // A run of 10,000 operations with 128 keyframes. Without sharing there would be 645,000
-        // operations in all; what is written to between two keyframes is at most three chunks,
-        // because ten clients have at most ten operations open.
+        // A run of 10,000 operations with 128 keyframes, which would hold 645,000 operations without sharing. At most
+        // three chunks change between two keyframes, because ten clients have at most ten operations pending.
         let mut history = History::default();
         let mut keyframes = Vec::new();
         for number in 0..10_000_u64 {
@@ -379,6 +407,7 @@ mod tests {
             }
         }
         assert_eq!(keyframes.len(), 127);
+
         let mut chunks = std::collections::BTreeSet::new();
         let mut operations = 0;
         for chunk in keyframes.iter().chain([&history]).flat_map(|keyframe| &keyframe.chunks) {
@@ -386,19 +415,20 @@ mod tests {
                 operations += chunk.len();
             }
         }
+
         assert!(operations < 20_000, "{operations} operations are kept");
         assert_eq!(history.chunks.len(), 157, "pointers that a clone copies");
     }
 
     #[test]
     #[should_panic(expected = "is not open")]
-    fn an_answer_needs_a_question() {
+    fn a_response_without_an_invocation_panics() {
         History::<&str, u32>::default().answer(id(1), at(1), 7);
     }
 
     #[test]
     #[should_panic(expected = "is not open")]
-    fn what_was_given_up_is_not_answered() {
+    fn a_response_to_an_abandoned_operation_panics() {
         let mut history = History::default();
         history.invoke(id(1), at(1), "a");
         history.give_up(id(1), at(2));
@@ -407,7 +437,7 @@ mod tests {
 
     #[test]
     #[should_panic(expected = "in order of time")]
-    fn time_does_not_go_back() {
+    fn an_event_out_of_time_order_panics() {
         let mut history = History::<&str, u32>::default();
         history.invoke(id(1), at(2), "a");
         history.invoke(id(2), at(1), "b");

@@ -1,15 +1,15 @@
-//! Properties and verdicts. [`verdict`](crate::verdict) exports them.
+//! Properties and verdicts. [`verdict`](crate::verdict) re-exports them.
 
 use sim::{Protocol, Record};
 
 /// The kind of a property: safety, liveness or coverage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// Holds at every step (safety).
+    /// Safety: the property holds at every step.
     Always,
-    /// Comes true within a bound, counted while its premise holds (liveness with a deadline).
+    /// Liveness: the property becomes true before a deadline, which runs only while its premise holds.
     Eventually,
-    /// Is seen at least once; shows that a run was not vacuous.
+    /// Coverage: the situation occurs at least once, which shows that a run was not vacuous.
     Sometimes,
 }
 
@@ -28,15 +28,15 @@ impl Kind {
 /// The status of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
-    /// An `Always` that has not been broken.
+    /// A safety property that has not been violated.
     Holds,
-    /// An `Always` that was broken, or an `Eventually` whose bound has passed.
+    /// A safety property that was violated, or a liveness property that missed its deadline.
     Violated,
-    /// An `Eventually` that is waiting or suspended, or an `Always` that failed outside the fault model.
+    /// A liveness property that is waiting or suspended, or a safety property that failed outside the fault model.
     Pending,
-    /// An `Eventually` that is true, or a `Sometimes` that was seen.
+    /// A liveness property that is currently true, or a coverage property that was seen.
     Met,
-    /// A `Sometimes` that was not seen.
+    /// A coverage property that has not been seen.
     Unseen,
 }
 
@@ -59,11 +59,11 @@ impl Status {
 pub struct Property {
     /// Stable kebab-case identifier, such as `election-safety`.
     pub id: &'static str,
-    /// The literature's name, such as "Election Safety".
+    /// The name in the literature, such as "Election Safety".
     pub name: &'static str,
     /// The property in one short sentence.
     pub claim: &'static str,
-    /// The kind of a property: safety, liveness or coverage.
+    /// Safety, liveness or coverage.
     pub kind: Kind,
 }
 
@@ -74,7 +74,7 @@ impl Property {
         Self { id, name, claim, kind: Kind::Always }
     }
 
-    /// Defines a liveness property, which comes true before a deadline.
+    /// Defines a liveness property, which must become true before a deadline.
     #[must_use]
     pub const fn eventually(id: &'static str, name: &'static str, claim: &'static str) -> Self {
         Self { id, name, claim, kind: Kind::Eventually }
@@ -90,9 +90,9 @@ impl Property {
 /// A point in a run: a step and its simulated time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct At {
-    /// The step.
+    /// The step number.
     pub step: u64,
-    /// Its time, in µs.
+    /// The simulated time, in µs.
     pub time_us: u64,
 }
 
@@ -103,7 +103,7 @@ impl At {
         Self { step: record.step, time_us: record.time_us }
     }
 
-    /// Evidence found here.
+    /// Creates evidence that was found at this point.
     pub(crate) const fn evidence(self, reason: String) -> Evidence {
         Evidence { step: self.step, time_us: self.time_us, reason }
     }
@@ -112,7 +112,7 @@ impl At {
 /// The point at which a property was violated or seen, with an explanation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Evidence {
-    /// The step at which it was detected.
+    /// The step at which the evidence was found.
     pub step: u64,
     /// The time of that step, in µs.
     pub time_us: u64,
@@ -125,9 +125,9 @@ pub struct Evidence {
 pub struct Verdict {
     /// The property that was checked.
     pub property: Property,
-    /// Its status.
+    /// The property's status.
     pub status: Status,
-    /// The step, time and reason of a violation, or of the first time it was met.
+    /// The step, time and reason of a violation, or of the first time that a coverage property was seen.
     pub evidence: Option<Evidence>,
     /// The basis of the verdict, for display: "2 terms checked". May be empty.
     pub basis: String,
@@ -149,7 +149,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn spans_are_exact_and_in_the_unit_that_people_use() {
+    fn durations_are_formatted_exactly_in_micro_or_milliseconds() {
         assert_eq!(
             [0, 999, 1_000, 15_010, 79_858, 100_000].map(span),
             ["0 µs", "999 µs", "1 ms", "15.01 ms", "79.858 ms", "100 ms"]

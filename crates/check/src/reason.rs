@@ -3,13 +3,13 @@
 use sim::NodeId;
 use sim::world::NODES_MAX;
 
-/// The nodes and steps that a violation is about. Each list is ascending and has no duplicates.
+/// The nodes and steps that a violation concerns. Each list is ascending and has no duplicates.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Citations {
-    /// The nodes that did something wrong. Empty when the oracle cannot tell.
+    /// The nodes that caused the violation. Empty when the oracle cannot tell.
     pub at_fault: Vec<NodeId>,
-    /// The other nodes that took part, such as the client that got the wrong answer.
+    /// The other nodes that took part, such as the client that got the invalid response.
     pub involved: Vec<NodeId>,
     /// The steps that the violation depends on: the crash, the send, the earlier vote.
     pub steps: Vec<u64>,
@@ -29,7 +29,7 @@ impl Citations {
 /// use check::Reason;
 /// use sim::NodeId;
 ///
-/// let (voter, first, second) = (NodeId(0), NodeId(1), NodeId(2));
+/// let [voter, first, second] = [0, 1, 2].map(NodeId);
 /// let reason = Reason::new("n1 votes twice").blames([voter]).involves([first, second]).cites([8]);
 /// assert_eq!(reason.citations().at_fault, [voter]);
 /// ```
@@ -50,7 +50,7 @@ impl Reason {
     pub fn blames(mut self, nodes: impl IntoIterator<Item = NodeId>) -> Self {
         for node in nodes {
             self.citations.involved.retain(|&other| other != node);
-            insert(&mut self.citations.at_fault, node);
+            insert_sorted(&mut self.citations.at_fault, node);
         }
         self
     }
@@ -59,7 +59,7 @@ impl Reason {
     pub fn involves(mut self, nodes: impl IntoIterator<Item = NodeId>) -> Self {
         for node in nodes {
             if !self.citations.at_fault.contains(&node) {
-                insert(&mut self.citations.involved, node);
+                insert_sorted(&mut self.citations.involved, node);
             }
         }
         self
@@ -69,7 +69,7 @@ impl Reason {
     pub fn cites(mut self, steps: impl IntoIterator<Item = u64>) -> Self {
         for step in steps {
             if step > 0 {
-                insert(&mut self.citations.steps, step);
+                insert_sorted(&mut self.citations.steps, step);
             }
         }
         self
@@ -88,7 +88,8 @@ impl Reason {
     }
 }
 
-fn insert<T: Ord>(sorted: &mut Vec<T>, item: T) {
+/// Inserts an item into a sorted list, unless it is already present.
+fn insert_sorted<T: Ord>(sorted: &mut Vec<T>, item: T) {
     if let Err(index) = sorted.binary_search(&item) {
         sorted.insert(index, item);
     }

@@ -12,7 +12,7 @@ pub struct SeedResult {
     pub steps: u64,
     /// The first violation, if there was one.
     pub finding: Option<Finding>,
-    /// Identifiers of the `Sometimes` properties that were seen.
+    /// The ids of the coverage properties that were seen.
     pub seen: Vec<&'static str>,
 }
 
@@ -21,9 +21,9 @@ pub struct SeedResult {
 pub struct Finding {
     /// The verdict of the property that was violated first.
     pub verdict: Verdict,
-    /// The moment at which the sweep stopped, in µs.
+    /// The time at which the run stopped, in µs.
     pub time_us: u64,
-    /// The last step before that moment.
+    /// The last step before that time.
     pub step: u64,
     /// The state's digest right after that step.
     pub digest: u64,
@@ -49,8 +49,9 @@ impl Picks {
         if let Some(&(_, picked)) = self.0.iter().find(|(known, _)| *known == any) {
             return picked;
         }
+
         let candidates = in_flight();
-        let picked = pick(seed, any, candidates.len()).map_or(MessageId::NONE, |place| candidates[place]);
+        let picked = pick(seed, any, candidates.len()).map_or(MessageId::NONE, |index| candidates[index]);
         self.0.push((any, picked));
         picked
     }
@@ -70,7 +71,9 @@ pub fn run_seed<P: Protocol, O: Oracle<P>>(
 ) -> SeedResult {
     let mut driver = Driver::new(seed, config, cluster, oracle);
     let mut picks = Picks::default();
+
     loop {
+        // Resolve a placeholder just before its command applies, when the messages in flight are known.
         let next = driver.applied();
         if let Some(Stamped { command: Command::Message { id, .. }, .. }) = commands.get(next)
             && id.is_any()
@@ -83,10 +86,13 @@ pub fn run_seed<P: Protocol, O: Oracle<P>>(
             break;
         }
     }
+
     if !driver.observer.violated() {
         driver.run_until(commands, horizon_us);
         driver.observer.finish(&driver.world);
     }
+
+    // The remaining commands never applied, so their placeholders refer to no message.
     for stamped in &mut commands[driver.applied()..] {
         if let Command::Message { id, .. } = &mut stamped.command
             && id.is_any()
@@ -94,6 +100,7 @@ pub fn run_seed<P: Protocol, O: Oracle<P>>(
             *id = MessageId::NONE;
         }
     }
+
     let verdicts = driver.observer.verdicts(driver.world.time_us());
     let seen = verdicts
         .iter()
@@ -119,122 +126,138 @@ pub(crate) mod tests {
     use crate::verdict::{At, Property};
     use crate::{Board, Names};
 
-    /// Two nodes that throw a ball back and forth.
+    /// A protocol in which two nodes bounce six messages back and forth.
     #[derive(Clone, Debug, Hash)]
-    pub(crate) struct Ball;
+    pub(crate) struct PingPong;
 
+    /// A placeholder for the protocol's messages, timers, operations, disk cells and notes.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
-    pub(crate) struct Word;
+    pub(crate) struct Unit;
 
-    impl Protocol for Ball {
+    impl Protocol for PingPong {
         type Config = ();
-        type Msg = Word;
-        type Timer = Word;
-        type Op = Word;
+        type Msg = Unit;
+        type Timer = Unit;
+        type Op = Unit;
         type Ret = ();
-        type Cell = Word;
+        type Cell = Unit;
         type Entry = ();
-        type Note = Word;
+        type Note = Unit;
 
         fn boot(_: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
-            (0..3).for_each(|_| fx.send(NodeId(fx.me().0 ^ 1), Word));
+            for _ in 0..3 {
+                fx.send(NodeId(fx.me().0 ^ 1), Unit);
+            }
             Self
         }
-        fn on_message(&mut self, from: NodeId, _: Word, fx: &mut Fx<'_, Self>) {
-            fx.send(from, Word);
+
+        fn on_message(&mut self, from: NodeId, _: Unit, fx: &mut Fx<'_, Self>) {
+            fx.send(from, Unit);
         }
-        fn on_timer(&mut self, _: Word, _: &mut Fx<'_, Self>) {}
-        fn on_request(&mut self, _: RequestId, _: Word, _: &mut Fx<'_, Self>) {}
+
+        fn on_timer(&mut self, _: Unit, _: &mut Fx<'_, Self>) {}
+
+        fn on_request(&mut self, _: RequestId, _: Unit, _: &mut Fx<'_, Self>) {}
     }
 
-    const NOTHING_DROPPED: Property = Property::always("nothing-dropped", "Nothing dropped", "Nobody drops a ball.");
+    const NOTHING_DROPPED: Property = Property::always("nothing-dropped", "Nothing dropped", "No message is dropped");
 
+    /// An oracle that reports a violation when too many messages are dropped.
     #[derive(Clone)]
-    struct Watch {
-        /// So many balls may be dropped.
-        patience: u32,
+    struct DropOracle {
+        /// The number of further drops that are tolerated.
+        drops_allowed: u32,
         board: Board,
     }
 
-    impl Watch {
-        fn new(patience: u32) -> Self {
-            Self { patience, board: Board::new(&[NOTHING_DROPPED], Names::servers(2)) }
+    impl DropOracle {
+        fn new(drops_allowed: u32) -> Self {
+            Self { drops_allowed, board: Board::new(&[NOTHING_DROPPED], Names::servers(2)) }
         }
     }
 
-    impl Observer<Ball> for Watch {
-        fn observe(&mut self, record: &Record<Ball>, _: &World<Ball>) {
-            let dropped = |outcome: &Outcome<Ball>| matches!(outcome, Outcome::Lost { why: LossReason::Dropped, .. });
+    impl Observer<PingPong> for DropOracle {
+        fn observe(&mut self, record: &Record<PingPong>, _: &World<PingPong>) {
+            let dropped =
+                |outcome: &Outcome<PingPong>| matches!(outcome, Outcome::Lost { why: LossReason::Dropped, .. });
             if record.outcomes.iter().any(dropped) {
-                match self.patience.checked_sub(1) {
-                    Some(less) => self.patience = less,
+                match self.drops_allowed.checked_sub(1) {
+                    Some(remaining) => self.drops_allowed = remaining,
                     None => self.board.violate(&NOTHING_DROPPED, At::of(record), |_| "dropped".into()),
                 }
             }
         }
     }
 
-    impl Oracle<Ball> for Watch {
+    impl Oracle<PingPong> for DropOracle {
         fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
             self.board.verdicts(now_us, |_| String::new())
         }
+
         fn board(&self) -> Option<&Board> {
             Some(&self.board)
         }
     }
 
-    fn any(at_us: u64, draw: u32, act: MessageAct) -> Stamped<Word> {
+    /// Returns a command that acts on a randomly chosen message in flight.
+    fn on_any_message(at_us: u64, draw: u32, act: MessageAct) -> Stamped<Unit> {
         Stamped::at(at_us, Command::Message { id: MessageId::any(draw), act })
     }
 
     #[test]
-    fn a_plan_that_picks_messages_becomes_one_that_names_them() {
+    fn placeholders_are_resolved_so_that_the_plan_replays() {
         let link = LinkProfile { latency_us: (500, 5_000), ..LinkProfile::default() };
         let cluster = ClusterConfig { link, ..ClusterConfig::of(2) };
+
         for seed in 0..40 {
-            // Six balls; to drop the sixth is the violation, and what is planned for later never acts.
-            let mut plan: Vec<_> = (0..10).map(|n| any(7_000 + n * 3_000, n as u32 * 77, MessageAct::Drop)).collect();
-            plan.insert(3, any(14_000, 5, MessageAct::Hold));
-            let watch = Watch::new(5);
-            let found = run_seed(seed, (), cluster.clone(), watch.clone(), &mut plan, 100_000).finding.unwrap();
-            let named = |stamped: &Stamped<Word>| match &stamped.command {
+            // Dropping the sixth of the six messages is a violation, so the later commands never apply.
+            let mut plan: Vec<_> =
+                (0..10).map(|n| on_any_message(7_000 + n * 3_000, n as u32 * 77, MessageAct::Drop)).collect();
+            plan.insert(3, on_any_message(14_000, 5, MessageAct::Hold));
+            let oracle = DropOracle::new(5);
+            let finding = run_seed(seed, (), cluster.clone(), oracle.clone(), &mut plan, 100_000).finding.unwrap();
+
+            let is_resolved = |stamped: &Stamped<Unit>| match &stamped.command {
                 Command::Message { id, .. } => !id.is_any(),
                 _ => true,
             };
-            assert!(plan.iter().all(named), "{plan:?}");
-            let none =
-                |stamped: &&Stamped<Word>| matches!(&stamped.command, Command::Message { id: MessageId::NONE, .. });
-            assert_eq!(plan.iter().filter(none).count(), 4, "what came after the violation names nothing");
-            // As an ordinary run it is the same.
-            let mut driver = Driver::new(seed, (), cluster.clone(), watch);
-            while driver.world.step_count() < found.step {
+            assert!(plan.iter().all(is_resolved), "{plan:?}");
+            let is_none =
+                |stamped: &&Stamped<Unit>| matches!(&stamped.command, Command::Message { id: MessageId::NONE, .. });
+            assert_eq!(plan.iter().filter(is_none).count(), 4, "commands after the violation refer to no message");
+
+            // Replaying the resolved plan as an ordinary run gives the same result.
+            let mut driver = Driver::new(seed, (), cluster.clone(), oracle);
+            while driver.world.step_count() < finding.step {
                 assert!(driver.step(&plan, 100_000));
             }
-            assert_eq!((driver.world.digest(), driver.observer.violated()), (found.digest, true), "seed {seed}");
+            assert_eq!((driver.world.digest(), driver.observer.violated()), (finding.digest, true), "seed {seed}");
         }
     }
 
     #[test]
-    fn the_message_that_was_held_is_the_one_released() {
+    fn equal_placeholders_resolve_to_the_same_message() {
         for seed in 0..20 {
-            let mut plan = [any(7_000, 5, MessageAct::Hold), any(50_000, 5, MessageAct::Release)];
+            let mut plan = [on_any_message(7_000, 5, MessageAct::Hold), on_any_message(50_000, 5, MessageAct::Release)];
             let link = LinkProfile { latency_us: (500, 5_000), ..LinkProfile::default() };
-            run_seed(seed, (), ClusterConfig { link, ..ClusterConfig::of(2) }, Watch::new(0), &mut plan, 100_000);
+            run_seed(seed, (), ClusterConfig { link, ..ClusterConfig::of(2) }, DropOracle::new(0), &mut plan, 100_000);
+
             let [Command::Message { id: held, .. }, Command::Message { id: released, .. }] =
-                plan.map(|one| one.command)
+                plan.map(|stamped| stamped.command)
             else {
-                panic!("the commands stay what they are");
+                panic!("expected two message commands");
             };
             assert!(held == released && held != MessageId::NONE && !held.is_any(), "seed {seed}");
         }
     }
 
     #[test]
-    fn where_nothing_is_in_flight_there_is_nothing_to_pick() {
+    fn a_placeholder_resolves_to_none_when_nothing_is_in_flight() {
         let cluster = ClusterConfig::of(1);
-        // The only node throws at a number that nobody has.
-        let mut plan = [any(5, 9, MessageAct::Drop)];
-        let result = run_seed(1, (), cluster, Watch::new(0), &mut plan, 1_000);
+        // The only node sends to a node that does not exist.
+        let mut plan = [on_any_message(5, 9, MessageAct::Drop)];
+        let result = run_seed(1, (), cluster, DropOracle::new(0), &mut plan, 1_000);
+
         assert!(result.finding.is_none() && result.steps == 2);
         assert!(matches!(plan[0].command, Command::Message { id: MessageId::NONE, .. }));
     }

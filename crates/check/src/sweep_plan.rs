@@ -1,15 +1,16 @@
 //! Extends a [fault plan](crate::fault_plan) with compound faults and occasional long runs.
 //!
-//! Independent faults on single nodes and links rarely line up so that an old message arrives in a new configuration, or that
-//! some replicas lag for a whole operation. A [`CompoundFault`] does that in one move, with kinds of fault that the model allows.
+//! Independent faults on single nodes and links rarely line up so that an old message arrives in a new configuration,
+//! or that some replicas lag for a whole operation. A [`CompoundFault`] arranges that directly, using only faults that
+//! the model allows.
 
 use sim::random::{Domain, Stream};
 use sim::{Command, LinkChange, MessageAct, MessageId, NodeId, Stamped};
 
-use crate::fault_plan::{FaultKind, FaultModel, each_moment};
+use crate::fault_plan::{FaultKind, FaultModel, at_random_times, random_node};
 use crate::names::Names;
 
-/// One seed in so many is a long run.
+/// The odds of a long run: one seed in this many.
 const LONG_RUN_ONE_IN: u64 = 100;
 
 /// The extra length of a long run, in µs: enough to fill bounded tables and to wrap counters.
@@ -19,19 +20,20 @@ pub const LONG_RUN_US: u64 = 120_000_000;
 const SHAPE_STREAM: u64 = 99;
 const COMPOUND_STREAMS: u64 = 100;
 
-/// A fault of several commands.
+/// A fault that combines several commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum CompoundFault {
-    /// One message in flight is held, and released later. Half of the time a server is down meanwhile, so that the message arrives
-    /// after a failover.
+    /// One message in flight is held, and released later. Half of the time a server is down meanwhile, so that the
+    /// message arrives after a failover.
     DelayMessage,
-    /// A node can send but not receive, or the other way round.
+    /// A node can send but not receive, or the reverse.
     OneWayPartition,
     /// Some links from or to a node are slow in that direction.
     SlowLinks,
-    /// A node's outgoing messages are held, and all clients but one pause. The messages are released after the survivor has had time to
-    /// work with the rest of the cluster, and then the clients resume one by one with their old requests.
+    /// A node's outgoing messages are held, and all clients but one pause. The messages are released after the active
+    /// client has had time to work with the rest of the cluster. The others then resume one by one with their old
+    /// requests.
     Stall,
     /// A client crashes and restarts.
     RestartClient,
@@ -75,13 +77,13 @@ impl Cluster {
         self.clients.contains(&node)
     }
 
-    fn any_client(&self, stream: &mut Stream) -> Option<NodeId> {
+    fn random_client(&self, stream: &mut Stream) -> Option<NodeId> {
         let last = self.clients.len().checked_sub(1)?;
         Some(self.clients[stream.range(0, last as u64) as usize])
     }
 }
 
-/// The commands of a seed, ordered by time, and the end of its run.
+/// The commands for one seed, sorted by time, and the length of the run.
 #[derive(Clone, Debug)]
 pub struct SweepPlan<Op> {
     /// Faults, repairs and requests.
@@ -95,30 +97,38 @@ impl FaultModel {
     #[must_use]
     pub fn sweep_plan<Op>(&self, seed: u64, cluster: &Cluster, requests: Vec<Stamped<Op>>) -> SweepPlan<Op> {
         let nodes = cluster.nodes;
-        let mut shape = Stream::new(seed, Domain::Faults, SHAPE_STREAM);
-        // A storm of faults stops most operations, so a quarter of the seeds have compound faults alone.
-        let compound_only = shape.happens(250_000);
+        let mut shape_stream = Stream::new(seed, Domain::Faults, SHAPE_STREAM);
+
+        // Frequent faults block most operations, so a quarter of the seeds have only compound faults.
+        let compound_only = shape_stream.happens(250_000);
         let mut commands = requests;
-        for (index, &fault) in (COMPOUND_STREAMS..).zip(CompoundFault::ALL) {
-            let mut stream = Stream::new(seed, Domain::Faults, index);
+        for (stream_id, &fault) in (COMPOUND_STREAMS..).zip(CompoundFault::ALL) {
+            let mut stream = Stream::new(seed, Domain::Faults, stream_id);
             if !fault.is_within(self) || !stream.happens(if compound_only { 500_000 } else { 200_000 }) {
                 continue;
             }
+
             let interval_us = self.interval_us * if fault == CompoundFault::SlowLinks { 1 } else { 4 };
-            each_moment(&mut stream, interval_us, self.chaos_us, |at_us, stream| {
+            at_random_times(&mut stream, interval_us, self.chaos_us, |at_us, stream| {
                 let end_us = self.chaos_us.min(at_us + (stream.range(30_000, 2_000_000) >> stream.range(0, 2)));
-                let target = NodeId(stream.range(0, u64::from(nodes.max(1)) - 1) as u32);
+                let target = random_node(stream, nodes);
                 self.push_compound_fault(fault, target, cluster, (at_us, end_us), stream, &mut commands);
             });
         }
-        let simple = if compound_only { &Self { kinds: Vec::new(), ..self.clone() } } else { self };
-        let mut commands = simple.plan_around(seed, nodes, commands);
-        if shape.range(1, LONG_RUN_ONE_IN) > 1 {
+
+        let basic_model = if compound_only { &Self { kinds: Vec::new(), ..self.clone() } } else { self };
+        let mut commands = basic_model.plan_around(seed, nodes, commands);
+
+        if shape_stream.range(1, LONG_RUN_ONE_IN) > 1 {
             return SweepPlan { commands, horizon_us: self.horizon_us };
         }
-        // The faults come anywhere in a long run: late ones meet old state, and early ones have a long aftermath.
-        let delay_us = shape.range(0, LONG_RUN_US);
-        commands.iter_mut().for_each(|stamped| stamped.at_us += delay_us);
+
+        // The faults may start anywhere in a long run. Late ones hit aged state, and early ones test long-term
+        // recovery.
+        let delay_us = shape_stream.range(0, LONG_RUN_US);
+        for stamped in &mut commands {
+            stamped.at_us += delay_us;
+        }
         SweepPlan { commands, horizon_us: self.horizon_us + LONG_RUN_US }
     }
 
@@ -135,7 +145,9 @@ impl FaultModel {
         let others = (0..cluster.nodes).map(NodeId).filter(|&node| node != target);
         let outbound = stream.happens(500_000);
         let direction = |other| if outbound { (target, other) } else { (other, target) };
-        let mut push = |end_us, start, end| plan.extend([Stamped::at(at_us, start), Stamped::at(end_us, end)]);
+        let mut push =
+            |repair_us, fault, repair| plan.extend([Stamped::at(at_us, fault), Stamped::at(repair_us, repair)]);
+
         match fault {
             CompoundFault::DelayMessage => {
                 let id = MessageId::any(stream.bits() as u32);
@@ -153,9 +165,11 @@ impl FaultModel {
             CompoundFault::SlowLinks => {
                 let high_us = stream.range(1, self.spike_us_max.max(1)) >> stream.range(0, 2);
                 let slow = LinkChange { latency_us: Some((high_us / 8, high_us)), ..LinkChange::default() };
-                for (from, to) in others.map(direction).filter(|_| stream.happens(700_000)) {
-                    let link = |change| Command::Link { from, to, both: false, change };
-                    push(end_us, link(slow), link(LinkChange::default()));
+                for (from, to) in others.map(direction) {
+                    if stream.happens(700_000) {
+                        let link = |change| Command::Link { from, to, both: false, change };
+                        push(end_us, link(slow), link(LinkChange::default()));
+                    }
                 }
             }
             CompoundFault::Stall => {
@@ -168,19 +182,21 @@ impl FaultModel {
                         Command::Release { from, to, both: false },
                     );
                 }
+
                 if !self.kinds.contains(&FaultKind::Pause) {
                     return;
                 }
+
                 // The clients first get time to send requests to the stalled node.
                 let pause_us = stream.range(at_us, at_us + (release_us - at_us) / 4);
-                let survivor = cluster.any_client(stream);
-                for &client in cluster.clients.iter().filter(|&&client| Some(client) != survivor) {
+                let active_client = cluster.random_client(stream);
+                for &client in cluster.clients.iter().filter(|&&client| Some(client) != active_client) {
                     plan.push(Stamped::at(pause_us, Command::Pause(client)));
                     plan.push(Stamped::at(stream.range(release_us, end_us), Command::Resume(client)));
                 }
             }
             CompoundFault::RestartClient => {
-                if let Some(client) = cluster.any_client(stream) {
+                if let Some(client) = cluster.random_client(stream) {
                     push(at_us + (end_us - at_us) / 8, Command::Crash(client), Command::Restart(client));
                 }
             }
@@ -213,13 +229,16 @@ mod tests {
             Command::Hold { from, to, both } => Command::Release { from, to, both },
             Command::Link { from, to, both, .. } => Command::Link { from, to, both, change: LinkChange::default() },
             Command::Message { id, act: MessageAct::Hold } => Command::Message { id, act: MessageAct::Release },
-            ref other => panic!("{other:?} starts no fault"),
+            ref other => panic!("{other:?} does not start a fault"),
         };
+
         for &fault in CompoundFault::ALL {
-            let (mut stream, mut plan) = (Stream::new(1, Domain::Faults, 0), Vec::new());
+            let mut stream = Stream::new(1, Domain::Faults, 0);
+            let mut plan = Vec::new();
             for target in (0..8).map(NodeId) {
                 model().push_compound_fault(fault, target, &cluster(), (1_000, 9_000), &mut stream, &mut plan);
             }
+
             assert!(!plan.is_empty(), "{fault:?}");
             for pair in plan.chunks(2) {
                 assert_eq!(repair(&pair[0].command), pair[1].command, "{fault:?}");
@@ -233,6 +252,7 @@ mod tests {
         let count = |wanted: fn(&Command<()>) -> bool| {
             plans(&model(), 200).filter(|plan| plan.commands.iter().any(|stamped| wanted(&stamped.command))).count()
         };
+
         assert!(count(|command| matches!(command, Command::Message { act: MessageAct::Hold, .. })) > 30);
         assert!(count(|command| matches!(command, Command::Crash(NodeId(4..7)))) > 30);
         assert_eq!(cluster().clients, [4, 5, 6].map(NodeId));
@@ -247,13 +267,14 @@ mod tests {
     }
 
     #[test]
-    fn one_plan_in_a_hundred_is_long_and_every_plan_ends_calmly() {
-        let (model, mut long) = (model(), 0);
+    fn one_plan_in_a_hundred_is_long_and_every_plan_ends_without_faults() {
+        let model = model();
+        let mut long_runs = 0;
         for plan in plans(&model, 3_000) {
             assert!(plan.commands.is_sorted_by_key(|stamped| stamped.at_us));
             assert!(plan.commands.last().unwrap().at_us + model.horizon_us - model.chaos_us <= plan.horizon_us);
-            long += u32::from(plan.horizon_us >= LONG_RUN_US);
+            long_runs += u32::from(plan.horizon_us >= LONG_RUN_US);
         }
-        assert!((15..=45).contains(&long), "{long}");
+        assert!((15..=45).contains(&long_runs), "{long_runs}");
     }
 }

@@ -28,7 +28,7 @@ pub struct Datum {
 pub struct Call {
     /// The client that issued the operation.
     pub client: NodeId,
-    /// Whether it writes; otherwise it reads.
+    /// Whether the operation is a write. Otherwise it is a read.
     pub writes: bool,
     /// The value written, or all values read in one snapshot.
     pub data: Vec<Datum>,
@@ -36,7 +36,7 @@ pub struct Call {
     pub asked: At,
     /// The step and time at which the operation completed or was abandoned.
     pub ended: Option<At>,
-    /// Whether it got a response. A write without one may take effect at any time, or never.
+    /// Whether the operation got a response. A write without one may take effect at any time, or never.
     pub answered: bool,
     /// The display text, such as `read x: 7`.
     pub words: String,
@@ -98,21 +98,26 @@ impl Transcript {
         names: &Names,
         datum: impl Fn(&Operation<M::Op, M::Ret>) -> Datum,
     ) -> Self {
-        let (history, found) = (clients.history(), clients.witness());
+        let history = clients.history();
+        let violation = clients.witness();
         let first = history.len().saturating_sub(CALLS_MAX as u32);
-        let (mut calls, mut lit) = (Vec::new(), Vec::new());
+
+        let mut calls = Vec::new();
+        let mut witness_calls = Vec::new();
         for operation in (first..history.len()).filter_map(|position| history.get(position)) {
-            let (ended, told) = match &operation.end {
+            let (ended, result_text) = match &operation.end {
                 End::Open => (None, String::new()),
                 End::Answered { at, ret, .. } => (Some(*at), M::ret_words(ret)),
                 End::GivenUp { at, .. } => (Some(*at), "no answer".to_owned()),
             };
-            match found {
-                Some(found) if found.answer == operation.id => lit.push(calls.len()),
-                Some(found) if found.blamed == Some(operation.id) => lit.insert(0, calls.len()),
+
+            match violation {
+                Some(violation) if violation.answer == operation.id => witness_calls.push(calls.len()),
+                Some(violation) if violation.blamed == Some(operation.id) => witness_calls.insert(0, calls.len()),
                 _ => {}
             }
-            let words = M::op_words(&operation.op);
+
+            let op_text = M::op_words(&operation.op);
             calls.push(Call {
                 client: operation.id.node,
                 writes: !M::reads_only(&operation.op),
@@ -120,11 +125,15 @@ impl Transcript {
                 asked: operation.asked,
                 ended,
                 answered: operation.answer().is_some(),
-                words: if told.is_empty() { words } else { format!("{words}: {told}") },
+                words: if result_text.is_empty() { op_text } else { format!("{op_text}: {result_text}") },
             });
         }
-        let witness =
-            found.map(|found| Witness { reason: found.reason.clone(), time_us: found.at.time_us, calls: lit });
+
+        let witness = violation.map(|violation| Witness {
+            reason: violation.reason.clone(),
+            time_us: violation.at.time_us,
+            calls: witness_calls,
+        });
         Self { names: names.clone(), whole: calls.len() == history.len() as usize, calls, witness }
     }
 
@@ -135,17 +144,25 @@ impl Transcript {
     #[must_use]
     pub fn locate(&self, guarantee: &Property, evidence: &Evidence) -> Witness {
         let mut calls = Vec::new();
-        if let Some(place) = self.calls.iter().position(|call| call.ended.is_some_and(|at| at.step == evidence.step)) {
-            let (last, reads) = (&self.calls[place], guarantee.id == MONOTONIC_READS.id);
-            let own = reads || guarantee.id == READ_YOUR_WRITES.id;
-            for got in &last.data {
-                let bears = |had: &Datum| had.key == got.key && (had.version > got.version || !own && had == got);
-                calls.extend(self.calls[..place].iter().rposition(|call| {
-                    call.writes != reads && (!own || call.client == last.client) && call.data.iter().any(bears)
+        if let Some(index) = self.calls.iter().position(|call| call.ended.is_some_and(|at| at.step == evidence.step)) {
+            let violating = &self.calls[index];
+            let conflicts_with_read = guarantee.id == MONOTONIC_READS.id;
+            let same_client_only = conflicts_with_read || guarantee.id == READ_YOUR_WRITES.id;
+
+            for observed in &violating.data {
+                let is_relevant = |earlier: &Datum| {
+                    earlier.key == observed.key
+                        && (earlier.version > observed.version || (!same_client_only && earlier == observed))
+                };
+                calls.extend(self.calls[..index].iter().rposition(|call| {
+                    call.writes != conflicts_with_read
+                        && (!same_client_only || call.client == violating.client)
+                        && call.data.iter().any(is_relevant)
                 }));
             }
-            calls.push(place);
+            calls.push(index);
         }
+
         Witness { reason: evidence.reason.clone(), time_us: evidence.time_us, calls }
     }
 }

@@ -87,8 +87,8 @@ pub trait Oracle<P: Protocol>: Observer<P> {
         self.board().expect("an oracle implements `board` or `violated`").violated()
     }
 
-    /// Observes the end of a sweep's run, which may be later than its last step. Override it for a deadline that depends on the
-    /// state of the world.
+    /// Observes the end of a sweep's run, which may be later than its last step. Override it for a deadline that
+    /// depends on the state of the world.
     fn finish(&mut self, _world: &World<P>) {}
 
     /// Returns the reason that a property's check is suspended, if its premise does not hold.

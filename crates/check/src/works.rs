@@ -18,8 +18,8 @@ impl Bounds {
     /// Bounds of several times the default network and disk latency.
     pub const GENEROUS: Self = Self { way_us: 60_000, sync_us: 60_000, drift_ppm: 100_000 };
 
-    /// Returns [`GENEROUS`](Self::GENEROUS), widened to the latency and the disk sync time that the cluster is set to.
-    /// A deadline that uses these bounds has to grow with them.
+    /// Returns [`GENEROUS`](Self::GENEROUS), widened to the latency and the disk sync time that the cluster is
+    /// configured with. A deadline that uses these bounds has to grow with them.
     #[must_use]
     pub fn configured<P: Protocol>(world: &World<P>) -> Self {
         let cluster = world.cluster();
@@ -81,11 +81,14 @@ impl Bounds {
         }
     }
 
-    /// Returns the first fault among these machines, or else among the links between them.
+    /// Returns the first fault among these nodes, or else among the links between them.
     pub fn fault<P: Protocol>(&self, world: &World<P>, nodes: &[NodeId]) -> Option<&'static str> {
-        let outgoing =
-            |&from: &NodeId| nodes.iter().filter(|&&to| to != from).find_map(|&to| self.link_fault(world, from, to));
-        nodes.iter().find_map(|&node| self.node_fault(world, node)).or_else(|| nodes.iter().find_map(outgoing))
+        if let Some(fault) = nodes.iter().find_map(|&node| self.node_fault(world, node)) {
+            return Some(fault);
+        }
+        nodes
+            .iter()
+            .find_map(|&from| nodes.iter().filter(|&&to| to != from).find_map(|&to| self.link_fault(world, from, to)))
     }
 }
 
@@ -106,12 +109,12 @@ impl Backlogs {
         if let Event::Command(Command::Disk { node, .. }) = record.event {
             self.0.insert(node);
         }
-        let before = self.0.len();
+        let count_before = self.0.len();
         self.0.retain(|&node| world.node(node).is_some() && world.unsynced_writes(node) > 0);
-        self.0.len() < before
+        self.0.len() < count_before
     }
 
-    /// Returns whether a machine's disk is still catching up.
+    /// Returns whether a node's disk is still catching up.
     #[must_use]
     pub fn contains(&self, node: NodeId) -> bool {
         self.0.contains(&node)
@@ -123,25 +126,29 @@ mod tests {
     use sim::{ClusterConfig, LinkChange};
 
     use super::*;
-    use crate::sweep::tests::{Ball, Word};
+    use crate::sweep::tests::{PingPong, Unit};
 
     const N1: NodeId = NodeId(0);
     const N2: NodeId = NodeId(1);
 
-    fn works(commands: &[Command<Word>]) -> bool {
-        let mut world = World::<Ball>::new(1, (), ClusterConfig::of(2), &mut ());
-        commands.iter().for_each(|command| world.command(command, &mut ()));
+    /// Returns whether a cluster of two nodes is healthy after `commands`.
+    fn is_healthy_after(commands: &[Command<Unit>]) -> bool {
+        let mut world = World::<PingPong>::new(1, (), ClusterConfig::of(2), &mut ());
+        for command in commands {
+            world.command(command, &mut ());
+        }
         Bounds::GENEROUS.all_work(&world, &[N1, N2])
     }
 
     #[test]
-    fn whatever_is_down_or_late_is_seen() {
+    fn only_faults_beyond_the_bounds_make_a_cluster_unhealthy() {
         let disk = |mode, sync_us| Command::Disk { node: N1, mode, sync_us };
         let link = |change| Command::Link { from: N1, to: N2, both: false, change };
-        let usual = LinkChange::default();
-        let late = |us| link(LinkChange { latency_us: Some((us, us)), ..usual });
+        let unchanged = LinkChange::default();
+        let latency = |us| link(LinkChange { latency_us: Some((us, us)), ..unchanged });
         let drift = |drift_ppm| Command::Clock { node: N2, offset_us: 0, drift_ppm };
-        for broken in [
+
+        for fault in [
             Command::Crash(N1),
             Command::Pause(N2),
             Command::Cut { from: N2, to: N1, both: false },
@@ -150,25 +157,31 @@ mod tests {
             disk(DiskMode::Slow, None),
             disk(DiskMode::Full, None),
             disk(DiskMode::Normal, Some((0, 60_001))),
-            late(60_001),
-            link(LinkChange { loss_ppm: Some(1), ..usual }),
-            link(LinkChange { bandwidth_bps: Some(1_000_000), ..usual }),
+            latency(60_001),
+            link(LinkChange { loss_ppm: Some(1), ..unchanged }),
+            link(LinkChange { bandwidth_bps: Some(1_000_000), ..unchanged }),
         ] {
-            assert!(!works(std::slice::from_ref(&broken)), "{broken:?}");
-            assert!(works(&[]));
+            assert!(!is_healthy_after(std::slice::from_ref(&fault)), "{fault:?}");
+            assert!(is_healthy_after(&[]));
         }
-        assert!(works(&[drift(100_000), late(60_000), disk(DiskMode::Normal, Some((0, 60_000)))]));
-        assert!(works(&[disk(DiskMode::Torn, None), link(LinkChange { reorder_ppm: Some(9), ..usual })]));
+
+        assert!(is_healthy_after(&[drift(100_000), latency(60_000), disk(DiskMode::Normal, Some((0, 60_000)))]));
+        assert!(is_healthy_after(&[
+            disk(DiskMode::Torn, None),
+            link(LinkChange { reorder_ppm: Some(9), ..unchanged })
+        ]));
     }
 
     #[test]
-    fn a_fault_is_named_and_only_among_the_given_nodes() {
-        let mut world = World::<Ball>::new(1, (), ClusterConfig::of(2), &mut ());
+    fn the_first_fault_among_the_given_nodes_is_reported() {
+        let mut world = World::<PingPong>::new(1, (), ClusterConfig::of(2), &mut ());
         let id = world.flights().iter().find(|flight| flight.id.from == N1).unwrap().id;
         world.command(&Command::Message { id, act: sim::MessageAct::Hold }, &mut ());
         assert!(holds_message(&world, N1, N2) && !holds_message(&world, N2, N1));
+
         world.command(&Command::Cut { from: N1, to: N2, both: false }, &mut ());
         assert_eq!(Bounds::GENEROUS.fault(&world, &[N1, N2]), Some("a link that it depends on is cut"));
+
         world.command(&Command::Pause(N2), &mut ());
         assert_eq!(Bounds::GENEROUS.fault(&world, &[N1, N2]), Some("a node that it depends on is paused"));
         assert_eq!(Bounds::GENEROUS.fault(&world, &[N1]), None);
@@ -178,7 +191,8 @@ mod tests {
     fn configured_bounds_admit_the_clusters_own_settings() {
         let mut cluster = ClusterConfig { disk_sync_us: (0, 90_000), ..ClusterConfig::of(2) };
         cluster.link.latency_us = (20_000, 200_000);
-        let world = World::<Ball>::new(1, (), cluster, &mut ());
+        let world = World::<PingPong>::new(1, (), cluster, &mut ());
+
         assert!(!Bounds::GENEROUS.all_work(&world, &[N1, N2]));
         assert_eq!(Bounds::configured(&world), Bounds { way_us: 200_000, sync_us: 90_000, ..Bounds::GENEROUS });
         assert!(Bounds::configured(&world).all_work(&world, &[N1, N2]));

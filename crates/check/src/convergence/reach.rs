@@ -1,4 +1,4 @@
-//! The premise of eventual delivery: which replicas work and reach each other, and how long one hop may take.
+//! The premise of eventual delivery: the set of healthy, connected replicas, and a time bound for one hop between them.
 
 use sim::{Command, Event, Map, NodeId, Outcome, Protocol, Record, Set, World};
 
@@ -10,7 +10,7 @@ const QUEUE_SYNCS: u64 = 4;
 /// Tracks the disks whose write queues exceed a time limit, due to either faults or load.
 #[derive(Clone, Debug, Default)]
 pub struct DiskQueues {
-    /// When the last queued write of each disk becomes durable, in µs.
+    /// The time at which each disk's last queued write becomes durable, in µs.
     due_us: Map<NodeId, u64>,
     backlogged: Set<NodeId>,
 }
@@ -24,12 +24,14 @@ impl DiskQueues {
                 self.due_us.insert(node, *due_us);
             }
         }
+
         let Some(due_us) = self.due_us.get_mut(&node) else { return false };
         let queued = world.unsynced_writes(node) > 0;
         if queued && matches!(record.event, Event::Command(Command::Disk { .. })) {
             // A change of mode can reschedule the queue, so its length is unknown until the next write.
             *due_us = u64::MAX;
         }
+
         if queued && due_us.saturating_sub(record.time_us) > limit_us {
             self.backlogged.insert(node)
         } else {
@@ -47,7 +49,7 @@ impl DiskQueues {
 /// The replicas among which updates have to spread.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Group {
-    /// The largest set of working replicas that reach each other, directly or through others.
+    /// The largest set of healthy replicas that reach each other, directly or through others.
     pub members: Vec<NodeId>,
     /// The reason that other replicas are excluded, or `None` if the group has all of them.
     pub fault: Option<&'static str>,
@@ -71,8 +73,8 @@ impl Default for Reach {
 impl Reach {
     /// Observes a step and returns whether health or connectivity may have changed.
     pub fn observe<P: Protocol>(&mut self, record: &Record<P>, world: &World<P>) -> bool {
-        let request = matches!(record.event, Event::Command(Command::Request { .. }));
-        let changed = matches!(record.event, Event::Boot(_) | Event::Command(_)) && !request;
+        let is_request = matches!(record.event, Event::Command(Command::Request { .. }));
+        let changed = matches!(record.event, Event::Boot(_) | Event::Command(_)) && !is_request;
         if changed {
             self.bounds = Bounds::configured(world);
             for from in world.node_ids() {
@@ -81,6 +83,7 @@ impl Reach {
                 }
             }
         }
+
         self.queues.observe(record, world, QUEUE_SYNCS * self.bounds.sync_us) || changed
     }
 
@@ -90,7 +93,7 @@ impl Reach {
         self.bounds.way_us.saturating_add(QUEUE_SYNCS * self.bounds.sync_us)
     }
 
-    /// Returns the first fault among these machines, or else among the links between them.
+    /// Returns the first fault among these nodes, or else among the links between them.
     pub fn fault<P: Protocol>(&self, world: &World<P>, nodes: &[NodeId]) -> Option<&'static str> {
         let backlogged = nodes.iter().any(|&node| self.queues.is_backlogged(node));
         self.bounds.fault(world, nodes).or(backlogged.then_some("a disk that it depends on has a backlog"))
@@ -107,27 +110,35 @@ impl Reach {
         two_way: bool,
         sends: impl Fn(NodeId, NodeId) -> bool,
     ) -> Group {
-        let working: Vec<NodeId> = nodes.iter().copied().filter(|&node| self.fault(world, &[node]).is_none()).collect();
-        let passes = |from, to| self.bounds.passes(world, from, to);
-        let count = working.len();
+        let healthy: Vec<NodeId> = nodes.iter().copied().filter(|&node| self.fault(world, &[node]).is_none()).collect();
+        let link_healthy = |from, to| self.bounds.passes(world, from, to);
+        let count = healthy.len();
+
+        // Build the adjacency matrix, in row-major order.
         let mut reaches = vec![false; count * count];
-        for (row, &from) in working.iter().enumerate() {
-            for (column, &to) in working.iter().enumerate() {
+        for (row, &from) in healthy.iter().enumerate() {
+            for (column, &to) in healthy.iter().enumerate() {
                 reaches[row * count + column] =
-                    from == to || sends(from, to) && passes(from, to) && (!two_way || passes(to, from));
+                    from == to || sends(from, to) && link_healthy(from, to) && (!two_way || link_healthy(to, from));
             }
         }
-        // The transitive closure.
+
+        // Take the transitive closure.
         for via in 0..count {
-            for place in 0..count * count {
-                reaches[place] |= reaches[place / count * count + via] && reaches[via * count + place % count];
+            for row in 0..count {
+                for column in 0..count {
+                    reaches[row * count + column] |= reaches[row * count + via] && reaches[via * count + column];
+                }
             }
         }
+
+        // Pick the largest strongly connected component.
         let component = |one: usize| -> Vec<NodeId> {
             let mutual = |&other: &usize| reaches[one * count + other] && reaches[other * count + one];
-            (0..count).filter(mutual).map(|other| working[other]).collect()
+            (0..count).filter(mutual).map(|other| healthy[other]).collect()
         };
         let members = (0..count).map(component).max_by_key(Vec::len).unwrap_or_default();
+
         if members.len() == nodes.len() {
             return Group { members, fault: None };
         }
@@ -140,19 +151,19 @@ mod tests {
     use sim::{ClusterConfig, LinkChange, Observer};
 
     use super::*;
-    use crate::sweep::tests::{Ball, Word};
+    use crate::sweep::tests::{PingPong, Unit};
 
     const NODES: [NodeId; 3] = [NodeId(0), NodeId(1), NodeId(2)];
 
-    impl Observer<Ball> for Reach {
-        fn observe(&mut self, record: &Record<Ball>, world: &World<Ball>) {
+    impl Observer<PingPong> for Reach {
+        fn observe(&mut self, record: &Record<PingPong>, world: &World<PingPong>) {
             Reach::observe(self, record, world);
         }
     }
 
-    fn after(command: &Command<Word>) -> (Reach, World<Ball>) {
+    fn after(command: &Command<Unit>) -> (Reach, World<PingPong>) {
         let mut reach = Reach::default();
-        let mut world = World::<Ball>::new(1, (), ClusterConfig::of(3), &mut reach);
+        let mut world = World::<PingPong>::new(1, (), ClusterConfig::of(3), &mut reach);
         world.command(command, &mut reach);
         (reach, world)
     }
@@ -170,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slow_link_lengthens_the_hop() {
+    fn a_slow_link_raises_the_hop_bound_and_is_not_a_fault() {
         let change = LinkChange { latency_us: Some((0, 900_000)), ..LinkChange::default() };
         let (reach, world) = after(&Command::Link { from: NODES[0], to: NODES[1], both: false, change });
         assert_eq!((reach.fault(&world, &NODES), reach.hop_us()), (None, 900_000 + 4 * 60_000));

@@ -18,7 +18,8 @@ pub use moves::{Space, State};
 
 /// An oracle that supports exhaustive search.
 pub trait Searchable<P: Protocol>: Oracle<P> {
-    /// The scopes, in the order in which they are searched. Several small ones are far cheaper than one that covers them all.
+    /// The scopes, in the order in which they are searched. Several small ones are far cheaper than one that covers
+    /// them all.
     const SCOPES: &'static [Scope<P>];
 
     /// Adds all oracle state that a later safety verdict can depend on. Omitting any can hide a violation.
@@ -61,14 +62,14 @@ pub trait Searchable<P: Protocol>: Oracle<P> {
     }
 }
 
-/// Client operations, each with the node that gets it.
+/// Client operations, each with the node that receives it.
 pub type Requests<P> = Vec<(NodeId, <P as Protocol>::Op)>;
 
 /// A small configuration to search, with its workload and fault bounds.
 pub struct Scope<P: Protocol> {
     /// A kebab-case name.
     pub name: &'static str,
-    /// Its parameters, as `key=value` separated by spaces.
+    /// The protocol's parameters, as `key=value` separated by spaces.
     pub set: &'static str,
     /// Returns the requests, which are submitted in order at time 0 and interleaved with any other moves.
     pub requests: fn(&P::Config) -> Requests<P>,
@@ -79,7 +80,7 @@ pub struct Scope<P: Protocol> {
 /// The limits on time and faults that make a scope finite.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Bounds {
-    /// Timers that are due after this never fire, in µs.
+    /// The time horizon, in µs. Timers that are due later never fire.
     pub horizon_us: u64,
     /// The allowed node fault.
     pub fault: Fault,
@@ -113,11 +114,11 @@ pub enum Network {
     },
     /// Every message arrives within a bound, for protocols that assume a synchronous network.
     Timely {
-        /// A message takes less than this, in µs.
+        /// The exclusive upper bound on a message's latency, in µs.
         latency_us: u64,
-        /// Time stops at each multiple of this, and at each timer, in µs.
+        /// The tick length, in µs. Time stops at each tick and at each timer.
         tick_us: u64,
-        /// Whether one node may be cut off from the rest for good.
+        /// Whether one node may be permanently cut off from the rest.
         partition: bool,
     },
 }
@@ -140,11 +141,11 @@ impl Default for Limits {
 /// The reason that a search stopped early.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cut {
-    /// It reached [`Limits::depth`].
+    /// The search reached [`Limits::depth`].
     Depth,
-    /// It reached [`Limits::states`].
+    /// The search reached [`Limits::states`].
     States,
-    /// It found a violation.
+    /// The search found a violation.
     Violation,
 }
 
@@ -153,7 +154,7 @@ pub enum Cut {
 pub struct Coverage {
     /// The fingerprints of the states visited.
     pub states: BTreeSet<u64>,
-    /// The moves tried, including those that led to a known state.
+    /// The number of moves tried, including those that led to a known state.
     pub transitions: u64,
     /// The greatest depth of a visited state, in moves.
     pub depth: u64,
@@ -168,10 +169,12 @@ impl<P: Protocol, O: Searchable<P>> Space<P, O> {
     #[must_use]
     pub fn search(&self, limits: Limits) -> (Coverage, Option<Vec<Stamped<P::Op>>>) {
         let mut coverage = Coverage::default();
-        let mut open = VecDeque::new();
-        let (mut depth, mut found) = (0, vec![self.start()]);
+        let mut queue = VecDeque::new();
+        let mut depth = 0;
+        let mut successors = vec![self.start()];
+
         loop {
-            for state in found {
+            for state in successors {
                 let fingerprint = state.fingerprint();
                 if !state.violated() && coverage.states.contains(&fingerprint) {
                     continue;
@@ -182,19 +185,23 @@ impl<P: Protocol, O: Searchable<P>> Space<P, O> {
                 if coverage.states.len() as u64 >= limits.states {
                     return (Coverage { cut: Some(Cut::States), ..coverage }, None);
                 }
+
                 coverage.states.insert(fingerprint);
                 coverage.depth = depth;
                 if state.violated() {
                     return (Coverage { cut: Some(Cut::Violation), ..coverage }, Some(state.commands()));
                 }
+
                 for (name, holds) in state.landmarks() {
                     *coverage.reached.entry(name).or_default() += u64::from(holds);
                 }
-                open.push_back((depth, state));
+                queue.push_back((depth, state));
             }
-            let Some((before, state)) = open.pop_front() else { return (coverage, None) };
-            (depth, found) = (before + 1, self.successors(&state));
-            coverage.transitions += found.len() as u64;
+
+            let Some((parent_depth, state)) = queue.pop_front() else { return (coverage, None) };
+            depth = parent_depth + 1;
+            successors = self.successors(&state);
+            coverage.transitions += successors.len() as u64;
         }
     }
 }

@@ -1,7 +1,8 @@
-//! What can happen next: a request, a delivery, a crash or restart, a pause or resume, a partition, or time passing.
+//! The moves of a search: a request, a delivery, a crash or restart, a pause or resume, a partition, or time passing.
 //!
-//! No message arrives by itself: its link is held, or time stops short of its arrival. Only a `deliver` command moves it. A move
-//! includes everything that is then due at the same instant: disk syncs, and all timers that run out together.
+//! No message arrives by itself: its link is held, or time stops short of its arrival. Only a `deliver` command moves
+//! it. A move includes everything that is then due at the same instant: disk syncs, and all timers that expire
+//! together.
 
 use std::rc::Rc;
 
@@ -9,19 +10,23 @@ use sim::{ClusterConfig, Command, DiskMode, InFlight, LinkChange, MessageAct, No
 
 use super::{Bounds, Fault, Network, Requests, Scope, Searchable};
 
-/// How much of its scope's allowance a run has used.
+/// The part of its scope's requests and faults that a run has used.
 #[derive(Clone, Copy, Default, Hash)]
-pub(super) struct Used {
+pub(super) struct Usage {
+    /// The number of the scope's requests that were submitted.
     requests: usize,
+    /// The number of messages that stayed in flight while time passed.
     late: u32,
+    /// Whether the run's one node fault was injected.
     fault: bool,
+    /// The node that a partition has cut off, if any.
     isolated: Option<NodeId>,
 }
 
-/// The commands so far, newest first. States share their common past.
-struct Trail<Op> {
+/// A linked list of the commands so far, newest first. States share their common prefix.
+struct Path<Op> {
     last: Stamped<Op>,
-    before: Option<Rc<Self>>,
+    previous: Option<Rc<Self>>,
 }
 
 /// A state of the search, with one path that reaches it.
@@ -29,12 +34,12 @@ struct Trail<Op> {
 pub struct State<P: Protocol, O> {
     pub(super) world: World<P>,
     pub(super) oracle: O,
-    pub(super) used: Used,
-    trail: Option<Rc<Trail<P::Op>>>,
+    pub(super) usage: Usage,
+    path: Option<Rc<Path<P::Op>>>,
 }
 
 impl<P: Protocol, O: Searchable<P>> State<P, O> {
-    /// Returns whether a property was violated on the way here.
+    /// Returns whether a property was violated on the path to this state.
     #[must_use]
     pub fn violated(&self) -> bool {
         self.oracle.violated()
@@ -52,16 +57,17 @@ impl<P: Protocol, O: Searchable<P>> State<P, O> {
         &self.world
     }
 
-    /// Returns the commands that lead here.
+    /// Returns the commands that lead to this state.
     #[must_use]
     pub fn commands(&self) -> Vec<Stamped<P::Op>> {
-        let trail = std::iter::successors(self.trail.as_deref(), |trail| trail.before.as_deref());
-        let mut commands: Vec<_> = trail.map(|trail| trail.last.clone()).collect();
+        let path = std::iter::successors(self.path.as_deref(), |path| path.previous.as_deref());
+        let mut commands: Vec<_> = path.map(|path| path.last.clone()).collect();
         commands.reverse();
         commands
     }
 
-    /// Returns the states after delivering each obsolete message. A search skips these, and tests check that it may.
+    /// Returns the states after delivering each obsolete message. A search skips these, and tests check that skipping
+    /// is sound.
     #[must_use]
     pub fn skipped(&self) -> Vec<Self> {
         let deliver = |flight: InFlight<'_, P::Msg>| {
@@ -72,6 +78,7 @@ impl<P: Protocol, O: Searchable<P>> State<P, O> {
         self.world.flights().into_iter().filter(|flight| self.is_obsolete(flight)).map(deliver).collect()
     }
 
+    /// Returns a copy of this state with all obsolete messages dropped.
     fn without_obsolete(&self) -> Self {
         let mut state = self.clone();
         for flight in self.world.flights().iter().filter(|flight| self.is_obsolete(flight)) {
@@ -88,19 +95,22 @@ impl<P: Protocol, O: Searchable<P>> State<P, O> {
                 .is_some_and(|receiver| O::is_obsolete(self.world.config(), flight.id.from, flight.msg, receiver))
     }
 
+    /// Returns the messages in flight that are not obsolete.
     pub(super) fn relevant_flights(&self) -> Vec<InFlight<'_, P::Msg>> {
         let mut flights = self.world.flights();
         flights.retain(|flight| !self.is_obsolete(flight));
         flights
     }
 
+    /// Applies a command now, and appends it to the path.
     fn apply(&mut self, command: Command<P::Op>) {
         let at_us = self.world.time_us();
         let last = Stamped { at_us, after: self.world.events_at(at_us), command };
         self.world.command(&last.command, &mut self.oracle);
-        self.trail = Some(Rc::new(Trail { last, before: self.trail.take() }));
+        self.path = Some(Rc::new(Path { last, previous: self.path.take() }));
     }
 
+    /// Returns a copy of this state with `command` applied.
     fn after(&self, command: Command<P::Op>) -> Self {
         let mut next = self.clone();
         next.apply(command);
@@ -176,13 +186,25 @@ impl<P: Protocol, O: Searchable<P>> Space<P, O> {
     ///
     /// # Panics
     ///
-    /// When disks take time to sync, or the nodes send messages or have something due as they first boot.
+    /// If disks take time to sync, or if the nodes send messages or have an event due when they first boot.
     pub fn new(scope: &Scope<P>, seed: u64, config: P::Config, cluster: ClusterConfig, mut oracle: O) -> Self {
-        assert_eq!(cluster.disk_sync_us, (0, 0), "a move ends with all disks synced");
-        let (requests, bounds, nodes) = ((scope.requests)(&config), (scope.bounds)(&config), cluster.nodes);
+        assert_eq!(
+            cluster.disk_sync_us,
+            (0, 0),
+            "disks must sync instantly, because a move ends with all disks synced"
+        );
+        let requests = (scope.requests)(&config);
+        let bounds = (scope.bounds)(&config);
+        let nodes = cluster.nodes;
+
         let mut world = World::new(seed, config, cluster, &mut oracle);
-        assert!(world.flights().is_empty() && world.next_event_us() != Some(0), "a search starts at rest");
-        let mut start = State { world, oracle, used: Used::default(), trail: None };
+        assert!(
+            world.flights().is_empty() && world.next_event_us() != Some(0),
+            "a search must start with no messages in flight and no events due"
+        );
+        let mut start = State { world, oracle, usage: Usage::default(), path: None };
+
+        // Configure every link so that the search controls delivery.
         for (from, to) in (0..nodes).flat_map(|from| (from + 1..nodes).map(move |to| (NodeId(from), NodeId(to)))) {
             start.apply(match bounds.network {
                 Network::Lossy { .. } => Command::Hold { from, to, both: true },
@@ -204,100 +226,120 @@ impl<P: Protocol, O: Searchable<P>> Space<P, O> {
     /// Returns the states that are one move away.
     #[must_use]
     pub fn successors(&self, state: &State<P, O>) -> Vec<State<P, O>> {
-        // Only a running receiver can say that a message is obsolete, so those have to go before one may stay down.
+        // Only a running receiver can declare a message obsolete, so drop those before a node may stay down.
         let pruned = (self.bounds.fault == Fault::Outage && self.may_crash(state)).then(|| state.without_obsolete());
         let state = pruned.as_ref().unwrap_or(state);
-        let (world, mut found) = (&state.world, Vec::new());
-        match self.requests.get(state.used.requests).cloned() {
+        let world = &state.world;
+        let mut successors = Vec::new();
+
+        // Submit a request. Time may pass only after all of the scope's requests are submitted.
+        match self.requests.get(state.usage.requests).cloned() {
             Some((node, op)) if world.is_up(node) && !world.is_paused(node) => {
                 let mut next = state.after(Command::Request { node, op });
-                next.used.requests += 1;
-                self.settle(next, &mut found);
+                next.usage.requests += 1;
+                self.finish_move(next, &mut successors);
             }
             Some(_) => {}
-            None => self.wait(state, &mut found),
+            None => self.advance_time(state, &mut successors),
         }
         for (node, op) in O::enabled_requests(world) {
-            self.settle(state.after(Command::Request { node, op }), &mut found);
+            self.finish_move(state.after(Command::Request { node, op }), &mut successors);
         }
+
+        // Deliver a message.
         for flight in state.relevant_flights().iter().filter(|flight| !world.is_paused(flight.id.to)) {
-            self.settle(state.after(Command::Message { id: flight.id, act: MessageAct::Deliver }), &mut found);
+            self.finish_move(
+                state.after(Command::Message { id: flight.id, act: MessageAct::Deliver }),
+                &mut successors,
+            );
         }
+
+        // Inject or repair a fault.
         for node in world.node_ids() {
             if !world.is_up(node) {
-                self.settle(state.after(Command::Restart(node)), &mut found);
+                self.finish_move(state.after(Command::Restart(node)), &mut successors);
             } else if world.is_paused(node) {
-                self.settle(state.after(Command::Resume(node)), &mut found);
-            } else if self.bounds.fault == Fault::Pause && !state.used.fault {
+                self.finish_move(state.after(Command::Resume(node)), &mut successors);
+            } else if self.bounds.fault == Fault::Pause && !state.usage.fault {
                 let mut next = state.after(Command::Pause(node));
-                next.used.fault = true;
-                found.push(next);
+                next.usage.fault = true;
+                successors.push(next);
             } else if self.may_crash(state) {
-                self.crash(state.clone(), node, &mut found);
+                self.crash(state.clone(), node, &mut successors);
             }
-            if matches!(self.bounds.network, Network::Timely { partition: true, .. }) && state.used.isolated.is_none() {
+
+            if matches!(self.bounds.network, Network::Timely { partition: true, .. }) && state.usage.isolated.is_none()
+            {
                 let rest = world.node_ids().filter(|&other| other != node).collect();
                 let mut next = state.after(Command::Partition(vec![vec![node], rest]));
-                next.used.isolated = Some(node);
-                found.push(next);
+                next.usage.isolated = Some(node);
+                successors.push(next);
             }
         }
-        found
+
+        successors
     }
 
     /// Lets time pass until the next timer or tick, if the bounds allow it.
-    fn wait(&self, state: &State<P, O>, found: &mut Vec<State<P, O>>) {
-        let (world, now_us, flights) = (&state.world, state.world.time_us(), state.relevant_flights());
+    fn advance_time(&self, state: &State<P, O>, successors: &mut Vec<State<P, O>>) {
+        let world = &state.world;
+        let now_us = world.time_us();
+        let flights = state.relevant_flights();
         let timers = world.node_ids().filter(|&node| !world.is_paused(node)).flat_map(|node| world.timers(node));
         let timer_us = timers.map(|timer| timer.due_us).min().unwrap_or(u64::MAX);
-        let (mut until_us, mut used) = (timer_us, state.used);
+
+        let mut until_us = timer_us;
+        let mut usage = state.usage;
         match self.bounds.network {
             Network::Lossy { late } => {
-                used.late += flights.iter().filter(|flight| flight.sent_us == now_us).count() as u32;
-                if used.late > late {
+                usage.late += flights.iter().filter(|flight| flight.sent_us == now_us).count() as u32;
+                if usage.late > late {
                     return;
                 }
             }
             Network::Timely { tick_us, .. } => until_us = until_us.min((now_us + 1).next_multiple_of(tick_us)),
         }
+
         let overdue = flights.iter().any(|flight| !flight.held() && flight.due_us <= until_us);
         if overdue || until_us > self.bounds.horizon_us {
             return;
         }
-        let mut next = State { used, ..state.clone() };
+
+        let mut next = State { usage, ..state.clone() };
         if until_us == timer_us {
             next.world.step(&mut next.oracle);
         } else {
             next.world.idle_until(until_us);
         }
-        self.settle(next, found);
+        self.finish_move(next, successors);
     }
 
     fn may_crash(&self, state: &State<P, O>) -> bool {
-        matches!(self.bounds.fault, Fault::Reboot | Fault::Outage) && !state.used.fault
+        matches!(self.bounds.fault, Fault::Reboot | Fault::Outage) && !state.usage.fault
     }
 
-    fn crash(&self, mut state: State<P, O>, node: NodeId, found: &mut Vec<State<P, O>>) {
-        state.used.fault = true;
+    /// Crashes a node, restarts it at once if the fault is a reboot, and finishes the move.
+    fn crash(&self, mut state: State<P, O>, node: NodeId, successors: &mut Vec<State<P, O>>) {
+        state.usage.fault = true;
         state.apply(Command::Crash(node));
         if self.bounds.fault == Fault::Reboot {
             state.apply(Command::Restart(node));
         }
-        self.settle(state, found);
+        self.finish_move(state, successors);
     }
 
-    /// Finishes a move by running what is due now. A crash branches off before each sync, so every prefix of the writes
-    /// survives in some state.
-    fn settle(&self, mut state: State<P, O>, found: &mut Vec<State<P, O>>) {
+    /// Finishes a move by running the events that are due now. A crash branches off before each sync, so every prefix
+    /// of the writes survives in some state.
+    fn finish_move(&self, mut state: State<P, O>, successors: &mut Vec<State<P, O>>) {
         while !state.violated() && state.world.next_event_us() == Some(state.world.time_us()) {
             if self.may_crash(&state) {
                 for node in state.world.node_ids().filter(|&node| state.world.unsynced_writes(node) > 0) {
-                    let lose = Command::Disk { node, mode: DiskMode::LoseUnsynced, sync_us: None };
-                    self.crash(state.after(lose), node, found);
+                    let lose_unsynced = Command::Disk { node, mode: DiskMode::LoseUnsynced, sync_us: None };
+                    self.crash(state.after(lose_unsynced), node, successors);
                 }
             }
             state.world.step(&mut state.oracle);
         }
-        found.push(state);
+        successors.push(state);
     }
 }

@@ -19,7 +19,7 @@ use crate::verdict::{At, Property};
 pub const GUARANTEES: [Property; 7] =
     [LINEARIZABILITY, SEQUENTIAL, CAUSAL, READ_YOUR_WRITES, MONOTONIC_READS, WRITES_FOLLOW_READS, MONOTONIC_WRITES];
 
-/// What it means that each of them is broken.
+/// The description of a violation of each of [`GUARANTEES`].
 const ANOMALIES: [&str; 7] = [
     "No order that respects real time explains these operations",
     "No order that keeps the order of each client explains these operations",
@@ -43,8 +43,8 @@ pub enum Ruling {
     Unknown(&'static str),
 }
 
-/// Whether a guarantee holds, or why that cannot be told.
-type Holds = Result<bool, &'static str>;
+/// Whether a guarantee holds, or the reason that the check is inconclusive.
+type CheckResult = Result<bool, &'static str>;
 
 /// Checks a transcript and returns one ruling for each of [`GUARANTEES`], in order.
 #[must_use]
@@ -52,97 +52,113 @@ pub fn judge(transcript: &Transcript) -> Vec<Ruling> {
     if !transcript.whole {
         return vec![Ruling::Unknown("the history is incomplete"); GUARANTEES.len()];
     }
+
     let all: Vec<&Call> = transcript.calls.iter().collect();
-    let counts = |call: &&Call| call.answered || read_of(call, &all).is_some();
-    let calls = in_order(&all.iter().copied().filter(counts).collect::<Vec<_>>(), end);
+    let took_effect = |call: &&Call| call.answered || find_read_of(call, &all).is_some();
+    let calls = sorted_by(&all.iter().copied().filter(took_effect).collect::<Vec<_>>(), end_of);
+
     let mut rulings = Vec::new();
     for (guarantee, anomaly) in GUARANTEES.iter().zip(ANOMALIES) {
-        // Where one order of all operations explains everything, clients have seen nothing that a weaker guarantee forbids.
+        // Linearizability and sequential consistency each imply all the guarantees after them.
         let implied = rulings.iter().take(2).any(|ruling| *ruling == Ruling::Holds);
-        rulings.push(match if implied { Ok(true) } else { holds(guarantee, &calls) } {
+        let result = if implied { Ok(true) } else { holds(guarantee, &calls) };
+        rulings.push(match result {
             Ok(true) => Ruling::Holds,
-            Ok(false) => Ruling::Broken(witness(transcript, anomaly, &fewest(guarantee, calls.clone()))),
+            Ok(false) => Ruling::Broken(witness(transcript, anomaly, &minimize(guarantee, calls.clone()))),
             Err(why) => Ruling::Unknown(why),
         });
     }
     rulings
 }
 
-fn end(call: &Call) -> At {
+/// Returns the point at which a call finished, or its invocation if it is still pending.
+fn end_of(call: &Call) -> At {
     call.ended.unwrap_or(call.asked)
 }
 
-fn in_order<'a>(calls: &[&'a Call], at: fn(&Call) -> At) -> Vec<&'a Call> {
+/// Returns the point at which a call is ordered. A write is ordered by its invocation, because it may be read before
+/// its response.
+fn ordering_point(call: &Call) -> At {
+    if call.writes { call.asked } else { end_of(call) }
+}
+
+/// Returns the calls sorted by the step of `at`.
+fn sorted_by<'a>(calls: &[&'a Call], at: fn(&Call) -> At) -> Vec<&'a Call> {
     let mut sorted = calls.to_vec();
     sorted.sort_by_key(|call| at(call).step);
     sorted
 }
 
-fn same(one: &Datum, other: &Datum) -> bool {
-    (one.key, one.value) == (other.key, other.value)
+/// Returns the datum of a completed read that observed `write`, or `None` if there is none or the call is not a write.
+fn find_read_of<'a>(write: &Call, calls: &[&'a Call]) -> Option<&'a Datum> {
+    if !write.writes {
+        return None;
+    }
+    let mut data_read = calls.iter().filter(|call| !call.writes && call.answered).flat_map(|call| &call.data);
+    data_read.find(|read| read.key == write.data[0].key && read.value == write.data[0].value)
 }
 
-/// What a write wrote, as somebody has read it.
-fn read_of<'a>(write: &Call, calls: &[&'a Call]) -> Option<&'a Datum> {
-    let mut read = calls.iter().filter(|call| !call.writes && call.answered).flat_map(|call| &call.data);
-    read.find(|read| write.writes && same(read, &write.data[0]))
-}
-
-/// Takes away what is not needed to break a guarantee. A write stays while it is read, so that nothing new breaks.
-fn fewest<'a>(guarantee: &Property, mut calls: Vec<&'a Call>) -> Vec<&'a Call> {
-    // The second round is for writes whose readers went in the first.
+/// Removes the calls that the violation does not need. A write stays as long as a read observes it, because removing it
+/// would create a different violation.
+fn minimize<'a>(guarantee: &Property, mut calls: Vec<&'a Call>) -> Vec<&'a Call> {
+    // The second pass removes the writes whose readers were removed in the first.
     for _ in 0..2 {
-        for place in (0..calls.len()).rev() {
-            let call = calls.remove(place);
-            if read_of(call, &calls).is_some() || holds(guarantee, &calls) != Ok(false) {
-                calls.insert(place, call);
+        for index in (0..calls.len()).rev() {
+            let call = calls.remove(index);
+            if find_read_of(call, &calls).is_some() || holds(guarantee, &calls) != Ok(false) {
+                calls.insert(index, call);
             }
         }
     }
     calls
 }
 
+/// Builds a witness that quotes `calls` in order.
 fn witness(transcript: &Transcript, anomaly: &str, calls: &[&Call]) -> Witness {
-    // A write may be read before it is answered.
-    let calls = in_order(calls, |call| if call.writes { call.asked } else { end(call) });
-    let said = |call: &&Call| format!("{} “{}”", transcript.names.of(call.client), call.words);
+    let calls = sorted_by(calls, ordering_point);
+    let quote = |call: &&Call| format!("{} “{}”", transcript.names.of(call.client), call.words);
     Witness {
-        reason: format!("{anomaly}: {}", calls.iter().map(said).collect::<Vec<_>>().join(", then ")),
-        time_us: calls.last().map_or(0, |call| end(call).time_us),
+        reason: format!("{anomaly}: {}", calls.iter().map(quote).collect::<Vec<_>>().join(", then ")),
+        time_us: calls.last().map_or(0, |call| end_of(call).time_us),
         calls: calls.iter().filter_map(|call| transcript.calls.iter().position(|other| other == *call)).collect(),
     }
 }
 
-fn holds(guarantee: &Property, calls: &[&Call]) -> Holds {
+/// Checks one guarantee.
+fn holds(guarantee: &Property, calls: &[&Call]) -> CheckResult {
     if *guarantee == LINEARIZABILITY {
         return linearizable(calls);
     }
-    let calls = in_order(calls, |call| if call.writes { call.asked } else { end(call) });
-    for (place, call) in calls.iter().enumerate() {
-        if !call.answered && calls[place + 1..].iter().any(|later| later.client == call.client) {
+
+    let calls = sorted_by(calls, ordering_point);
+    for (index, call) in calls.iter().enumerate() {
+        if !call.answered && calls[index + 1..].iter().any(|later| later.client == call.client) {
             return Err("a write without an answer has no place in the order of its client");
         }
     }
+
     match *guarantee {
         SEQUENTIAL => memory::sequential(&accesses(&calls)?).ok_or(TOO_LONG),
         CAUSAL => match accesses(&calls)? {
             accesses if accesses.len() > memory::OPERATIONS_MAX => Err(TOO_LONG),
             accesses => Ok(memory::causal(&accesses).is_none()),
         },
-        _ => in_sessions(guarantee, &calls),
+        _ => check_session_guarantee(guarantee, &calls),
     }
 }
 
-/// The calls, one key at a time.
+/// Splits the calls into accesses to single keys.
 fn accesses(calls: &[&Call]) -> Result<Vec<Operation>, &'static str> {
     let mut accesses: Vec<Operation> = Vec::new();
     for call in calls {
-        // Keys that read the same twice in a row had these values at one moment.
+        // A snapshot becomes a pass over its keys and a pass back. Keys that read the same in both passes had these
+        // values at one instant.
         for &Datum { key, value, .. } in call.data.iter().chain(call.data.iter().rev().skip(1)) {
-            let fresh = |value| !accesses.iter().any(|it| it.key == key && it.access == Access::Write(value));
+            let is_unique =
+                |value| !accesses.iter().any(|other| other.key == key && other.access == Access::Write(value));
             let access = match value {
                 _ if !call.writes => Access::Read(value),
-                Some(value) if fresh(value) => Access::Write(value),
+                Some(value) if is_unique(value) => Access::Write(value),
                 _ => return Err("a key is deleted or gets a value twice, so a read does not tell which write it saw"),
             };
             accesses.push(Operation { client: call.client, key, access });
@@ -151,54 +167,70 @@ fn accesses(calls: &[&Call]) -> Result<Vec<Operation>, &'static str> {
     Ok(accesses)
 }
 
-fn in_sessions(guarantee: &Property, calls: &[&Call]) -> Holds {
-    let (mut sessions, mut keys) = (Sessions::default(), sim::Set::new());
+/// Checks one of the four session guarantees.
+fn check_session_guarantee(guarantee: &Property, calls: &[&Call]) -> CheckResult {
+    let mut sessions = Sessions::default();
+    let mut keys = sim::Set::new();
+
     for call in calls {
-        let mut seen = Vec::new();
+        let mut versions = Vec::new();
         for datum in &call.data {
-            // Whoever has read a write knows its version, provided that a value tells which write it was.
-            let version = datum.version.or_else(|| accesses(calls).ok().and(read_of(call, calls))?.version);
-            seen.push((datum.key, version.ok_or("the store does not tell the order of its writes")?));
+            // A write without a version takes it from a read that observed it, provided that values are unique.
+            let version = datum.version.or_else(|| accesses(calls).ok().and(find_read_of(call, calls))?.version);
+            versions.push((datum.key, version.ok_or("the store does not tell the order of its writes")?));
             keys.insert(datum.key);
         }
-        let broken = if call.writes {
-            sessions.write(end(call), call.client, seen[0].0, seen[0].1)
+
+        let violations = if call.writes {
+            let (key, version) = versions[0];
+            sessions.write(end_of(call), call.client, key, version)
         } else {
-            sessions.read(end(call), call.client, &seen)
+            sessions.read(end_of(call), call.client, &versions)
         };
-        if broken.iter().any(|broken| broken.guarantee == *guarantee) {
+        if violations.iter().any(|violation| violation.guarantee == *guarantee) {
             return Ok(false);
         }
     }
-    let forgot = keys.len() > KEYS || calls.iter().filter(|call| call.writes).count() > WRITES;
-    if forgot { Err(TOO_LONG) } else { Ok(true) }
+
+    // Beyond these limits, the checker evicts data and may have missed a violation.
+    let evicted = keys.len() > KEYS || calls.iter().filter(|call| call.writes).count() > WRITES;
+    if evicted { Err(TOO_LONG) } else { Ok(true) }
 }
 
-/// Tries the orders that respect real time, with all keys as one object, because a read may be of several. Histories are short
-/// here; a second copy of [`crate::linearizability`], which is made for long ones, would cost the page 10 KB.
-fn linearizable(calls: &[&Call]) -> Holds {
-    let mut seen = sim::Set::new();
-    // The places of the calls that have not taken effect, and by key that of the write that was last.
-    let mut open = vec![((0..calls.len()).collect::<Vec<_>>(), Map::<u64, usize>::new())];
-    while let Some((left, last)) = open.pop() {
-        let answered = left.iter().filter(|&&place| calls[place].answered);
-        let Some((due, first)) = answered.map(|&place| (end(calls[place]).step, place)).min() else { return Ok(true) };
-        if !seen.insert((left.clone(), last.values().copied().collect::<Vec<_>>())) {
+/// Checks linearizability by trying the orders that respect real time. All keys form one object, because a read may
+/// span several.
+///
+/// Transcripts are short. Another instantiation of [`crate::linearizability`], which is built for long histories, would
+/// add 10 KB to the page.
+fn linearizable(calls: &[&Call]) -> CheckResult {
+    let mut visited = sim::Set::new();
+    // A state is the indices of the calls that are not yet linearized, and the index of each key's latest write.
+    let mut stack = vec![((0..calls.len()).collect::<Vec<_>>(), Map::<u64, usize>::new())];
+
+    while let Some((remaining, latest_writes)) = stack.pop() {
+        let completed = remaining.iter().filter(|&&index| calls[index].answered);
+        let Some((response_step, earliest)) = completed.map(|&index| (end_of(calls[index]).step, index)).min() else {
+            return Ok(true);
+        };
+        if !visited.insert((remaining.clone(), latest_writes.values().copied().collect::<Vec<_>>())) {
             continue;
         }
-        if seen.len() > memory::STATES_MAX {
+        if visited.len() > memory::STATES_MAX {
             return Err(TOO_LONG);
         }
-        let fits = |datum: &Datum| last.get(&datum.key).and_then(|&write| calls[write].data[0].value) == datum.value;
-        // Within a step a client is answered first, and then asks again.
-        for &place in left.iter().filter(|&&place| place == first || calls[place].asked.step < due) {
-            let (call, mut last) = (calls[place], last.clone());
+
+        let is_current =
+            |datum: &Datum| latest_writes.get(&datum.key).and_then(|&write| calls[write].data[0].value) == datum.value;
+        // Within one step, a client's response precedes its next invocation.
+        for &index in remaining.iter().filter(|&&index| index == earliest || calls[index].asked.step < response_step) {
+            let call = calls[index];
+            let mut next_writes = latest_writes.clone();
             if call.writes {
-                last.insert(call.data[0].key, place);
-            } else if !call.data.iter().all(fits) {
+                next_writes.insert(call.data[0].key, index);
+            } else if !call.data.iter().all(is_current) {
                 continue;
             }
-            open.push((left.iter().copied().filter(|&other| other != place).collect(), last));
+            stack.push((remaining.iter().copied().filter(|&other| other != index).collect(), next_writes));
         }
     }
     Ok(false)

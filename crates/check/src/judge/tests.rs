@@ -1,14 +1,15 @@
-//! Each anomaly beside its near miss, and published histories.
+//! Tests of the rulings on each anomaly, on its near miss, and on published histories.
 
 use sim::NodeId;
 
 use super::*;
 use crate::names::Names;
 
-/// Calls one after the other: a client, `w` or `r` (`w?`, `r?`: never answered), and keys with values. A value is its version, 0 is none.
+/// Parses a list of sequential calls, such as `1 w x1, 2 r x0`. A call is a client, `w` or `r`, and keys with values.
+/// `w?` and `r?` get no response. A value is also its version, and 0 means that the key is empty.
 fn transcript(text: &str) -> Transcript {
     let at = |step| At { step, time_us: step * 1_000 };
-    let call = |(place, text): (u64, &str)| {
+    let call = |(index, text): (u64, &str)| {
         let words: Vec<&str> = text.split(' ').collect();
         let datum = |word: &&str| {
             let version: u64 = word[1..].parse().unwrap();
@@ -18,23 +19,25 @@ fn transcript(text: &str) -> Transcript {
                 version: Some(version),
             }
         };
+
         let answered = !words[1].ends_with('?');
         Call {
             client: NodeId(words[0].parse::<u32>().unwrap() - 1),
             writes: words[1].starts_with('w'),
             data: words[2..].iter().map(datum).collect(),
-            asked: at(10 * place),
-            ended: answered.then(|| at(10 * place + 5)),
+            asked: at(10 * index),
+            ended: answered.then(|| at(10 * index + 5)),
             answered,
             words: words[1..].join(" "),
         }
     };
+
     let calls = (0..).zip(text.split(", ")).map(call).collect();
     Transcript { names: Names::servers_and_clients(0, 4), calls, whole: true, witness: None }
 }
 
-/// A sign for each of [`GUARANTEES`].
-fn row(transcript: &Transcript) -> String {
+/// Returns one character for each of [`GUARANTEES`]: `+` if it holds, `-` if it is violated, and `?` if unknown.
+fn ruling_signs(transcript: &Transcript) -> String {
     let sign = |ruling: &Ruling| match ruling {
         Ruling::Holds => '+',
         Ruling::Broken(_) => '-',
@@ -43,15 +46,16 @@ fn row(transcript: &Transcript) -> String {
     judge(transcript).iter().map(sign).collect()
 }
 
-fn expect(cases: &[(&str, &str)]) {
+/// Asserts that each transcript's rulings start with the expected signs.
+fn assert_rulings(cases: &[(&str, &str)]) {
     for (text, expected) in cases {
-        assert_eq!(&row(&transcript(text))[..expected.len()], *expected, "{text}");
+        assert_eq!(&ruling_signs(&transcript(text))[..expected.len()], *expected, "{text}");
     }
 }
 
 #[test]
 fn each_anomaly_is_rejected_and_its_near_miss_is_not() {
-    expect(&[
+    assert_rulings(&[
         ("1 w x1, 2 r x0", "-++++++"),
         ("2 r x0, 1 w x1", "+++++++"),
         ("1 w x1, 2 w y1, 1 r y0, 2 r x0", "--+++++"),
@@ -69,11 +73,11 @@ fn each_anomaly_is_rejected_and_its_near_miss_is_not() {
     ]);
 }
 
-/// Bouajjani, Enea, Guerraoui, Hamza, "On verifying causal consistency", POPL 2017, figure 2 (a) to (e), as transcribed in
-/// `CCTest.tla` of hengxin/tla-causal-consistency: none is sequential, and all but the last are causal (CC).
+/// Bouajjani, Enea, Guerraoui, Hamza, "On verifying causal consistency", POPL 2017, figure 2 (a) to (e), as transcribed
+/// in `CCTest.tla` of hengxin/tla-causal-consistency: none is sequential, and all but the last are causal (CC).
 #[test]
-fn the_histories_of_bouajjani_et_al() {
-    expect(&[
+fn the_histories_of_bouajjani_et_al_get_their_published_rulings() {
+    assert_rulings(&[
         ("1 w x1, 2 w x2, 1 r x2, 2 r x1", "--+"),
         ("1 w z1, 1 w x1, 1 w y1, 2 w x2, 2 r z0, 2 r y1, 2 r x2", "--+"),
         ("1 w x1, 2 w x2, 2 r x1, 2 r x2", "--+"),
@@ -83,8 +87,8 @@ fn the_histories_of_bouajjani_et_al() {
 }
 
 #[test]
-fn a_write_without_an_answer_happens_late_or_never_and_is_not_undone() {
-    expect(&[
+fn a_pending_write_takes_effect_late_or_never_and_is_not_undone() {
+    assert_rulings(&[
         ("1 w? x1, 1 r x0", "+++++++"),
         ("1 w? x1, 2 r x0, 2 r x1", "+++++++"),
         ("1 w? x1, 2 r x1, 2 r x0", "---+-++"),
@@ -94,31 +98,33 @@ fn a_write_without_an_answer_happens_late_or_never_and_is_not_undone() {
 }
 
 #[test]
-fn what_cannot_be_told_is_unknown() {
-    expect(&[
+fn ambiguous_long_or_incomplete_histories_are_unknown() {
+    assert_rulings(&[
         ("1 w x1, 2 w x1, 3 r x0", "-??"),
         ("1 w x1, 1 w x0, 2 r x1", "-??"),
         (&format!("1 w x1{}", ", 1 r x0".repeat(64)), "--?-"),
     ]);
-    // Whoever found the key empty need not have seen the delete.
+
+    // A read that found the key empty did not necessarily observe the delete.
     let mut deleted = transcript("1 w x1, 1 r x0, 1 w? x0");
     deleted.calls[2].data[0].version = None;
-    assert_eq!(row(&deleted), "-??-???");
+    assert_eq!(ruling_signs(&deleted), "-??-???");
+
     let mut stale = transcript("1 w x1, 1 r x0");
     stale.calls[0].data[0].version = None;
-    assert_eq!(row(&stale), "---????");
-    assert_eq!(row(&Transcript { whole: false, ..stale }), "???????");
+    assert_eq!(ruling_signs(&stale), "---????");
+    assert_eq!(ruling_signs(&Transcript { whole: false, ..stale }), "???????");
 }
 
 #[test]
-fn a_witness_is_the_first_one_and_has_nothing_to_spare() {
+fn a_witness_is_the_earliest_violation_and_is_minimal() {
     let rulings = judge(&transcript("1 w x1, 3 w y1, 2 r x1, 3 r x1, 2 r x0, 3 r x0"));
     let reason = format!("{}: c1 “w x1”, then c2 “r x1”, then c2 “r x0”", ANOMALIES[4]);
     assert_eq!(rulings[4], Ruling::Broken(Witness { reason, time_us: 45_000, calls: vec![0, 2, 4] }));
 }
 
 #[test]
-fn overlapping_calls_are_judged_as_the_checker_of_long_histories_does() {
+fn concurrent_calls_get_the_same_verdict_as_from_the_incremental_checker() {
     use crate::clients::ClientHistory;
     use crate::models::{Register, RegisterOp, RegisterRet};
 
@@ -127,23 +133,26 @@ fn overlapping_calls_are_judged_as_the_checker_of_long_histories_does() {
         let mut stream = sim::random::Stream::new(seed, sim::random::Domain::Workload, 0);
         let [a, b, c] = [(); 3].map(|()| stream.range(0, 3));
         let mut calls = transcript(&format!("1 w x1, 2 r x{a}, 3 w? x2, 4 r x{b}, 5 w x3, 6 r x{c}")).calls;
-        calls.iter_mut().flat_map(|call| &mut call.ended).for_each(|at| at.step += 10 * stream.range(0, 3));
-        let mut other = ClientHistory::<Register, NodeId>::default();
+        for response in calls.iter_mut().filter_map(|call| call.ended.as_mut()) {
+            response.step += 10 * stream.range(0, 3);
+        }
+
+        let mut reference = ClientHistory::<Register, NodeId>::default();
         for (step, call) in (0..100).flat_map(|step| calls.iter().map(move |call| (step, call))) {
-            let (at, value) = (At { step, time_us: step }, call.data[0].value);
+            let at = At { step, time_us: step };
+            let value = call.data[0].value;
             let op = if call.writes { RegisterOp::Write(value.unwrap()) } else { RegisterOp::Read };
             if call.asked.step == step {
-                other.invoke(at, call.client, call.client, op);
-            } else if end(call).step == step {
-                other.answer(
-                    at,
-                    call.client,
-                    if call.writes { RegisterRet::Written } else { RegisterRet::Value(value) },
-                );
+                reference.invoke(at, call.client, call.client, op);
+            } else if end_of(call).step == step {
+                let ret = if call.writes { RegisterRet::Written } else { RegisterRet::Value(value) };
+                reference.answer(at, call.client, ret);
             }
         }
-        assert_eq!(linearizable(&calls.iter().collect::<Vec<_>>()), Ok(other.witness().is_none()), "seed {seed}");
-        accepted += u32::from(other.witness().is_none());
+
+        assert_eq!(linearizable(&calls.iter().collect::<Vec<_>>()), Ok(reference.witness().is_none()), "seed {seed}");
+        accepted += u32::from(reference.witness().is_none());
     }
+
     assert!((200..1_800).contains(&accepted), "{accepted}");
 }
