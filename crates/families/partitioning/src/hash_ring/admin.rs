@@ -1,56 +1,62 @@
-//! The administrator: it numbers the memberships, one change at a time.
+//! The administrator: it applies membership changes one at a time, and numbers the resulting views.
 
 use std::collections::VecDeque;
 
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set, bug, cell};
 
 use super::failure_detector::FailureDetector;
-use super::{Cell, Change, Epoch, HashRing, HashedNames, Msg, Note, Op, Ret, Timer, VNODES_MAX, View, WEIGHT_MAX, Why};
+use super::hashed_names::HashedNames;
+use super::{Cell, Change, Epoch, HashRing, Msg, Note, Op, RefusalReason, Ret, Timer, VNODES_MAX, View, WEIGHT_MAX};
 
-/// Most changes that wait.
+/// The maximum number of queued changes.
 const QUEUE_MAX: usize = 32;
 
-/// A server that has not answered after so many tries does not become a member.
-const TRIES_MAX: u32 = 10;
+/// The number of retries after which a joining server that does not answer is refused.
+const JOIN_RETRIES_MAX: u32 = 10;
 
-/// After so many tries the administrator does without those that a write quorum can do without.
-const PATIENCE_TRIES: u32 = 10;
+/// The number of retries after which a change may complete without the handoffs of up to W − 1 old members.
+const HANDOFF_RETRIES_MAX: u32 = 10;
 
-/// The administrator.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Admin {
-    /// The newest membership.
+    /// The newest view.
     pub view: View,
-    /// Who knows of which epoch.
-    pub known: Map<NodeId, Epoch>,
-    /// The old members that have handed over.
-    pub done: Set<NodeId>,
-    /// Changes that wait, and who asked. The first may wait for a newcomer to answer.
+    /// The highest epoch that each node has acknowledged.
+    pub acked_epochs: Map<NodeId, Epoch>,
+    /// The old members that have finished their handoff.
+    pub handed_off: Set<NodeId>,
+    /// The queued changes, each with the request to reply to, if any. The first may be waiting for a joining server.
     pub queue: VecDeque<(Option<RequestId>, Change)>,
-    /// Who asked for the change under way.
-    asker: Option<RequestId>,
-    /// How often it has sent what is unanswered.
-    tries: u32,
-    /// Whether the retry timer runs.
-    ticking: bool,
+    /// The request to reply to when the current change completes.
+    request: Option<RequestId>,
+    /// The number of retry timeouts since the latest view was announced, or the wait for a joining server began.
+    retries: u32,
+    retry_timer_set: bool,
     detector: FailureDetector,
+}
+
+/// Forwards a change from another node to the administrator. A lost message is not retried.
+pub(super) fn forward_to_admin(id: RequestId, change: Change, fx: &mut Fx<'_, HashRing>) {
+    fx.send(fx.config().admin(), Msg::ChangeRequest(change));
+    fx.reply(id, Ret::Forwarded);
 }
 
 impl Actor<HashRing> for Admin {
     fn boot(disk: &Disk<HashRing>, fx: &mut Fx<'_, HashRing>) -> Self {
-        let view = cell!(disk, Cell::View).cloned().unwrap_or_else(|| View::first(fx.config()));
+        let view = cell!(disk, Cell::View).cloned().unwrap_or_else(|| View::initial(fx.config()));
         let mut admin = Self {
             view,
-            known: Map::new(),
-            done: Set::new(),
+            acked_epochs: Map::new(),
+            handed_off: Set::new(),
             queue: VecDeque::new(),
-            asker: None,
-            tries: 0,
-            ticking: false,
+            request: None,
+            retries: 0,
+            retry_timer_set: false,
             detector: FailureDetector::default(),
         };
+
         FailureDetector::schedule_probe(fx);
-        // At first everybody knows; after a restart they may not.
+        // All nodes start with the initial view, but they may have missed a later one.
         if admin.view.epoch > 0 {
             admin.announce(fx);
         }
@@ -59,19 +65,21 @@ impl Actor<HashRing> for Admin {
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, HashRing>) {
         match msg {
-            Msg::MembershipKnown { epoch } => {
-                let known = self.known.entry(from).or_default();
-                *known = epoch.max(*known);
-                self.start_next(fx);
+            Msg::MembershipAck { epoch } => {
+                let acked = self.acked_epochs.entry(from).or_default();
+                *acked = epoch.max(*acked);
+                self.start_next_change(fx);
             }
             Msg::HandedOver { epoch } if epoch == self.view.epoch => {
-                self.done.insert(from);
-                self.end_change(fx);
+                self.handed_off.insert(from);
+                self.try_complete_change(fx);
             }
-            Msg::HandedOver { .. } | Msg::WhichMembership => fx.send_durable(from, Msg::Membership(self.view.clone())),
-            Msg::ChangeRequest(change) => self.ask(None, change, fx),
+            Msg::HandedOver { .. } | Msg::MembershipRequest => {
+                fx.send_durable(from, Msg::Membership(self.view.clone()))
+            }
+            Msg::ChangeRequest(change) => self.enqueue(None, change, fx),
             Msg::Pong => self.detector.on_pong(from),
-            // What only servers and clients handle.
+            // Messages for other roles.
             _ => {}
         }
     }
@@ -81,94 +89,105 @@ impl Actor<HashRing> for Admin {
             self.probe(fx);
             return;
         }
-        self.ticking = false;
-        self.tries = self.tries.saturating_add(1);
-        let clients = (0..fx.nodes()).map(NodeId).filter(|&node| fx.config().is_client(node));
-        let behind: Vec<NodeId> = self
-            .view
-            .everybody()
-            .into_iter()
-            .chain(clients)
-            .filter(|node| self.known.get(node) != Some(&self.view.epoch))
-            .collect();
+
+        self.retry_timer_set = false;
+        self.retries = self.retries.saturating_add(1);
+
+        let behind = self.nodes_behind(fx);
         for &node in &behind {
             fx.send_durable(node, Msg::Membership(self.view.clone()));
         }
+
         if self.view.next.is_some() {
-            self.end_change(fx);
-        } else if let Some(&(asker, Change::Add(_))) = self.queue.front()
-            && self.tries > TRIES_MAX
+            self.try_complete_change(fx);
+        } else if let Some(&(request, Change::Add(_))) = self.queue.front()
+            && self.retries > JOIN_RETRIES_MAX
         {
             self.queue.pop_front();
-            self.tries = 0;
-            self.refuse(asker, Why::Silent, fx);
-            self.start_next(fx);
+            self.retries = 0;
+            self.refuse(request, RefusalReason::Unreachable, fx);
+            self.start_next_change(fx);
         } else {
-            self.start_next(fx);
+            self.start_next_change(fx);
         }
+
         if !behind.is_empty() || self.view.next.is_some() || !self.queue.is_empty() {
-            self.tick(fx);
+            self.schedule_retry(fx);
         }
     }
 
     fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, HashRing>) {
         match op {
-            Op::Key(_) => fx.reply(id, Ret::Refused(Why::NotAClient)),
-            Op::Change(change) => self.ask(Some(id), change, fx),
+            Op::Key(_) => fx.reply(id, Ret::Refused(RefusalReason::NotAClient)),
+            Op::Change(change) => self.enqueue(Some(id), change, fx),
         }
     }
 }
 
 impl Admin {
-    /// Pings the servers, and evicts or readmits one unless another change is under way.
+    /// Pings the servers, and evicts or readmits one unless another change is in progress.
     fn probe(&mut self, fx: &mut Fx<'_, HashRing>) {
         self.detector.probe(&self.view, fx);
         if self.view.next.is_none()
             && self.queue.is_empty()
-            && let Some(change) = self.detector.next_change(&self.view.now, fx.config().replicas)
+            && let Some(change) = self.detector.next_change(&self.view.current, fx.config().replicas)
         {
-            self.tries = 0;
+            self.retries = 0;
             self.queue.push_back((None, change));
-            self.start_next(fx);
+            self.start_next_change(fx);
         }
     }
 
-    /// Somebody asks for a change.
-    fn ask(&mut self, asker: Option<RequestId>, change: Change, fx: &mut Fx<'_, HashRing>) {
+    /// Returns the members and clients that have not acknowledged the newest view.
+    fn nodes_behind(&self, fx: &Fx<'_, HashRing>) -> Vec<NodeId> {
+        let clients = (0..fx.nodes()).map(NodeId).filter(|&node| fx.config().is_client(node));
+        let nodes = self.view.all_members().into_iter().chain(clients);
+        nodes.filter(|node| self.acked_epochs.get(node) != Some(&self.view.epoch)).collect()
+    }
+
+    /// Queues a change, and starts it if no other is in progress.
+    fn enqueue(&mut self, request: Option<RequestId>, change: Change, fx: &mut Fx<'_, HashRing>) {
         if self.queue.len() >= QUEUE_MAX {
-            self.refuse(asker, Why::Busy, fx);
+            self.refuse(request, RefusalReason::Busy, fx);
             return;
         }
+
         if self.queue.is_empty() && self.view.next.is_none() {
-            self.tries = 0;
+            self.retries = 0;
         }
         if let Change::Remove(server) = change {
             self.detector.forget(server);
         }
-        self.queue.push_back((asker, change));
-        self.start_next(fx);
+
+        self.queue.push_back((request, change));
+        self.start_next_change(fx);
     }
 
-    fn refuse(&self, asker: Option<RequestId>, why: Why, fx: &mut Fx<'_, HashRing>) {
-        fx.note(Note::ChangeRefused { why });
-        if let Some(id) = asker {
-            fx.reply(id, Ret::Refused(why));
+    fn refuse(&self, request: Option<RequestId>, reason: RefusalReason, fx: &mut Fx<'_, HashRing>) {
+        fx.note(Note::ChangeRefused { reason });
+        if let Some(id) = request {
+            fx.reply(id, Ret::Refused(reason));
         }
     }
 
-    /// The view that a change leads to, in which keys move.
-    fn changed(&self, change: &Change, fx: &Fx<'_, HashRing>) -> Result<View, Why> {
-        let mut next = self.view.now.clone();
-        let member = |node: NodeId| self.view.now.weights.contains_key(&node);
+    /// Validates a change, and returns the view in which its keys move.
+    fn view_after(&self, change: &Change, fx: &Fx<'_, HashRing>) -> Result<View, RefusalReason> {
+        let mut next = self.view.current.clone();
+        let is_member = |node: NodeId| self.view.current.weights.contains_key(&node);
+
         match *change {
-            Change::Add(node) if !fx.config().is_server(node) || member(node) => return Err(Why::NoChange),
+            Change::Add(node) if !fx.config().is_server(node) || is_member(node) => {
+                return Err(RefusalReason::NoChange);
+            }
             Change::Add(node) => {
                 next.weights.insert(node, 1);
             }
-            Change::Remove(node) | Change::Weight(node, _) | Change::Token(node, ..) if !member(node) => {
-                return Err(Why::NoChange);
+            Change::Remove(node) | Change::Weight(node, _) | Change::Token(node, ..) if !is_member(node) => {
+                return Err(RefusalReason::NoChange);
             }
-            Change::Remove(_) if next.weights.len() <= fx.config().replicas as usize => return Err(Why::TooFew),
+            Change::Remove(_) if next.weights.len() <= fx.config().replicas as usize => {
+                return Err(RefusalReason::TooFewServers);
+            }
             Change::Remove(node) => {
                 next.weights.remove(&node);
             }
@@ -178,104 +197,118 @@ impl Admin {
             Change::Token(node, index, token) if index < next.vnodes_of(node) => {
                 next.tokens.insert((node, index), token);
             }
-            Change::Token(..) => return Err(Why::NoChange),
+            Change::Token(..) => return Err(RefusalReason::NoChange),
             Change::Vnodes(vnodes) => next.vnodes = vnodes.clamp(1, VNODES_MAX),
             Change::HashNames(ref list) => next.names = HashedNames::parse(list, fx.config()),
         }
+
         if !next.has_distinct_names(fx.config()) {
-            return Err(Why::SameName);
+            return Err(RefusalReason::DuplicateName);
         }
+
+        // Forget the tokens of virtual nodes that no longer exist.
         let mut tokens = std::mem::take(&mut next.tokens);
         tokens.retain(|&(node, index), _| index < next.vnodes_of(node));
         next.tokens = tokens;
-        if next == self.view.now {
-            return Err(Why::NoChange);
+
+        if next == self.view.current {
+            return Err(RefusalReason::NoChange);
         }
-        Ok(View { epoch: self.view.epoch + 1, now: self.view.now.clone(), next: Some(next) })
+        Ok(View { epoch: self.view.epoch + 1, current: self.view.current.clone(), next: Some(next) })
     }
 
-    fn start_next(&mut self, fx: &mut Fx<'_, HashRing>) {
+    /// Starts the first valid change in the queue, unless one is in progress.
+    fn start_next_change(&mut self, fx: &mut Fx<'_, HashRing>) {
         if self.view.next.is_some() {
             return;
         }
-        while let Some((asker, change)) = self.queue.front().cloned() {
-            let view = match self.changed(&change, fx) {
+
+        while let Some((request, change)) = self.queue.front().cloned() {
+            let view = match self.view_after(&change, fx) {
                 Ok(view) => view,
-                Err(why) => {
+                Err(reason) => {
                     self.queue.pop_front();
-                    self.refuse(asker, why, fx);
+                    self.refuse(request, reason, fx);
                     continue;
                 }
             };
-            // A change that waits for a machine which is not there could never end.
+
+            // A handoff to an unreachable server could never end, so a joining server must answer first.
             if let Change::Add(node) = change
-                && self.known.get(&node) != Some(&self.view.epoch)
+                && self.acked_epochs.get(&node) != Some(&self.view.epoch)
             {
                 fx.send_durable(node, Msg::Membership(self.view.clone()));
-                self.tick(fx);
+                self.schedule_retry(fx);
                 return;
             }
+
             self.queue.pop_front();
-            self.asker = asker;
-            self.done.clear();
+            self.request = request;
+            self.handed_off.clear();
             fx.note(Note::ChangeStarted { epoch: view.epoch, change });
-            self.adopt(view, fx);
+            self.adopt_view(view, fx);
+
             if bug!(fx, new_ring_at_once) {
                 // The change ends before any key has been handed over.
-                self.done.extend(self.view.now.weights.keys());
-                self.end_change(fx);
+                self.handed_off.extend(self.view.current.weights.keys());
+                self.try_complete_change(fx);
             }
             return;
         }
     }
 
-    fn adopt(&mut self, view: View, fx: &mut Fx<'_, HashRing>) {
-        self.tries = 0;
+    /// Saves a new view and announces it.
+    fn adopt_view(&mut self, view: View, fx: &mut Fx<'_, HashRing>) {
+        self.retries = 0;
         self.view = view;
         fx.save(Cell::View(self.view.clone()));
         self.announce(fx);
     }
 
-    /// Tells everybody, and goes on telling those who matter.
+    /// Sends the view to all nodes. The retry timer resends it to members and clients until they acknowledge it.
     fn announce(&mut self, fx: &mut Fx<'_, HashRing>) {
         for node in fx.peers() {
             fx.send_durable(node, Msg::Membership(self.view.clone()));
         }
-        self.tick(fx);
+        self.schedule_retry(fx);
     }
 
-    /// Ends the change once enough old members have handed over. An acknowledged write is on a write quorum of
-    /// a key's replicas, so that without all but one of those somebody who had it still has handed it over.
-    fn end_change(&mut self, fx: &mut Fx<'_, HashRing>) {
+    /// Completes the change once enough old members have finished their handoff.
+    ///
+    /// An acknowledged write is on W replicas. Even if W − 1 old members are missing, at least one of those replicas
+    /// has handed the write off.
+    fn try_complete_change(&mut self, fx: &mut Fx<'_, HashRing>) {
         let missing = self
             .view
-            .now
+            .current
             .weights
             .keys()
-            .filter(|&&node| !self.done.contains(&node) && !self.detector.is_dead(node))
+            .filter(|&&node| !self.handed_off.contains(&node) && !self.detector.is_dead(node))
             .count();
+
         let config = fx.config();
-        let spare = config.write_quorum.min(config.replicas).saturating_sub(1) as usize;
+        let missing_allowed = config.write_quorum.min(config.replicas).saturating_sub(1) as usize;
         // A cache does not wait forever for a handoff to a dead server.
-        let is_stuck = self.view.everybody().into_iter().any(|node| self.detector.is_dead(node));
-        let enough = missing == 0 || (self.tries >= PATIENCE_TRIES && (missing <= spare || is_stuck));
+        let is_stuck = self.view.all_members().into_iter().any(|node| self.detector.is_dead(node));
+        let enough = missing == 0 || (self.retries >= HANDOFF_RETRIES_MAX && (missing <= missing_allowed || is_stuck));
         if !enough {
             return;
         }
+
         if let Some(next) = self.view.next.take() {
-            let view = View { epoch: self.view.epoch + 1, now: next, next: None };
+            let view = View { epoch: self.view.epoch + 1, current: next, next: None };
             fx.note(Note::ChangeEnded { epoch: view.epoch });
-            self.adopt(view, fx);
-            if let Some(id) = self.asker.take() {
+            self.adopt_view(view, fx);
+            if let Some(id) = self.request.take() {
                 fx.reply_durable(id, Ret::Changed);
             }
-            self.start_next(fx);
+            self.start_next_change(fx);
         }
     }
 
-    fn tick(&mut self, fx: &mut Fx<'_, HashRing>) {
-        if !self.ticking {
-            self.ticking = true;
+    fn schedule_retry(&mut self, fx: &mut Fx<'_, HashRing>) {
+        if !self.retry_timer_set {
+            self.retry_timer_set = true;
             fx.set_timer(Timer::Retry, fx.config().retry_us);
         }
     }

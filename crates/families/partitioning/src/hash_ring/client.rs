@@ -1,36 +1,39 @@
-//! A client: one operation at a time, asked of a replica of the key, and of the next one when that is silent.
+//! A client: it runs one operation at a time, through the key's owner, and tries the next replica after a timeout.
+//!
+//! A read takes one round. A write takes two: it reads the newest version, and then stores a higher one.
 
+use algorithms::client::{self, Job};
 use sim::{Actor, Disk, Fx, NodeId, RequestId};
 
+use super::admin::forward_to_admin;
+use super::config::draw;
 use super::workload::schedule_operation;
-use super::{HashRing, KeyOp, Msg, Note, Op, Origin, Ret, Rings, Stored, Timer, Version, View, Why, draw, pass_on};
-use algorithms::client::{self, Job};
+use super::{HashRing, KeyOp, Msg, Note, Op, Origin, RefusalReason, Ret, Rings, Timer, Version, Versioned, View};
 
-/// A client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
-    /// Its operations.
+    /// The current operation and the queued ones.
     pub requests: client::Client<KeyOp>,
-    /// What the write under way stores, once its version is known.
-    pub write: Option<Stored>,
-    /// The membership that it knows.
+    /// The value that the current write stores, once its version is chosen.
+    pub write: Option<Versioned>,
+    /// The newest view that this client has received.
     pub view: View,
-    /// Its tables.
+    /// The placement tables of `view`.
     pub rings: Rings,
-    /// The last answer, for people.
-    pub answer: Option<(KeyOp, Option<i64>)>,
+    /// The last completed operation and its value, for display.
+    pub last_result: Option<(KeyOp, Option<i64>)>,
 }
 
 impl Actor<HashRing> for Client {
     fn boot(_: &Disk<HashRing>, fx: &mut Fx<'_, HashRing>) -> Self {
-        let view = View::first(fx.config());
+        let view = View::initial(fx.config());
         schedule_operation(fx);
         Self {
             requests: client::Client::new(fx.me(), client::session(draw::SESSION, fx)),
             write: None,
             rings: Rings::new(fx.config(), &view),
             view,
-            answer: None,
+            last_result: None,
         }
     }
 
@@ -41,31 +44,22 @@ impl Actor<HashRing> for Client {
                     self.rings = Rings::new(fx.config(), &view);
                     self.view = view;
                 }
-                // Whoever it came from, it is the administrator who wants to know.
-                fx.send(fx.config().admin(), Msg::MembershipKnown { epoch: self.view.epoch });
+                // The acknowledgment goes to the administrator, even if a server sent the view.
+                fx.send(fx.config().admin(), Msg::MembershipAck { epoch: self.view.epoch });
             }
             Msg::ReadReply { origin, stored } if self.requests.waits_for(origin) => {
-                match self.requests.current.as_ref().map(|job| &job.op) {
-                    Some(KeyOp::Put { value, .. }) if self.write.is_none() => {
-                        let counter = stored.map_or(0, |stored| stored.version.counter) + 1;
-                        self.write = Some(Stored { version: Version { counter, origin }, value: *value });
-                        // Whoever answered is a replica that runs.
-                        self.ask(from, fx);
-                    }
-                    Some(KeyOp::Put { .. }) | None => {}
-                    Some(KeyOp::Get { .. }) => self.finish(origin, stored, fx),
-                }
+                self.on_read_reply(from, stored, fx)
             }
             Msg::WriteReply { origin } if self.write.is_some() => self.finish(origin, self.write, fx),
-            Msg::NotMine { origin } if origin == self.requests.origin() => fx.send(from, Msg::WhichMembership),
-            // Answers to what is over, and what only servers handle.
+            Msg::NotReplica { origin } if origin == self.requests.origin() => fx.send(from, Msg::MembershipRequest),
+            // Late replies, and messages for other roles.
             _ => {}
         }
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, HashRing>) {
         match timer {
-            Timer::Retry => self.ask_again(fx),
+            Timer::Retry => self.retry(fx),
             Timer::Workload => self.on_workload_timer(fx),
             Timer::Probe => {}
         }
@@ -77,64 +71,89 @@ impl Actor<HashRing> for Client {
                 if self.requests.submit(Some(id), op) {
                     self.start_next(fx);
                 } else {
-                    fx.reply(id, Ret::Refused(Why::Busy));
+                    fx.reply(id, Ret::Refused(RefusalReason::Busy));
                 }
             }
-            Op::Change(change) => pass_on(id, change, fx),
+            Op::Change(change) => forward_to_admin(id, change, fx),
         }
     }
 }
 
 impl Client {
+    /// Starts the next queued operation at the key's owner, unless one is in progress.
     pub(super) fn start_next(&mut self, fx: &mut Fx<'_, HashRing>) {
         let Some(origin) = self.requests.start() else { return };
         let Some(Job { op, .. }) = &self.requests.current else { return };
         fx.note(Note::Invoked { origin, op: op.clone() });
-        match self.rings.now().replicas(op.key(), 1).first() {
-            Some(&owner) => self.ask(owner, fx),
-            None => self.ask_again(fx),
+
+        match self.rings.current().preference_list(op.key(), 1).first() {
+            Some(&owner) => self.send_request(owner, fx),
+            None => self.retry(fx),
         }
     }
 
-    /// Asks the replica whose turn it is.
-    fn ask_again(&mut self, fx: &mut Fx<'_, HashRing>) {
+    /// Completes a read, or starts a write's second round with a version higher than `newest`.
+    fn on_read_reply(&mut self, coordinator: NodeId, newest: Option<Versioned>, fx: &mut Fx<'_, HashRing>) {
+        let Some(job) = &self.requests.current else { return };
+        let origin = self.requests.origin();
+
+        match job.op {
+            KeyOp::Get { .. } => self.finish(origin, newest, fx),
+            KeyOp::Put { value, .. } if self.write.is_none() => {
+                let counter = newest.map_or(0, |newest| newest.version.counter) + 1;
+                self.write = Some(Versioned { version: Version { counter, origin }, value });
+                // The server that answered is a live replica, so it coordinates the second round too.
+                self.send_request(coordinator, fx);
+            }
+            // A duplicate reply must not change the version of the write.
+            KeyOp::Put { .. } => {}
+        }
+    }
+
+    /// Retries the current operation at the next replica in the preference list.
+    fn retry(&mut self, fx: &mut Fx<'_, HashRing>) {
         let Some(job) = self.requests.retry() else { return };
         match job.turn(&self.rings.replicas(job.op.key()).all()) {
             Some(server) => {
                 fx.note(Note::Retried { server });
-                self.ask(server, fx);
+                self.send_request(server, fx);
             }
             None => {
-                fx.note(Note::NobodyToAsk { key: job.op.key().to_owned() });
+                fx.note(Note::NoOwner { key: job.op.key().to_owned() });
                 fx.set_timer(Timer::Retry, fx.config().retry_us * 4);
             }
         }
     }
 
-    fn ask(&self, server: NodeId, fx: &mut Fx<'_, HashRing>) {
+    /// Sends the current round's request to a coordinator.
+    fn send_request(&self, server: NodeId, fx: &mut Fx<'_, HashRing>) {
         if let Some(job) = &self.requests.current {
-            let (origin, key) = (self.requests.origin(), job.op.key().to_owned());
+            let origin = self.requests.origin();
+            let key = job.op.key().to_owned();
             let msg = match self.write {
                 Some(stored) => Msg::Write { origin, key, stored },
                 None => Msg::Read { origin, key },
             };
             fx.send(server, msg);
-            // The server itself asks again in between.
+            // The client waits twice as long as a server, which leaves the coordinator time to retry.
             fx.set_timer(Timer::Retry, fx.config().retry_us * 2);
         }
     }
 
-    fn finish(&mut self, origin: Origin, stored: Option<Stored>, fx: &mut Fx<'_, HashRing>) {
+    /// Completes the current operation, and starts the next.
+    fn finish(&mut self, origin: Origin, stored: Option<Versioned>, fx: &mut Fx<'_, HashRing>) {
         let Some(Job { request, op, .. }) = self.requests.finish(origin) else { return };
         self.write = None;
         fx.cancel_timer(Timer::Retry);
         fx.note(Note::Answered { origin, op: op.clone(), stored });
+
         let value = stored.map(|stored| stored.value);
         if let Some(id) = request {
             let ret = if matches!(op, KeyOp::Put { .. }) { Ret::Written } else { Ret::Value(value) };
             fx.reply(id, ret);
         }
-        self.answer = Some((op, value));
+
+        self.last_result = Some((op, value));
         self.start_next(fx);
     }
 }
@@ -143,15 +162,15 @@ impl Client {
 mod tests {
     use sim::testing::{Bench, Effects};
 
-    use super::super::oracles::some_config;
+    use super::super::oracles::test_config;
     use super::super::{Config, Op, Scheme};
     use super::*;
 
     const CLIENT: NodeId = NodeId(4);
 
-    /// A client of four servers on the bench, and the replicas of key x in the order in which it asks them.
+    /// Boots a client of four servers. Also returns the preference list of key x.
     fn client() -> (Bench<HashRing>, Vec<NodeId>) {
-        let config = Config { scheme: Scheme::Rendezvous, ..some_config() };
+        let config = Config { scheme: Scheme::Rendezvous, ..test_config() };
         let (bench, _) = Bench::<HashRing>::boot(CLIENT, 6, config);
         let replicas = bench.node().client().unwrap().rings.replicas("x").all();
         assert_eq!(replicas.len(), 3);
@@ -162,8 +181,8 @@ mod tests {
         Op::Key(KeyOp::Put { key: "x".into(), value })
     }
 
-    /// The only message that was sent.
-    fn asked(effects: &Effects<HashRing>) -> (NodeId, Msg) {
+    /// Returns the receiver and content of the only message that was sent.
+    fn only_message(effects: &Effects<HashRing>) -> (NodeId, Msg) {
         let [sent] = &effects.sent()[..] else { panic!("{effects:?}") };
         (sent.to, sent.msg.clone())
     }
@@ -174,45 +193,51 @@ mod tests {
     }
 
     #[test]
-    fn a_write_beats_the_version_that_it_has_read_and_keeps_its_own_through_retries() {
+    fn a_write_takes_the_next_version_and_keeps_it_through_retries() {
         let (mut bench, replicas) = client();
         let (id, effects) = bench.request(put(7));
-        let (first, read) = asked(&effects);
+        let (first, read) = only_message(&effects);
         let origin = read_origin(&read);
         assert_eq!(first, replicas[0]);
-        let older = Stored { version: Version { counter: 3, origin: Origin { number: 9, ..origin } }, value: 1 };
-        let (server, write) = asked(&bench.message(first, Msg::ReadReply { origin, stored: Some(older) }));
+
+        let older = Versioned { version: Version { counter: 3, origin: Origin { number: 9, ..origin } }, value: 1 };
+        let (server, write) = only_message(&bench.message(first, Msg::ReadReply { origin, stored: Some(older) }));
         let Msg::Write { stored, .. } = &write else { panic!("{write:?}") };
         assert_eq!((server, stored.version, stored.value), (first, Version { counter: 4, origin }, 7));
+
         let effects = bench.fire(Timer::Retry);
-        assert_eq!(asked(&effects), (replicas[1], write), "the same write, asked of the next replica");
+        assert_eq!(only_message(&effects), (replicas[1], write), "the same write goes to the next replica");
+
         let effects = bench.message(replicas[1], Msg::WriteReply { origin });
         assert_eq!(effects.replies(), [(id, &Ret::Written)]);
-        assert!(bench.message(first, Msg::WriteReply { origin }).0.is_empty(), "the other copy's answer is nothing");
+        assert!(bench.message(first, Msg::WriteReply { origin }).0.is_empty(), "a duplicate reply is ignored");
     }
 
     #[test]
     fn replicas_are_asked_in_turn_until_one_answers() {
         let (mut bench, replicas) = client();
         bench.request(Op::Key(KeyOp::Get { key: "x".into() }));
-        let turns: Vec<NodeId> = (0..3).map(|_| asked(&bench.fire(Timer::Retry)).0).collect();
-        assert_eq!(turns, [replicas[1], replicas[2], replicas[0]]);
+
+        let contacted: Vec<NodeId> = (0..3).map(|_| only_message(&bench.fire(Timer::Retry)).0).collect();
+        assert_eq!(contacted, [replicas[1], replicas[2], replicas[0]]);
     }
 
     #[test]
-    fn an_answer_to_the_operation_before_is_not_taken_for_one_to_this() {
+    fn a_late_reply_to_the_previous_operation_is_ignored() {
         let (mut bench, _) = client();
         let (_, effects) = bench.request(Op::Key(KeyOp::Get { key: "x".into() }));
-        let (server, read) = asked(&effects);
+        let (server, read) = only_message(&effects);
         bench.message(server, Msg::ReadReply { origin: read_origin(&read), stored: None });
+
         let (_, effects) = bench.request(Op::Key(KeyOp::Get { key: "x".into() }));
-        let second = read_origin(&asked(&effects).1);
+        let second = read_origin(&only_message(&effects).1);
+
         assert!(bench.message(server, Msg::ReadReply { origin: read_origin(&read), stored: None }).0.is_empty());
         assert_eq!(bench.message(server, Msg::ReadReply { origin: second, stored: None }).replies().len(), 1);
     }
 
     #[test]
-    fn a_client_that_reboots_is_another_session() {
+    fn a_reboot_starts_a_new_session() {
         let (mut bench, _) = client();
         let session = bench.node().client().unwrap().requests.session();
         bench.reboot(sim::testing::Unsynced::Lost);

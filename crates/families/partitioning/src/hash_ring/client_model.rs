@@ -7,14 +7,14 @@ use lab::prelude::*;
 use sim::Presence;
 
 use super::lab::HashRingLab;
-use super::{Config, Epoch, HashRing, HashRingOracle, Kept, KeyOp, Msg, Note, Op, Ret, Timer, Version};
+use super::{Config, DurableState, Epoch, HashRing, HashRingOracle, KeyOp, Msg, Note, Op, Ret, Timer, Version};
 
 /// A disk with more unsynced writes than this is overloaded.
 const UNSYNCED_MAX: usize = 16;
 
 #[derive(Clone, Default)]
 pub struct RingClients {
-    /// The newest membership that any node has received.
+    /// The newest epoch that any node has received.
     epoch: Epoch,
 }
 
@@ -37,6 +37,7 @@ impl ClientModel<HashRingLab> for RingClients {
             self.epoch = view.epoch;
             ledger.disturb();
         }
+
         if !world.config().is_client(node) {
             return;
         }
@@ -46,6 +47,7 @@ impl ClientModel<HashRingLab> for RingClients {
             |op| matches!(op, Op::Key(_)).then_some(Self::UNIT),
             |ret| Service::served_if(!matches!(ret, Ret::Refused(_))),
         );
+
         for note in record.notes() {
             match note {
                 Note::Invoked { origin, .. } if matches!(record.event, Event::Timer { timer: Timer::Workload, .. }) => {
@@ -76,19 +78,23 @@ impl ClientModel<HashRingLab> for RingClients {
         if !world.node_ids().any(|node| config.is_server(node) && world.is_up(node)) {
             return Err(Cause::Other("all servers are down"));
         }
+
         let Some(client) = world.node(flow.client).and_then(HashRing::client) else { return Ok(()) };
         let Some(job) = &client.requests.current else { return Ok(()) };
         let replicas = client.rings.replicas(job.op.key()).all();
-        if let Some(&server) =
-            replicas.iter().find(|&&it| world.unsynced_writes(it) > UNSYNCED_MAX && health.node(it).is_ok())
+        if let Some(&server) = replicas
+            .iter()
+            .find(|&&replica| world.unsynced_writes(replica) > UNSYNCED_MAX && health.node(replica).is_ok())
         {
             return Err(Cause::DiskSlow(server));
         }
+
         match replicas[..] {
             [] => return Ok(()),
             [only] => health.path(&[flow.client, only])?,
             _ => health.reaches(flow.client, replicas.clone(), 1, "no replica of the key is reachable")?,
         }
+
         if health
             .reachable(flow.client, replicas)
             .into_iter()
@@ -100,21 +106,24 @@ impl ClientModel<HashRingLab> for RingClients {
         }
     }
 
-    /// Counts the keys whose newest acknowledged value is on no server and in no message. Sample data counts as acknowledged.
+    /// Counts the keys whose newest acknowledged value is on no server and in no message. Sample data counts as
+    /// acknowledged.
     fn lost_writes(&self, world: &World<HashRing>, oracle: &HashRingOracle) -> u64 {
         let config = world.config();
-        let removed = config.first_servers().filter(|&node| world.presence(node) != Presence::Present);
-        let samples: Vec<_> = removed.flat_map(|node| Kept::initial(config, node).keys).collect();
+        let removed = config.initial_servers().filter(|&node| world.presence(node) != Presence::Present);
+        let samples: Vec<_> = removed.flat_map(|node| DurableState::initial(config, node).keys).collect();
         let mut missing: BTreeMap<&String, Version> =
             samples.iter().map(|(key, stored)| (key, stored.version)).collect();
         missing.extend(oracle.acknowledged());
+
         for node in world.node_ids().filter(|&node| config.is_server(node)) {
-            let kept = match world.node(node).and_then(HashRing::server) {
-                Some(server) => Cow::Borrowed(&server.kept),
-                None => Cow::Owned(Kept::read(world.disk(node), config, node)),
+            let state = match world.node(node).and_then(HashRing::server) {
+                Some(server) => Cow::Borrowed(&server.state),
+                None => Cow::Owned(DurableState::recover(world.disk(node), config, node)),
             };
-            missing.retain(|&key, version| kept.keys.get(key).is_none_or(|stored| stored.version < *version));
+            missing.retain(|&key, version| state.keys.get(key).is_none_or(|stored| stored.version < *version));
         }
+
         for flight in world.flights() {
             if let Msg::Batch { keys, .. } = flight.msg {
                 missing.retain(|&key, version| {
@@ -128,13 +137,15 @@ impl ClientModel<HashRingLab> for RingClients {
 
 /// Whether a server is a replica of the key in its own view, and reaches the quorums that the operation needs.
 fn can_coordinate(node: NodeId, op: &KeyOp, health: Health<'_>, world: &World<HashRing>) -> bool {
-    let (config, Some(server)) = (world.config(), world.node(node).and_then(HashRing::server)) else { return false };
+    let config = world.config();
+    let Some(server) = world.node(node).and_then(HashRing::server) else { return false };
     let needed = match op {
         KeyOp::Get { .. } => config.read_quorum,
         KeyOp::Put { .. } => config.read_quorum.max(config.write_quorum),
     };
+
     let replicas = server.rings.replicas(op.key());
-    replicas.contains(node) && replicas.quorum(needed, |other| health.path(&[node, other]).is_ok())
+    replicas.contains(node) && replicas.has_quorum(needed, |other| health.path(&[node, other]).is_ok())
 }
 
 #[cfg(test)]
@@ -144,10 +155,10 @@ mod tests {
     use super::*;
     use crate::hash_ring::ENTRY;
 
-    const FIGURES: [&str; 4] = ["client-served", "client-failed", "client-waiting", "client-lost-writes"];
+    const CLIENT_METRICS: [&str; 4] = ["client-served", "client-failed", "client-waiting", "client-lost-writes"];
 
     #[test]
-    fn a_ring_without_servers_serves_nobody() {
+    fn no_request_succeeds_while_all_servers_are_down() {
         let run = Scenario::<HashRingLab>::new(&ENTRY)
             .at_ms(2_000, cmd::crash("n1"))
             .at_ms(2_000, cmd::crash("n2"))
@@ -155,16 +166,18 @@ mod tests {
             .at_ms(2_000, cmd::crash("n4"))
             .at_ms(2_000, cmd::crash("n5"))
             .run_until_ms(30_000);
+
         assert_eq!(run.service_text(), "No request has succeeded for 28 s: all servers are down");
-        assert_eq!(run.metrics(FIGURES), [20, 0, 2, 0]);
+        assert_eq!(run.metrics(CLIENT_METRICS), [20, 0, 2, 0]);
         assert!(!run.service().is_violated());
     }
 
     #[test]
     fn a_quorum_masks_a_dead_server() {
         let run = Scenario::<HashRingLab>::new(&ENTRY).at_ms(2_000, cmd::crash("n1")).run_until_ms(10_000);
+
         assert_eq!(run.service_text(), "85 requests have succeeded");
-        assert_eq!(run.metrics(FIGURES), [85, 0, 2, 0]);
+        assert_eq!(run.metrics(CLIENT_METRICS), [85, 0, 2, 0]);
         assert!(!run.service().is_violated());
     }
 
@@ -174,8 +187,9 @@ mod tests {
             .set("replicas=1")
             .at_ms(5_000, cmd::remove_node("n2"))
             .run_until_ms(10_000);
+
         assert_eq!(run.service_text(), "No request of c1 has succeeded for 3.7 s: n2 was removed");
-        assert_eq!(run.metrics(FIGURES), [82, 0, 1, 1]);
+        assert_eq!(run.metrics(CLIENT_METRICS), [82, 0, 1, 1]);
         assert!(!run.service().is_violated());
     }
 }

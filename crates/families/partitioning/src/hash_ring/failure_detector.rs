@@ -1,4 +1,4 @@
-//! The failure detector with which the administrator of a cache evicts dead servers, and takes them back.
+//! The failure detector of a cache. The administrator uses it to evict dead servers, and to readmit those that recover.
 
 use std::hash::{Hash, Hasher};
 
@@ -17,11 +17,15 @@ pub struct FailureDetector {
     evicted: Set<NodeId>,
 }
 
-/// It adds nothing to the digest of a run that is not a cache.
+/// Hashes nothing while the detector is empty, so it does not affect the digest of a run without `cache`.
 impl Hash for FailureDetector {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.unanswered.iter().for_each(|entry| entry.hash(state));
-        self.evicted.iter().for_each(|server| server.hash(state));
+        for entry in &self.unanswered {
+            entry.hash(state);
+        }
+        for server in &self.evicted {
+            server.hash(state);
+        }
     }
 }
 
@@ -34,8 +38,9 @@ impl FailureDetector {
 
     /// Pings the members and the evicted servers.
     pub fn probe(&mut self, view: &View, fx: &mut Fx<'_, HashRing>) {
-        let servers: Set<NodeId> = view.everybody().into_iter().chain(self.evicted.iter().copied()).collect();
+        let servers: Set<NodeId> = view.all_members().into_iter().chain(self.evicted.iter().copied()).collect();
         self.unanswered.retain(|server, _| servers.contains(server));
+
         for server in servers {
             let count = self.unanswered.entry(server).or_default();
             *count = count.saturating_add(1);
@@ -44,6 +49,7 @@ impl FailureDetector {
             }
             fx.send(server, Msg::Ping);
         }
+
         Self::schedule_probe(fx);
     }
 
@@ -60,12 +66,13 @@ impl FailureDetector {
         self.evicted.remove(&server);
     }
 
-    /// The next change that brings the ring closer to the set of live servers.
+    /// Returns the next change that brings the ring closer to the set of live servers.
     pub fn next_change(&mut self, members: &Members, replicas: u32) -> Option<Change> {
         self.evicted.retain(|server| !members.weights.contains_key(server));
         if let Some(&server) = self.evicted.iter().find(|&&server| !self.is_dead(server)) {
             return Some(Change::Add(server));
         }
+
         if members.weights.len() <= replicas as usize {
             return None;
         }

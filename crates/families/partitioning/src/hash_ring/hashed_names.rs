@@ -10,15 +10,18 @@ use super::{Config, Members};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HashedNames(Map<NodeId, String>);
 
-/// It adds nothing to the digest of a run without names.
+/// Hashes nothing while there are no names, so it does not affect the digest of a run without them.
 impl Hash for HashedNames {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.0.iter().for_each(|entry| entry.hash(state));
+        for entry in &self.0 {
+            entry.hash(state);
+        }
     }
 }
 
 impl HashedNames {
-    /// Reads a list with commas, which may go on to servers that are added later. An empty item leaves a server its id.
+    /// Parses a comma-separated list, which may extend to servers added later. An empty item keeps a server's default
+    /// name.
     pub fn parse(list: &str, config: &Config) -> Self {
         let servers = (0..u32::MAX).map(NodeId).filter(|&node| config.is_server(node));
         let named = servers.zip(list.split(',').map(str::trim)).filter(|(_, name)| !name.is_empty());

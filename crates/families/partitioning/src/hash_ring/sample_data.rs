@@ -2,7 +2,7 @@
 
 use sim::NodeId;
 
-use super::{Config, Kept, Origin, Rings, Stored, Version, View};
+use super::{Config, DurableState, Origin, Rings, Version, Versioned, View};
 
 /// Short words, chosen so that their Murmur3 hashes leave room for a label each.
 const NAMES: [&str; 24] = [
@@ -38,15 +38,19 @@ impl Config {
     }
 }
 
-impl Kept {
-    /// A server's state before the first entry of its file: its replicas of the sample keys. Any write is newer.
+impl DurableState {
+    /// A server's state before its first log entry: its replicas of the sample keys. Any write is newer.
     pub(super) fn initial(config: &Config, server: NodeId) -> Self {
         if !config.sample_data {
             return Self::default();
         }
-        let rings = Rings::new(config, &View::first(config));
+
+        let rings = Rings::new(config, &View::initial(config));
         let version = Version { counter: 0, origin: Origin { client: config.admin(), session: 0, number: 0 } };
-        let own = config.sample_keys().iter().filter(|key| rings.replicas(key).contains(server));
-        Self { keys: own.map(|&key| (key.to_owned(), Stored { version, value: 1 })).collect(), ..Self::default() }
+        let local_keys = config.sample_keys().iter().filter(|key| rings.replicas(key).contains(server));
+        Self {
+            keys: local_keys.map(|&key| (key.to_owned(), Versioned { version, value: 1 })).collect(),
+            ..Self::default()
+        }
     }
 }

@@ -3,14 +3,15 @@
 use algorithms::client::Workload;
 use sim::Fx;
 
-use super::{Client, Config, HashRing, KeyOp, Timer, draw};
+use super::config::draw;
+use super::{Client, Config, HashRing, KeyOp, Timer};
 
 impl Client {
     /// Starts a random operation, unless the client is busy.
     pub(super) fn on_workload_timer(&mut self, fx: &mut Fx<'_, HashRing>) {
         schedule_operation(fx);
         if workload(fx.config()).asks(&self.requests) {
-            let op = draw_op(self.requests.number(), fx);
+            let op = random_op(self.requests.number(), fx);
             if self.requests.submit(None, op) {
                 self.start_next(fx);
             }
@@ -27,7 +28,7 @@ const fn workload(config: &Config) -> Workload {
     Workload::Closed { every_us: config.workload_us }
 }
 
-fn draw_op(number: u64, fx: &mut Fx<'_, HashRing>) -> KeyOp {
+fn random_op(number: u64, fx: &mut Fx<'_, HashRing>) -> KeyOp {
     let key_number = fx.draw(draw::WORKLOAD, 1, u64::from(fx.config().keys.max(1))) as u32;
     let key = fx.config().key_name(key_number);
     // Values differ between clients and operations, so that a read tells which write it saw.

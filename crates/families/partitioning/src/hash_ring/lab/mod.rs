@@ -1,4 +1,4 @@
-//! A replicated map on a hash ring, as a lab: servers join, leave and change weight while clients read and write.
+//! The lab's catalog entry, setup and node details.
 
 mod panes;
 pub mod ring;
@@ -23,7 +23,7 @@ pub static ENTRY: Entry = Entry::of::<HashRingLab>(&INFO);
 
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
-/// The lab.
+/// The lab's description, variants, parameters and operations.
 static INFO: LabInfo = LabInfo {
     id: "hash-ring",
     title: "Consistent hashing",
@@ -147,7 +147,8 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// A ring that is easy to count: each server has one position, and each key one copy. Its links are slow enough to follow a key.
+/// A ring that is easy to count: each server has one position, and each key one copy. Its links are slow enough to
+/// follow a key.
 const OPENING: &[(&str, &str)] = &[
     ("nodes", "4"),
     ("clients", "1"),
@@ -188,20 +189,21 @@ const CHANGES: PlannedOps<Op> = PlannedOps {
     until_us: CHAOS_US,
     swarm: false,
     next: |stream, nodes| {
-        let server = NodeId(draw(stream, nodes));
+        let server = NodeId(draw_below(stream, nodes));
         let change = match stream.range(0, 9) {
             0..=3 => Change::Remove(server),
             4..=6 => Change::Add(server),
-            7 => Change::Weight(server, 1 + draw(stream, 4)),
-            8 => Change::Token(server, draw(stream, 8), stream.bits() as u32),
-            _ => Change::Vnodes(1 + draw(stream, 16)),
+            7 => Change::Weight(server, 1 + draw_below(stream, 4)),
+            8 => Change::Token(server, draw_below(stream, 8), stream.bits() as u32),
+            _ => Change::Vnodes(1 + draw_below(stream, 16)),
         };
         Some(Command::Request { node: NodeId(nodes.saturating_sub(1)), op: Op::Change(change) })
     },
 };
 
-fn draw(stream: &mut Stream, below: u32) -> u32 {
-    stream.range(0, u64::from(below.max(1)) - 1) as u32
+/// Draws a number below `limit`, or 0 if the limit is 0.
+fn draw_below(stream: &mut Stream, limit: u32) -> u32 {
+    stream.range(0, u64::from(limit.max(1)) - 1) as u32
 }
 
 /// The run's configuration, with the replicas and quorums limited to what the servers can provide.
@@ -226,6 +228,7 @@ impl Lab for HashRingLab {
         let Config { servers, clients, .. } = config;
         let names = check::Names::servers_and_clients(servers, clients).and("a1");
         let oracle = HashRingOracle::new(&config, names.clone());
+
         Setup {
             fault_model: FaultModel {
                 servers,
@@ -233,7 +236,7 @@ impl Lab for HashRingLab {
                 ..FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US)
             },
             planned_ops: vec![CHANGES],
-            ..Setup::new(names, config, oracle, places(servers as usize, clients as usize))
+            ..Setup::new(names, config, oracle, positions(servers as usize, clients as usize))
         }
     }
 
@@ -248,12 +251,14 @@ impl Lab for HashRingLab {
 
     lab::derived!(message_look);
 
-    /// For a server: `epoch`, `weight` (0 for one that is no member), `map` (what it stores), `hints` (kept for
-    /// silent replicas), `ring`: its `tokens`, the share of the circle that it owns in parts per million
-    /// (`share_ppm`; 0 where there is no ring), how many `keys` it holds, how many of them it owns as the first
-    /// replica (`owned`), how many it has still to hand over (`moving`). For a client: `session`, `number`, `epoch`,
-    /// `current`, `waiting`, `answer`. For the administrator: `epoch`, `moving` (whether keys are), `members` with
-    /// their weights, `done` (who has handed over), `waiting` (changes).
+    /// A node's state as JSON.
+    ///
+    /// - Server: `epoch`, `weight` (0 outside the ring), `map` (its values), `hints` and `ring`.
+    /// - A server's `ring`: its `tokens`, its `share_ppm` (0 if the scheme has no ring), and the numbers of stored
+    ///   `keys`, of those `owned` as first replica, and of those still `moving`.
+    /// - Client: `session`, `number`, `epoch`, `current`, `waiting` and `answer`.
+    /// - Administrator: `epoch`, `moving` (whether a handoff is in progress), `members` with their weights, `done` (the
+    ///   servers that have finished their handoff) and `waiting` (the number of queued changes).
     fn detail(node: &HashRing, names: &Names) -> Value {
         match node {
             HashRing::Server(server) => server_detail(server, names),
@@ -263,16 +268,16 @@ impl Lab for HashRingLab {
                 "epoch": client.view.epoch,
                 "current": client.requests.current.as_ref().map(|job| words::key_op(&job.op)),
                 "waiting": client.requests.waiting(),
-                "answer": client.answer.as_ref().map(|(op, value)| words::answer(op, *value)),
+                "answer": client.last_result.as_ref().map(|(op, value)| words::answer(op, *value)),
             }),
             HashRing::Admin(admin) => {
-                let members = admin.view.next.as_ref().unwrap_or(&admin.view.now).weights.iter();
+                let members = admin.view.next.as_ref().unwrap_or(&admin.view.current).weights.iter();
                 let members = members.map(|(&node, &weight)| (names.of(node).to_owned(), Value::from(weight)));
                 json!({
                     "epoch": admin.view.epoch,
                     "moving": admin.view.next.is_some(),
                     "members": members.collect::<Map<_, _>>(),
-                    "done": admin.done.iter().map(|&node| names.of(node)).collect::<Vec<_>>(),
+                    "done": admin.handed_off.iter().map(|&node| names.of(node)).collect::<Vec<_>>(),
                     "waiting": admin.queue.len(),
                 })
             }
@@ -295,13 +300,13 @@ impl Lab for HashRingLab {
         oracle.metrics().values()
     }
 
-    fn answer(question: &dyn Any, look: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+    fn answer(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         let ask = question.downcast_ref()?;
-        Some(Box::new(ring::ring(look.world, look.oracle, look.names, ask)))
+        Some(Box::new(ring::ring(context.world, context.oracle, context.names, ask)))
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
-        if id == panes::SHARES.id { panes::shares(look, ask) } else { panes::placements(look, ask) }
+    fn pane(id: &str, context: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
+        if id == panes::SHARES.id { panes::shares(context, ask) } else { panes::placements(context, ask) }
     }
 
     fn opening_us(world: &World<HashRing>) -> u64 {
@@ -309,41 +314,43 @@ impl Lab for HashRingLab {
     }
 }
 
-/// Servers on a circle, clients in the corners, the administrator at the right.
-fn places(servers: usize, clients: usize) -> Vec<layout::Point> {
+/// Places the servers on a circle, the clients in the corners, and the administrator on the right.
+fn positions(servers: usize, clients: usize) -> Vec<layout::Point> {
     let corners = layout::corners(4);
     let crowded = layout::crowd_radius(servers).is_some();
-    let mut places = if crowded { layout::crowd(servers) } else { layout::circle(servers) };
-    places.extend(&corners[..clients.min(3)]);
-    // A crowd reaches further out.
-    places.push(layout::Point { y: corners[3].y + if crowded { 70 } else { 100 }, ..corners[3] });
-    places
+    let mut positions = if crowded { layout::crowd(servers) } else { layout::circle(servers) };
+    positions.extend(&corners[..clients.min(3)]);
+    // A crowd of servers takes more room.
+    positions.push(layout::Point { y: corners[3].y + if crowded { 70 } else { 100 }, ..corners[3] });
+    positions
 }
 
 fn server_detail(server: &Server, names: &Names) -> Value {
-    let now = server.rings.now();
-    let place = now.nodes().iter().position(|&node| node == server.me);
-    let (tokens, share_ppm) = match (now.ring(), place) {
-        (Some(ring), Some(place)) => {
-            let own = ring.points().iter().filter(|point| point.node as usize == place);
-            let arc = ring.arcs(now.nodes().len())[place];
-            (own.map(|point| point.token).collect(), (arc * 1_000_000) >> 32)
+    let table = server.rings.current();
+    let index = table.nodes().iter().position(|&node| node == server.id);
+    let (tokens, share_ppm) = match (table.ring(), index) {
+        (Some(ring), Some(index)) => {
+            let points = ring.points().iter().filter(|point| point.node as usize == index);
+            let arc = ring.arcs(table.nodes().len())[index];
+            (points.map(|point| point.token).collect(), (arc * 1_000_000) >> 32)
         }
         _ => (Vec::new(), 0),
     };
+
     let map: Map<String, Value> =
-        server.kept.keys.iter().map(|(key, stored)| (key.clone(), Value::from(stored.value))).collect();
+        server.state.keys.iter().map(|(key, stored)| (key.clone(), Value::from(stored.value))).collect();
+
     let hints: Vec<Value> =
-        server.kept.hints.keys().map(|(node, key)| json!({"for": names.of(*node), "key": key})).collect();
+        server.state.hints.keys().map(|(node, key)| json!({"for": names.of(*node), "key": key})).collect();
     json!({
         "epoch": server.view.epoch,
-        "weight": server.view.now.weights.get(&server.me).copied().unwrap_or(0),
+        "weight": server.view.current.weights.get(&server.id).copied().unwrap_or(0),
         "map": map,
         "hints": hints,
         "ring": {
             "tokens": tokens,
             "share_ppm": share_ppm,
-            "keys": server.kept.keys.len(),
+            "keys": server.state.keys.len(),
             "owned": server.keys_owned(),
             "moving": server.keys_moving(),
         },

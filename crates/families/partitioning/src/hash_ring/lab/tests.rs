@@ -15,8 +15,13 @@ fn idle_ring() -> Scenario<HashRingLab> {
 fn a_server_that_leaves_hands_its_keys_over() {
     let put = Op::Key(KeyOp::Put { key: "x".into(), value: 5 });
     let mut run = idle_ring().at_ms(0, cmd::request("c1", put)).run_until_ms(100);
-    let holder = ["n1", "n2"].into_iter().find(|name| run.detail(name)["map"]["x"] == 5).expect("three of four hold x");
+    let holder = ["n1", "n2"]
+        .into_iter()
+        .find(|name| run.detail(name)["map"]["x"] == 5)
+        .expect("three of the four servers store x");
+
     run.apply(change_ring(Change::Remove(run.id(holder)))).run_until_ms(2_000).assert_no_violation();
+
     assert_eq!(run.detail(holder)["map"], json!({}));
     assert_eq!(run.metrics(["operations-answered", "changes"]), [1, 1]);
     assert!(run.metric("keys-moved") > 0);
@@ -39,9 +44,9 @@ fn violates_hand_off_completes_when_servers_never_report() {
     let scenario = idle_ring().at_ms(0, change_ring(Change::Remove(N2)));
     assert_eq!(scenario.run_until_ms(10_000).status(&HAND_OFF_COMPLETES), Status::Met);
 
-    let mut silent = scenario.run_until_ms(0);
+    let mut unreported = scenario.run_until_ms(0);
     for server in ["n1", "n2", "n3", "n4"] {
-        silent.apply_unobserved(cmd::cut(server, "a1").one_way());
+        unreported.apply_unobserved(cmd::cut(server, "a1").one_way());
     }
-    assert_eq!(silent.run_until_ms(10_000).status(&HAND_OFF_COMPLETES), Status::Violated);
+    assert_eq!(unreported.run_until_ms(10_000).status(&HAND_OFF_COMPLETES), Status::Violated);
 }

@@ -1,10 +1,10 @@
 //! Narration and short texts for the hash ring.
 
-use crate::hash_ring::{Change, HashRing, KeyOp, Msg, Note, Op, Ret, Timer, Why};
+use crate::hash_ring::{Change, HashRing, KeyOp, Msg, Note, Op, RefusalReason, Ret, Timer};
 use lab::prelude::*;
 use view::lens::ring::position_percent;
 
-/// An operation: `k1=5` or `k1`.
+/// Formats an operation: `k1=5` for a write, `k1?` for a read.
 pub fn key_op(op: &KeyOp) -> String {
     match op {
         KeyOp::Put { key, value } => format!("{key}={value}"),
@@ -12,7 +12,7 @@ pub fn key_op(op: &KeyOp) -> String {
     }
 }
 
-/// An operation and what came of it.
+/// Formats an operation with its result.
 pub fn answer(op: &KeyOp, value: Option<i64>) -> String {
     match (op, value) {
         (KeyOp::Put { key, value }, _) => format!("{key}={value} → done"),
@@ -21,7 +21,7 @@ pub fn answer(op: &KeyOp, value: Option<i64>) -> String {
     }
 }
 
-/// A number and its noun: `1 key` or `2 keys`.
+/// Formats a number with its noun: `1 key` or `2 keys`.
 pub fn count(number: u32, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
@@ -30,7 +30,7 @@ fn keys(count: u32) -> String {
     if count == 1 { "a key".to_owned() } else { format!("{count} keys") }
 }
 
-/// A change of the ring.
+/// Describes a membership change.
 pub fn change(change: &Change, names: &Names) -> String {
     match change {
         Change::Add(node) => format!("{} joins the ring", names.of(*node)),
@@ -46,7 +46,7 @@ pub fn change(change: &Change, names: &Names) -> String {
     }
 }
 
-/// A change of the ring, at the start of a line.
+/// Describes a membership change, capitalized for the start of a line.
 pub fn change_heading(change: &Change, names: &Names) -> String {
     let mut text = self::change(change, names);
     if matches!(change, Change::Vnodes(_) | Change::HashNames(_)) {
@@ -55,15 +55,15 @@ pub fn change_heading(change: &Change, names: &Names) -> String {
     text
 }
 
-/// The reason for a refusal.
-pub const fn refusal(why: Why) -> &'static str {
-    match why {
-        Why::NotAClient => "only clients read and write",
-        Why::Busy => "too many requests are in progress",
-        Why::NoChange => "nothing would change",
-        Why::TooFew => "there would be fewer servers than replicas",
-        Why::SameName => "two servers would have the same name",
-        Why::Silent => "the server does not answer",
+/// Describes the reason for a refusal.
+pub const fn refusal(reason: RefusalReason) -> &'static str {
+    match reason {
+        RefusalReason::NotAClient => "only clients read and write",
+        RefusalReason::Busy => "too many requests are in progress",
+        RefusalReason::NoChange => "nothing would change",
+        RefusalReason::TooFewServers => "there would be fewer servers than replicas",
+        RefusalReason::DuplicateName => "two servers would have the same name",
+        RefusalReason::Unreachable => "the server does not answer",
     }
 }
 
@@ -98,8 +98,8 @@ fn request_subject(op: &Op, names: &Names) -> String {
 fn narrate_request(record: &Record<HashRing>, op: &Op, me: &str, names: &Names) -> Narration {
     let request = |result: &str| event(format!("{} {result}", request_subject(op, names))).no_subject();
     let answered = record.outcomes.iter().find_map(|outcome| match outcome {
-        Outcome::Replied { ret: Ret::Refused(why), .. } => Some(request("is refused").because(refusal(*why))),
-        Outcome::Replied { ret: Ret::PassedOn, .. } => Some(request("is forwarded to the administrator")),
+        Outcome::Replied { ret: Ret::Refused(reason), .. } => Some(request("is refused").because(refusal(*reason))),
+        Outcome::Replied { ret: Ret::Forwarded, .. } => Some(request("is forwarded to the administrator")),
         Outcome::Refused(_) => Some(request("gets no answer").because(format!("{me} is down"))),
         _ => None,
     });
@@ -119,7 +119,8 @@ fn narrate_note(note: &Note, me: &str, names: &Names) -> Narration {
             let server = names.of(*server);
             event(format!("retries at {server}")).plural(format!("retry at {server}"))
         }
-        Note::NobodyToAsk { key } => milestone(format!("finds no owner for {key}")),
+        Note::NoOwner { key } => milestone(format!("finds no owner for {key}")),
+
         Note::ReadMoving { key } => {
             event(format!("serves a read of {key}, which is moving")).because("it asks the old and the new replicas")
         }
@@ -130,6 +131,7 @@ fn narrate_note(note: &Note, me: &str, names: &Names) -> Narration {
         Note::HintDelivered { replica, key } => {
             event(format!("confirms {key}, so {me} deletes its hint")).by(names.of(*replica))
         }
+
         Note::ChangeStarted { epoch, change } => {
             milestone(format!("starts the handoff in epoch {epoch}")).because(self::change(change, names))
         }
@@ -139,7 +141,8 @@ fn narrate_note(note: &Note, me: &str, names: &Names) -> Narration {
         Note::DeclaredDead { server } => {
             milestone(format!("declares {} dead", names.of(*server))).because("it does not answer pings")
         }
-        Note::ChangeRefused { why } => event("refuses a change").because(refusal(*why)),
+        Note::ChangeRefused { reason } => event("refuses a change").because(refusal(*reason)),
+
         Note::HandOffStarted { keys: count } => {
             let keys = keys(*count);
             event(format!("starts to hand over {keys}")).plural(format!("start to hand over {keys} each"))
@@ -162,21 +165,24 @@ fn narrate_delivery(from: &str, me: &str, msg: &Msg) -> Narration {
         Msg::ReadReply { .. } => routine(format!("answers {me}’s read with a read quorum’s newest value")).by(from),
         Msg::Write { key, stored, .. } => routine(format!("asks {me} to store {key}={}", stored.value)).by(from),
         Msg::WriteReply { .. } => routine(format!("tells {me} that a write quorum has stored it")).by(from),
-        Msg::NotMine { .. } => routine(format!("tells {me} that it does not own the key")).by(from),
+        Msg::NotReplica { .. } => routine(format!("tells {me} that it does not own the key")).by(from),
+
         Msg::Fetch { key, .. } => routine(format!("asks {me} for its version of {key}")).by(from),
         Msg::Fetched { .. } => routine(format!("receives {from}’s version")),
         Msg::Store { key, stored, .. } => routine(format!("stores {key}={} for {from}", stored.value)),
         Msg::Acked { .. } => routine(format!("acknowledges the write to {me}")).by(from),
+
         Msg::Hint { key, .. } => routine(format!("receives {key}, a hint that {from} kept for it")),
         Msg::HintAcked { key, .. } => routine(format!("tells {me} that it already has {key}")).by(from),
         Msg::Batch { .. } => routine(format!("ignores a batch from {from}, which is in another epoch")),
         Msg::BatchAcked { .. } => routine(format!("tells {me} that it has stored a batch")).by(from),
         Msg::HandedOver { .. } => routine(format!("tells {me} that its handoff is done")).by(from),
+
         Msg::Membership(view) => routine(format!("learns of epoch {}", view.epoch)),
-        Msg::MembershipKnown { epoch } => routine(format!("tells {me} that it knows epoch {epoch}")).by(from),
+        Msg::MembershipAck { epoch } => routine(format!("tells {me} that it knows epoch {epoch}")).by(from),
         Msg::Ping => routine(format!("pings {me}")).by(from),
         Msg::Pong => routine(format!("answers {me}’s ping")).by(from),
-        Msg::WhichMembership => routine(format!("asks {me} for the membership")).by(from),
+        Msg::MembershipRequest => routine(format!("asks {me} for the membership")).by(from),
         Msg::ChangeRequest(_) => routine(format!("forwards a change to {me}")).by(from),
     }
 }

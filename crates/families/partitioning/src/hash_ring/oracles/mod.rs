@@ -1,19 +1,22 @@
-//! What must hold of the hash ring, checked step by step.
+//! The checks of the hash ring, which run after every step.
 
-mod moves;
+mod durability;
+mod handoff;
 mod placement;
-mod writes;
 
 use check::{At, Board, Names, Oracle, Property, Verdict};
 use sim::{Metrics, NodeId, Observer, Record, World};
 
+use self::durability::DurabilityCheck;
+use self::handoff::HandOffCheck;
+use self::placement::PlacementCheck;
 use super::{Change, Config, HashRing, Members, Note, Rings, Version, View};
 
-pub use moves::{HAND_OFF_COMPLETES, HAND_OFF_RESUMED, HINTED_WRITE, READ_ON_THE_MOVE};
+pub use durability::ACKNOWLEDGED_WRITES;
+pub use handoff::{HAND_OFF_COMPLETES, HAND_OFF_RESUMED, HINTED_WRITE, READ_ON_THE_MOVE};
 pub use placement::{DISTINCT_REPLICAS, EVERY_KEY_HAS_AN_OWNER, MINIMAL_MOVEMENT};
-pub use writes::ACKNOWLEDGED_WRITES;
 
-/// What is checked, in the order in which people read it.
+/// The properties, in display order.
 const PROPERTIES: [Property; 8] = [
     EVERY_KEY_HAS_AN_OWNER,
     DISTINCT_REPLICAS,
@@ -40,76 +43,76 @@ pub struct HashRingMetrics {
     pub hints: u64,
 }
 
-/// All oracles of the hash ring.
+/// The oracle of the hash ring, which combines all checks.
 #[derive(Clone, Debug)]
 pub struct HashRingOracle {
     board: Board,
-    placement: placement::Placed,
-    writes: writes::Writes,
-    moves: moves::Moves,
-    /// The members of the settled ring, as the administrator has numbered them.
-    settled: Members,
-    last: Option<(Members, Members, Change)>,
+    placement: PlacementCheck,
+    durability: DurabilityCheck,
+    handoff: HandOffCheck,
+    /// The members of the latest stable ring.
+    stable_members: Members,
+    /// The members before and after the change that started last, and that change.
+    last_change: Option<(Members, Members, Change)>,
 }
 
 impl HashRingOracle {
-    /// The oracles for a cluster with this configuration, whose nodes are called by these names.
+    /// Creates the oracle for a cluster with this configuration and these node names.
     #[must_use]
     pub fn new(config: &Config, names: Names) -> Self {
         Self {
             board: Board::new(&PROPERTIES, names),
-            placement: placement::Placed::new(config),
-            writes: writes::Writes::new(config),
-            moves: moves::Moves::default(),
-            settled: View::first(config).now,
-            last: None,
+            placement: PlacementCheck::new(config),
+            durability: DurabilityCheck::new(config),
+            handoff: HandOffCheck::default(),
+            stable_members: View::initial(config).current,
+            last_change: None,
         }
     }
 
     /// The metrics so far.
     #[must_use]
     pub const fn metrics(&self) -> HashRingMetrics {
-        let (operations, operations_answered) = self.writes.counts();
-        let moves = &self.moves;
         HashRingMetrics {
-            operations_answered,
-            operations,
-            changes: moves.ended,
-            keys_moved: moves.keys,
-            hints: moves.hints,
+            operations_answered: self.durability.answered,
+            operations: self.durability.invoked,
+            changes: self.handoff.changes_completed,
+            keys_moved: self.handoff.keys_moved,
+            hints: self.handoff.hints,
         }
     }
 
     /// The newest acknowledged write of each key.
     pub fn acknowledged(&self) -> impl Iterator<Item = (&String, Version)> {
-        self.writes.acknowledged()
+        self.durability.acknowledged()
     }
 
     /// The number of operations that did not find a write which was acknowledged before they began.
     pub const fn stale_results(&self) -> u64 {
-        self.writes.missed
+        self.durability.stale_results
     }
 
     /// The members before and after the change that was started last.
     #[must_use]
     pub fn last_change(&self) -> Option<(&Members, &Members, &Change)> {
-        self.last.as_ref().map(|(before, after, change)| (before, after, change))
+        self.last_change.as_ref().map(|(before, after, change)| (before, after, change))
     }
 
-    /// Follows the administrator, who may start and end a change in one step.
-    fn follow(&mut self, at: At, node: NodeId, note: &Note, world: &World<HashRing>) {
+    /// Tracks membership changes. The administrator may start and complete one in the same step.
+    fn track_membership(&mut self, at: At, node: NodeId, note: &Note, world: &World<HashRing>) {
         let Some(admin) = world.node(node).and_then(HashRing::admin) else { return };
         match note {
             Note::ChangeStarted { epoch, change } => {
-                let next = admin.view.next.as_ref().unwrap_or(&admin.view.now).clone();
-                self.last = Some((self.settled.clone(), next.clone(), change.clone()));
-                let view = View { epoch: *epoch, now: self.settled.clone(), next: Some(next) };
-                self.placement.change(&mut self.board, at, &view, world.config());
-                self.moves.started(&Rings::new(world.config(), &view), world);
+                let next = admin.view.next.as_ref().unwrap_or(&admin.view.current).clone();
+                self.last_change = Some((self.stable_members.clone(), next.clone(), change.clone()));
+
+                let view = View { epoch: *epoch, current: self.stable_members.clone(), next: Some(next) };
+                self.placement.on_change_started(&mut self.board, at, &view, world.config());
+                self.handoff.on_change_started(&Rings::new(world.config(), &view), world);
             }
             Note::ChangeEnded { .. } => {
-                if let Some((_, after, _)) = &self.last {
-                    self.settled = after.clone();
+                if let Some((_, after, _)) = &self.last_change {
+                    self.stable_members = after.clone();
                 }
             }
             _ => {}
@@ -121,15 +124,16 @@ impl Observer<HashRing> for HashRingOracle {
     fn observe(&mut self, record: &Record<HashRing>, world: &World<HashRing>) {
         let at = At::of(record);
         self.board.observe(at);
-        self.writes.observe(record);
+        self.durability.observe(record);
+
         for (node, note) in record.noted() {
-            self.writes.noted(&mut self.board, at, note);
-            self.placement.noted(&mut self.board, at, node, note, world);
-            self.moves.noted(&mut self.board, at, node, note);
-            self.follow(at, node, note, world);
+            self.durability.on_note(&mut self.board, at, note);
+            self.placement.on_note(&mut self.board, at, node, note, world);
+            self.handoff.on_note(&mut self.board, at, node, note);
+            self.track_membership(at, node, note, world);
         }
 
-        self.moves.observe(&mut self.board, at, record, world);
+        self.handoff.observe(&mut self.board, at, record, world);
     }
 }
 
@@ -138,9 +142,9 @@ impl Oracle<HashRing> for HashRingOracle {
         self.board.verdicts(now_us, |property| match *property {
             EVERY_KEY_HAS_AN_OWNER | DISTINCT_REPLICAS => self.placement.operations_basis(),
             MINIMAL_MOVEMENT => self.placement.changes_basis(),
-            ACKNOWLEDGED_WRITES => self.writes.basis(),
-            HAND_OFF_COMPLETES => format!("{} changes complete", self.moves.ended),
-            HINTED_WRITE => format!("{} hints kept", self.moves.hints),
+            ACKNOWLEDGED_WRITES => self.durability.basis(),
+            HAND_OFF_COMPLETES => format!("{} changes complete", self.handoff.changes_completed),
+            HINTED_WRITE => format!("{} hints kept", self.handoff.hints),
             _ => String::new(),
         })
     }
@@ -150,15 +154,15 @@ impl Oracle<HashRing> for HashRingOracle {
     }
 }
 
-/// A board for tests of oracles: four servers and a client.
+/// A board for unit tests, with four servers and a client.
 #[cfg(test)]
-fn some_board() -> Board {
+fn test_board() -> Board {
     Board::new(&PROPERTIES, Names::servers_and_clients(4, 1).and("a1"))
 }
 
-/// A configuration for tests of oracles: four servers and a client.
+/// A configuration for unit tests, with four servers and a client.
 #[cfg(test)]
-pub(super) fn some_config() -> Config {
+pub(super) fn test_config() -> Config {
     Config {
         servers: 4,
         clients: 1,

@@ -1,4 +1,4 @@
-//! Who holds what: every key has an owner, replicas are distinct, and a change moves only what it must.
+//! Checks placement: every key has an owner, replicas are distinct, and a change moves only the keys that it must.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -7,57 +7,56 @@ use check::{At, Board, Names, Property, Reason};
 use sim::{Map, NodeId, Set, World};
 
 use super::{Config, HashRing, Note};
-use crate::hash_ring::{Bugs, KeyOp, Members, Rings, Stored, Table, View};
+use crate::hash_ring::{Bugs, KeyOp, Members, Rings, Table, Versioned, View};
 
-/// Whatever the key, somebody owns it.
+/// The lookup finds an owner for every key.
 pub const EVERY_KEY_HAS_AN_OWNER: Property =
     Property::always("every-key-has-an-owner", "Key ownership", "Every key has an owner");
 
-/// The replicas of a key are the first R distinct servers clockwise (DeCandia et al. §4.3), and once a write is
-/// acknowledged W servers have it.
+/// The replicas of a key are the first N distinct servers clockwise (DeCandia et al. §4.3), and an acknowledged write
+/// is on W servers.
 pub const DISTINCT_REPLICAS: Property = Property::always(
     "distinct-replicas",
     "Distinct replicas",
     "Each key has N distinct replicas, and an acknowledged write is on W servers",
 );
 
-/// A key moves only from a server that loses virtual nodes or weight, or to one that gains some, and not while its own virtual
-/// node stays (Karger et al., "monotonicity").
+/// A key moves only from a server that loses virtual nodes or weight, or to one that gains some, and not while its own
+/// virtual node stays (Karger et al., "monotonicity").
 pub const MINIMAL_MOVEMENT: Property =
     Property::always("minimal-movement", "Minimal movement", "A change moves only the keys on the affected arcs");
 
-/// The state of the oracles.
 #[derive(Clone, Debug)]
-pub(super) struct Placed {
-    /// Keys that changes are tried on: those that clients use of their own accord, and those asked for.
-    /// Keyframes share them.
+pub(super) struct PlacementCheck {
+    /// The keys on which changes are checked: the workload's, and any others that were requested. Shared between
+    /// keyframes.
     keys: Rc<BTreeSet<String>>,
-    asked: u64,
-    changes: u64,
+    operations_checked: u64,
+    changes_checked: u64,
     /// The step in which the latest change of the ring started.
     change_step: Option<u64>,
-    /// The servers that a cache has given up on. One may have discarded a value while its acknowledgment was under way.
+    /// The servers that a cache has evicted. One may have discarded a value while its acknowledgment was in flight.
     evicted: Set<NodeId>,
 }
 
-impl Placed {
+impl PlacementCheck {
     pub(super) fn new(config: &Config) -> Self {
         let mut keys = BTreeSet::new();
         keys.extend(config.key_names());
-        Self { keys: Rc::new(keys), asked: 0, changes: 0, change_step: None, evicted: Set::new() }
+        Self { keys: Rc::new(keys), operations_checked: 0, changes_checked: 0, change_step: None, evicted: Set::new() }
     }
 
-    pub(super) fn noted(&mut self, board: &mut Board, at: At, node: NodeId, note: &Note, world: &World<HashRing>) {
+    pub(super) fn on_note(&mut self, board: &mut Board, at: At, node: NodeId, note: &Note, world: &World<HashRing>) {
         let config = world.config();
         match note {
             Note::Invoked { op, .. } => {
                 if let Some(client) = world.node(node).and_then(HashRing::client) {
-                    let replicas = client.rings.now().replicas(op.key(), config.replicas);
-                    self.asked_for(board, at, node, op.key(), &replicas, config);
+                    let replicas = client.rings.current().preference_list(op.key(), config.replicas);
+                    self.check_preference_list(board, at, node, op.key(), &replicas, config);
                 }
             }
             Note::Answered { op: KeyOp::Put { key, .. }, stored: Some(stored), .. } => {
-                self.acknowledged(board, at, node, key, *stored, world);
+                self.on_write_acked(board, at, node, key, *stored, world);
             }
             Note::DeclaredDead { server } => {
                 self.evicted.insert(*server);
@@ -66,8 +65,8 @@ impl Placed {
         }
     }
 
-    /// A client asks for a key that these servers hold, as far as it knows.
-    fn asked_for(
+    /// Checks the preference list that a client has computed for a key.
+    fn check_preference_list(
         &mut self,
         board: &mut Board,
         at: At,
@@ -76,10 +75,11 @@ impl Placed {
         replicas: &[NodeId],
         config: &Config,
     ) {
-        self.asked += 1;
+        self.operations_checked += 1;
         if !self.keys.contains(key) {
             Rc::make_mut(&mut self.keys).insert(key.to_owned());
         }
+
         let distinct: Set<NodeId> = replicas.iter().copied().collect();
         if replicas.is_empty() {
             board.violate_with(&EVERY_KEY_HAS_AN_OWNER, at, |_| {
@@ -96,24 +96,26 @@ impl Placed {
         }
     }
 
-    /// A client hears that a write is done: how many servers have it, or something newer?
-    fn acknowledged(
+    /// Checks that enough servers have an acknowledged write, or a newer one.
+    fn on_write_acked(
         &self,
         board: &mut Board,
         at: At,
         client: NodeId,
         key: &str,
-        stored: Stored,
+        stored: Versioned,
         world: &World<HashRing>,
     ) {
         let config = world.config();
         let servers = world.node_ids().filter(|&node| config.is_server(node));
-        // What is on the disk of a machine that is down counts, and nobody can look there.
-        let has = |&node: &NodeId| {
-            let known = world.node(node).map(|node| node.server().and_then(|server| server.kept.keys.get(key)));
-            known.is_none_or(|known| known.is_some_and(|known| known.version >= stored.version))
+        let has_write = |&id: &NodeId| {
+            // The state of a crashed server is not visible here, so it is assumed to have the write on disk.
+            let Some(node) = world.node(id) else { return true };
+            let local = node.server().and_then(|server| server.state.keys.get(key));
+            local.is_some_and(|local| local.version >= stored.version)
         };
-        let holders: Vec<NodeId> = servers.filter(has).collect();
+
+        let holders: Vec<NodeId> = servers.filter(has_write).collect();
         self.check_write_quorum(board, at, client, (key, stored.value), &holders, config);
     }
 
@@ -128,120 +130,158 @@ impl Placed {
     ) {
         let needed = config.write_quorum.min(config.replicas);
         let evicted = self.evicted.iter().filter(|server| !holders.contains(server)).count();
+
         if holders.len() + evicted < needed as usize {
             board.violate_with(&DISTINCT_REPLICAS, at, |names| {
-                let who = names.list(holders);
-                Reason::new(format!("{key}={value} is acknowledged, which takes {needed} servers, and {who} has it"))
-                    .involves([client])
-                    .involves(holders.iter().copied())
-                    .cites(self.change_step)
+                let holder_names = names.list(holders);
+                Reason::new(format!(
+                    "{key}={value} is acknowledged, which takes {needed} servers, and {holder_names} has it"
+                ))
+                .involves([client])
+                .involves(holders.iter().copied())
+                .cites(self.change_step)
             });
         }
     }
 
-    /// A change of the members starts.
-    pub(super) fn change(&mut self, board: &mut Board, at: At, view: &View, config: &Config) {
-        self.changes += 1;
+    /// Checks that a new change moves no key needlessly.
+    pub(super) fn on_change_started(&mut self, board: &mut Board, at: At, view: &View, config: &Config) {
+        self.changes_checked += 1;
         self.change_step = Some(at.step);
-        let Some(next) = &view.next else { return };
-        let turns = Turns::of(&view.now, next);
+
+        let Some(new) = &view.next else { return };
+        let affected = AffectedServers::of(&view.current, new);
         let rings = Rings::new(config, view);
-        // Where virtual nodes are is no matter of how somebody looks a key up.
-        let points = Rings::new(&Config { bugs: Bugs::default(), ..config.clone() }, view);
+        // The lookup bugs do not move virtual nodes, so their positions come from a ring without bugs.
+        let correct_rings = Rings::new(&Config { bugs: Bugs::default(), ..config.clone() }, view);
+
         for key in &*self.keys {
             let replicas = rings.replicas(key);
-            let own = points.next().and_then(|next| virtual_node(points.now(), key).zip(virtual_node(next, key)));
-            let stays = own.is_some_and(|(now, next)| now == next);
-            if let Some(moved) = moved_for_nothing(&replicas.now, &replicas.next, &turns, stays) {
+            let vnodes = correct_rings
+                .next()
+                .and_then(|new| virtual_node(correct_rings.current(), key).zip(virtual_node(new, key)));
+            let is_same = vnodes.is_some_and(|(old, new)| old == new);
+            let vnode = if is_same { KeyVnode::Same } else { KeyVnode::MayDiffer };
+            if let Some(moved) = find_needless_move(&replicas.current, &replicas.next, &affected, vnode) {
                 board.violate_with(&MINIMAL_MOVEMENT, at, |names| {
                     // Every node computes the same placement, so none of them is singled out.
-                    Reason::new(moved.words(key, &turns.all(), names))
+                    Reason::new(moved.describe(key, &affected.all(), names))
                         .involves([config.admin()])
-                        .involves(turns.all())
-                        .involves(moved.now.iter().chain(moved.next).copied())
+                        .involves(affected.all())
+                        .involves(moved.old.iter().chain(moved.new).copied())
                 });
             }
         }
     }
 
     pub(super) fn operations_basis(&self) -> String {
-        format!("{} operations checked", self.asked)
+        format!("{} operations checked", self.operations_checked)
     }
 
     pub(super) fn changes_basis(&self) -> String {
-        format!("{} changes checked on {} keys", self.changes, self.keys.len())
+        format!("{} changes checked on {} keys", self.changes_checked, self.keys.len())
     }
 }
 
-/// The servers that a change is about.
+/// The servers that a change affects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Turns {
-    /// Who comes, or has more virtual nodes than before, or one elsewhere.
-    gain: Set<NodeId>,
-    /// Who leaves, or has fewer virtual nodes than before, or one elsewhere.
-    lose: Set<NodeId>,
+struct AffectedServers {
+    /// The servers that join, gain virtual nodes, or have one moved.
+    gaining: Set<NodeId>,
+    /// The servers that leave, lose virtual nodes, or have one moved.
+    losing: Set<NodeId>,
 }
 
-impl Turns {
-    fn of(now: &Members, next: &Members) -> Self {
-        let all = || now.weights.keys().chain(next.weights.keys()).copied();
-        let count = |node: NodeId| (now.vnodes_of(node), next.vnodes_of(node));
-        // Of the virtual nodes that there are before and after, those that somebody has moved.
-        let moved = |members: &Members, node: NodeId| -> Map<u32, u32> {
-            let stay = count(node).0.min(count(node).1);
-            let own = members.tokens.iter().filter(|((owner, index), _)| *owner == node && *index < stay);
-            own.map(|(&(_, index), &token)| (index, token)).collect()
-        };
-        let elsewhere =
-            |node: NodeId| moved(now, node) != moved(next, node) || now.names.get(node) != next.names.get(node);
-        Self {
-            gain: all().filter(|&node| count(node).0 < count(node).1 || elsewhere(node)).collect(),
-            lose: all().filter(|&node| count(node).0 > count(node).1 || elsewhere(node)).collect(),
+impl AffectedServers {
+    fn of(old: &Members, new: &Members) -> Self {
+        let mut affected = Self::default();
+        for &node in old.weights.keys().chain(new.weights.keys()) {
+            let old_count = old.vnodes_of(node);
+            let new_count = new.vnodes_of(node);
+            let shared_count = old_count.min(new_count);
+            let has_moved = moved_tokens(old, node, shared_count) != moved_tokens(new, node, shared_count)
+                || old.names.get(node) != new.names.get(node);
+
+            if old_count < new_count || has_moved {
+                affected.gaining.insert(node);
+            }
+            if old_count > new_count || has_moved {
+                affected.losing.insert(node);
+            }
         }
+        affected
     }
 
     fn all(&self) -> Set<NodeId> {
-        self.gain.iter().chain(self.lose.iter()).copied().collect()
+        self.gaining.iter().chain(self.losing.iter()).copied().collect()
     }
 }
 
-/// The virtual node that a key belongs to, and whose it is; none where there are none.
+/// Returns the tokens that were set by hand among a server's first `count` virtual nodes, by index.
+fn moved_tokens(members: &Members, node: NodeId, count: u32) -> Map<u32, u32> {
+    let tokens = members.tokens.iter().filter(|((owner, index), _)| *owner == node && *index < count);
+    tokens.map(|(&(_, index), &token)| (index, token)).collect()
+}
+
+/// Returns the token and the server of a key's virtual node, or `None` if the scheme has no ring.
 fn virtual_node(table: &Table, key: &str) -> Option<(u32, NodeId)> {
     let ring = table.ring()?;
     let point = ring.points().get(ring.at(ring.hash().of(key.as_bytes())))?;
     Some((point.token, table.nodes()[point.node as usize]))
 }
 
-/// A move that nobody needed.
-struct Moved<'a> {
-    what: &'static str,
-    now: &'a [NodeId],
-    next: &'a [NodeId],
+/// The effect of a change on the virtual node that a key maps to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum KeyVnode {
+    Same,
+    /// The key maps to another virtual node, or the scheme has none.
+    MayDiffer,
 }
 
-impl Moved<'_> {
-    fn words(&self, key: &str, concerned: &Set<NodeId>, names: &Names) -> String {
-        let (whom, now, next) = (names.list(concerned), names.list(self.now), names.list(self.next));
-        format!("a change of {whom} moves {key} {} {now} to {next}", self.what)
+/// A move of a key that the change does not require.
+struct NeedlessMove<'a> {
+    /// The words before the old servers in the evidence.
+    preposition: &'static str,
+    old: &'a [NodeId],
+    new: &'a [NodeId],
+}
+
+impl NeedlessMove<'_> {
+    fn describe(&self, key: &str, affected: &Set<NodeId>, names: &Names) -> String {
+        let affected = names.list(affected);
+        let old = names.list(self.old);
+        let new = names.list(self.new);
+        format!("a change of {affected} moves {key} {} {old} to {new}", self.preposition)
     }
 }
 
-/// Complains when the list of a key's servers changes although nobody in the old one loses anything and nobody in the new
-/// one gains anything; the owner on its own has to stay likewise, and wherever the key's own virtual node stays.
-fn moved_for_nothing<'a>(now: &'a [NodeId], next: &'a [NodeId], turns: &Turns, stays: bool) -> Option<Moved<'a>> {
-    let any = |nodes: &[NodeId], of: &Set<NodeId>| nodes.iter().any(|node| of.contains(node));
-    let for_nothing =
-        |now: &[NodeId], next: &[NodeId]| now != next && !any(now, &turns.lose) && !any(next, &turns.gain);
-    let (owner_now, owner_next) = (&now[..now.len().min(1)], &next[..next.len().min(1)]);
-    if for_nothing(owner_now, owner_next) || (stays && owner_now != owner_next) {
-        return Some(Moved { what: "from", now: owner_now, next: owner_next });
+/// Finds a needless move between a key's old and new preference lists.
+///
+/// A list may change only if one of its old servers loses virtual nodes, or one of its new servers gains some. The same
+/// holds for the owner alone, which also must not change while the key maps to the same virtual node.
+fn find_needless_move<'a>(
+    old: &'a [NodeId],
+    new: &'a [NodeId],
+    affected: &AffectedServers,
+    vnode: KeyVnode,
+) -> Option<NeedlessMove<'a>> {
+    let overlaps = |nodes: &[NodeId], set: &Set<NodeId>| nodes.iter().any(|node| set.contains(node));
+    let is_needless = |old: &[NodeId], new: &[NodeId]| {
+        old != new && !overlaps(old, &affected.losing) && !overlaps(new, &affected.gaining)
+    };
+
+    let old_owner = &old[..old.len().min(1)];
+    let new_owner = &new[..new.len().min(1)];
+    if is_needless(old_owner, new_owner) || (vnode == KeyVnode::Same && old_owner != new_owner) {
+        return Some(NeedlessMove { preposition: "from", old: old_owner, new: new_owner });
     }
-    for_nothing(now, next).then_some(Moved { what: "from the servers", now, next })
+    is_needless(old, new).then_some(NeedlessMove { preposition: "from the servers", old, new })
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::{some_board, some_config};
+    use super::super::{test_board, test_config};
+    use super::KeyVnode::{MayDiffer, Same};
     use super::*;
 
     const CLIENT: NodeId = NodeId(4);
@@ -252,110 +292,128 @@ mod tests {
     }
 
     #[test]
-    fn a_key_without_an_owner_or_with_too_few_is_rejected() {
-        let config = some_config();
-        let asked_for = |replicas: &[u32]| {
-            let mut board = some_board();
-            Placed::new(&config).asked_for(&mut board, AT, CLIENT, "x", &nodes(replicas), &config);
+    fn a_key_with_no_owner_or_too_few_replicas_is_rejected() {
+        let config = test_config();
+        let board_for = |replicas: &[u32]| {
+            let mut board = test_board();
+            PlacementCheck::new(&config).check_preference_list(&mut board, AT, CLIENT, "x", &nodes(replicas), &config);
             board
         };
-        assert!(!asked_for(&[0, 1, 2]).violated());
-        assert!(asked_for(&[]).evidence(&EVERY_KEY_HAS_AN_OWNER).unwrap().reason.contains("owns x"));
+
+        assert!(!board_for(&[0, 1, 2]).violated());
+        assert!(board_for(&[]).evidence(&EVERY_KEY_HAS_AN_OWNER).unwrap().reason.contains("owns x"));
         for few in [&[0, 1][..], &[0, 1, 0]] {
-            assert!(asked_for(few).evidence(&DISTINCT_REPLICAS).unwrap().reason.contains("n1"));
+            assert!(board_for(few).evidence(&DISTINCT_REPLICAS).unwrap().reason.contains("n1"));
         }
     }
 
     #[test]
     fn an_acknowledged_write_that_too_few_servers_have_is_rejected() {
-        let config = some_config();
-        let is_on = |holders: &[u32]| {
-            let mut board = some_board();
-            Placed::new(&config).check_write_quorum(&mut board, AT, CLIENT, ("x", 7), &nodes(holders), &config);
+        let config = test_config();
+        let board_for = |holders: &[u32]| {
+            let mut board = test_board();
+            PlacementCheck::new(&config).check_write_quorum(&mut board, AT, CLIENT, ("x", 7), &nodes(holders), &config);
             board
         };
-        assert!(!is_on(&[0, 3]).violated());
+
+        assert!(!board_for(&[0, 3]).violated());
         let reason = "x=7 is acknowledged, which takes 2 servers, and n4 has it";
-        assert_eq!(is_on(&[3]).evidence(&DISTINCT_REPLICAS).unwrap().reason, reason);
-        assert!(is_on(&[]).evidence(&DISTINCT_REPLICAS).unwrap().reason.ends_with("and nobody has it"));
+        assert_eq!(board_for(&[3]).evidence(&DISTINCT_REPLICAS).unwrap().reason, reason);
+        assert!(board_for(&[]).evidence(&DISTINCT_REPLICAS).unwrap().reason.ends_with("and nobody has it"));
     }
 
     #[test]
     fn an_evicted_server_excuses_one_missing_copy() {
-        let config = some_config();
-        let placed = Placed { evicted: [NodeId(0)].into(), ..Placed::new(&config) };
+        let config = test_config();
+        let check = PlacementCheck { evicted: [NodeId(0)].into(), ..PlacementCheck::new(&config) };
         for (holder, is_violated) in [(3, false), (0, true)] {
-            let mut board = some_board();
-            placed.check_write_quorum(&mut board, AT, CLIENT, ("x", 7), &nodes(&[holder]), &config);
+            let mut board = test_board();
+            check.check_write_quorum(&mut board, AT, CLIENT, ("x", 7), &nodes(&[holder]), &config);
             assert_eq!(board.violated(), is_violated);
         }
     }
 
     #[test]
-    fn a_key_that_moves_for_nothing_is_rejected() {
-        let (newcomer, names) = (Turns { gain: [NodeId(3)].into(), lose: Set::new() }, Names::servers(4));
-        let judge = |now: &[u32], next: &[u32], turns: &Turns, stays: bool| {
-            let (now, next) = (nodes(now), nodes(next));
-            moved_for_nothing(&now, &next, turns, stays).map(|moved| moved.words("x", &turns.all(), &names))
+    fn a_needless_move_is_rejected() {
+        let newcomer = AffectedServers { gaining: [NodeId(3)].into(), losing: Set::new() };
+        let names = Names::servers(4);
+        let needless_move = |old: &[u32], new: &[u32], affected: &AffectedServers, vnode: KeyVnode| {
+            let (old, new) = (nodes(old), nodes(new));
+            find_needless_move(&old, &new, affected, vnode).map(|moved| moved.describe("x", &affected.all(), &names))
         };
-        assert_eq!(judge(&[0, 1, 2], &[0, 1, 2], &newcomer, true), None);
-        assert_eq!(judge(&[0, 1, 2], &[3, 0, 1], &newcomer, false), None);
-        assert_eq!(judge(&[0, 1, 2], &[0, 1, 3], &newcomer, false), None);
-        let wrong = judge(&[0, 1, 2], &[1, 0, 3], &newcomer, false);
+
+        assert_eq!(needless_move(&[0, 1, 2], &[0, 1, 2], &newcomer, Same), None);
+        assert_eq!(needless_move(&[0, 1, 2], &[3, 0, 1], &newcomer, MayDiffer), None);
+        assert_eq!(needless_move(&[0, 1, 2], &[0, 1, 3], &newcomer, MayDiffer), None);
+        let wrong = needless_move(&[0, 1, 2], &[1, 0, 3], &newcomer, MayDiffer);
         assert_eq!(wrong.as_deref(), Some("a change of n4 moves x from n1 to n2"));
-        assert!(judge(&[0, 1, 2], &[0, 2, 1], &newcomer, false).is_some());
-        // Who gains weight takes keys, and gives none away; who loses some takes none.
-        let heavier = Turns { gain: [NodeId(0)].into(), lose: Set::new() };
-        let lighter = Turns { gain: Set::new(), lose: [NodeId(0)].into() };
-        assert_eq!(judge(&[3], &[0], &heavier, false), None);
-        assert_eq!(judge(&[0], &[3], &heavier, false).as_deref(), Some("a change of n1 moves x from n1 to n4"));
-        assert_eq!(judge(&[0], &[3], &lighter, false), None);
-        assert!(judge(&[3], &[0], &lighter, false).is_some());
-        // Where all get more virtual nodes, a key stays unless one of them comes to lie before its own.
-        let all = Turns { gain: (0..4).map(NodeId).collect(), lose: Set::new() };
-        assert_eq!(judge(&[0], &[3], &all, false), None);
-        assert!(judge(&[0], &[3], &all, true).is_some());
+        assert!(needless_move(&[0, 1, 2], &[0, 2, 1], &newcomer, MayDiffer).is_some());
+
+        // A server that gains weight only takes keys, and one that loses weight only gives keys away.
+        let heavier = AffectedServers { gaining: [NodeId(0)].into(), losing: Set::new() };
+        let lighter = AffectedServers { gaining: Set::new(), losing: [NodeId(0)].into() };
+        assert_eq!(needless_move(&[3], &[0], &heavier, MayDiffer), None);
+        assert_eq!(
+            needless_move(&[0], &[3], &heavier, MayDiffer).as_deref(),
+            Some("a change of n1 moves x from n1 to n4")
+        );
+        assert_eq!(needless_move(&[0], &[3], &lighter, MayDiffer), None);
+        assert!(needless_move(&[3], &[0], &lighter, MayDiffer).is_some());
+
+        // When all servers gain virtual nodes, a key moves only if a new one lands between it and its old one.
+        let all = AffectedServers { gaining: (0..4).map(NodeId).collect(), losing: Set::new() };
+        assert_eq!(needless_move(&[0], &[3], &all, MayDiffer), None);
+        assert!(needless_move(&[0], &[3], &all, Same).is_some());
     }
 
-    /// Virtual nodes go by their numbers. If all lay elsewhere once there are more of them, most keys would move.
+    /// A virtual node's position depends on its index, not on their number. Otherwise adding some would move most keys.
     #[test]
-    fn a_key_belongs_to_the_same_virtual_node_until_one_comes_between() {
-        let config = some_config();
-        let now = View::first(&config).now;
-        let more = Members { vnodes: 9, ..now.clone() };
-        let (now, next) = (Table::new(&config, &now), Table::new(&config, &more));
+    fn adding_virtual_nodes_leaves_most_keys_on_their_old_one() {
+        let config = test_config();
+        let old = View::initial(&config).current;
+        let more = Members { vnodes: 9, ..old.clone() };
+        let old = Table::new(&config, &old);
+        let new = Table::new(&config, &more);
+
         let keys: Vec<String> = (1..=1_000).map(Config::key).collect();
-        let stay = keys.iter().filter(|key| virtual_node(&now, key) == virtual_node(&next, key)).count();
+        let stay = keys.iter().filter(|key| virtual_node(&old, key) == virtual_node(&new, key)).count();
         assert!((800..950).contains(&stay), "{stay} of 1000 keys, of which 8 in 9 should stay");
     }
 
     #[test]
-    fn whoever_has_other_points_gains_or_loses() {
-        let config = some_config();
-        let first = View::first(&config).now;
-        let turns = |change: &dyn Fn(&mut Members)| {
-            let mut next = first.clone();
-            change(&mut next);
-            let (there, back) = (Turns::of(&first, &next), Turns::of(&next, &first));
-            assert_eq!((&there.gain, &there.lose), (&back.lose, &back.gain), "the way back is the other way round");
-            [there.gain, there.lose].map(|nodes| nodes.into_iter().map(|node| node.0).collect::<Vec<_>>())
+    fn a_change_affects_only_servers_whose_virtual_nodes_differ() {
+        let config = test_config();
+        let first = View::initial(&config).current;
+        let affected_by = |change: &dyn Fn(&mut Members)| {
+            let mut new = first.clone();
+            change(&mut new);
+            let forward = AffectedServers::of(&first, &new);
+            let backward = AffectedServers::of(&new, &first);
+            assert_eq!(
+                (&forward.gaining, &forward.losing),
+                (&backward.losing, &backward.gaining),
+                "undoing a change swaps gains and losses"
+            );
+            [forward.gaining, forward.losing].map(|nodes| nodes.into_iter().map(|node| node.0).collect::<Vec<_>>())
         };
+
         let weight = |node: u32, weight: u32| {
-            move |next: &mut Members| {
-                next.weights.insert(NodeId(node), weight);
+            move |new: &mut Members| {
+                new.weights.insert(NodeId(node), weight);
             }
         };
-        let leaves = |next: &mut Members| {
-            next.weights.remove(&NodeId(2));
+        let leaves = |new: &mut Members| {
+            new.weights.remove(&NodeId(2));
         };
-        let token = |next: &mut Members| {
-            next.tokens.insert((NodeId(0), 3), 5);
+        let token = |new: &mut Members| {
+            new.tokens.insert((NodeId(0), 3), 5);
         };
-        assert_eq!(turns(&|_| {}), [Vec::<u32>::new(), vec![]]);
-        assert_eq!(turns(&weight(9, 1)), [vec![9], vec![]]);
-        assert_eq!(turns(&leaves), [vec![], vec![2]]);
-        assert_eq!(turns(&weight(1, 2)), [vec![1], vec![]]);
-        assert_eq!(turns(&token), [vec![0], vec![0]]);
-        assert_eq!(turns(&|next| next.vnodes = 9), [vec![0, 1, 2, 3], vec![]]);
+
+        assert_eq!(affected_by(&|_| {}), [Vec::<u32>::new(), vec![]]);
+        assert_eq!(affected_by(&weight(9, 1)), [vec![9], vec![]]);
+        assert_eq!(affected_by(&leaves), [vec![], vec![2]]);
+        assert_eq!(affected_by(&weight(1, 2)), [vec![1], vec![]]);
+        assert_eq!(affected_by(&token), [vec![0], vec![0]]);
+        assert_eq!(affected_by(&|new| new.vnodes = 9), [vec![0, 1, 2, 3], vec![]]);
     }
 }

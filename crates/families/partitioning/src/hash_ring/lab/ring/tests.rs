@@ -1,4 +1,4 @@
-//! The drawn ring against the run: its counts, its servers' places, its faults and its layout.
+//! Tests that the drawn ring matches the run: its counts, server positions, faults and layout.
 
 // float-ok: these tests measure a drawing.
 
@@ -47,18 +47,21 @@ fn settle(session: &mut Session) {
     session.seek(session.time_us() + 400_000);
 }
 
-fn holding(server: &str, position: u32) -> Input {
+/// The input while a server's first virtual node is dragged to this position.
+fn dragging(server: &str, position: u32) -> Input {
     Input { held: Some(HeldToken { server: server.into(), index: 0, position }), ..Input::default() }
 }
 
-struct Drawn {
+/// A session's stage, laid out as a ring.
+struct Drawing {
     stage: Stage,
     layout: Rc<Layout>,
 }
 
-impl Drawn {
+impl Drawing {
     fn new(session: &Session, input: &Input, viewport: Viewport) -> Self {
-        let (mut stage, ask) = (session.stage(), Ask { known: None, key: Some(input.key.clone()) });
+        let mut stage = session.stage();
+        let ask = Ask { known: None, key: Some(input.key.clone()) };
         let layout =
             RingArranger::default().arrange(&mut stage, session.ask(&ask).unwrap(), input, session.reveal(), viewport);
         Self { stage, layout }
@@ -88,7 +91,11 @@ impl Drawn {
 
     /// The number at a server's bar, or 0 if it has no bar.
     fn load(&self, server: &str) -> usize {
-        self.texts("ring-loads").iter().skip_while(|text| *text != server).nth(1).map_or(0, |it| it.parse().unwrap())
+        self.texts("ring-loads")
+            .iter()
+            .skip_while(|text| *text != server)
+            .nth(1)
+            .map_or(0, |load| load.parse().unwrap())
     }
 
     /// The numbers of moved keys, by scheme.
@@ -101,6 +108,7 @@ impl Drawn {
         for (id, hue) in self.stage.nodes.iter().filter_map(|node| Some((&node.id, node.hue?))) {
             assert_eq!(self.load(id), self.dots("ring-keys", |fill, _| fill == Color::Hue(hue)), "{id}");
         }
+
         let [moved, by_modulo] = [0, 1].map(|row| self.moved().get(row).copied().unwrap_or(0));
         assert_eq!(moved, self.dots("ring-keys", |_, outline| outline > 2.0));
         assert_eq!(moved, self.dots("ring-moves", |fill, _| matches!(fill, Color::Hue(_))));
@@ -134,30 +142,32 @@ fn every_count_agrees_with_the_dots_and_the_servers() {
             request(&mut session, change);
             for _ in 0..40 {
                 session.step();
-                Drawn::of(&session).assert_counts_agree();
+                Drawing::of(&session).assert_counts_agree();
             }
+
             settle(&mut session);
-            let drawn = Drawn::of(&session);
+            let drawing = Drawing::of(&session);
             for node in session.state().nodes.iter().filter(|node| node.role == "server") {
-                assert_eq!(node.detail["ring"]["owned"], drawn.load(&node.id), "{variant} {settings}: {}", node.id);
+                assert_eq!(node.detail["ring"]["owned"], drawing.load(&node.id), "{variant} {settings}: {}", node.id);
             }
         }
     }
 }
 
 #[test]
-fn a_join_shows_the_keys_that_were_sent_and_those_that_modulo_sends() {
+fn a_join_shows_the_moved_keys_for_the_ring_and_for_modulo() {
     let [ring, modulo] = ["correct", "modulo-called-consistent"].map(|variant| {
         let mut session = open(variant, "");
         join(&mut session, "n5");
         settle(&mut session);
         session
     });
+
     let sent = [&ring, &modulo].map(|session| session.metrics()["keys-moved"].as_u64().unwrap() as usize);
     assert_eq!(sent, [3, 21]);
-    assert_eq!(Drawn::of(&ring).moved(), sent);
-    assert_eq!(Drawn::of(&ring).texts("ring-transfers"), ["3 keys"]);
-    assert_eq!(Drawn::of(&ring).texts("ring-names")[1..], ["tart", "rye", "plum"]);
+    assert_eq!(Drawing::of(&ring).moved(), sent);
+    assert_eq!(Drawing::of(&ring).texts("ring-transfers"), ["3 keys"]);
+    assert_eq!(Drawing::of(&ring).texts("ring-names")[1..], ["tart", "rye", "plum"]);
 }
 
 #[test]
@@ -169,42 +179,47 @@ fn keys_count_for_their_new_owner_once_they_arrive() {
         session.stage().messages.into_iter().find(|message| message.kind == "batch")
     });
     let batch = batch.unwrap();
-    assert_eq!((&*batch.label.unwrap().text, Drawn::of(&session).load("n5")), ("plum rye tart", 0));
+    assert_eq!((&*batch.label.unwrap().text, Drawing::of(&session).load("n5")), ("plum rye tart", 0));
+
     session.seek(batch.due_us + 1);
-    assert_eq!(Drawn::of(&session).load("n5"), 3);
+    assert_eq!(Drawing::of(&session).load("n5"), 3);
 }
 
 #[test]
-fn a_server_stays_where_it_is_dropped_and_the_preview_comes_true() {
-    for (settings, position) in
-        ["vnodes=1", "vnodes=8"].into_iter().flat_map(|it| (0..16).map(move |at| (it, at << 28)))
+fn a_dropped_server_stays_in_place_and_matches_the_preview() {
+    for (settings, position) in ["vnodes=1", "vnodes=8"]
+        .into_iter()
+        .flat_map(|settings| (0..16).map(move |sixteenth| (settings, sixteenth << 28)))
     {
         let mut session = open("correct", settings);
-        let preview = Drawn::new(&session, &holding("n3", position), DESKTOP);
+        let preview = Drawing::new(&session, &dragging("n3", position), DESKTOP);
         preview.assert_sits_at("n3", position);
         preview.assert_counts_agree();
+
         request(&mut session, json!({"token": ["n3", 0, position]}));
-        Drawn::of(&session).assert_sits_at("n3", position);
+        Drawing::of(&session).assert_sits_at("n3", position);
         settle(&mut session);
-        let result = Drawn::of(&session);
+
+        let result = Drawing::of(&session);
         result.assert_sits_at("n3", position);
         assert_eq!((preview.texts("ring-loads"), preview.moved()), (result.texts("ring-loads"), result.moved()));
     }
 }
 
 #[test]
-fn a_server_that_is_dropped_during_a_handoff_stays_too() {
+fn a_server_dropped_during_a_handoff_stays_in_place() {
     let mut session = open("correct", "");
     request(&mut session, json!({"token": ["n3", 0, 1 << 30]}));
     request(&mut session, json!({"token": ["n1", 0, 1 << 29]}));
-    Drawn::of(&session).assert_sits_at("n3", 1 << 30);
-    Drawn::of(&session).assert_sits_at("n1", 1 << 29);
+    Drawing::of(&session).assert_sits_at("n3", 1 << 30);
+    Drawing::of(&session).assert_sits_at("n1", 1 << 29);
 }
 
 #[test]
 fn a_drag_on_a_thousand_virtual_nodes_reuses_the_band() {
-    let (session, mut arranger) = (open("correct", "nodes=5 vnodes=200"), RingArranger::default());
-    let [before, after] = [Input::default(), holding("n1", 77)].map(|input| {
+    let session = open("correct", "nodes=5 vnodes=200");
+    let mut arranger = RingArranger::default();
+    let [before, after] = [Input::default(), dragging("n1", 77)].map(|input| {
         let layout = arranger.arrange(
             &mut session.stage(),
             session.ask(&Ask::default()).unwrap(),
@@ -214,6 +229,7 @@ fn a_drag_on_a_thousand_virtual_nodes_reuses_the_band() {
         );
         layout.custom.clone().unwrap()
     });
+
     assert!(Arc::ptr_eq(&before.layer(BASE_LAYER), &after.layer(BASE_LAYER)));
     assert!(after.layer(BASE_LAYER).len() <= 10 && after.layer("ring-drag").len() <= 7);
 }
@@ -223,10 +239,12 @@ fn a_lookup_names_the_servers_that_a_write_reaches() {
     let mut session = open("correct", "replicas=2");
     session.apply(&json!({"do": "request", "node": "c1", "op": {"put": ["pizza", 7]}})).unwrap();
     settle(&mut session);
+
     let holders = session.state().nodes.into_iter().filter(|node| node.detail["map"]["pizza"] == 7);
     assert_eq!(holders.map(|node| node.id).collect::<Vec<_>>(), ["n2", "n4"]);
+
     let hub =
-        |key: &str| Drawn::new(&session, &Input { key: key.into(), ..Input::default() }, DESKTOP).texts("ring-hub");
+        |key: &str| Drawing::new(&session, &Input { key: key.into(), ..Input::default() }, DESKTOP).texts("ring-hub");
     assert_eq!(hub("pizza")[2..], ["hashes to the 83% mark", "Next server clockwise: n4", "Copies on n2"]);
     assert_eq!(hub(&"é".repeat(17))[2..], ["This key is too long"]);
 }
@@ -236,6 +254,7 @@ fn sample_keys_survive_a_restart_and_stay_deleted_after_a_move() {
     let mut session = open("correct", "write-every-ms=0");
     join(&mut session, "n5");
     settle(&mut session);
+
     for action in ["crash", "restart"] {
         session.apply(&json!({"do": action, "node": "n2"})).unwrap();
     }
@@ -247,11 +266,13 @@ fn crashes_cuts_and_partitions_are_visible() {
     let faults = |command: Value| {
         let mut session = open("correct", "");
         session.apply(&command).unwrap();
-        let drawn = Drawn::of(&session);
-        let links = drawn.stage.links.iter().filter(|link| !draw::link(&drawn.stage, &drawn.layout, link).is_empty());
-        let captions = drawn.texts("ring-names").into_iter().filter(|text| text.starts_with(char::is_uppercase));
+        let drawing = Drawing::of(&session);
+        let links =
+            drawing.stage.links.iter().filter(|link| !draw::link(&drawing.stage, &drawing.layout, link).is_empty());
+        let captions = drawing.texts("ring-names").into_iter().filter(|text| text.starts_with(char::is_uppercase));
         (captions.collect::<Vec<_>>().join(", "), links.count())
     };
+
     assert_eq!(faults(json!({"do": "crash", "node": "n1"})), ("Crashed".into(), 0));
     assert_eq!(faults(json!({"do": "cut", "from": "n1", "to": "n2"})), (String::new(), 1));
     let partition = json!({"do": "partition", "groups": [["n1", "n4"], ["n2", "n3", "c1", "a1"]]});
@@ -265,8 +286,9 @@ fn every_partition_gives_each_node_the_region_of_its_side() {
         let group = |bit| (0..6).filter(|index| mask >> index & 1 == bit).map(|index| ids[index]).collect::<Vec<_>>();
         let mut session = open("correct", "");
         session.apply(&json!({"do": "partition", "groups": [group(0), group(1)]})).unwrap();
+
         for viewport in [DESKTOP, SMALL_STAGES[0]] {
-            let Drawn { stage, layout } = Drawn::new(&session, &Input::default(), viewport);
+            let Drawing { stage, layout } = Drawing::new(&session, &Input::default(), viewport);
             assert!(stage.sides.count() >= 2 && !draw::sides(&stage, &layout).is_empty(), "{:?}", group(1));
             for node in 0..ids.len() {
                 assert_eq!(layout.side_at(layout.slot(node).center()), stage.sides.of(node), "{:?}", group(1));
@@ -288,12 +310,14 @@ fn the_ring_fits_every_stage() {
             for pause_us in [18_000, 300_000] {
                 session.seek(session.time_us() + pause_us);
                 for viewport in audit::VIEWPORTS.into_iter().chain(SMALL_STAGES) {
-                    let Drawn { stage, layout } = Drawn::new(&session, &Input::default(), viewport);
+                    let Drawing { stage, layout } = Drawing::new(&session, &Input::default(), viewport);
                     let place = format!("with {settings:?} in {} × {}", viewport.width, viewport.height);
-                    problems.extend(audit::problems(&stage, &layout).iter().map(|it| format!("{it} {place}")));
+                    problems
+                        .extend(audit::problems(&stage, &layout).iter().map(|problem| format!("{problem} {place}")));
                 }
             }
         }
     }
+
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }

@@ -29,7 +29,7 @@ const FAILURES: [(Property, &str, &str); 3] = [
     (DISTINCT_REPLICAS, "A key had too few replicas.", "It could survive fewer failures than the settings promise."),
 ];
 
-fn at(node: NodeId, title: impl Into<String>, text: impl Into<String>) -> Callout {
+fn callout_at(node: NodeId, title: impl Into<String>, text: impl Into<String>) -> Callout {
     Callout::new(Target::Node(node.index()), title, text)
 }
 
@@ -38,20 +38,23 @@ impl RingScene {
         &self,
         LabContext { world, oracle, names, .. }: LabContext<'_, HashRingLab>,
     ) -> Option<Callout> {
-        let (config, now_us) = (world.config(), world.time_us());
+        let config = world.config();
+        let now_us = world.time_us();
         // The administrator's machine can be removed, and a callout needs a target that exists.
         let anchor = world.node_ids().find(|&id| id == config.admin()).or_else(|| world.node_ids().next())?;
+
         let board = oracle.board()?;
         let is_violated = |property| board.status(property, now_us) == check::Status::Violated;
         if let Some(&(_, title, text)) = FAILURES.iter().find(|(property, ..)| is_violated(property)) {
-            return Some(at(anchor, title, text));
+            return Some(callout_at(anchor, title, text));
         }
         if let Some(callout) = self.slow_request(world, names) {
             return Some(callout);
         }
-        if let Some((why, _)) = self.refusal.filter(|&(_, time_us)| now_us < time_us + HOLD_US) {
-            return Some(at(anchor, "The change was refused.", format!("Reason: {}.", words::refusal(why))));
+        if let Some((reason, _)) = self.refusal.filter(|&(_, time_us)| now_us < time_us + HOLD_US) {
+            return Some(callout_at(anchor, "The change was refused.", format!("Reason: {}.", words::refusal(reason))));
         }
+
         if let Some(rebalance) = &self.rebalance {
             let subject = match rebalance.change {
                 Change::Add(server) | Change::Remove(server) if world.node_ids().any(|id| id == server) => server,
@@ -60,17 +63,18 @@ impl RingScene {
             let is_recent = now_us < self.epoch_us + HOLD_US;
             if self.is_moving() && now_us > self.epoch_us + SLOW_US {
                 let text = "It ends once the admin hears from enough old replicas. Until then, both rings apply.";
-                return Some(at(anchor, "The handoff is still waiting.", text));
+                return Some(callout_at(anchor, "The handoff is still waiting.", text));
             }
             if self.is_moving() {
-                let text = format!("The owner changes for {}.", fraction(rebalance));
-                return Some(at(subject, change_title(&rebalance.change, names), text));
+                let text = format!("The owner changes for {}.", moved_fraction(rebalance));
+                return Some(callout_at(subject, change_title(&rebalance.change, names), text));
             }
             // A crash can undo the start of a change before it reaches the disk.
             if is_recent && self.epoch > self.change_epoch {
-                return Some(finished(subject, rebalance, names));
+                return Some(finished_callout(subject, rebalance, names));
             }
         }
+
         // At time 0, servers have yet to boot.
         if now_us > 0
             && let Some(&down) = self.members.iter().find(|&&id| world.node(id).is_none())
@@ -82,20 +86,27 @@ impl RingScene {
             } else {
                 "A crash moves no keys. Only a membership change does."
             };
-            return Some(at(target, title, text));
+            return Some(callout_at(target, title, text));
         }
+
         if now_us > 0 && world.node(config.admin()).is_none() {
-            return Some(at(anchor, "The admin is down.", "Reads and writes go on, but the ring cannot change."));
+            return Some(callout_at(
+                anchor,
+                "The admin is down.",
+                "Reads and writes go on, but the ring cannot change.",
+            ));
         }
+
         self.imbalance(config, names)
     }
 
     fn slow_request(&self, world: &World<HashRing>, names: &Names) -> Option<Callout> {
-        let is_waiting = |id| world.node(id).and_then(HashRing::client).is_some_and(|it| it.requests.current.is_some());
+        let is_waiting =
+            |id| world.node(id).and_then(HashRing::client).is_some_and(|client| client.requests.current.is_some());
         let (&client, _) =
             self.invoked_us.iter().find(|&(&id, &since_us)| world.time_us() > since_us + SLOW_US && is_waiting(id))?;
         let title = format!("Client {} is still waiting.", names.of(client));
-        Some(at(client, title, "Its request needs a quorum of the key’s replicas, and it has had no answer."))
+        Some(callout_at(client, title, "Its request needs a quorum of the key’s replicas, and it has had no answer."))
     }
 
     fn imbalance(&self, config: &Config, names: &Names) -> Option<Callout> {
@@ -105,13 +116,13 @@ impl RingScene {
             let title = format!("{} owns {}% of the ring.", names.of(busiest.node), busiest.percent);
             let text =
                 format!("Its fair share is {}%. A server’s load follows the size of its arcs.", busiest.fair_percent);
-            at(busiest.node, title, text)
+            callout_at(busiest.node, title, text)
         })
     }
 }
 
 /// Formats the keys that get a new owner: `5 of 24 keys`.
-fn fraction(rebalance: &Rebalance) -> String {
+fn moved_fraction(rebalance: &Rebalance) -> String {
     format!("{} of {}", rebalance.moved, words::count(rebalance.keys, "key"))
 }
 
@@ -128,16 +139,22 @@ fn change_title(change: &Change, names: &Names) -> String {
     }
 }
 
-/// The result of a finished change.
-fn finished(anchor: NodeId, rebalance: &Rebalance, names: &Names) -> Callout {
+/// Describes the result of a completed change.
+fn finished_callout(anchor: NodeId, rebalance: &Rebalance, names: &Names) -> Callout {
     let Some(receiver) = rebalance.receiver else {
-        return at(anchor, "No key moved to a new owner.", "The change affected only hashes that no key in use has.");
+        return callout_at(
+            anchor,
+            "No key moved to a new owner.",
+            "The change affected only hashes that no key in use has.",
+        );
     };
-    let keys = fraction(rebalance);
+
+    let keys = moved_fraction(rebalance);
     if rebalance.needless > 0 {
         let text = format!("{keys} changed owner, {} of them between servers that did not change.", rebalance.needless);
-        return at(anchor, "Keys moved that could have stayed.", text);
+        return callout_at(anchor, "Keys moved that could have stayed.", text);
     }
+
     let title = match rebalance.change {
         Change::Remove(server) => format!("Only {}’s keys changed owner.", names.of(server)),
         Change::Add(server) => format!("Only {} took over keys.", names.of(server)),
@@ -147,5 +164,5 @@ fn finished(anchor: NodeId, rebalance: &Rebalance, names: &Names) -> Callout {
         1 => format!("{keys} moved, all to {}.", names.of(receiver)),
         receivers => format!("{keys} moved, spread over {receivers} servers."),
     };
-    at(anchor, title, text)
+    callout_at(anchor, title, text)
 }

@@ -10,7 +10,7 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::{HashRingLab, PACE, ring, words};
-use crate::hash_ring::{Change, Config, HashRing, HashRingOracle, Members, Msg, Note, Rings, View, Why, in_order};
+use crate::hash_ring::{Change, Config, HashRing, HashRingOracle, Members, Msg, Note, RefusalReason, Rings, View};
 
 /// The longest label of a message, in characters.
 const LABEL_MAX: usize = 18;
@@ -29,10 +29,11 @@ impl Busiest {
     fn of(config: &Config, members: &Members) -> Option<Self> {
         let total_weight = u64::from(members.weights.values().sum::<u32>());
         let circle = ring::circle(config, members);
-        let shares = in_order(config, members).into_iter().zip(&circle.share_ppm);
+        let shares = members.sorted_by_name(config).into_iter().zip(&circle.share_ppm);
         let shares = shares.map(|(node, &ppm)| (node, u64::from(ppm), u64::from(members.weights[&node])));
         let (node, ppm, weight) = shares.max_by_key(|&(_, ppm, weight)| ppm / weight)?;
         let largest_percent = percent(u64::from(*circle.share_ppm.iter().max()?), 1_000_000);
+
         Some(Self {
             node,
             percent: percent(ppm, 1_000_000),
@@ -41,7 +42,7 @@ impl Busiest {
         })
     }
 
-    /// Whether it owns over one and a half times its fair share, with a point to spare for rounding.
+    /// Whether the server owns over 1.5 times its fair share, with a point to spare for rounding.
     const fn is_overloaded(self) -> bool {
         2 * self.percent > 3 * self.fair_percent + 2
     }
@@ -68,14 +69,18 @@ impl Rebalance {
         let config = world.config();
         let others = ring::other_keys(world, oracle);
         let keys = config.keys + others.len() as u32;
-        let rings = Rings::new(config, &View { epoch: 1, now: before.clone(), next: Some(after.clone()) });
-        let (mut moved, mut needless, mut receivers) = (0, 0, Vec::new());
+        let rings = Rings::new(config, &View { epoch: 1, current: before.clone(), next: Some(after.clone()) });
+
+        let mut moved = 0;
+        let mut needless = 0;
+        let mut receivers = Vec::new();
         for key in config.key_names().chain(others.into_iter().map(str::to_owned)) {
             let replicas = rings.replicas(&key);
-            let (old, new) = (replicas.now.first().copied(), replicas.next.first().copied());
+            let (old, new) = (replicas.current.first().copied(), replicas.next.first().copied());
             if old == new {
                 continue;
             }
+
             moved += 1;
             if let Change::Add(server) | Change::Remove(server) = change {
                 needless += u32::from(old != Some(server) && new != Some(server));
@@ -84,6 +89,7 @@ impl Rebalance {
                 receivers.push(new);
             }
         }
+
         Self { change, keys, moved, needless, receivers: receivers.len(), receiver: receivers.first().copied() }
     }
 }
@@ -100,14 +106,14 @@ pub(super) struct RingScene {
     /// The administrator's latest epoch, and the time at which it began.
     epoch: u64,
     epoch_us: u64,
-    /// The members of the ring that holds in that epoch.
+    /// The members of the ring that is in effect in that epoch.
     members: Vec<NodeId>,
     busiest: Option<Busiest>,
     /// The latest change, and the epoch of its handoff.
     rebalance: Option<Rebalance>,
     change_epoch: u64,
     /// The latest refusal of a change, and its time.
-    refusal: Option<(Why, u64)>,
+    refusal: Option<(RefusalReason, u64)>,
     /// The start of each client's latest request.
     invoked_us: BTreeMap<NodeId, u64>,
     busiest_percent: Level,
@@ -129,14 +135,15 @@ impl RingScene {
             busiest_percent: Level::new(PACE.window_us),
             moved_percent: Level::new(PACE.window_us),
         };
-        scene.enter_epoch(config, &View::first(config), 0);
+        scene.enter_epoch(config, &View::initial(config), 0);
         scene
     }
 
     fn enter_epoch(&mut self, config: &Config, view: &View, time_us: u64) {
-        (self.epoch, self.epoch_us) = (view.epoch, time_us);
-        self.members = view.now.weights.keys().copied().collect();
-        self.busiest = Busiest::of(config, &view.now);
+        self.epoch = view.epoch;
+        self.epoch_us = time_us;
+        self.members = view.current.weights.keys().copied().collect();
+        self.busiest = Busiest::of(config, &view.current);
         self.busiest_percent.set(time_us, self.busiest.map_or(0, |busiest| busiest.largest_percent));
     }
 
@@ -146,7 +153,8 @@ impl RingScene {
     }
 
     fn headlines(&self, now_us: u64) -> Vec<Headline> {
-        let share = |label, level: &Level| Headline::formatted(label, level.history(now_us), |it| format!("{it}%"));
+        let share =
+            |label, level: &Level| Headline::formatted(label, level.history(now_us), |percent| format!("{percent}%"));
         let busiest = share("Busiest owns", &self.busiest_percent);
         let moved = share("Keys last moved", &self.moved_percent);
         vec![
@@ -160,19 +168,23 @@ impl RingScene {
 }
 
 fn card(world: &World<HashRing>, id: NodeId) -> Card {
-    let (config, mut card) = (world.config(), Card::new(id.index(), 0));
+    let config = world.config();
+    let mut card = Card::new(id.index(), 0);
     card.small = !config.is_server(id);
     if config.is_server(id) {
         card.rows = vec![Row::new("Stores", "")];
         card.hue = Some(ring::hue(config, id));
         card.crowd = layout::crowd_radius(world.node_ids().filter(|&id| config.is_server(id)).count());
     }
+
     match world.node(id) {
         None => card,
         Some(HashRing::Server(server)) => {
-            let (keys, hints) = (server.kept.keys.len() as u32, server.kept.hints.len() as u32);
+            let keys = server.state.keys.len() as u32;
+            let hints = server.state.hints.len() as u32;
             card.rows[0].value = words::count(keys, "key");
-            if !server.view.everybody().contains(&id) {
+
+            if !server.view.all_members().contains(&id) {
                 card.status = Some(Status::new(StatusKind::Idle, "Off the ring"));
                 card.remark = Some("not on the ring".into());
             } else if hints > 0 {
@@ -191,24 +203,27 @@ fn card(world: &World<HashRing>, id: NodeId) -> Card {
 
 impl SceneModel<HashRingLab> for RingScene {
     fn observe(&mut self, record: &Record<HashRing>, LabContext { world, oracle, .. }: LabContext<'_, HashRingLab>) {
-        let (config, time_us) = (world.config(), record.time_us);
+        let config = world.config();
+        let time_us = record.time_us;
         for (node, note) in record.noted() {
             match note {
                 Note::Invoked { .. } => {
                     self.invoked_us.insert(node, time_us);
                 }
-                Note::ChangeRefused { why } => self.refusal = Some((*why, time_us)),
+                Note::ChangeRefused { reason } => self.refusal = Some((*reason, time_us)),
                 Note::ChangeStarted { change: Change::HashNames(_), .. } => self.rebalance = None,
                 Note::ChangeStarted { epoch, .. } => {
                     self.change_epoch = *epoch;
                     let Some((before, after, change)) = oracle.last_change() else { continue };
                     let rebalance = Rebalance::of(world, oracle, before, after, change.clone());
                     self.moved_percent.set(time_us, percent(rebalance.moved.into(), rebalance.keys.max(1).into()));
-                    (self.rebalance, self.refusal) = (Some(rebalance), None);
+                    self.rebalance = Some(rebalance);
+                    self.refusal = None;
                 }
                 _ => {}
             }
         }
+
         if let Some(admin) = world.node(config.admin()).and_then(HashRing::admin)
             && admin.view.epoch != self.epoch
         {

@@ -43,6 +43,7 @@ fn one_neighbor_takes_over_until_there_are_virtual_nodes() {
     play_ms(&mut session, 1);
     assert_eq!(callout_title(&session), "n2 is leaving.");
     assert!(scene(&session).key_moment);
+
     play_ms(&mut session, 400);
     assert_eq!(callout_title(&session), "Only n2’s keys changed owner.");
     assert_eq!(callout_text(&session), "13 of 24 keys moved, all to n3.");
@@ -51,6 +52,7 @@ fn one_neighbor_takes_over_until_there_are_virtual_nodes() {
     change(&mut session, json!({"virtual-nodes": 32}));
     play_ms(&mut session, 400);
     assert!(!scene(&session).headlines[0].warning, "{:?}", headline_values(&session));
+
     change(&mut session, json!({"remove-server": "n4"}));
     play_ms(&mut session, 400);
     assert!(callout_text(&session).contains("spread over"), "{}", callout_text(&session));
@@ -70,6 +72,7 @@ fn crashes_move_no_keys_and_can_block_clients() {
     let mut session = opening();
     session.apply(&json!({"do": "crash", "node": "n4"})).unwrap();
     assert_eq!(callout_title(&session), "n4 is down but still on the ring.");
+
     for node in ["n1", "n2", "n3"] {
         session.apply(&json!({"do": "crash", "node": node})).unwrap();
     }
@@ -79,10 +82,11 @@ fn crashes_move_no_keys_and_can_block_clients() {
 }
 
 #[test]
-fn a_stalled_or_refused_change_says_so() {
+fn a_stalled_or_refused_change_gets_a_callout() {
     let mut session = opening();
     change(&mut session, json!({"virtual-nodes": 1}));
     assert_eq!(callout_text(&session), "Reason: nothing would change.");
+
     change(&mut session, json!({"remove-server": "n2"}));
     session.apply(&json!({"do": "pause", "node": "a1"})).unwrap();
     play_ms(&mut session, 700);

@@ -1,0 +1,240 @@
+//! Checks that no acknowledged write is lost.
+
+use std::collections::BTreeMap;
+
+use check::{At, Board, Property, Reason};
+use sim::{Command, Event, Map, NodeId, Outcome, Record, Write};
+
+use super::{Config, HashRing, Note};
+use crate::hash_ring::{Entry, KeyOp, Origin, Version, Versioned};
+
+/// An operation that starts after a write was acknowledged finds that write or a newer one, even while keys move. This
+/// is promised only if read and write quorums overlap.
+pub const ACKNOWLEDGED_WRITES: Property =
+    Property::always("acknowledged-writes-survive", "Durable writes", "No acknowledged write is lost");
+
+/// An acknowledged write.
+#[derive(Clone, Copy, Debug)]
+struct AckedWrite {
+    version: Version,
+    value: i64,
+    /// The step in which the client got the acknowledgment.
+    step: u64,
+    /// The last server that has deleted the key since, and the step.
+    deletion: Option<(NodeId, u64)>,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct DurabilityCheck {
+    /// Whether R + W > N. Otherwise nothing is promised.
+    quorums_overlap: bool,
+    /// Whether a cache has evicted a server, and so lost its values.
+    has_evicted: bool,
+    /// The newest acknowledged write of each key.
+    acked: BTreeMap<String, AckedWrite>,
+    /// For each open operation, the newest write of its key that was acknowledged before it began.
+    open: Map<Origin, Option<AckedWrite>>,
+    /// The sender of the message that the current step delivers.
+    sender: Option<NodeId>,
+    /// The step in which the latest change of the ring started.
+    change_step: Option<u64>,
+    /// The number of operations that have started, and that have completed.
+    pub(super) invoked: u64,
+    pub(super) answered: u64,
+    /// The number of operations that missed an acknowledged write.
+    pub(super) stale_results: u64,
+}
+
+impl DurabilityCheck {
+    pub(super) fn new(config: &Config) -> Self {
+        Self {
+            quorums_overlap: config.read_quorum + config.write_quorum > config.replicas,
+            has_evicted: false,
+            acked: BTreeMap::new(),
+            open: Map::new(),
+            sender: None,
+            change_step: None,
+            invoked: 0,
+            answered: 0,
+            stale_results: 0,
+        }
+    }
+
+    pub(super) fn acknowledged(&self) -> impl Iterator<Item = (&String, Version)> {
+        self.acked.iter().map(|(key, acked)| (key, acked.version))
+    }
+
+    pub(super) fn on_note(&mut self, board: &mut Board, at: At, note: &Note) {
+        match note {
+            Note::Invoked { origin, op } => {
+                self.invoked += 1;
+                self.open.insert(*origin, self.acked.get(op.key()).copied());
+            }
+            Note::Answered { origin, op, stored } => self.on_answer(board, at, *origin, op, *stored),
+            Note::DeclaredDead { .. } => self.has_evicted = true,
+            Note::ChangeStarted { .. } => self.change_step = Some(at.step),
+            _ => {}
+        }
+    }
+
+    /// Checks a completed operation against the writes that preceded it, and records it if it is a write.
+    fn on_answer(&mut self, board: &mut Board, at: At, origin: Origin, op: &KeyOp, stored: Option<Versioned>) {
+        let Some(preceding) = self.open.remove(&origin) else { return };
+        self.answered += 1;
+
+        if let Some(acked) = preceding
+            && stored.is_none_or(|stored| stored.version < acked.version)
+        {
+            self.stale_results += 1;
+            let reason = |_: &check::Names| self.explain_lost_write(acked, origin, op, stored);
+            if self.has_evicted {
+                board.concede_with(&ACKNOWLEDGED_WRITES, at, "a cache loses the values of a dead server", reason);
+            } else if self.quorums_overlap {
+                board.violate_with(&ACKNOWLEDGED_WRITES, at, reason);
+            } else {
+                board.concede_with(&ACKNOWLEDGED_WRITES, at, "read and write quorums do not overlap", reason);
+            }
+        }
+
+        if let (KeyOp::Put { key, .. }, Some(Versioned { version, value })) = (op, stored) {
+            let acked = AckedWrite { version, value, step: at.step, deletion: None };
+            let newest = self.acked.entry(key.clone()).or_insert(acked);
+            if newest.version < version {
+                *newest = acked;
+            }
+        }
+    }
+
+    /// Builds the evidence for an operation that missed the write `acked`.
+    fn explain_lost_write(&self, acked: AckedWrite, origin: Origin, op: &KeyOp, stored: Option<Versioned>) -> Reason {
+        let outcome = match (op, stored) {
+            (KeyOp::Get { .. }, None) => "a read that started later found nothing".to_owned(),
+            (KeyOp::Get { .. }, Some(old)) => format!("a read that started later found {}", old.value),
+            (KeyOp::Put { value, .. }, _) => format!("a later write of {value} counts as older"),
+        };
+        let deletion = self.acked.get(op.key()).and_then(|newest| newest.deletion);
+
+        Reason::new(format!("{}={} was acknowledged, and {outcome}", op.key(), acked.value))
+            .involves([acked.version.origin.client, origin.client])
+            .involves(self.sender)
+            .involves(deletion.map(|(server, _)| server))
+            .cites([acked.step])
+            .cites(self.change_step)
+            .cites(deletion.map(|(_, step)| step))
+    }
+
+    /// Tracks senders and deletions, and forgets the open operations of a crashed or removed client.
+    pub(super) fn observe(&mut self, record: &Record<HashRing>) {
+        self.sender = if let Event::Deliver { id, .. } = record.event { Some(id.from) } else { None };
+
+        for outcome in &record.outcomes {
+            if let Outcome::Wrote { write: Write::Append(Entry::Drop(key)), .. } = outcome
+                && let Some(acked) = self.acked.get_mut(key)
+            {
+                acked.deletion = record.event.node().map(|server| (server, record.step));
+            }
+        }
+
+        if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = record.event {
+            self.open.retain(|origin, _| origin.client != node);
+        }
+    }
+
+    pub(super) fn basis(&self) -> String {
+        if self.quorums_overlap {
+            format!("{} of {} operations answered", self.answered, self.invoked)
+        } else {
+            "read and write quorums do not overlap, so nothing is promised".to_owned()
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{test_board, test_config};
+    use super::*;
+
+    const fn at(step: u64) -> At {
+        At { step, time_us: step * 1_000 }
+    }
+
+    fn origin(number: u64) -> Origin {
+        Origin { client: NodeId(4), session: 1, number }
+    }
+
+    fn get() -> KeyOp {
+        KeyOp::Get { key: "x".into() }
+    }
+
+    fn put(value: i64) -> KeyOp {
+        KeyOp::Put { key: "x".into(), value }
+    }
+
+    fn stored(counter: u64, number: u64, value: i64) -> Option<Versioned> {
+        Some(Versioned { version: Version { counter, origin: origin(number) }, value })
+    }
+
+    /// Feeds these notes to the check, one per step, and returns the board.
+    fn board_after(check: &mut DurabilityCheck, notes: &[Note]) -> Board {
+        let mut board = test_board();
+        for (step, note) in (1..).zip(notes) {
+            check.on_note(&mut board, at(step), note);
+        }
+        board
+    }
+
+    fn invoked(number: u64, op: KeyOp) -> Note {
+        Note::Invoked { origin: origin(number), op }
+    }
+
+    fn answered(number: u64, op: KeyOp, stored: Option<Versioned>) -> Note {
+        Note::Answered { origin: origin(number), op, stored }
+    }
+
+    /// Acknowledges x=1, starts an operation, and gives it this answer.
+    fn after_a_write(op: KeyOp, answer: Option<Versioned>) -> Board {
+        let notes =
+            [invoked(1, put(1)), answered(1, put(1), stored(5, 1, 1)), invoked(2, op.clone()), answered(2, op, answer)];
+        let mut check = DurabilityCheck::new(&test_config());
+        assert!(!board_after(&mut check, &notes[..3]).violated());
+        board_after(&mut DurabilityCheck::new(&test_config()), &notes)
+    }
+
+    #[test]
+    fn a_stale_read_is_rejected() {
+        assert!(!after_a_write(get(), stored(5, 1, 1)).violated());
+        assert!(!after_a_write(get(), stored(6, 9, 3)).violated());
+
+        for old in [None, stored(4, 9, 3)] {
+            let board = after_a_write(get(), old);
+            let reason = &board.evidence(&ACKNOWLEDGED_WRITES).unwrap().reason;
+            assert!(reason.contains("x=1 was acknowledged"), "{reason}");
+            let citations = board.citations(&ACKNOWLEDGED_WRITES, 0).unwrap();
+            assert_eq!((citations.involved, citations.steps), (vec![origin(1).client], vec![2]));
+        }
+    }
+
+    #[test]
+    fn a_later_write_with_a_lower_version_is_rejected() {
+        assert!(!after_a_write(put(2), stored(6, 2, 2)).violated());
+        assert!(after_a_write(put(2), stored(1, 2, 2)).violated());
+    }
+
+    #[test]
+    fn a_read_may_miss_a_concurrent_write() {
+        let notes =
+            [invoked(2, get()), invoked(1, put(1)), answered(1, put(1), stored(1, 1, 1)), answered(2, get(), None)];
+        assert!(!board_after(&mut DurabilityCheck::new(&test_config()), &notes).violated());
+    }
+
+    #[test]
+    fn without_overlap_nothing_is_promised() {
+        let mut check = DurabilityCheck::new(&Config { read_quorum: 1, ..test_config() });
+        let notes =
+            [invoked(1, put(1)), answered(1, put(1), stored(5, 1, 1)), invoked(2, get()), answered(2, get(), None)];
+
+        let board = board_after(&mut check, &notes);
+        assert_eq!(board.suspension(&ACKNOWLEDGED_WRITES), Some("read and write quorums do not overlap"));
+        assert!(!board.violated() && check.basis().contains("do not overlap"));
+    }
+}

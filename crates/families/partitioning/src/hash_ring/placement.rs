@@ -1,0 +1,194 @@
+//! Placement: maps a key to its *preference list*, the servers that store it.
+//!
+//! Consistent hashing puts keys and virtual nodes on one ring. The preference list is the first N distinct servers
+//! clockwise from the key (Dynamo §4.3), and the first of them is the key's owner.
+
+use std::rc::Rc;
+
+use algorithms::hashing::{self, HashKind, Modulo, Node, Placement, Rendezvous, Ring, Spot};
+use sim::order::sorted_pairs;
+use sim::{NodeId, bug};
+
+use super::table_cache::shared_table;
+use super::{Config, Members, Scheme, View};
+
+/// The placement of keys on one set of members.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Table {
+    /// The members, sorted by name.
+    nodes: Vec<NodeId>,
+    lookup: Lookup,
+}
+
+/// The data structure that finds a key's servers, as indexes into [`Table::nodes`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+enum Lookup {
+    Ring(Ring),
+    Rendezvous(Rendezvous),
+    Modulo(Modulo),
+    /// The virtual nodes as pairs of member index and token, not sorted by token.
+    Unsorted(HashKind, Vec<(u32, u32)>),
+}
+
+impl Table {
+    #[must_use]
+    pub fn new(config: &Config, members: &Members) -> Self {
+        let name = |&node: &NodeId| members.hashed_name(node, config);
+        let servers =
+            hashing::in_order(members.weights.iter().map(|(node, &weight)| Node::new(name(node), weight)).collect());
+        let nodes = members.sorted_by_name(config);
+
+        if bug!(config, modulo) {
+            // Changing the number of servers changes the owner of most keys.
+            return Self { nodes, lookup: Lookup::Modulo(Modulo::new(servers, config.hash)) };
+        }
+        if config.scheme == Scheme::Rendezvous {
+            return Self { nodes, lookup: Lookup::Rendezvous(Rendezvous::weighted(servers, config.hash)) };
+        }
+
+        let moved_vnodes: Vec<Spot> = members
+            .tokens
+            .iter()
+            .map(|((node, index), &token)| Spot { name: name(node), index: *index, token })
+            .collect();
+        let ring = Ring::with_spots(servers, config.hash, members.vnodes, &moved_vnodes);
+        if bug!(config, unsorted_ring) {
+            // The points are in an arbitrary order, as in a hash map, so a lookup finds the wrong one or none.
+            return Self { nodes, lookup: Lookup::Unsorted(config.hash, scrambled_points(&ring)) };
+        }
+        Self { nodes, lookup: Lookup::Ring(ring) }
+    }
+
+    /// Returns the first `count` servers for a key, starting with its owner.
+    #[must_use]
+    pub fn preference_list(&self, key: &str, count: u32) -> Vec<NodeId> {
+        let key = key.as_bytes();
+        let count = count as usize;
+
+        let indexes = match &self.lookup {
+            Lookup::Ring(ring) => ring.owners(key, count),
+            Lookup::Rendezvous(rendezvous) => rendezvous.owners(key, count),
+            Lookup::Modulo(modulo) => modulo.owners(key, count),
+            Lookup::Unsorted(hash, points) => walk_unsorted(points, hash.of(key), count),
+        };
+        indexes.into_iter().map(|index| self.nodes[index as usize]).collect()
+    }
+
+    /// The members in the order in which [`Ring::points`] and [`Ring::arcs`] number them.
+    #[must_use]
+    pub fn nodes(&self) -> &[NodeId] {
+        &self.nodes
+    }
+
+    /// The ring, unless another scheme places the keys.
+    #[must_use]
+    pub fn ring(&self) -> Option<&Ring> {
+        match &self.lookup {
+            Lookup::Ring(ring) => Some(ring),
+            Lookup::Rendezvous(_) | Lookup::Modulo(_) | Lookup::Unsorted(..) => None,
+        }
+    }
+}
+
+/// The tables of a view. They are immutable and shared, because nodes and keyframes hold many copies.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Rings {
+    current: Rc<Table>,
+    next: Option<Rc<Table>>,
+    replication_factor: u32,
+}
+
+impl Rings {
+    #[must_use]
+    pub fn new(config: &Config, view: &View) -> Self {
+        let next = view.next.as_ref().map(|members| shared_table(config, members));
+        Self { current: shared_table(config, &view.current), next, replication_factor: config.replicas }
+    }
+
+    /// The table that is in effect.
+    #[must_use]
+    pub fn current(&self) -> &Table {
+        &self.current
+    }
+
+    /// The next table, during a handoff.
+    #[must_use]
+    pub fn next(&self) -> Option<&Table> {
+        self.next.as_deref()
+    }
+
+    /// Returns a key's preference list in each ring.
+    #[must_use]
+    pub fn replicas(&self, key: &str) -> Replicas {
+        let count = self.replication_factor;
+        let next = self.next().map_or_else(Vec::new, |next| next.preference_list(key, count));
+        Replicas { current: self.current().preference_list(key, count), next }
+    }
+}
+
+/// The replicas of a key.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Replicas {
+    /// The preference list in the current ring.
+    pub current: Vec<NodeId>,
+    /// The preference list in the next ring. Empty while the ring is stable.
+    pub next: Vec<NodeId>,
+}
+
+impl Replicas {
+    /// Returns the servers of both lists, each once.
+    #[must_use]
+    pub fn all(&self) -> Vec<NodeId> {
+        let joining = self.next.iter().filter(|node| !self.current.contains(node));
+        self.current.iter().chain(joining).copied().collect()
+    }
+
+    /// Whether a server is in either list.
+    #[must_use]
+    pub fn contains(&self, node: NodeId) -> bool {
+        self.current.contains(&node) || self.next.contains(&node)
+    }
+
+    /// Whether a server is a replica in the next ring but not in the current one.
+    #[must_use]
+    pub fn is_joining(&self, node: NodeId) -> bool {
+        self.next.contains(&node) && !self.current.contains(&node)
+    }
+
+    /// Whether the key gains a replica in the next ring.
+    #[must_use]
+    pub fn is_moving(&self) -> bool {
+        self.next.iter().any(|node| !self.current.contains(node))
+    }
+
+    /// Whether `quorum` servers of each list satisfy `counts`. A shorter list needs all its servers.
+    #[must_use]
+    pub fn has_quorum(&self, quorum: u32, counts: impl Fn(NodeId) -> bool) -> bool {
+        let enough =
+            |list: &[NodeId]| list.iter().filter(|&&node| counts(node)).count() >= (quorum as usize).min(list.len());
+        !self.current.is_empty() && enough(&self.current) && enough(&self.next)
+    }
+}
+
+/// For the `unsorted-ring` bug: returns a ring's points in a deterministic order that is unrelated to their positions.
+fn scrambled_points(ring: &Ring) -> Vec<(u32, u32)> {
+    let mut points = sorted_pairs(ring.points().iter().map(|point| (point.node, point.token.reverse_bits())));
+    for (_, token) in &mut points {
+        *token = token.reverse_bits();
+    }
+    points
+}
+
+/// For the `unsorted-ring` bug: walks the points from the first one at or after `token`. Finds no server if there is
+/// none.
+fn walk_unsorted(points: &[(u32, u32)], token: u32, count: usize) -> Vec<u32> {
+    let mut found = Vec::new();
+    if let Some(start) = points.iter().position(|&(_, point)| point >= token) {
+        for &(node, _) in points[start..].iter().chain(&points[..start]) {
+            if found.len() < count && !found.contains(&node) {
+                found.push(node);
+            }
+        }
+    }
+    found
+}
