@@ -1,4 +1,4 @@
-//! The clients in the ledger. Each has to be served while it reaches a quorum.
+//! The clients in the ledger. Each must be served while it can reach a quorum.
 
 use lab::clients::request_queue;
 use lab::prelude::*;

@@ -9,9 +9,9 @@ use view::lens::ring::count;
 use super::client_model::QuorumClients;
 use super::oracle::{QuorumMetrics, QuorumOracle};
 use super::scene::{QuorumScene, READ_HUE, SiblingScene, version_hue, writer_hue};
-use super::{Bugs, Config, KEYS_MAX, Mix, Msg, Node, Stored, Timer, panes, words};
+use super::{Bugs, Config, KEYS_MAX, Msg, Node, Timer, Versioned, WorkloadMix, panes, words};
 
-/// The lab's line in the catalogue.
+/// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<QuorumLab>(&INFO);
 
 /// The times for which the scene shows an event.
@@ -20,7 +20,7 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 const ON: Setting = Setting::number(1);
 const OFF: Setting = Setting::number(0);
 
-/// The lab.
+/// The lab's description, variants, parameters and operations.
 static INFO: LabInfo = LabInfo {
     id: "quorum",
     title: "Quorums",
@@ -133,7 +133,11 @@ static INFO: LabInfo = LabInfo {
     speed: 0.06,
     showcase: Showcase {
         commands: || INFO.opens_with.iter().map(|(key, value)| cmd::set_text(key, value).at_ms(0)).collect(),
-        from_us: 400_000, until_us: 800_000, still_us: 533_000, speed: 0.05 },
+        from_us: 400_000,
+        until_us: 800_000,
+        still_us: 533_000,
+        speed: 0.05,
+    },
     lenses: lab::lenses![LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY)],
     opening_lenses: &[LensKind::Pane(&panes::REPLICAS), LensKind::Pane(&HISTORY), LensKind::Checks],
     ..LabInfo::BASE
@@ -141,14 +145,14 @@ static INFO: LabInfo = LabInfo {
 
 const KEY: ArgInfo = ops::number("Key", 1, (1, KEYS_MAX as i64));
 
-/// How long sweeps make faults, in µs, and how long they wait after that.
+/// The durations of a sweep's fault phase and of the calm phase after it, in µs.
 const CHAOS_US: u64 = 4_000_000;
 const CALM_US: u64 = 6_000_000;
 
 /// The configuration of a run. Dynamo mode has no spares, and all its clients read and write.
 fn config_of(run: RunConfig<'_>) -> Config {
     let config = Config { bugs: run.bugs(), ..run.config() };
-    if config.dynamo { Config { spares: 0, spread: true, workload: Mix::Mixed, ..config } } else { config }
+    if config.dynamo { Config { spares: 0, spread: true, workload: WorkloadMix::Mixed, ..config } } else { config }
 }
 
 pub(super) struct QuorumLab;
@@ -161,7 +165,8 @@ impl Lab for QuorumLab {
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = config_of(run);
         let names = check::Names::servers_and_clients(config.servers(), config.clients);
-        let (oracle, layout) = (QuorumOracle::new(names.clone(), config.dynamo), places(&config));
+        let oracle = QuorumOracle::new(names.clone(), config.dynamo);
+        let layout = positions(&config);
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             ..Setup::new(names, config, oracle, layout)
@@ -173,18 +178,16 @@ impl Lab for QuorumLab {
     fn is_sound(run: RunConfig<'_>) -> bool {
         let config: Config = run.config();
         let overlap = config.read_quorum() + config.write_quorum() > config.n as usize;
-        config.anti_entropy && (config.dynamo || (overlap && !config.sloppy && config.spreads(config.write_back)))
+        config.anti_entropy && (config.dynamo || (overlap && !config.sloppy && config.is_enabled(config.write_back)))
     }
 
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         let config = world.config();
+        let is_replica = |index: usize| index < config.n as usize;
+        let is_server = |index: usize| index < config.servers() as usize;
+
         // Clients do not talk to each other, and neither do spare servers.
-        let kind = |place: usize| match place as u32 {
-            place if place < config.n => 0,
-            place if place < config.servers() => 1,
-            _ => 2,
-        };
-        kind(link.a) == 0 || kind(link.a) != kind(link.b)
+        is_replica(link.a) || is_replica(link.b) || is_server(link.a) != is_server(link.b)
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
@@ -193,12 +196,12 @@ impl Lab for QuorumLab {
     }
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
-        let of = |stored: &Stored| version_hue(stored.version);
+        let hue = |stored: &Versioned| version_hue(stored.version);
         match msg {
             Msg::Read { .. } => (MessageShape::Triangle, READ_HUE),
             Msg::Restore => (MessageShape::Triangle, None),
-            Msg::Answer { stored, .. } => (MessageShape::Diamond, stored.as_ref().and_then(of)),
-            Msg::Store { stored, .. } | Msg::Hint { stored, .. } => (MessageShape::Circle, of(stored)),
+            Msg::Answer { stored, .. } => (MessageShape::Diamond, stored.as_ref().and_then(hue)),
+            Msg::Store { stored, .. } | Msg::Hint { stored, .. } => (MessageShape::Circle, hue(stored)),
             Msg::Ack { .. } => (MessageShape::Ring, None),
             Msg::Compare(_) | Msg::Keys { .. } | Msg::Copy(_) | Msg::Push(_) => (MessageShape::Circle, None),
             Msg::Put { siblings, .. } => (MessageShape::Circle, siblings.first().and_then(writer_hue)),
@@ -214,32 +217,34 @@ impl Lab for QuorumLab {
         super::scenario::access(record)
     }
 
-    /// Of a server its `values` by key (null for a tombstone) with their `versions`, and for whom it keeps how many `hints`; of a
-    /// client what it does (`current`), and the `value` that it has read or written last. Dynamo mode gives siblings as text.
+    /// A node's state as JSON. A server has its `values` by key (null for a tombstone), their `versions`, and its
+    /// `hints`. A client has its `current` operation, and the `value` that it last read or wrote. Dynamo mode gives
+    /// siblings as text.
     fn detail(node: &Node, names: &Names) -> Value {
         match node {
             Node::Replica(replica) => {
-                let of = |what: fn(&Stored) -> Value| -> Map<String, Value> {
-                    replica.table.iter().map(|(key, stored)| (format!("k{key}"), what(stored))).collect()
+                let by_key = |field: fn(&Versioned) -> Value| -> Map<String, Value> {
+                    replica.table.iter().map(|(key, stored)| (format!("k{key}"), field(stored))).collect()
                 };
                 let hints = replica.hints.keys().map(|(replica, key)| format!("k{key} for {}", names.of(*replica)));
                 json!({
-                    "values": of(|stored| json!(stored.value)),
-                    "versions": of(|stored| json!(stored.version.counter)),
+                    "values": by_key(|stored| json!(stored.value)),
+                    "versions": by_key(|stored| json!(stored.version.counter)),
                     "hints": hints.collect::<Vec<_>>(),
                 })
             }
             Node::Client(client) => json!({
                 "current": client.op().map(|op| op.name()),
-                "value": client.last.map(|(_, stored)| words::value(stored.and_then(|stored| stored.value))),
+                "value": client.last_result.map(|(_, stored)| words::value(stored.and_then(|stored| stored.value))),
             }),
             Node::DynamoReplica(replica) => {
-                let values = replica.table.iter().map(|(key, it)| (format!("k{key}"), json!(words::values(it))));
+                let values =
+                    replica.table.iter().map(|(key, siblings)| (format!("k{key}"), json!(words::values(siblings))));
                 json!({ "siblings": values.collect::<Map<String, Value>>() })
             }
             Node::DynamoClient(client) => json!({
                 "current": client.op().map(|op| op.name()),
-                "value": client.last.as_ref().map(|(_, siblings)| words::values(siblings)),
+                "value": client.last_result.as_ref().map(|(_, siblings)| words::values(siblings)),
             }),
         }
     }
@@ -259,32 +264,33 @@ impl Lab for QuorumLab {
 
     fn opening_us(world: &World<Node>) -> u64 {
         let config = world.config();
-        if config.workload == Mix::Turns {
+        if config.workload == WorkloadMix::Turns {
             // The second write is about to start, and the first write and read have left their quorums on the stage.
             return (2 * config.request_us).saturating_sub(2_000);
         }
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
         if id == panes::REPLICAS.id {
-            panes::replicas(look)
+            panes::replicas(context)
         } else {
-            history::pane(&panes::transcript(look), look.world.time_us())
+            history::pane(&panes::transcript(context), context.world.time_us())
         }
     }
 
-    fn transcript(look: LabContext<'_, Self>) -> Option<Transcript> {
-        Some(panes::transcript(look))
+    fn transcript(context: LabContext<'_, Self>) -> Option<Transcript> {
+        Some(panes::transcript(context))
     }
 }
 
-/// Replicas on a circle, clients at the left and spare servers at the right, both from the bottom up.
-fn places(config: &Config) -> Vec<layout::Point> {
+/// Places the replicas on a circle, the clients on the left and the spare servers on the right, both from the bottom
+/// up.
+fn positions(config: &Config) -> Vec<layout::Point> {
     let circle = layout::circle(config.n as usize).into_iter();
     let replicas =
         circle.map(|layout::Point { x, y }| layout::Point { x: 335 + (x - 320) * 4 / 5, y: 290 + (y - 300) * 4 / 5 });
-    let column = |x: i32, count: u32| (0..count as i32).map(move |place| layout::Point { x, y: 525 - 95 * place });
+    let column = |x: i32, count: u32| (0..count as i32).map(move |row| layout::Point { x, y: 525 - 95 * row });
     replicas.chain(column(595, config.spares)).chain(column(50, config.clients)).collect()
 }
 

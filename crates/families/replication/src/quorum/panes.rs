@@ -6,16 +6,16 @@ use lab::prelude::*;
 use view::pane::{Block, Cell, Fact, Facts, Grid, Group, Item, Line, Pattern, Sign};
 
 use super::lab::QuorumLab;
-use super::oracle::QuorumMetrics;
+use super::oracle::{QuorumMetrics, siblings_on_disk};
 use super::replica::Replica;
 use super::scene::version_hue;
 use super::words::{key_name, values};
-use super::{Config, KEYS_MAX, Node, Op, Stored, Table, siblings_on_disk, tree};
+use super::{Config, KEYS_MAX, Node, Op, Table, Versioned, merkle};
 
-/// Keys by replica.
+/// A grid of each server's values, by key.
 pub(super) const REPLICAS: PaneInfo = PaneInfo { id: "replicas", title: "Replicas", heading: "What each server has" };
 
-/// The newest of each key that any replica has.
+/// Returns the newest value of each key on any running replica.
 fn newest(world: &World<Node>) -> Table {
     let mut newest = Table::new();
     let replicas = world.config().replicas().filter_map(|id| world.node(id)?.replica());
@@ -26,25 +26,28 @@ fn newest(world: &World<Node>) -> Table {
     newest
 }
 
-/// The pane [`REPLICAS`].
-pub(super) fn replicas(look: LabContext<'_, QuorumLab>) -> Pane {
-    let (world, config) = (look.world, look.world.config());
+/// Builds the pane [`REPLICAS`].
+pub(super) fn replicas(context: LabContext<'_, QuorumLab>) -> Pane {
+    let world = context.world;
+    let config = context.world.config();
     if config.dynamo {
-        return siblings(look);
+        return siblings(context);
     }
+
     let newest = newest(world);
     let keys: Vec<u64> = (1..=KEYS_MAX).filter(|key| *key <= config.keys.min(8) || newest.contains_key(key)).collect();
     let row = |id: NodeId| {
-        let head = Item::node(look.names.of(id));
+        let head = Item::node(context.names.of(id));
         let Some(replica) = world.node(id).and_then(Node::replica) else {
             return Line { head: head.pattern(Pattern::Down), cells: Vec::new() };
         };
-        let mut cells: Vec<Cell> = keys.iter().map(|key| cell(replica, *key, &newest, look.names)).collect();
+        let mut cells: Vec<Cell> = keys.iter().map(|key| cell(replica, *key, &newest, context.names)).collect();
         if id.0 < config.n {
-            cells.push(Cell::new(root(&replica.table, &newest)));
+            cells.push(Cell::new(root_hash(&replica.table, &newest)));
         }
         Line { head, cells }
     };
+
     let sample = |text: &str| Item::new(text);
     let grid = Grid {
         caption: "Values by key, and the root of each Merkle tree".into(),
@@ -56,10 +59,10 @@ pub(super) fn replicas(look: LabContext<'_, QuorumLab>) -> Pane {
             Cell::new(sample("a hint, kept for a replica").pattern(Pattern::Faint)).sign(Sign::Below, true),
         ],
     };
-    Pane::of([Block::Grid(grid), Block::Facts(quorums(config, &look.oracle.metrics()))])
+    Pane::of([Block::Grid(grid), Block::Facts(quorum_facts(config, &context.oracle.metrics()))])
 }
 
-/// The pane [`REPLICAS`] in Dynamo mode.
+/// Builds the pane [`REPLICAS`] in Dynamo mode.
 fn siblings(LabContext { world, names, .. }: LabContext<'_, QuorumLab>) -> Pane {
     let config = world.config();
     let is_stored = |key: u64| config.replicas().any(|id| !siblings_on_disk(world, id, key).is_empty());
@@ -68,6 +71,7 @@ fn siblings(LabContext { world, names, .. }: LabContext<'_, QuorumLab>) -> Pane 
         head: Item::node(names.of(id)).pattern(if world.is_up(id) { Pattern::Plain } else { Pattern::Down }),
         cells: keys.iter().map(|&key| Cell::new(Item::new(values(siblings_on_disk(world, id, key))))).collect(),
     };
+
     Pane::of([Block::Grid(Grid {
         caption: "The siblings of each key on disk".into(),
         corner: "Server".into(),
@@ -77,69 +81,81 @@ fn siblings(LabContext { world, names, .. }: LabContext<'_, QuorumLab>) -> Pane 
     })])
 }
 
-/// What a server has of a key.
+/// Builds the cell for a server's value of a key, or its hint.
 fn cell(server: &Replica, key: u64, newest: &Table, names: &Names) -> Cell {
     let hinted = server.hints.iter().filter(|((_, hinted), _)| *hinted == key);
-    let whose: Vec<NodeId> = hinted.clone().map(|((replica, _), _)| *replica).collect();
+    let hinted_replicas: Vec<NodeId> = hinted.clone().map(|((replica, _), _)| *replica).collect();
     let hint = hinted.map(|(_, stored)| *stored).max();
     let Some(stored) = server.table.get(&key).copied().or(hint) else { return Cell::new(Item::default()) };
-    let Stored { version, value } = stored;
-    let said = value.map_or_else(|| "deleted".to_owned(), |value| value.to_string());
-    let (counter, writer) = (version.counter, names.of(version.writer.client));
-    let (pattern, how) = match newest.get(&key) {
-        _ if hint.is_some() => (Pattern::Faint, format!(", kept for {}", names.list(&whose))),
+
+    let Versioned { version, value } = stored;
+    let value_text = value.map_or_else(|| "deleted".to_owned(), |value| value.to_string());
+    let counter = version.counter;
+    let writer = names.of(version.writer.client);
+    let (pattern, remark) = match newest.get(&key) {
+        _ if hint.is_some() => (Pattern::Faint, format!(", kept for {}", names.list(&hinted_replicas))),
         Some(newest) if newest.version > version => (Pattern::Tentative, ", out of date".to_owned()),
         _ => (Pattern::Plain, String::new()),
     };
+
     let item = Item::new(value.map_or_else(|| "del".to_owned(), |value| value.to_string()));
-    let full = format!("{} {said}, version {counter} of {writer}{how}", key_name(key));
+    let full = format!("{} {value_text}, version {counter} of {writer}{remark}", key_name(key));
     Cell::new(item.hue(version_hue(version)).pattern(pattern).full(full)).sign(Sign::Below, hint.is_some())
 }
 
-/// The root of a replica’s tree, and in how many buckets it lacks something.
-fn root(table: &Table, newest: &Table) -> Item {
-    let hash = tree::hash(table, tree::ROOT);
-    let buckets = tree::BUCKETS..2 * tree::BUCKETS;
-    let behind = buckets.filter(|bucket| tree::hash(table, *bucket) != tree::hash(newest, *bucket)).count();
-    let pattern = if behind > 0 { Pattern::Tentative } else { Pattern::Plain };
-    let how =
-        if behind > 0 { format!("out of date in {behind} of {} buckets", tree::BUCKETS) } else { "up to date".into() };
+/// Shows the root hash of a replica's Merkle tree, and the number of buckets that are out of date.
+fn root_hash(table: &Table, newest: &Table) -> Item {
+    let hash = merkle::hash(table, merkle::ROOT);
+    let buckets = merkle::BUCKETS..2 * merkle::BUCKETS;
+    let stale_buckets = buckets.filter(|bucket| merkle::hash(table, *bucket) != merkle::hash(newest, *bucket)).count();
+    let pattern = if stale_buckets > 0 { Pattern::Tentative } else { Pattern::Plain };
+    let remark = if stale_buckets > 0 {
+        format!("out of date in {stale_buckets} of {} buckets", merkle::BUCKETS)
+    } else {
+        "up to date".into()
+    };
+
     let short = format!("{:03x}", hash >> 52);
-    let full = format!("Root hash {short}, {how}");
+    let full = format!("Root hash {short}, {remark}");
     Item::new(short).pattern(pattern).full(full)
 }
 
-/// How many reads are fresh, and how many would be if nothing spread.
-fn quorums(config: &Config, metrics: &QuorumMetrics) -> Facts {
-    let (n, r, w) = (config.n.into(), config.read_quorum() as u64, config.write_quorum() as u64);
+/// Compares the measured share of fresh reads with the share expected if writes stopped at W replicas.
+fn quorum_facts(config: &Config, metrics: &QuorumMetrics) -> Facts {
+    let n = config.n.into();
+    let r = config.read_quorum() as u64;
+    let w = config.write_quorum() as u64;
     let overlap =
         if config.sloppy { "a sloppy quorum may not overlap" } else { "read and write quorums always overlap" };
-    let (sum, always) = if r + w > n { (">", overlap) } else { ("≤", "a read may miss a write") };
+    let (relation, consequence) = if r + w > n { (">", overlap) } else { ("≤", "a read may miss a write") };
+
     let percent = |ppm: u64| format!("{}.{} %", ppm / 10_000, ppm / 1_000 % 10);
-    let (reads, fresh) = (metrics.reads, metrics.fresh_reads);
+    let reads = metrics.reads;
+    let fresh = metrics.fresh_reads;
     let measured = (fresh * 1_000_000).checked_div(reads).map_or_else(|| "none yet".to_owned(), percent);
+
     let fact = |name: &str, value: String| Fact::new(name, Item::new(value));
     let facts = vec![
-        fact("Quorums", format!("{r} + {w} {sum} {n}: {always}")),
+        fact("Quorums", format!("{r} + {w} {relation} {n}: {consequence}")),
         fact("Fresh reads", format!("{measured} of {reads}")),
         fact("Expected if writes stop at W", percent(fresh_ppm(n, r, w))),
     ];
     Facts { groups: vec![Group { title: String::new(), facts }] }
 }
 
-/// The share of reads that find the newest write where that is on W replicas only, in parts per million:
-/// 1 − C(N−W, R) / C(N, R) (Bailis et al., "Probabilistically Bounded Staleness", VLDB 2012, §3.1).
+/// The share of reads that find the newest write if it is on only W replicas, in parts per million: 1 − C(N−W, R) /
+/// C(N, R) (Bailis et al., "Probabilistically Bounded Staleness", VLDB 2012, §3.1).
 pub(super) fn fresh_ppm(n: u64, r: u64, w: u64) -> u64 {
-    let ways = |of: u64| (0..r).map(|place| of.saturating_sub(place)).product::<u64>();
-    1_000_000 - ways(n - w) * 1_000_000 / ways(n).max(1)
+    let permutations = |count: u64| (0..r).map(|drawn| count.saturating_sub(drawn)).product::<u64>();
+    1_000_000 - permutations(n - w) * 1_000_000 / permutations(n).max(1)
 }
 
-/// What clients were told.
-pub(super) fn transcript(look: LabContext<'_, QuorumLab>) -> Transcript {
-    let versions = &look.oracle.versions;
+/// The clients' operations and results, for the history pane.
+pub(super) fn transcript(context: LabContext<'_, QuorumLab>) -> Transcript {
+    let versions = &context.oracle.versions;
     let rank =
         |version: &Option<_>| versions.values().filter(|other| other.is_some() && *other <= version).count() as u64;
-    Transcript::of(&look.oracle.clients, look.names, |operation| {
+    Transcript::of(&context.oracle.clients, context.names, |operation| {
         let (read, version) = match operation.end {
             End::Answered { at, ret, .. } => (ret.and_then(|found| found.value), versions.get(&at.step).map(rank)),
             _ => (None, None),

@@ -1,4 +1,4 @@
-//! The lab's set-up and words in scenarios.
+//! The lab's setup and vocabulary in scenarios.
 
 use lab::prelude::*;
 use lab::scenario::{Store, register};
@@ -18,7 +18,13 @@ pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
 
 pub(super) fn stored(node: &Node) -> Option<Values> {
     let Node::Replica(replica) = node else { return None };
-    Some(replica.table.iter().filter_map(|(key, it)| Some((words::key_name(*key), it.value?.to_string()))).collect())
+    Some(
+        replica
+            .table
+            .iter()
+            .filter_map(|(key, stored)| Some((words::key_name(*key), stored.value?.to_string())))
+            .collect(),
+    )
 }
 
 pub(super) fn access(record: &Record<Node>) -> Option<Access> {

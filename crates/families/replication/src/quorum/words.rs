@@ -3,7 +3,7 @@
 use lab::prelude::*;
 
 use super::dynamo::Sibling;
-use super::{Msg, Node, Note, Op, Ret, Stored, Timer, Why};
+use super::{Msg, Node, Note, Op, Ret, StoreReason, Timer, Versioned};
 
 /// Formats a value. A missing or deleted one is "nothing".
 pub(super) fn value(value: Option<i64>) -> String {
@@ -39,7 +39,7 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names)).unwrap_or_else(|| match &record.event {
         Event::Boot(_) => routine("starts"),
         Event::Deliver { id, msg } => narrate_delivery(msg, names.of(id.from), names.of(id.to)),
-        Event::Timer { timer: Timer::Silent(_), .. } => routine("stops waiting for the remaining replicas"),
+        Event::Timer { timer: Timer::Timeout(_), .. } => routine("stops waiting for the remaining replicas"),
         Event::Timer { timer: Timer::Sync, .. } => routine("compares its Merkle tree with another replica’s"),
         Event::Timer { timer: Timer::Push, .. } => routine("takes its turn at anti-entropy"),
         Event::Command(Command::Request { .. }) if matches!(record.reply(), Some(Ret::Refused)) => {
@@ -52,10 +52,10 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
 
 pub(super) fn narrate_note(note: &Note, names: &Names) -> Narration {
     match note {
-        Note::Asked { op: Op::Read(key), .. } => {
+        Note::Invoked { op: Op::Read(key), .. } => {
             event(format!("reads {}", key_name(*key))).plural(format!("read {}", key_name(*key)))
         }
-        Note::Asked { op, .. } => event(format!("{}s {}", op.name(), operand(*op))),
+        Note::Invoked { op, .. } => event(format!("{}s {}", op.name(), operand(*op))),
         Note::Collected { from, .. } => routine(format!("has answers from {}", names.list(from))),
         Note::Answered { op: Op::Read(key), stored, .. } => event(format!("has read {}", key_name(*key)))
             .plural(format!("have read {}", key_name(*key)))
@@ -68,20 +68,21 @@ pub(super) fn narrate_note(note: &Note, names: &Names) -> Narration {
             event(format!("has {verb} {}", operand(*op))).because(format!("{} acknowledged it", names.list(by)))
         }
         Note::Failed { key, .. } => milestone(format!("reports its write of {} as failed", key_name(*key))),
-        Note::AskedAgain(1) => event("retries").plural("retry").because("one replica has not answered"),
-        Note::AskedAgain(silent) => {
-            event("retries").plural("retry").because(format!("{silent} replicas have not answered"))
+        Note::Retried(1) => event("retries").plural("retry").because("one replica has not answered"),
+        Note::Retried(missing) => {
+            event("retries").plural("retry").because(format!("{missing} replicas have not answered"))
         }
+
         Note::HintKept { replica, key } => {
             let hint = format!("{} as a hint for {}, which did not answer", key_name(*key), names.of(*replica));
             event(format!("keeps {hint}")).plural(format!("keep {hint}"))
         }
-        Note::CaughtUp { why, from, key } => {
-            let mechanism = match why {
-                Why::Handoff => "hinted handoff",
-                Why::AntiEntropy => "anti-entropy",
-                Why::WriteBack => "write-back",
-                Why::ReadRepair | Why::Write => "read repair",
+        Note::CaughtUp { reason, from, key } => {
+            let mechanism = match reason {
+                StoreReason::Handoff => "hinted handoff",
+                StoreReason::AntiEntropy => "anti-entropy",
+                StoreReason::WriteBack => "write-back",
+                StoreReason::ReadRepair | StoreReason::Write => "read repair",
             };
             let update = format!("a newer {} from {} by {mechanism}", key_name(*key), names.of(*from));
             event(format!("gets {update}")).plural(format!("get {update}"))
@@ -91,7 +92,7 @@ pub(super) fn narrate_note(note: &Note, names: &Names) -> Narration {
 }
 
 fn narrate_delivery(msg: &Msg, from: &str, me: &str) -> Narration {
-    let version = |stored: &Stored| format!("version {}", stored.version.counter);
+    let version = |stored: &Versioned| format!("version {}", stored.version.counter);
     match msg {
         Msg::Read { key, .. } => routine(format!("asks {me} for {}", key_name(*key))).by(from),
         Msg::Answer { stored: Some(stored), .. } => {
@@ -103,6 +104,7 @@ fn narrate_delivery(msg: &Msg, from: &str, me: &str) -> Narration {
         }
         Msg::Hint { key, .. } => routine(format!("already has this hint for {}", key_name(*key))),
         Msg::Ack { key, .. } => routine(format!("tells {me} that {} is on its disk", key_name(*key))).by(from),
+
         Msg::Compare(_) => routine(format!("compares its Merkle tree with {from}’s")),
         Msg::Keys { .. } => routine(format!("already has the keys that {from} sends")),
         Msg::Put { key, siblings, .. } => {

@@ -3,7 +3,7 @@
 use algorithms::client::{Client, Workload};
 use sim::{Fx, NodeId};
 
-use super::{Config, Mix, Node, Op, Timer, draw};
+use super::{Config, Node, Op, Timer, WorkloadMix, draw};
 
 const fn workload(config: &Config) -> Workload {
     Workload::Closed { every_us: config.request_us }
@@ -11,8 +11,8 @@ const fn workload(config: &Config) -> Workload {
 
 /// Whether a node generates operations. Added nodes do not, and with `spread` off only the first client does.
 pub(super) fn makes_load(me: NodeId, config: &Config) -> bool {
-    let working = if config.spread { config.clients } else { 1 };
-    (config.servers()..config.servers() + working).contains(&me.0)
+    let active_clients = if config.spread { config.clients } else { 1 };
+    (config.servers()..config.servers() + active_clients).contains(&me.0)
 }
 
 /// Sets the timer for a client's first generated operation.
@@ -24,7 +24,7 @@ pub(super) fn start(fx: &mut Fx<'_, Node>) {
 
 fn schedule_request(fx: &mut Fx<'_, Node>) {
     let config = fx.config();
-    if config.workload == Mix::Mixed {
+    if config.workload == WorkloadMix::Mixed {
         workload(config).arm(Timer::Request, draw::WORKLOAD, fx);
     } else if config.request_us > 0 {
         let every_us = config.request_us;
@@ -41,12 +41,12 @@ pub(super) fn on_request_timer(requests: &mut Client<Op>, fx: &mut Fx<'_, Node>)
     }
 }
 
-/// With `spread` off, a single client runs operations back to back. No read then overlaps a write, so the share of fresh
-/// reads depends on the quorums alone.
+/// With `spread` off, a single client runs operations back to back. No read then overlaps a write, so the share of
+/// fresh reads depends on the quorums alone.
 pub(super) fn refill_queue(requests: &mut Client<Op>, fx: &mut Fx<'_, Node>) {
     let config = fx.config();
-    let alone = !config.spread && config.request_us > 0 && fx.me().0 == config.servers();
-    if alone && requests.waiting() == 0 {
+    let is_only_client = !config.spread && config.request_us > 0 && fx.me().0 == config.servers();
+    if is_only_client && requests.waiting() == 0 {
         submit_random_op(requests, fx);
     }
 }
@@ -57,7 +57,8 @@ fn submit_random_op(requests: &mut Client<Op>, fx: &mut Fx<'_, Node>) {
     // Values differ between clients and operations, so that a read tells which write it saw.
     let value = (requests.number() + 1) as i64 * 10 + i64::from(fx.me().0 - fx.config().servers()) + 1;
     // With `spread` off there is only one active client, which has to read as well.
-    let takes_turns = fx.config().workload == Mix::Turns && fx.config().spread;
+    let takes_turns = fx.config().workload == WorkloadMix::Turns && fx.config().spread;
+
     let op = match fx.draw(draw::WORKLOAD, 0, 15) {
         // A lone writer cycles through the digits, which are easier to follow on the stage.
         _ if takes_turns && fx.me() == fx.config().first_client() => {
@@ -69,6 +70,7 @@ fn submit_random_op(requests: &mut Client<Op>, fx: &mut Fx<'_, Node>) {
         0..=6 => Op::Write(key, value),
         _ => Op::Read(key),
     };
+
     // The queue is empty, so it has room.
     let _ = requests.submit(None, op);
 }

@@ -5,7 +5,7 @@ use algorithms::clocks::VectorClock;
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, cell};
 
 use super::{Sibling, merge};
-use crate::quorum::{Cell, Msg, Node, Note, Op, Ret, Timer, Why, draw, workload};
+use crate::quorum::{Cell, Msg, Node, Note, Op, Ret, StoreReason, Timer, draw, workload};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(in crate::quorum) struct DynamoClient {
@@ -17,20 +17,23 @@ pub(in crate::quorum) struct DynamoClient {
     /// The replicas that have replied to the latest operation, with their siblings if it is a read.
     pub replies: Map<NodeId, Vec<Sibling>>,
     /// The last finished operation and its result.
-    pub last: Option<(Op, Vec<Sibling>)>,
+    pub last_result: Option<(Op, Vec<Sibling>)>,
 }
 
 impl DynamoClient {
+    /// The current operation, if any.
     pub fn op(&self) -> Option<Op> {
         self.requests.current.as_ref().map(|job| job.op)
     }
 
     /// Starts the next queued operation. A write makes its version from the context, without asking any replica.
     fn start(&mut self, fx: &mut Fx<'_, Node>) {
-        let (Some(origin), Some(op)) = (self.requests.start(), self.op()) else { return };
-        fx.note(Note::Asked { origin, op });
+        let Some(origin) = self.requests.start() else { return };
+        let Some(op) = self.op() else { return };
+        fx.note(Note::Invoked { origin, op });
         self.replies.clear();
-        if !matches!(op, Op::Read(_)) {
+
+        if !op.is_read() {
             let context = self.contexts.entry(op.key()).or_default();
             context.tick(fx.me());
             let value = if let Op::Write(_, value) = op { Some(value) } else { None };
@@ -38,30 +41,39 @@ impl DynamoClient {
             // A counter that was reused after a crash would make a new write look like an old one.
             fx.save(Cell::Contexts(self.contexts.clone()));
         }
+
         self.send(op, fx);
     }
 
     /// Sends the operation to every replica that has not replied.
     fn send(&self, op: Op, fx: &mut Fx<'_, Node>) {
-        let (origin, key) = (self.requests.origin(), op.key());
+        let origin = self.requests.origin();
+        let key = op.key();
+
         for to in fx.config().replicas().filter(|to| !self.replies.contains_key(to)) {
-            if matches!(op, Op::Read(_)) {
+            if op.is_read() {
                 fx.send(to, Msg::Read { origin, key });
             } else {
-                fx.send_durable(to, Msg::Put { why: Why::Write, origin, key, siblings: self.siblings.clone() });
+                fx.send_durable(
+                    to,
+                    Msg::Put { reason: StoreReason::Write, origin, key, siblings: self.siblings.clone() },
+                );
             }
         }
-        fx.set_timer(Timer::Silent(origin.number), fx.config().timeout_us);
+        fx.set_timer(Timer::Timeout(origin.number), fx.config().timeout_us);
     }
 
     /// Ends the operation once R replicas have answered a read, or W have stored a write.
     fn finish_on_quorum(&mut self, fx: &mut Fx<'_, Node>) {
-        let (config, origin) = (fx.config(), self.requests.origin());
+        let config = fx.config();
+        let origin = self.requests.origin();
         if self.op().is_none_or(|op| self.replies.len() < config.quorum_for(op)) {
             return;
         }
+
         let Some(Job { request, op, .. }) = self.requests.finish(origin) else { return };
-        fx.cancel_timer(Timer::Silent(origin.number));
+        fx.cancel_timer(Timer::Timeout(origin.number));
+
         let siblings = std::mem::take(&mut self.siblings);
         let mut ret = Ret::Done;
         if let Op::Read(key) = op {
@@ -69,18 +81,24 @@ impl DynamoClient {
             for sibling in &siblings {
                 self.contexts.entry(key).or_default().merge(&sibling.vector);
             }
+
             for (&replica, theirs) in &self.replies {
                 if config.read_repair && *theirs != siblings {
-                    fx.send(replica, Msg::Put { why: Why::ReadRepair, origin, key, siblings: siblings.clone() });
+                    fx.send(
+                        replica,
+                        Msg::Put { reason: StoreReason::ReadRepair, origin, key, siblings: siblings.clone() },
+                    );
                 }
             }
             ret = Ret::Siblings(siblings.iter().map(|sibling| sibling.value).collect());
         }
+
         fx.note(Note::Returned { origin, op, siblings: siblings.clone(), by: self.replies.keys().copied().collect() });
         if let Some(id) = request {
             fx.reply(id, ret);
         }
-        self.last = Some((op, siblings));
+
+        self.last_result = Some((op, siblings));
         self.start(fx);
     }
 }
@@ -93,7 +111,7 @@ impl Actor<Node> for DynamoClient {
             contexts: cell!(disk, Cell::Contexts).cloned().unwrap_or_default(),
             siblings: Vec::new(),
             replies: Map::new(),
-            last: None,
+            last_result: None,
         }
     }
 
@@ -103,6 +121,7 @@ impl Actor<Node> for DynamoClient {
             Msg::Ack { origin, .. } if self.requests.waits_for(origin) => Vec::new(),
             _ => return,
         };
+
         merge(&mut self.siblings, &siblings);
         self.replies.insert(from, siblings);
         self.finish_on_quorum(fx);
@@ -113,13 +132,15 @@ impl Actor<Node> for DynamoClient {
             workload::on_request_timer(&mut self.requests, fx);
             return self.start(fx);
         }
+
         let origin = self.requests.origin();
         // The quorum may have been made smaller since the last reply.
         self.finish_on_quorum(fx);
+
         if self.requests.waits_for(origin)
             && let Some(&Job { op, .. }) = self.requests.retry()
         {
-            fx.note(Note::AskedAgain(fx.config().n - self.replies.len() as u32));
+            fx.note(Note::Retried(fx.config().n - self.replies.len() as u32));
             self.send(op, fx);
         }
     }

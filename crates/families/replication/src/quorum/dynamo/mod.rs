@@ -1,6 +1,8 @@
-//! Dynamo mode: a version vector on every value, and siblings where writes are concurrent (DeCandia et al., SOSP 2007, §4.4).
+//! Dynamo mode: a version vector on every value, and siblings where writes are concurrent (DeCandia et al., SOSP 2007,
+//! §4.4).
 //!
-//! Clients coordinate their own writes, so a vector has one entry per client, and a key has at most one sibling per client.
+//! Clients coordinate their own writes, so a vector has one entry per client, and a key has at most one sibling per
+//! client.
 
 mod client;
 mod replica;
@@ -27,7 +29,8 @@ pub(super) struct Sibling {
 /// The siblings of each key, ordered by writer.
 pub(super) type SiblingTable = Map<u64, Vec<Sibling>>;
 
-/// Adds versions to a key's siblings. A version replaces those that its vector covers; concurrent ones stay side by side.
+/// Adds versions to a key's siblings. A version replaces those that its vector covers; concurrent ones stay side by
+/// side.
 pub(super) fn merge(siblings: &mut Vec<Sibling>, incoming: &[Sibling]) {
     for new in incoming {
         if !siblings.iter().any(|known| new.vector.at_most(&known.vector)) {

@@ -3,28 +3,31 @@
 use sim::{Actor, Disk, Fx, NodeId, RequestId, bug, cell};
 
 use super::{Sibling, SiblingTable, merge};
-use crate::quorum::{Cell, Msg, Node, Note, Op, Ret, SYNC_US, Timer, Why, draw};
+use crate::quorum::{Cell, Msg, Node, Note, Op, Ret, SYNC_INTERVAL_US, StoreReason, Timer, draw};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(in crate::quorum) struct DynamoReplica {
     pub table: SiblingTable,
     /// Selects the next peer for anti-entropy.
-    turn: u32,
+    peer_cursor: u32,
 }
 
 impl DynamoReplica {
-    fn store(&mut self, key: u64, incoming: &[Sibling], why: Why, from: NodeId, fx: &mut Fx<'_, Node>) {
+    /// Merges versions into a key's siblings, and saves the table if they changed.
+    fn store(&mut self, key: u64, incoming: &[Sibling], reason: StoreReason, from: NodeId, fx: &mut Fx<'_, Node>) {
         let siblings = self.table.entry(key).or_default();
         let before = siblings.clone();
         merge(siblings, incoming);
         if bug!(fx, last_write_wins) {
             // The writer of the later timestamp never saw the other values, which may have been acknowledged.
-            *siblings = siblings.drain(..).max_by_key(|sibling| sibling.written_us).into_iter().collect();
+            let latest = siblings.drain(..).max_by_key(|sibling| sibling.written_us);
+            siblings.extend(latest);
         }
+
         if *siblings != before {
             fx.save(Cell::Siblings(self.table.clone()));
-            if why != Why::Write {
-                fx.note(Note::CaughtUp { why, from, key });
+            if reason != StoreReason::Write {
+                fx.note(Note::CaughtUp { reason, from, key });
             }
         }
     }
@@ -32,9 +35,9 @@ impl DynamoReplica {
 
 impl Actor<Node> for DynamoReplica {
     fn boot(disk: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let after_us = fx.draw(draw::SYNC, SYNC_US / 2, SYNC_US);
+        let after_us = fx.draw(draw::SYNC, SYNC_INTERVAL_US / 2, SYNC_INTERVAL_US);
         fx.set_timer(Timer::Push, after_us);
-        Self { table: cell!(disk, Cell::Siblings).cloned().unwrap_or_default(), turn: 0 }
+        Self { table: cell!(disk, Cell::Siblings).cloned().unwrap_or_default(), peer_cursor: 0 }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
@@ -43,15 +46,15 @@ impl Actor<Node> for DynamoReplica {
                 let siblings = self.table.get(&key).cloned().unwrap_or_default();
                 fx.send_durable(from, Msg::Siblings { origin, siblings });
             }
-            Msg::Put { why, origin, key, siblings } => {
-                self.store(key, &siblings, why, from, fx);
-                if why == Why::Write {
+            Msg::Put { reason, origin, key, siblings } => {
+                self.store(key, &siblings, reason, from, fx);
+                if reason == StoreReason::Write {
                     fx.send_durable(from, Msg::Ack { origin, key });
                 }
             }
             Msg::Push(table) => {
                 for (key, siblings) in table {
-                    self.store(key, &siblings, Why::AntiEntropy, from, fx);
+                    self.store(key, &siblings, StoreReason::AntiEntropy, from, fx);
                 }
             }
             _ => {}
@@ -60,11 +63,12 @@ impl Actor<Node> for DynamoReplica {
 
     /// Anti-entropy: sends the whole table to each of the other replicas in turn.
     fn on_timer(&mut self, _: Timer, fx: &mut Fx<'_, Node>) {
-        fx.set_timer(Timer::Push, SYNC_US);
+        fx.set_timer(Timer::Push, SYNC_INTERVAL_US);
+
         let n = fx.config().n;
         if fx.config().anti_entropy && n > 1 && !self.table.is_empty() {
-            self.turn = self.turn % (n - 1) + 1;
-            fx.send(NodeId((fx.me().0 + self.turn) % n), Msg::Push(self.table.clone()));
+            self.peer_cursor = self.peer_cursor % (n - 1) + 1;
+            fx.send(NodeId((fx.me().0 + self.peer_cursor) % n), Msg::Push(self.table.clone()));
         }
     }
 

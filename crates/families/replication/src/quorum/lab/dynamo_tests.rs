@@ -31,6 +31,7 @@ fn a_write_to_one_replica_needs_one_round_and_no_read_quorum() {
         |mode| dynamo("n=5 r=5 w=1").set(mode).commands(crashes()).at_ms(10, cmd::request("c1", Op::Write(1, 7)));
     assert_eq!(lone("dynamo=on").run_until_ms(55).metric("operations-answered"), 1);
     assert_eq!(lone("dynamo=off").run_until_ms(1_000).metric("operations-answered"), 0);
+
     let session = lone("dynamo=on").session_at_ms(55);
     save(&session, "dynamo-lone");
     assert_eq!(callout_title(&session), "A write succeeded with most replicas down.");
@@ -41,16 +42,20 @@ fn a_read_returns_all_siblings_and_the_next_write_resolves_them() {
     let scenario = conflict("").at_ms(200, cmd::request("c1", Op::Write(1, 15)));
     let mut session = scenario.session_at_ms(33);
     assert!(scene(&session).key_moment);
+
     session.seek(90_000);
     save(&session, "dynamo-key");
     assert_eq!(shelves(&session), [["7", "8"]; 3]);
     assert_eq!(callout_title(&session), "Concurrent writes became siblings.");
+
     session.seek(150_000);
     save(&session, "dynamo-read");
     assert_eq!(card(&session, "c1").rows.iter().map(|row| &row.value).collect::<Vec<_>>(), ["x=7 | 8", "A1 B1"]);
+
     session.seek(250_000);
     assert_eq!(shelves(&session), [["15"]; 3]);
     assert_eq!(callout_title(&session), "This write resolved the siblings.");
+
     let run = scenario.run_until_ms(250);
     assert_eq!(run.assert_no_violation().status(&LINEARIZABILITY), Status::Pending);
 }
@@ -64,7 +69,7 @@ fn a_write_replaces_only_what_its_client_has_seen_even_after_a_restart() {
 
 #[test]
 fn small_quorums_read_stale_data_and_only_repair_makes_replicas_converge() {
-    let apart = |settings| {
+    let partitioned = |settings| {
         dynamo("n=2 r=1 w=1")
             .set(settings)
             .commands([cmd::cut("c1", "n2").at_ms(1), cmd::cut("c2", "n1").at_ms(1)])
@@ -72,8 +77,8 @@ fn small_quorums_read_stale_data_and_only_repair_makes_replicas_converge() {
             .at_ms(100, cmd::request("c2", Op::Read(1)))
             .run_until_ms(4_000)
     };
-    assert_eq!(apart("").assert_no_violation().metric("stale-reads"), 1);
-    assert_eq!(apart("anti-entropy=off").violated(), ["convergence"]);
+    assert_eq!(partitioned("").assert_no_violation().metric("stale-reads"), 1);
+    assert_eq!(partitioned("anti-entropy=off").violated(), ["convergence"]);
 }
 
 #[test]
@@ -81,6 +86,7 @@ fn a_read_that_drops_a_sibling_is_rejected() {
     let mut trace = conflict("").run_until_ms(110).into_trace();
     let origin = trace.node("c1").dynamo_client().unwrap().requests.origin();
     let siblings = trace.node("n1").dynamo_replica().unwrap().table[&1][..1].to_vec();
+
     trace.note("c1", Note::Returned { origin, op: Op::Read(1), siblings, by: [sim::NodeId(0), sim::NodeId(1)].into() });
     assert_eq!(trace.violated(), ["no-lost-siblings"]);
 }

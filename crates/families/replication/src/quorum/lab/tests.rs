@@ -1,4 +1,4 @@
-//! What quorums are said to do, held against the lab.
+//! Whole runs that test the textbook claims about quorums.
 
 use check::Status::{self, Holds, Met, Violated};
 use testkit::{OfLab, Options, Scenario, Script, Trial};
@@ -16,19 +16,21 @@ fn status(run: &Trial<QuorumLab>, property: &str) -> Status {
 }
 
 #[test]
-fn where_nothing_spreads_reads_are_as_fresh_as_the_formula_says() {
-    for ((n, r, w), wanted_ppm) in [((3, 1, 1), 333_334), ((5, 2, 2), 700_000), ((5, 3, 3), 1_000_000)] {
-        assert_eq!(fresh_ppm(n, r, w), wanted_ppm);
+fn without_spreading_the_share_of_fresh_reads_matches_the_formula() {
+    for ((n, r, w), expected_ppm) in [((3, 1, 1), 333_334), ((5, 2, 2), 700_000), ((5, 3, 3), 1_000_000)] {
+        assert_eq!(fresh_ppm(n, r, w), expected_ppm);
+
         let run = quorum(&format!("n={n} r={r} w={w} spread=off")).run_until_ms(400_000);
-        let (reads, fresh) = (run.metric("reads"), run.metric("fresh-reads"));
+        let reads = run.metric("reads");
+        let fresh = run.metric("fresh-reads");
         let measured_ppm = fresh * 1_000_000 / reads;
-        assert!(reads > 2_500 && measured_ppm.abs_diff(wanted_ppm) < 30_000, "{n}/{r}/{w}: {fresh} of {reads}");
+        assert!(reads > 2_500 && measured_ppm.abs_diff(expected_ppm) < 30_000, "{n}/{r}/{w}: {fresh} of {reads}");
         assert_eq!((run.metric("repairs"), run.metric("stale-reads")), (0, reads - fresh));
     }
 }
 
-/// c1 writes 7, and then 8, which reaches n1 only. c2 reads, and after that c3, which does not hear n1.
-fn half_a_write(settings: &str) -> Scenario<QuorumLab> {
+/// c1 writes 7, and then 8, which reaches only n1. Then c2 reads, and after it c3, which cannot reach n1.
+fn partial_write(settings: &str) -> Scenario<QuorumLab> {
     let cuts = [("c1", "n2"), ("c1", "n3"), ("c1", "n4"), ("c1", "n5"), ("c3", "n1")];
     quorum("request-every-ms=0 latency-ms=10 timeout-ms=1000 read-repair=off anti-entropy=off")
         .set(settings)
@@ -42,21 +44,22 @@ fn half_a_write(settings: &str) -> Scenario<QuorumLab> {
 #[test]
 fn overlapping_quorums_are_not_enough_without_a_write_back() {
     let read = |settings: &str| {
-        let run = half_a_write(settings).run_until_ms(1_000);
+        let run = partial_write(settings).run_until_ms(1_000);
         let value = |client: &str| run.detail(client)["value"].clone();
         (value("c2"), value("c3"), status(&run, "linearizability"), status(&run, "quorum-intersection"))
     };
+
     assert_eq!(read("write-back=on"), (json!("8"), json!("8"), Holds, Holds));
     assert_eq!(read("write-back=off"), (json!("8"), json!("7"), Violated, Holds));
 }
 
 #[test]
-fn without_overlap_reads_are_old_though_nothing_fails() {
+fn disjoint_quorums_give_stale_reads_without_any_fault() {
     let verdict = |settings: &str| status(&quorum(settings).run_until_ms(60_000), "linearizability");
     assert_eq!((verdict(""), verdict("r=1 w=1"), verdict("r=2 w=2 spread=off")), (Holds, Violated, Violated));
 }
 
-/// c1 is alone with n1, n2 and the spare servers for two seconds.
+/// A partition isolates c1 with n1, n2 and the spare servers for two seconds.
 fn partitioned() -> Scenario<QuorumLab> {
     quorum("")
         .at_ms(1_000, cmd::partition(&[&["c1", "n1", "n2", "n6", "n7"], &["c2", "c3", "n3", "n4", "n5"]]))
@@ -64,23 +67,27 @@ fn partitioned() -> Scenario<QuorumLab> {
 }
 
 #[test]
-fn a_sloppy_quorum_goes_on_behind_a_cut_and_is_not_linearizable() {
-    let seen = |variant: &str| {
+fn a_sloppy_quorum_converges_after_a_partition_but_is_not_linearizable() {
+    let verdicts = |variant: &str| {
         let mut run = partitioned().variant(variant).run_until_ms(3_000);
         let during = status(&run, "linearizability");
         run.run_until_ms(9_000);
         (during, status(&run, "convergence"))
     };
-    assert_eq!((seen("correct"), seen("sloppy")), ((Holds, Met), (Violated, Met)));
+    assert_eq!((verdicts("correct"), verdicts("sloppy")), ((Holds, Met), (Violated, Met)));
 }
 
 #[test]
-fn one_replica_that_is_down_stops_only_those_who_wait_for_all() {
-    let writes = |variant: &str| {
+fn one_crashed_replica_blocks_only_clients_that_wait_for_all() {
+    let answered = |variant: &str| {
         quorum("").variant(variant).at_ms(1_000, cmd::crash("n5")).run_until_ms(10_000).metric("operations-answered")
     };
-    let (three, all) = (writes("correct"), writes("waits-for-all"));
-    assert!(three > 100 && all < three / 4, "{three}, and {all}");
+    let with_quorum = answered("correct");
+    let with_all = answered("waits-for-all");
+    assert!(
+        with_quorum > 100 && with_all < with_quorum / 4,
+        "{with_quorum} operations with a quorum, {with_all} when waiting for all"
+    );
 }
 
 #[test]
@@ -90,16 +97,16 @@ fn a_smaller_quorum_answers_sooner() {
 }
 
 #[test]
-fn nearest_quorums_are_linearizable_and_outlast_a_crash() {
+fn nearest_quorums_stay_linearizable_and_available_through_crashes() {
     let scenario = quorum("nearest-first=on").at_ms(1_000, cmd::crash("n1")).at_ms(2_000, cmd::crash("n5"));
     let run = scenario.run_until_ms(20_000);
     assert!(run.assert_no_violation().metric("operations-answered") > 100);
 }
 
-/// The lab’s own words, so that a script reads like a log.
-struct Words;
+/// Prints notes with the lab's narration, so that a script reads like a log.
+struct QuorumScript;
 
-impl Script for Words {
+impl Script for QuorumScript {
     type Protocol = Node;
     type Oracle = QuorumOracle;
 
@@ -124,5 +131,5 @@ impl Script for Words {
 
 #[test]
 fn scripts() {
-    testkit::check_folder(&Words, "src/quorum/scripts");
+    testkit::check_folder(&QuorumScript, "src/quorum/scripts");
 }

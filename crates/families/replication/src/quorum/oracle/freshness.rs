@@ -1,7 +1,8 @@
-//! Whether a read is stale, by the order in which clients were answered. Versions play no part: they may come from skewed clocks.
+//! Detects stale reads from the order in which clients were answered. Versions are not used, because they may come from
+//! skewed clocks.
 //!
-//! A write is *superseded* once another write of its key has begun after its acknowledgement and has been acknowledged too. A read
-//! is stale if it returns a write that was superseded before the read began.
+//! A write is *superseded* once another write of its key has begun after its acknowledgment and has been acknowledged
+//! too. A read is stale if it returns a write that was superseded before the read began.
 
 use algorithms::bounded::LastN;
 use algorithms::client::Origin;
@@ -18,13 +19,13 @@ struct Write {
 
 /// The latest writes of one key.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Writes {
+pub(super) struct RecentWrites {
     recent: LastN<Write, WRITES_MAX>,
     /// Writes that were acknowledged before this step are superseded. `None` until a write is acknowledged.
     pub barrier: Option<u64>,
 }
 
-impl Writes {
+impl RecentWrites {
     pub fn begin(&mut self, origin: Origin, step: u64) {
         self.recent.push(Write { origin, began_step: step, acked_step: None });
     }
@@ -60,16 +61,20 @@ mod tests {
 
     #[test]
     fn either_of_two_concurrent_writes_is_fresh_until_a_later_one_is_acknowledged() {
-        let mut writes = Writes::default();
-        let stale = |writes: &Writes| [1, 2].map(|write| writes.is_stale(writes.barrier.unwrap(), Some(origin(write))));
+        let mut writes = RecentWrites::default();
+        let stale =
+            |writes: &RecentWrites| [1, 2].map(|write| writes.is_stale(writes.barrier.unwrap(), Some(origin(write))));
+
         writes.begin(origin(1), 1);
         writes.begin(origin(2), 2);
         writes.acknowledge(origin(1), 1, 3);
         writes.acknowledge(origin(2), 2, 4);
         writes.begin(origin(3), 4);
         assert_eq!(stale(&writes), [false, false]);
+
         writes.acknowledge(origin(3), 4, 5);
         assert_eq!(stale(&writes), [true, true]);
+
         for number in 10..100 {
             writes.begin(origin(number), 2 * number);
             writes.acknowledge(origin(number), 2 * number, 2 * number + 1);

@@ -1,23 +1,29 @@
-//! What quorums promise, and what they do not: clients say what they were told and by whom, and replicas are looked at.
+//! The checks of the quorum lab. They use the results that clients report, and the replicas' disks.
 
+mod disks;
 mod freshness;
 mod premise;
+mod progress;
+mod registers;
 mod siblings;
 
 use algorithms::bounded::LastN;
 use algorithms::client::Origin;
 use check::clients::{ClientHistory, LINEARIZABILITY};
-use check::linearizability::Model;
 use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
-use sim::{Command, Event, Map, Metrics, Named, NodeId, Observer, Presence, Record, Set, World};
+use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
-use self::freshness::Writes;
+use self::freshness::RecentWrites;
+use self::progress::Lags;
+use self::registers::{ReadValue, Registers};
 use self::siblings::{Causality, NO_LOST_SIBLINGS, ONE_ROUND};
-use super::words::{key_name, operand};
-use super::{Node, Note, Op, Stored, Version, Why, siblings_on_disk};
-use crate::liveness::{self, Deadline, GRACE_US, Watch};
+use super::words::key_name;
+use super::{Node, Note, Op, StoreReason, Version, Versioned};
+use crate::liveness::{Deadline, Watch};
 
-/// Gifford, "Weighted Voting for Replicated Data", SOSP 1979: it follows from R + W > N.
+pub(super) use self::disks::siblings_on_disk;
+
+/// Follows from R + W > N (Gifford, "Weighted Voting for Replicated Data", SOSP 1979).
 const INTERSECTION: Property = Property::always(
     "quorum-intersection",
     "Quorum Intersection",
@@ -45,7 +51,7 @@ const HANDED_OFF: Property =
 const ANTI_ENTROPY: Property =
     Property::sometimes("anti-entropy", "Anti-Entropy", "Comparing Merkle trees brings a replica up to date");
 
-/// What is checked, in the order in which people read it.
+/// The properties, in display order.
 const PROPERTIES: [Property; 10] = [
     LINEARIZABILITY,
     INTERSECTION,
@@ -74,65 +80,14 @@ pub(super) struct QuorumMetrics {
     operations_waiting: u64,
 }
 
-/// So many failed writes are remembered.
+/// The number of failed writes that are remembered.
 const FAILED_MAX: usize = 256;
-
-/// The result of a read: a value, and in Dynamo mode the number of its siblings.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) struct Found {
-    pub value: Option<i64>,
-    others: u32,
-}
-
-/// A map that can be read, written and deleted from, one key at a time.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Registers;
-
-impl Model for Registers {
-    type Op = Op;
-    /// What was read; none for what only had to be done.
-    type Ret = Option<Found>;
-    type State = Option<i64>;
-    type Key = u64;
-
-    fn key(op: &Op) -> u64 {
-        op.key()
-    }
-
-    fn init(_: &u64) -> Option<i64> {
-        None
-    }
-
-    fn step(state: &Option<i64>, op: &Op) -> (Option<i64>, Self::Ret) {
-        match *op {
-            Op::Write(_, value) => (Some(value), None),
-            Op::Read(_) => (*state, Some(Found { value: *state, others: 0 })),
-            Op::Delete(_) => (None, None),
-        }
-    }
-
-    fn reads_only(op: &Op) -> bool {
-        matches!(op, Op::Read(_))
-    }
-
-    fn op_words(op: &Op) -> String {
-        format!("{} {}", op.name(), operand(*op))
-    }
-
-    fn ret_words(ret: &Self::Ret) -> String {
-        match *ret {
-            None => String::new(),
-            Some(Found { value, others: 0 }) => super::words::value(value),
-            Some(Found { others, .. }) => format!("{} siblings", others + 1),
-        }
-    }
-}
 
 /// An acknowledged write.
 #[derive(Clone, Debug)]
-struct Acked {
+struct AckedWrite {
     version: Version,
-    /// The servers that had it on disk by then.
+    /// The servers that had the write on disk when it was acknowledged.
     by: Set<NodeId>,
     step: u64,
 }
@@ -145,29 +100,18 @@ struct LastRead {
     step: u64,
 }
 
-/// An operation that is not done.
+/// An operation in progress.
 #[derive(Clone, Debug)]
-struct Open {
+struct OpenOperation {
     client: NodeId,
     op: Op,
     began: At,
-    /// The newest write that was acknowledged before.
-    floor: Option<Acked>,
-    /// [`Writes::barrier`] when it began.
+    /// The newest write of the key that was acknowledged before the operation began.
+    preceding_write: Option<AckedWrite>,
+    /// The value of [`RecentWrites::barrier`] when the operation began.
     barrier: Option<u64>,
-    /// The largest quorum that the settings have asked of it.
+    /// The largest quorum that the settings have required since the operation began.
     needed: usize,
-    deadline: Deadline,
-}
-
-/// A replica's wait for an acknowledged write.
-#[derive(Clone, Debug)]
-struct Lag {
-    key: u64,
-    replica: NodeId,
-    version: Version,
-    acked_step: u64,
-    since_us: u64,
     deadline: Deadline,
 }
 
@@ -175,20 +119,21 @@ struct Lag {
 pub(super) struct QuorumOracle {
     board: Board,
     pub clients: ClientHistory<Registers, Origin>,
-    /// The versions of the first answers, by step: only a short history is judged as a whole.
+    /// The versions that the first operations returned, by step. Only a short history is checked as a whole.
     pub versions: Map<u64, Option<Version>>,
-    open: Map<Origin, Open>,
+    open: Map<Origin, OpenOperation>,
     /// The newest acknowledged write of each key.
-    acked: Map<u64, Acked>,
-    /// By client and key.
-    seen: Map<(NodeId, u64), LastRead>,
+    acked: Map<u64, AckedWrite>,
+    /// The latest read of each client and key.
+    last_reads: Map<(NodeId, u64), LastRead>,
     /// The writes that were reported as failed, each with the step of the report.
     failed: LastN<(Version, u64), FAILED_MAX>,
     /// The latest replica to overwrite its data with a copy, and the step.
     restored: Option<(NodeId, u64)>,
-    writes: Map<u64, Writes>,
-    /// By key and replica: an acknowledged write that the replica's disk lacks.
-    behind: Map<(u64, NodeId), Lag>,
+    /// The recent writes of each key, to tell fresh reads from stale ones.
+    writes: Map<u64, RecentWrites>,
+    /// The acknowledged writes that replicas lack, by key and replica.
+    lags: Lags,
     dynamo: bool,
     causality: Causality,
     /// The client of the latest lost write, and the time of the loss.
@@ -199,7 +144,7 @@ pub(super) struct QuorumOracle {
     now_us: u64,
     counts: QuorumMetrics,
     /// The total duration of the operations that have ended, answered or not.
-    took_us: u64,
+    total_duration_us: u64,
 }
 
 impl QuorumOracle {
@@ -214,25 +159,27 @@ impl QuorumOracle {
             versions: Map::new(),
             open: Map::new(),
             acked: Map::new(),
-            seen: Map::new(),
+            last_reads: Map::new(),
             failed: LastN::new(),
             restored: None,
-            behind: Map::new(),
+            lags: Map::new(),
             writes: Map::new(),
             watch: Watch::default(),
             now_us: 0,
             counts: QuorumMetrics::default(),
-            took_us: 0,
+            total_duration_us: 0,
         }
     }
 
     pub fn metrics(&self) -> QuorumMetrics {
-        let (counts, waiting) = (self.counts, self.open.len() as u64);
+        let counts = self.counts;
+        let waiting = self.open.len() as u64;
         let waited_us: u64 = self.open.values().map(|open| self.now_us - open.began.time_us).sum();
         let operations = counts.operations_answered + counts.operations_failed + waiting;
+
         QuorumMetrics {
             stale_reads: counts.reads - counts.fresh_reads,
-            mean_ms: (self.took_us + waited_us) / operations.max(1) / 1_000,
+            mean_ms: (self.total_duration_us + waited_us) / operations.max(1) / 1_000,
             operations_waiting: waiting,
             ..counts
         }
@@ -248,11 +195,12 @@ impl QuorumOracle {
         let servers = || (0..world.config().servers()).map(NodeId);
         let is_stored = |key, version| {
             servers().any(|server| {
-                premise::on_disk(world, server, key) >= Some(version)
-                    || !premise::hinted_for(world, server, key, version).is_empty()
+                disks::version_on_disk(world, server, key) >= Some(version)
+                    || !disks::hinted_for(world, server, key, version).is_empty()
                     || self.causality.covers(key, siblings_on_disk(world, server, key), version)
             })
         };
+
         let latest = self.acked.iter().chain(self.causality.acked.iter().map(|((key, _), acked)| (key, acked)));
         self.displaced + latest.filter(|&(&key, acked)| !is_stored(key, acked.version)).count() as u64
     }
@@ -266,61 +214,35 @@ impl QuorumOracle {
     fn abandon(&mut self, at: At, client: NodeId) {
         for (_, open) in self.open.extract_if(.., |origin, _| origin.client == client) {
             self.counts.operations_failed += 1;
-            self.took_us += at.time_us - open.began.time_us;
+            self.total_duration_us += at.time_us - open.began.time_us;
         }
     }
 
     /// Ends an operation that was answered.
-    fn close(&mut self, at: At, origin: Origin) -> Option<Open> {
+    fn close(&mut self, at: At, origin: Origin) -> Option<OpenOperation> {
         let open = self.open.remove(&origin)?;
         self.counts.operations_answered += 1;
-        self.took_us += at.time_us - open.began.time_us;
+        self.total_duration_us += at.time_us - open.began.time_us;
         Some(open)
     }
 
-    fn noted(&mut self, at: At, node: NodeId, note: &Note) {
+    fn on_note(&mut self, at: At, node: NodeId, note: &Note) {
         match note {
-            Note::Asked { origin, op } => {
-                self.clients.invoke(at, origin.client, *origin, *op);
-                if self.dynamo {
-                    self.causality.begin(*origin, *op, at.step);
-                }
-                let floor = self.acked.get(&op.key()).cloned();
-                let writes = self.writes.entry(op.key()).or_default();
-                if !matches!(op, Op::Read(_)) {
-                    writes.begin(*origin, at.step);
-                }
-                let (barrier, deadline) = (writes.barrier, Deadline::default());
-                self.open
-                    .insert(*origin, Open { client: node, op: *op, began: at, floor, barrier, needed: 0, deadline });
-            }
-            Note::Collected { origin, from } => {
-                let floor = self.open.get(origin).and_then(|open| open.floor.as_ref());
-                if let Some(acked) = floor
-                    && acked.by.intersection(from).next().is_none()
-                {
-                    self.board.violate_with(&INTERSECTION, at, |names| {
-                        let (who, asked, by) = (names.of(node), names.list(from.iter()), names.list(acked.by.iter()));
-                        Reason::new(format!("{who} has asked {asked}; the newest write was acknowledged by {by}"))
-                            .involves([node, acked.version.writer.client])
-                            .involves(from.iter().chain(acked.by.iter()).copied())
-                            .cites([acked.step])
-                    });
-                }
-            }
-            Note::Answered { origin, op, stored, by } => self.answered(at, *origin, *op, *stored, by),
-            Note::Returned { origin, op, siblings, by } => self.returned(at, *origin, *op, siblings, by),
+            Note::Invoked { origin, op } => self.on_invoked(at, node, *origin, *op),
+            Note::Collected { origin, from } => self.check_intersection(at, node, *origin, from),
+            Note::Answered { origin, op, stored, by } => self.on_answered(at, *origin, *op, *stored, by),
+            Note::Returned { origin, op, siblings, by } => self.on_returned(at, *origin, *op, siblings, by),
             Note::Failed { origin, version, .. } => {
                 self.clients.give_up(at, *origin);
                 self.abandon(at, origin.client);
                 self.failed.push((*version, at.step));
             }
             Note::HintKept { .. } => self.counts.hints += 1,
-            Note::CaughtUp { why, from, key } => {
+            Note::CaughtUp { reason, from, key } => {
                 self.counts.repairs += 1;
-                let property = match why {
-                    Why::Handoff => &HANDED_OFF,
-                    Why::AntiEntropy => &ANTI_ENTROPY,
+                let property = match reason {
+                    StoreReason::Handoff => &HANDED_OFF,
+                    StoreReason::AntiEntropy => &ANTI_ENTROPY,
                     _ => &REPAIRED,
                 };
                 self.board.see(property, at, |names| {
@@ -328,119 +250,117 @@ impl QuorumOracle {
                 });
             }
             Note::Restored(_) => self.restored = Some((node, at.step)),
-            Note::AskedAgain(_) => {}
+            Note::Retried(_) => {}
         }
     }
 
-    fn answered(&mut self, at: At, origin: Origin, op: Op, stored: Option<Stored>, by: &Set<NodeId>) {
-        let (key, version) = (op.key(), stored.map(|stored| stored.version));
+    fn on_invoked(&mut self, at: At, client: NodeId, origin: Origin, op: Op) {
+        self.clients.invoke(at, origin.client, origin, op);
+        if self.dynamo {
+            self.causality.begin(origin, op, at.step);
+        }
+
+        let writes = self.writes.entry(op.key()).or_default();
+        if !op.is_read() {
+            writes.begin(origin, at.step);
+        }
+
+        let preceding_write = self.acked.get(&op.key()).cloned();
+        let open = OpenOperation {
+            client,
+            op,
+            began: at,
+            preceding_write,
+            barrier: writes.barrier,
+            needed: 0,
+            deadline: Deadline::default(),
+        };
+        self.open.insert(origin, open);
+    }
+
+    /// Checks that an operation's read quorum shares a server with the quorum of the preceding write.
+    fn check_intersection(&mut self, at: At, client: NodeId, origin: Origin, quorum: &Set<NodeId>) {
+        let Some(acked) = self.open.get(&origin).and_then(|open| open.preceding_write.as_ref()) else { return };
+        if acked.by.intersection(quorum).next().is_some() {
+            return;
+        }
+
+        self.board.violate_with(&INTERSECTION, at, |names| {
+            let name = names.of(client);
+            let queried = names.list(quorum.iter());
+            let by = names.list(acked.by.iter());
+            Reason::new(format!("{name} has asked {queried}; the newest write was acknowledged by {by}"))
+                .involves([client, acked.version.writer.client])
+                .involves(quorum.iter().chain(acked.by.iter()).copied())
+                .cites([acked.step])
+        });
+    }
+
+    /// Checks a completed operation, and records it if it is a write.
+    fn on_answered(&mut self, at: At, origin: Origin, op: Op, stored: Option<Versioned>, by: &Set<NodeId>) {
+        let key = op.key();
+        let version = stored.map(|stored| stored.version);
         if self.versions.len() < check::memory::OPERATIONS_MAX {
             self.versions.insert(at.step, version);
         }
-        let read = matches!(op, Op::Read(_));
-        let ret = read.then(|| Found { value: stored.and_then(|stored| stored.value), others: 0 });
+
+        let ret = op.is_read().then(|| ReadValue { value: stored.and_then(|stored| stored.value), others: 0 });
         if let Some(reason) = self.clients.check_answer(at, origin, ret) {
             self.board.violate_with(&LINEARIZABILITY, at, |_| match self.restored {
                 Some((replica, step)) => reason.blames([replica]).cites([step]),
                 None => reason.involves(by.iter().copied()),
             });
         }
-        let Some(Open { began, barrier, floor, .. }) = self.close(at, origin) else { return };
+
+        let Some(OpenOperation { began, barrier, preceding_write, .. }) = self.close(at, origin) else { return };
         let writes = self.writes.entry(key).or_default();
-        if let Some(version) = version.filter(|_| !read) {
+        if !op.is_read()
+            && let Some(version) = version
+        {
             writes.acknowledge(origin, began.step, at.step);
-            self.displaced += u64::from(floor.is_some_and(|floor| floor.version > version));
+            self.displaced +=
+                u64::from(preceding_write.is_some_and(|preceding_write| preceding_write.version > version));
             if self.newest(key).is_none_or(|newest| newest < version) {
-                self.acked.insert(key, Acked { version, by: by.clone(), step: at.step });
+                self.acked.insert(key, AckedWrite { version, by: by.clone(), step: at.step });
             }
             return;
         }
+
         if let Some(barrier) = barrier {
             self.counts.reads += 1;
             self.counts.fresh_reads += u64::from(!writes.is_stale(barrier, version.map(|version| version.writer)));
         }
+        self.check_monotonic_read(at, origin, key, version, by);
+        self.check_aborted_read(at, origin.client, key, version);
+    }
+
+    /// Checks that a read is no older than the previous read of the key in the same session.
+    fn check_monotonic_read(&mut self, at: At, origin: Origin, key: u64, version: Option<Version>, by: &Set<NodeId>) {
         let read = LastRead { session: origin.session, version, step: at.step };
-        if let Some(before) = self.seen.insert((origin.client, key), read)
-            && before.session == origin.session
-            && version < before.version
+        if let Some(previous) = self.last_reads.insert((origin.client, key), read)
+            && previous.session == origin.session
+            && version < previous.version
         {
             self.board.violate_with(&MONOTONIC_READS, at, |names| {
                 Reason::new(format!("{} has read a newer {} before", names.of(origin.client), key_name(key)))
                     .involves([origin.client])
                     .involves(by.iter().copied())
-                    .cites([before.step])
-            });
-        }
-        if let Some(&(failed, step)) = self.failed.iter().find(|(failed, _)| Some(*failed) == version) {
-            self.board.violate_with(&NO_ABORTED_READS, at, |names| {
-                let (who, writer) = (names.of(origin.client), names.of(failed.writer.client));
-                Reason::new(format!("{who} reads a write of {} that {writer} has reported as failed", key_name(key)))
-                    .blames([failed.writer.client])
-                    .involves([origin.client])
-                    .cites([step])
+                    .cites([previous.step])
             });
         }
     }
 
-    fn check_liveness(&mut self, record: &Record<Node>, world: &World<Node>) {
-        let (at, config) = (At::of(record), world.config());
-        for open in self.open.values_mut() {
-            open.needed = open.needed.max(premise::replicas_needed(config, open.op));
-        }
-        let Some(health) = self.watch.observe(record, world, false) else { return };
+    /// Checks that a read did not return a write that was reported as failed.
+    fn check_aborted_read(&mut self, at: At, client: NodeId, key: u64, version: Option<Version>) {
+        let Some(&(failed, step)) = self.failed.iter().find(|(failed, _)| Some(*failed) == version) else { return };
 
-        let waiting = self.open.values_mut().filter(|open| at.time_us >= open.began.time_us + GRACE_US);
-        let waits = waiting.map(|open| {
-            (
-                (open.client, open.began.step),
-                &mut open.deadline,
-                premise::of_operation(&health, open.client, open.needed),
-            )
-        });
-        liveness::judge(&mut self.board, &TERMINATION, at, waits, |names, (client, step), bound_ms| {
-            Reason::new(format!(
-                "{} has waited for more than {bound_ms} ms, although it reaches a quorum",
-                names.of(client)
-            ))
-            .involves([client])
-            .cites([step])
-        });
-
-        let has = |server: NodeId, key: u64, version: Version| {
-            if self.dynamo {
-                self.causality.covers(key, siblings_on_disk(world, server, key), version)
-            } else {
-                premise::on_disk(world, server, key) >= Some(version)
-            }
-        };
-        self.behind.retain(|&(key, replica), lag| !has(replica, key, lag.version));
-        let concurrent = self.causality.acked.iter().map(|((key, _), acked)| (key, acked));
-        for (&key, &Acked { version, step: acked_step, .. }) in self.acked.iter().chain(concurrent) {
-            let present = config.replicas().filter(|&replica| world.presence(replica) != Presence::Removed);
-            for replica in present.filter(|&replica| !has(replica, key, version)) {
-                let lag =
-                    Lag { key, replica, version, acked_step, since_us: at.time_us, deadline: Deadline::default() };
-                self.behind.entry((key, replica)).or_insert(lag);
-            }
-        }
-        let waiting = self.behind.values_mut().filter(|lag| at.time_us >= lag.since_us + GRACE_US);
-        let waits = waiting.map(|lag| {
-            (
-                (lag.key, lag.replica, lag.version.writer.client, lag.acked_step),
-                &mut lag.deadline,
-                premise::of_repair(&health, lag.replica, lag.key, lag.version, |server| {
-                    has(server, lag.key, lag.version)
-                }),
-            )
-        });
-        let cause = if config.anti_entropy { "" } else { ", and anti-entropy is off" };
-        liveness::judge(&mut self.board, &CONVERGENCE, at, waits, |names, (key, replica, writer, step), bound_ms| {
-            let text = format!(
-                "{} lacks a write of {} that was acknowledged more than {bound_ms} ms ago{cause}",
-                names.of(replica),
-                key_name(key)
-            );
-            Reason::new(text).involves([replica, writer]).cites([step])
+        self.board.violate_with(&NO_ABORTED_READS, at, |names| {
+            let reader = names.of(client);
+            let writer = names.of(failed.writer.client);
+            Reason::new(format!("{reader} reads a write of {} that {writer} has reported as failed", key_name(key)))
+                .blames([failed.writer.client])
+                .involves([client])
+                .cites([step])
         });
     }
 }
@@ -451,12 +371,14 @@ impl Observer<Node> for QuorumOracle {
         self.now_us = at.time_us;
         self.board.observe(at);
         self.clients.observe(record);
+
         if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = record.event {
             self.abandon(at, node);
         }
         for (node, note) in record.noted() {
-            self.noted(at, node, note);
+            self.on_note(at, node, note);
         }
+
         self.check_disks(at, world);
         self.check_liveness(record, world);
     }
@@ -470,7 +392,7 @@ impl Oracle<Node> for QuorumOracle {
             LINEARIZABILITY if self.dynamo => format!("not promised: {ONE_ROUND}"),
             LINEARIZABILITY => self.clients.basis(),
             INTERSECTION | MONOTONIC_READS => format!("{} reads checked", self.counts.reads),
-            CONVERGENCE => format!("{} copies of acknowledged writes are missing", self.behind.len()),
+            CONVERGENCE => format!("{} copies of acknowledged writes are missing", self.lags.len()),
             TERMINATION => {
                 format!("{} operations answered, {} waiting", self.counts.operations_answered, self.open.len())
             }
@@ -494,41 +416,46 @@ mod tests {
 
     const C1: NodeId = NodeId(3);
     const VERSION: Version = Version { counter: 1, writer: origin(1) };
-    const SEVEN: Option<Stored> = Some(Stored { version: VERSION, value: Some(7) });
+    const SEVEN: Option<Versioned> = Some(Versioned { version: VERSION, value: Some(7) });
 
     const fn origin(number: u64) -> Origin {
         Origin { client: C1, session: 1, number }
     }
 
-    /// c1 has begun to write 7.
+    /// A trace in which c1 has begun to write 7.
     fn writing() -> Trace<QuorumLab> {
         let mut trace = Scenario::new(&ENTRY).set("n=3 spares=0 clients=1").trace();
-        trace.note("c1", Note::Asked { origin: origin(1), op: Op::Write(1, 7) });
+        trace.note("c1", Note::Invoked { origin: origin(1), op: Op::Write(1, 7) });
         trace
     }
 
-    /// n1 has acknowledged that write.
+    /// A trace in which n1 has acknowledged that write.
     fn written() -> Trace<QuorumLab> {
-        let (mut trace, by) = (writing(), [NodeId(0)].into_iter().collect());
+        let mut trace = writing();
+        let by = [NodeId(0)].into_iter().collect();
         trace.note("c1", Note::Answered { origin: origin(1), op: Op::Write(1, 7), stored: SEVEN, by });
         trace
     }
 
-    fn read(trace: &mut Trace<QuorumLab>, number: u64, replica: u32, stored: Option<Stored>) {
-        let (origin, op) = (origin(number), Op::Read(1));
+    /// Appends a read by c1 that asks one replica and returns `stored`.
+    fn read(trace: &mut Trace<QuorumLab>, number: u64, replica: u32, stored: Option<Versioned>) {
+        let origin = origin(number);
+        let op = Op::Read(1);
         let from: Set<NodeId> = [NodeId(replica)].into_iter().collect();
-        trace.at_ms(number * 10).note("c1", Note::Asked { origin, op });
+        trace.at_ms(number * 10).note("c1", Note::Invoked { origin, op });
         trace.note("c1", Note::Collected { origin, from: from.clone() });
         trace.note("c1", Note::Answered { origin, op, stored, by: from });
     }
 
     #[test]
-    fn disjoint_quorums_and_a_read_that_goes_back_are_rejected() {
+    fn disjoint_quorums_and_a_non_monotonic_read_are_rejected() {
         let mut trace = written();
         read(&mut trace, 2, 0, SEVEN);
         trace.assert_no_violation();
+
         read(&mut trace, 3, 1, SEVEN);
         assert_eq!(trace.violated(), ["quorum-intersection"]);
+
         read(&mut trace, 4, 2, None);
         assert_eq!(trace.violated(), ["linearizability", "quorum-intersection", "monotonic-reads"]);
     }
@@ -539,6 +466,7 @@ mod tests {
         let reported = trace.note("c1", Note::Failed { origin: origin(1), key: 1, version: VERSION }).last_step();
         read(&mut trace, 2, 0, None);
         trace.assert_no_violation();
+
         read(&mut trace, 3, 0, SEVEN);
         assert_eq!(trace.violated(), ["no-aborted-reads"]);
         let citations = trace.oracle().citations(&NO_ABORTED_READS, trace.time_us()).unwrap();

@@ -1,9 +1,11 @@
-//! The premises of Termination and Convergence: the nodes and links that each wait depends on, and the time that it may take.
+//! The premises of Termination and Convergence: the nodes and links that each wait depends on, and the time that it may
+//! take.
 
-use sim::{NodeId, Presence, Set, World, cell};
+use sim::{NodeId, Presence, Set};
 
+use super::disks::hinted_for;
 use crate::liveness::{Health, Premise};
-use crate::quorum::{Cell, Config, Node, Op, Timer, Version};
+use crate::quorum::{Config, Node, Op, Timer, Version};
 
 /// The number of replicas that an operation needs under these settings.
 pub(super) fn replicas_needed(config: &Config, op: Op) -> usize {
@@ -16,7 +18,7 @@ pub(super) fn replicas_needed(config: &Config, op: Op) -> usize {
     }
 }
 
-/// The premise under which an operation that needs so many replicas has to end.
+/// The premise under which an operation that needs this many replicas must complete.
 pub(super) fn of_operation(health: &Health<'_, Node>, client: NodeId, needed: usize) -> Result<Premise, &'static str> {
     let config = health.world.config();
     health.process(client)?;
@@ -24,54 +26,50 @@ pub(super) fn of_operation(health: &Health<'_, Node>, client: NodeId, needed: us
         // A write waits for its context to reach the disk.
         health.storage(client)?;
     }
-    let works = |&replica: &NodeId| health.storage(replica).and(health.link(client, replica)).is_ok();
-    let reachable: Set<NodeId> = config.replicas().filter(works).collect();
+
+    let is_working = |&replica: &NodeId| health.storage(replica).and(health.link(client, replica)).is_ok();
+    let reachable: Set<NodeId> = config.replicas().filter(is_working).collect();
     if reachable.len() < needed {
         return Err("a waiting client reaches too few working replicas");
     }
+
     // A running timer keeps the timeout under which it was set.
-    let retries = health.world.timers(client).filter(|running| matches!(running.timer, Timer::Silent(_)));
+    let retries = health.world.timers(client).filter(|running| matches!(running.timer, Timer::Timeout(_)));
     let retry_us = retries.map(|running| running.due_us - running.set_us).fold(config.timeout_us * 9 / 8, u64::max);
     // Two round trips, each with one retry.
     Ok(Premise::quorum_of(reachable, needed, 2 * (retry_us + health.bounds.way_us + health.hop_us())))
 }
 
-/// The version of a key on a replica's disk.
-pub(super) fn on_disk(world: &World<Node>, replica: NodeId, key: u64) -> Option<Version> {
-    cell!(world.disk(replica), Cell::Table)?.get(&key).map(|stored| stored.version)
-}
-
-/// The replicas for which a server's disk keeps this version of a key, or a newer one, as a hint.
-pub(super) fn hinted_for(world: &World<Node>, server: NodeId, key: u64, version: Version) -> Vec<NodeId> {
-    let Some(hints) = cell!(world.disk(server), Cell::Hints) else { return Vec::new() };
-    let covering = hints.iter().filter(|((_, hinted), stored)| *hinted == key && stored.version >= version);
-    covering.map(|((replica, _), _)| *replica).collect()
-}
-
-/// The premise under which a replica has to get an acknowledged version of a key.
+/// The premise under which a replica must receive an acknowledged version of a key.
 pub(super) fn of_repair(
     health: &Health<'_, Node>,
     replica: NodeId,
     key: u64,
     version: Version,
-    has_it: impl Fn(NodeId) -> bool,
+    has_write: impl Fn(NodeId) -> bool,
 ) -> Result<Premise, &'static str> {
-    let (world, config) = (health.world, health.world.config());
+    let world = health.world;
+    let config = world.config();
     health.machine(replica)?;
+
     // A replica compares its tree with each of the others in turn, in up to seven messages.
     let bound_us = u64::from(config.n) * 600_000 + 6 * health.bounds.way_us + health.hop_us();
     // Hinted handoff is best effort: by itself, it promises only the writes that have a hint.
     let relies_on_hints = config.hinted_handoff && !config.anti_entropy && !config.dynamo;
-    let (mut sources, mut exists) = (Set::new(), false);
+
+    let mut sources = Set::new();
+    let mut exists = false;
     for server in (0..config.servers()).map(NodeId) {
-        let (stored, hints) = (has_it(server), hinted_for(world, server, key, version));
-        exists |= stored || !hints.is_empty() || world.presence(server) == Presence::Removed;
-        if (stored && !relies_on_hints || hints.contains(&replica))
+        let is_stored = has_write(server);
+        let hints = hinted_for(world, server, key, version);
+        exists |= is_stored || !hints.is_empty() || world.presence(server) == Presence::Removed;
+        if (is_stored && !relies_on_hints || hints.contains(&replica))
             && health.process(server).and(health.link(server, replica)).is_ok()
         {
             sources.insert(server);
         }
     }
+
     match (exists, sources.is_empty()) {
         (true, true) if relies_on_hints => Err("anti-entropy is off, and no hint can reach an outdated replica"),
         (true, true) => Err("an outdated replica reaches no up-to-date server"),

@@ -1,4 +1,5 @@
-//! The checks of Dynamo mode. A write is *superseded* by a later one whose client had seen it, directly or through other writes.
+//! The checks of Dynamo mode. A write is *superseded* by a later one whose client had seen it, directly or through
+//! other writes.
 //!
 //! That relation is rebuilt from the operations and results of clients. The protocol's version vectors play no part.
 
@@ -9,10 +10,12 @@ use check::clients::LINEARIZABILITY;
 use check::{At, Property, Reason};
 use sim::{Map, NodeId, Presence, Set, World};
 
-use super::{Acked, CONVERGENCE, Found, QuorumOracle, REPAIRED, TERMINATION};
+use super::disks::siblings_on_disk;
+use super::registers::ReadValue;
+use super::{AckedWrite, CONVERGENCE, QuorumOracle, REPAIRED, TERMINATION};
 use crate::quorum::dynamo::Sibling;
 use crate::quorum::words::{key_name, values};
-use crate::quorum::{Node, Op, Version, siblings_on_disk};
+use crate::quorum::{Node, Op, Version};
 
 pub(super) const NO_LOST_SIBLINGS: Property = Property::always(
     "no-lost-siblings",
@@ -29,48 +32,55 @@ pub(super) const PROPERTIES: [Property; 7] =
 /// The reason why Dynamo mode does not promise linearizability.
 pub(super) const ONE_ROUND: &str = "a one-round write is not ordered after writes that its client has not read";
 
-/// One client's dealings with one key. Its clocks hold, for each client, the step at which its latest known write began.
+/// One client's history with one key. Its clocks hold, for each client, the step at which that client's latest known
+/// write began.
 #[derive(Clone, Debug, Default)]
-struct ClientView {
+struct ClientState {
     seen: VectorClock,
-    /// Its latest writes, each with `seen` as of its start.
+    /// The client's latest writes, each with `seen` as of its start.
     writes: LastN<(Origin, VectorClock), 32>,
-    /// The writes that had been acknowledged when its latest read began.
-    floor: Vec<Acked>,
+    /// The writes that were acknowledged before the client's latest read began.
+    preceding_writes: Vec<AckedWrite>,
 }
 
 /// The causal order of writes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Causality {
-    views: Map<(u64, NodeId), ClientView>,
+    clients: Map<(u64, NodeId), ClientState>,
     /// By key and client, the last acknowledged write. The counter of its version is the step at which it began.
-    pub acked: Map<(u64, NodeId), Acked>,
+    pub acked: Map<(u64, NodeId), AckedWrite>,
 }
 
 impl Causality {
     pub fn begin(&mut self, origin: Origin, op: Op, step: u64) {
-        let view = self.views.entry((op.key(), origin.client)).or_default();
+        let state = self.clients.entry((op.key(), origin.client)).or_default();
         if let Op::Read(key) = op {
-            view.floor = self.acked.iter().filter(|(at, _)| at.0 == key).map(|(_, acked)| acked.clone()).collect();
+            state.preceding_writes = self
+                .acked
+                .iter()
+                .filter(|((written_key, _), _)| *written_key == key)
+                .map(|(_, acked)| acked.clone())
+                .collect();
         } else {
-            view.seen.raise(origin.client, step);
-            view.writes.push((origin, view.seen.clone()));
+            state.seen.raise(origin.client, step);
+            state.writes.push((origin, state.seen.clone()));
         }
     }
 
     /// Records that a client has seen these siblings. Returns the writes that were acknowledged before its read began.
-    fn read(&mut self, client: NodeId, key: u64, siblings: &[Sibling]) -> Vec<Acked> {
+    fn read(&mut self, client: NodeId, key: u64, siblings: &[Sibling]) -> Vec<AckedWrite> {
         let pasts = siblings.iter().filter_map(|sibling| self.past(key, sibling.writer));
         let seen = VectorClock::of(pasts.flat_map(VectorClock::entries));
-        let view = self.views.entry((key, client)).or_default();
-        view.seen.merge(&seen);
-        std::mem::take(&mut view.floor)
+        let state = self.clients.entry((key, client)).or_default();
+        state.seen.merge(&seen);
+        std::mem::take(&mut state.preceding_writes)
     }
 
-    /// A write and all that it supersedes. For a forgotten write, its client's oldest remembered one is an upper bound.
+    /// Returns the causal past of a write, including itself. For a forgotten write, the client's oldest remembered one
+    /// is an upper bound.
     fn past(&self, key: u64, writer: Origin) -> Option<&VectorClock> {
-        let writes = &self.views.get(&(key, writer.client))?.writes;
-        writes.iter().rfind(|write| write.0 == writer).or(writes.front()).map(|write| &write.1)
+        let writes = &self.clients.get(&(key, writer.client))?.writes;
+        writes.iter().rfind(|(origin, _)| *origin == writer).or(writes.front()).map(|(_, past)| past)
     }
 
     /// Whether one of these siblings is the write, or supersedes it.
@@ -81,10 +91,16 @@ impl Causality {
 }
 
 impl QuorumOracle {
-    /// Judges a finished operation.
-    pub(super) fn returned(&mut self, at: At, origin: Origin, op: Op, siblings: &[Sibling], by: &Set<NodeId>) {
-        let (key, client, is_read) = (op.key(), origin.client, matches!(op, Op::Read(_)));
-        let found = Found { value: siblings.first().and_then(|it| it.value), others: siblings.len().max(1) as u32 - 1 };
+    /// Checks a completed operation, and records it if it is a write.
+    pub(super) fn on_returned(&mut self, at: At, origin: Origin, op: Op, siblings: &[Sibling], by: &Set<NodeId>) {
+        let key = op.key();
+        let client = origin.client;
+        let is_read = op.is_read();
+        let found = ReadValue {
+            value: siblings.first().and_then(|sibling| sibling.value),
+            others: siblings.len().max(1) as u32 - 1,
+        };
+
         if found.others > 0 {
             let text = format!("{} reads {} = {}", self.board.names().of(client), key_name(key), values(siblings));
             self.board.see(&SIBLINGS, at, |_| text.clone());
@@ -93,23 +109,27 @@ impl QuorumOracle {
         if let Some(reason) = self.clients.check_answer(at, origin, is_read.then_some(found)) {
             self.board.concede_with(&LINEARIZABILITY, at, ONE_ROUND, |_| reason);
         }
+
         let Some(open) = self.close(at, origin) else { return };
         if !is_read {
             let version = Version { counter: open.began.step, writer: origin };
-            self.causality.acked.insert((key, client), Acked { version, by: by.clone(), step: at.step });
+            self.causality.acked.insert((key, client), AckedWrite { version, by: by.clone(), step: at.step });
             return;
         }
-        let floor = self.causality.read(client, key, siblings);
-        let missed: Vec<&Acked> = floor.iter().filter(|it| !self.causality.covers(key, siblings, it.version)).collect();
-        self.counts.reads += u64::from(!floor.is_empty());
-        self.counts.fresh_reads += u64::from(!floor.is_empty() && missed.is_empty());
+
+        let preceding_writes = self.causality.read(client, key, siblings);
+        let missed: Vec<&AckedWrite> =
+            preceding_writes.iter().filter(|acked| !self.causality.covers(key, siblings, acked.version)).collect();
+        self.counts.reads += u64::from(!preceding_writes.is_empty());
+        self.counts.fresh_reads += u64::from(!preceding_writes.is_empty() && missed.is_empty());
+
         // A read may miss a write only if their quorums do not overlap.
         if let Some(acked) = missed.iter().find(|acked| acked.by.intersection(by).next().is_some()) {
-            self.lose(at, key, acked, "is missing from a read that asked a replica which acknowledged it");
+            self.report_lost_write(at, key, acked, "is missing from a read that asked a replica which acknowledged it");
         }
     }
 
-    /// Looks for an acknowledged write that is on no disk. A removed replica takes its writes along, which is no one's bug.
+    /// Looks for an acknowledged write that is on no disk. Losing a write along with a removed replica is not a bug.
     pub(super) fn check_disks(&mut self, at: At, world: &World<Node>) {
         let lost = self.causality.acked.iter().find(|&(&(key, _), acked)| {
             !world.config().replicas().any(|replica| {
@@ -117,21 +137,23 @@ impl QuorumOracle {
                     || (world.presence(replica) == Presence::Removed && acked.by.contains(&replica))
             })
         });
+
         if let Some((&(key, client), _)) = lost
             && let Some(acked) = self.causality.acked.remove(&(key, client))
         {
             self.displaced += 1;
-            self.lose(at, key, &acked, "is on no replica’s disk");
+            self.report_lost_write(at, key, &acked, "is on no replica’s disk");
         }
     }
 
-    fn lose(&mut self, at: At, key: u64, acked: &Acked, how: &str) {
+    fn report_lost_write(&mut self, at: At, key: u64, acked: &AckedWrite, symptom: &str) {
         let writer = acked.version.writer.client;
         self.lost = Some((writer, at.time_us));
         self.board.violate_with(&NO_LOST_SIBLINGS, at, |names| {
-            let (who, key) = (names.of(writer), key_name(key));
+            let name = names.of(writer);
+            let key = key_name(key);
             Reason::new(format!(
-                "{who}’s acknowledged write of {key} {how}, although no write that saw it took its place"
+                "{name}’s acknowledged write of {key} {symptom}, although no write that saw it took its place"
             ))
             .blames(acked.by.iter().copied())
             .involves([writer])

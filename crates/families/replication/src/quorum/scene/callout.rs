@@ -4,7 +4,7 @@ use lab::scene::*;
 use sim::{NodeId, World};
 
 use super::{Anomaly, QuorumScene, Read, has_timed_out, reachable, stored_at};
-use crate::quorum::client::Round;
+use crate::quorum::client::Phase;
 use crate::quorum::{Config, Node, Op};
 
 pub(super) const NO_QUORUM: &str = "No quorum, so this client waits.";
@@ -23,7 +23,7 @@ impl QuorumScene {
     fn explain_anomaly(&self, config: &Config, client: NodeId, anomaly: &Anomaly) -> Callout {
         let (title, text) = match anomaly {
             Anomaly::Stale(read) => self.explain_stale_read(config, read),
-            Anomaly::WentBack(read) => (
+            Anomaly::NonMonotonic(read) => (
                 "This read went back in time.",
                 format!(
                     "An earlier read returned {}, but this read’s quorum did not have it.",
@@ -45,6 +45,7 @@ impl QuorumScene {
     fn explain_stale_read(&self, config: &Config, read: &Read) -> (&'static str, String) {
         let missed = self.value_text(read.key, read.last_write.as_ref().map(|write| write.stored));
         let write_quorum = read.last_write.as_ref().map(|write| &write.quorum);
+
         match write_quorum.filter(|quorum| quorum.intersection(&read.quorum).next().is_none()) {
             Some(quorum) if quorum.iter().any(|server| server.0 >= config.n) => (
                 "Stale read: the write quorum was sloppy.",
@@ -71,25 +72,27 @@ impl QuorumScene {
         let config = world.config();
         let blocked = world.node_ids().filter(|&node| has_timed_out(world, node)).filter_map(|node| {
             let client = world.node(node)?.client()?;
-            let (op, round) = (client.op()?, client.round(config)?);
+            let op = client.op()?;
+            let phase = client.phase(config)?;
             let reached = reachable(world, node).count();
-            let (title, text) = match round {
-                Round::Collecting { answers } if reached.max(answers) < config.read_quorum() => (
+
+            let (title, text) = match phase {
+                Phase::Query { answers } if reached.max(answers) < config.read_quorum() => (
                     NO_QUORUM,
                     format!("The read quorum is {}, and it can reach {reached} of the servers.", config.read_quorum()),
                 ),
-                Round::Collecting { .. } if config.bugs.counts_equal_values && lacks_equal_values(world, node, op) => (
+                Phase::Query { .. } if config.bugs.counts_equal_values && lacks_equal_values(world, node, op) => (
                     "This read waits for equal values.",
                     format!("No {} replicas agree. It should take the newest version instead.", config.read_quorum()),
                 ),
-                Round::Storing { .. } if reached < config.write_quorum() => (
+                Phase::Propagate { .. } if reached < config.write_quorum() => (
                     NO_QUORUM,
                     format!(
                         "The write quorum is {}, and it can reach {reached} of the servers.",
                         config.write_quorum()
                     ),
                 ),
-                Round::Storing { needed, .. } if reached < needed => (
+                Phase::Propagate { needed, .. } if reached < needed => (
                     "This client waits for every replica.",
                     "A quorum is reachable, but one silent replica is enough to block it.".into(),
                 ),
@@ -97,14 +100,19 @@ impl QuorumScene {
             };
             Some(Callout::new(Target::Node(node.index()), title, text))
         });
+
         // A wait that a bug causes comes first.
         blocked.min_by_key(|callout| callout.title == NO_QUORUM)
     }
 
     fn explain_overlap(&self, world: &World<Node>) -> Option<Callout> {
         let config = world.config();
-        let (n, r, w) = (config.n as usize, config.read_quorum(), config.write_quorum());
-        let (write, (_, read_quorum)) = (self.write()?, self.read_quorum.as_ref()?);
+        let n = config.n as usize;
+        let r = config.read_quorum();
+        let w = config.write_quorum();
+        let write = self.write()?;
+        let (_, read_quorum) = self.read_quorum.as_ref()?;
+
         if r + w <= n {
             return Some(Callout::new(
                 Target::Node(read_quorum.iter().next()?.index()),
@@ -115,6 +123,7 @@ impl QuorumScene {
         if config.sloppy {
             return None;
         }
+
         let shared = self
             .shared_servers()?
             .find(|&server| world.is_up(server) && stored_at(world, server, self.key) >= Some(write.stored))?;

@@ -5,16 +5,16 @@ use sim::{NodeId, World};
 use view::lens::ring::count;
 
 use super::{Anomaly, CLIENT_TIER, QuorumScene, SERVER_TIER, VALUE_CHARS, has_timed_out, stored_at, version_hue};
-use crate::quorum::client::Round;
+use crate::quorum::client::Phase;
 use crate::quorum::words::{key_name, operand};
-use crate::quorum::{Node, Op, Stored};
+use crate::quorum::{Node, Op, Versioned};
 
 impl QuorumScene {
     pub(super) fn card(&self, world: &World<Node>, node: NodeId) -> Card {
         if node.0 < world.config().servers() { self.server_card(world, node) } else { self.client_card(world, node) }
     }
 
-    fn value_row(&self, label: &'static str, key: u64, stored: Option<Stored>) -> Row {
+    fn value_row(&self, label: &'static str, key: u64, stored: Option<Versioned>) -> Row {
         Row::new(label, self.value_text(key, stored)).hue(stored.and_then(|stored| version_hue(stored.version)))
     }
 
@@ -28,13 +28,14 @@ impl QuorumScene {
         } else {
             Row::new("Hint", "")
         };
+
         let card = Card { rows: vec![row], ..Card::new(server.index(), SERVER_TIER) };
         let replica = world.node(server).and_then(Node::replica);
         if server.0 < world.config().n {
-            let card = card.role("replica").label(replica.map(|it| format!("{} keys", it.table.len())));
-            with_value(card, replica.and_then(|it| it.table.get(&1).copied()), world)
+            let card = card.role("replica").label(replica.map(|replica| format!("{} keys", replica.table.len())));
+            with_value(card, replica.and_then(|replica| replica.table.get(&1).copied()), world)
         } else {
-            let hints = replica.map_or(0, |it| it.hints.len());
+            let hints = replica.map_or(0, |replica| replica.hints.len());
             card.role("spare")
                 .small()
                 .label((hints > 0).then(|| format!("{hints} hint{}", if hints == 1 { "" } else { "s" })))
@@ -42,13 +43,15 @@ impl QuorumScene {
     }
 
     fn client_card(&self, world: &World<Node>, node: NodeId) -> Card {
-        let (config, client, log) = (world.config(), world.node(node).and_then(Node::client), self.clients.get(&node));
+        let config = world.config();
+        let client = world.node(node).and_then(Node::client);
+        let log = self.clients.get(&node);
         let anomaly = log.and_then(|log| log.anomaly.as_ref());
-        let round = client.and_then(|client| client.round(config));
-        let (current, last) = client.map_or((None, None), |client| (client.op(), client.last));
+        let phase = client.and_then(|client| client.phase(config));
+        let (current, last) = client.map_or((None, None), |client| (client.op(), client.last_result));
 
-        let value = match (current, round, last) {
-            (Some(op @ (Op::Write(..) | Op::Delete(_))), Some(Round::Storing { stored, .. }), _) => {
+        let value = match (current, phase, last) {
+            (Some(op @ (Op::Write(..) | Op::Delete(_))), Some(Phase::Propagate { stored, .. }), _) => {
                 self.value_row("Writing", op.key(), Some(stored))
             }
             (Some(op @ Op::Write(..)), ..) => {
@@ -66,26 +69,31 @@ impl QuorumScene {
             (Some(Op::Read(_)), ..) => Row::new("Last read", ""),
             _ => Row::new("Value", ""),
         };
-        let progress = match round {
-            Some(Round::Collecting { answers }) => {
+
+        let progress = match phase {
+            Some(Phase::Query { answers }) => {
                 Row::new("Awaits", count(config.read_quorum().saturating_sub(answers), "answer"))
             }
-            Some(Round::Storing { acks, needed, .. }) => Row::new("Awaits", count(needed.saturating_sub(acks), "ack")),
+            Some(Phase::Propagate { acks, needed, .. }) => {
+                Row::new("Awaits", count(needed.saturating_sub(acks), "ack"))
+            }
             None => match (last, log) {
                 (Some((op, _)), Some(log)) if !matches!(anomaly, Some(Anomaly::WriteFailed)) => {
-                    let label = if matches!(op, Op::Read(_)) { "Answers" } else { "Acks" };
+                    let label = if op.is_read() { "Answers" } else { "Acks" };
                     Row::new(label, format!("{0} of {0}", log.last_quorum))
                 }
                 _ => Row::new("Answers", ""),
             },
         };
+
         let status = match anomaly {
             _ if has_timed_out(world, node) => Some(Status::new(StatusKind::Blocked, "Retrying")),
             Some(Anomaly::Stale(_)) => Some(Status::new(StatusKind::Trouble, "Stale read")),
-            Some(Anomaly::WentBack(_)) => Some(Status::new(StatusKind::Trouble, "Older than before")),
+            Some(Anomaly::NonMonotonic(_)) => Some(Status::new(StatusKind::Trouble, "Older than before")),
             Some(Anomaly::ReadFailedWrite) => Some(Status::new(StatusKind::Trouble, "Aborted read")),
             Some(Anomaly::WriteFailed) | None => None,
         };
+
         let finished = log.into_iter().flat_map(|log| log.outcomes.iter().copied());
         let card = Card::new(node.index(), CLIENT_TIER).role("client").small();
         let card = match current {
@@ -104,10 +112,10 @@ impl QuorumScene {
     }
 }
 
-/// Labels a node with the value that it has, if there is only one key.
-fn with_value(card: Card, stored: Option<Stored>, world: &World<Node>) -> Card {
+/// Labels a card with the node's value, if there is only one key.
+fn with_value(card: Card, stored: Option<Versioned>, world: &World<Node>) -> Card {
     match stored {
-        Some(Stored { version, value }) if world.config().keys == 1 => {
+        Some(Versioned { version, value }) if world.config().keys == 1 => {
             let label = value.map_or_else(|| "deleted".to_owned(), |value| value.to_string());
             Card { label, hue: version_hue(version), ..card }
         }

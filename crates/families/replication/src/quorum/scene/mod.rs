@@ -12,10 +12,9 @@ use lab::prelude::{Command, Event, LabContext, Names, Record};
 use lab::scene::*;
 use sim::{Map, NodeId, Set, World, cell};
 
-use super::lab::QuorumLab;
+use super::lab::{PACE, QuorumLab};
 use super::words::key_name;
-use super::{Cell as DiskCell, Config, Mix, Msg, Node, Note, Op, Stored, Version, Why};
-use crate::quorum::lab::PACE;
+use super::{Cell as DiskCell, Config, Msg, Node, Note, Op, StoreReason, Version, Versioned, WorkloadMix};
 
 pub(super) use siblings::{SiblingScene, writer_hue};
 
@@ -34,7 +33,7 @@ pub(super) const fn version_hue(version: Version) -> Option<u32> {
 /// An acknowledged write.
 #[derive(Clone, Debug)]
 struct Write {
-    stored: Stored,
+    stored: Versioned,
     /// The servers whose acknowledgments counted.
     quorum: Set<NodeId>,
 }
@@ -43,21 +42,21 @@ struct Write {
 #[derive(Clone, Debug)]
 struct Read {
     key: u64,
-    /// The servers that it relies on. Empty until they are known.
+    /// The servers that the read relies on. Empty until they are known.
     quorum: Set<NodeId>,
-    /// The last write that was acknowledged before it began.
+    /// The last write that was acknowledged before the read began.
     last_write: Option<Write>,
     /// The newest value that an earlier read had returned by then.
-    last_read: Option<Stored>,
+    last_read: Option<Versioned>,
 }
 
-/// A result that a single copy of the data could not have given, or that invites one.
+/// A result that a single copy of the data could not have given, or a failure that can lead to one.
 #[derive(Clone, Debug)]
 enum Anomaly {
     /// The read missed an acknowledged write.
     Stale(Read),
-    /// The read returned less than an earlier read did.
-    WentBack(Read),
+    /// The read returned an older value than an earlier read did.
+    NonMonotonic(Read),
     /// The read returned a write that was reported as failed.
     ReadFailedWrite,
     /// The write was reported as failed.
@@ -69,11 +68,11 @@ enum Anomaly {
 struct ClientLog {
     outcomes: LastN<CallOutcome, 7>,
     reading: Option<Read>,
-    /// The last version that was acknowledged before its latest write began.
+    /// The last version that was acknowledged before the client's latest write began.
     overwrites: Option<Version>,
-    /// The size of the quorum that ended its last successful operation.
+    /// The size of the quorum that completed the client's last successful operation.
     last_quorum: usize,
-    /// The anomaly in its last finished operation.
+    /// The anomaly in the client's last finished operation.
     anomaly: Option<Anomaly>,
 }
 
@@ -87,7 +86,7 @@ pub(super) struct QuorumScene {
     /// The last acknowledged write of each key.
     writes: Map<u64, Write>,
     /// The newest value of each key that a read has returned.
-    returned: Map<u64, Stored>,
+    returned: Map<u64, Versioned>,
     /// The latest read whose quorum is known: its client and that quorum.
     read_quorum: Option<(NodeId, Set<NodeId>)>,
     /// The latest writes and deletes. Their first round asks only for versions.
@@ -119,17 +118,20 @@ impl QuorumScene {
     fn on_note(&mut self, client: NodeId, note: &Note, context: LabContext<'_, QuorumLab>) {
         let config = context.world.config();
         match note {
-            Note::Asked { op: Op::Read(key), .. } => {
-                let (last_write, last_read) = (self.writes.get(key).cloned(), self.returned.get(key).copied());
+            Note::Invoked { op: Op::Read(key), .. } => {
+                let last_write = self.writes.get(key).cloned();
+                let last_read = self.returned.get(key).copied();
                 self.log(client).reading = Some(Read { key: *key, quorum: Set::new(), last_write, last_read });
+
                 // A client that asks exactly R replicas has chosen its quorum already, if they can all answer.
-                let asked = context.world.node(client).and_then(Node::client).map_or(&[][..], |it| it.asked());
-                let can_answer = |server: &NodeId| reachable(context.world, client).any(|it| it == *server);
-                if asked.len() == config.read_quorum() && asked.iter().all(can_answer) {
-                    self.set_read_quorum(client, asked.iter().copied().collect());
+                let queried =
+                    context.world.node(client).and_then(Node::client).map_or(&[][..], |client| client.queried());
+                let can_answer = |server: &NodeId| reachable(context.world, client).any(|other| other == *server);
+                if queried.len() == config.read_quorum() && queried.iter().all(can_answer) {
+                    self.set_read_quorum(client, queried.iter().copied().collect());
                 }
             }
-            Note::Asked { origin, op } => {
+            Note::Invoked { origin, op } => {
                 self.log(client).overwrites = self.writes.get(&op.key()).map(|last| last.stored.version);
                 self.write_origins.push(*origin);
             }
@@ -139,11 +141,14 @@ impl QuorumScene {
                 let quorum: Set<NodeId> =
                     by.iter().copied().filter(|&server| config.counts_for_quorum(server)).collect();
                 self.log(client).last_quorum = quorum.len();
-                // Versions order only concurrent writes. A skewed clock or a small quorum can give a later write a lower one.
+
+                // Versions order only concurrent writes. A skewed clock or a small quorum can give a later write a
+                // lower one.
                 let last = self.writes.get(&op.key()).map(|last| last.stored.version);
                 if last == self.log(client).overwrites || last < Some(stored.version) {
                     self.writes.insert(op.key(), Write { stored: *stored, quorum });
                 }
+
                 if self.read_quorum.is_none() {
                     self.key = op.key();
                 }
@@ -176,19 +181,21 @@ impl QuorumScene {
         std::mem::replace(&mut self.stale_count, stale_count) < stale_count
     }
 
-    fn finish_read(&mut self, client: NodeId, stored: Option<Stored>, context: LabContext<'_, QuorumLab>) {
+    fn finish_read(&mut self, client: NodeId, stored: Option<Versioned>, context: LabContext<'_, QuorumLab>) {
         let Some(read) = self.log(client).reading.take() else { return };
         let is_stale = self.counts_new_stale_read(context);
         let went_back = stored < read.last_read;
+
         self.log(client).last_quorum = read.quorum.len();
         if let Some(stored) = stored {
             let newest = self.returned.entry(read.key).or_insert(stored);
             *newest = stored.max(*newest);
         }
+
         let anomaly = if is_stale {
             Some(Anomaly::Stale(read))
         } else if went_back {
-            Some(Anomaly::WentBack(read))
+            Some(Anomaly::NonMonotonic(read))
         } else if stored.is_some_and(|stored| self.failed_writes.contains(&stored.version)) {
             Some(Anomaly::ReadFailedWrite)
         } else {
@@ -242,9 +249,10 @@ impl QuorumScene {
     }
 
     /// Formats a value with its key and version, `x=5 v3`, leaving out the parts that do not fit a card.
-    fn value_text(&self, key: u64, stored: Option<Stored>) -> String {
-        let Some(Stored { version, value }) = stored else { return "nothing".into() };
-        let (name, version) = (key_name(key), self.version_text(version));
+    fn value_text(&self, key: u64, stored: Option<Versioned>) -> String {
+        let Some(Versioned { version, value }) = stored else { return "nothing".into() };
+        let name = key_name(key);
+        let version = self.version_text(version);
         let value = value.map_or_else(|| "del".to_owned(), |value| value.to_string());
         let forms = [format!("{name}={value} {version}"), format!("{value} {version}")];
         forms.into_iter().find(|form| form.len() <= VALUE_CHARS).unwrap_or(version)
@@ -260,6 +268,7 @@ impl QuorumScene {
             };
             Group { label, tier: SERVER_TIER, members, hue }
         };
+
         let write_hue = self.write().and_then(|write| version_hue(write.stored.version));
         vec![
             group("Write", self.write().map(|write| &write.quorum), write_hue),
@@ -270,8 +279,10 @@ impl QuorumScene {
     /// The links from the latest reader and writer to their quorums.
     fn wires(&self) -> Vec<Wire> {
         let read = self.read().map(|(client, quorum)| (client, quorum, READ_HUE));
-        let write =
-            self.write().map(|it| (it.stored.version.writer.client, &it.quorum, version_hue(it.stored.version)));
+        let write = self
+            .write()
+            .map(|write| (write.stored.version.writer.client, &write.quorum, version_hue(write.stored.version)));
+
         let mut wires: Vec<Wire> = Vec::new();
         for (client, quorum, hue) in read.into_iter().chain(write) {
             for server in quorum {
@@ -306,24 +317,29 @@ impl QuorumScene {
     /// Whether answers are on their way to a read that is about to go wrong.
     fn is_key_moment(&self, world: &World<Node>) -> bool {
         // One anomaly in slow motion is enough.
-        if self.clients.values().any(|log| log.anomaly.as_ref().is_some_and(|it| !matches!(it, Anomaly::WriteFailed))) {
+        if self
+            .clients
+            .values()
+            .any(|log| log.anomaly.as_ref().is_some_and(|anomaly| !matches!(anomaly, Anomaly::WriteFailed)))
+        {
             return false;
         }
+
         let flights = world.flights();
         self.clients.iter().any(|(&id, log)| {
-            let (Some(read), Some(client)) = (&log.reading, world.node(id).and_then(Node::client)) else {
-                return false;
-            };
-            let mut answers: Vec<(u64, Option<Stored>)> = Vec::new();
+            let Some(read) = &log.reading else { return false };
+            let Some(client) = world.node(id).and_then(Node::client) else { return false };
+
+            let mut answers: Vec<(u64, Option<Versioned>)> = Vec::new();
             for flight in flights.iter().filter(|flight| !flight.held()) {
-                match *flight.msg {
-                    Msg::Answer { origin, stored } if client.requests.waits_for(origin) => {
-                        answers.push((flight.due_us, stored));
-                    }
-                    _ => {}
+                if let Msg::Answer { origin, stored } = *flight.msg
+                    && client.requests.waits_for(origin)
+                {
+                    answers.push((flight.due_us, stored));
                 }
             }
-            // These answers will complete the quorum.
+
+            // The first answers to arrive will complete the quorum.
             let missing = world.config().read_quorum().saturating_sub(client.answers().len());
             if missing == 0 || answers.len() < missing {
                 return false;
@@ -331,6 +347,7 @@ impl QuorumScene {
             answers.sort_by_key(|&(due_us, _)| due_us);
             let arriving = answers[..missing].iter().map(|&(_, stored)| stored);
             let result = arriving.chain(client.answers().values().copied()).max().flatten();
+
             result < read.last_write.as_ref().map(|write| write.stored).max(read.last_read)
                 || result.is_some_and(|stored| self.failed_writes.contains(&stored.version))
         })
@@ -355,12 +372,13 @@ impl SceneModel<QuorumLab> for QuorumScene {
         let Some(number) = node.0.checked_sub(config.servers()) else {
             return Identity::new(if node.0 < config.n { "Replica" } else { "Spare" }, NodeKind::Database);
         };
+
         let letter = |number: u32| char::from(b'A' + number as u8);
         let name = match config.workload {
             _ if number >= config.clients => "Client".to_owned(),
-            Mix::Turns if config.spread && number == 0 => "Writer".to_owned(),
-            Mix::Turns if config.spread && config.clients == 2 => "Reader".to_owned(),
-            Mix::Turns if config.spread => format!("Reader {}", letter(number - 1)),
+            WorkloadMix::Turns if config.spread && number == 0 => "Writer".to_owned(),
+            WorkloadMix::Turns if config.spread && config.clients == 2 => "Reader".to_owned(),
+            WorkloadMix::Turns if config.spread => format!("Reader {}", letter(number - 1)),
             _ => format!("Client {}", letter(number)),
         };
         Identity::new(name, NodeKind::Client)
@@ -387,18 +405,18 @@ impl SceneModel<QuorumLab> for QuorumScene {
             Msg::Read { origin, .. } if self.write_origins.contains(&origin) => MessageLabel::new("version?"),
             Msg::Read { key, .. } => MessageLabel::new(format!("read {}", key_name(key))),
             Msg::Answer { origin, stored } if self.write_origins.contains(&origin) => {
-                MessageLabel::new(stored.map_or_else(|| "none".to_owned(), |it| self.version_text(it.version)))
+                MessageLabel::new(stored.map_or_else(|| "none".to_owned(), |stored| self.version_text(stored.version)))
             }
             Msg::Answer { origin, stored } => {
                 // An answer that arrives after its read has finished changes nothing.
                 let key = self.clients.get(&origin.client)?.reading.as_ref()?.key;
                 MessageLabel::new(self.value_text(key, stored)).leaves(Slot::Row(0))
             }
-            Msg::Store { why, key, stored, .. } => match why {
-                Why::Write => into_first_row(self.value_text(key, Some(stored))).leaves(Slot::Row(0)),
-                Why::WriteBack => into_first_row(format!("write back {}", self.version_text(stored.version))),
-                Why::Handoff => into_first_row(format!("handoff {}", self.version_text(stored.version))),
-                Why::ReadRepair | Why::AntiEntropy => {
+            Msg::Store { reason, key, stored, .. } => match reason {
+                StoreReason::Write => into_first_row(self.value_text(key, Some(stored))).leaves(Slot::Row(0)),
+                StoreReason::WriteBack => into_first_row(format!("write back {}", self.version_text(stored.version))),
+                StoreReason::Handoff => into_first_row(format!("handoff {}", self.version_text(stored.version))),
+                StoreReason::ReadRepair | StoreReason::AntiEntropy => {
                     into_first_row(format!("repair {}", self.version_text(stored.version)))
                 }
             },
@@ -417,7 +435,7 @@ fn write_quorum(config: &Config) -> lab::scene::Quorum {
     lab::scene::Quorum {
         voters: (0..config.servers())
             .map(NodeId)
-            .filter(|&it| config.counts_for_quorum(it))
+            .filter(|&server| config.counts_for_quorum(server))
             .map(NodeId::index)
             .collect(),
         needed: config.write_quorum(),
@@ -432,7 +450,7 @@ fn quorum_sliders(config: &Config) -> Vec<Control> {
 }
 
 /// A server's newest value of a key, including hints. While the server is down, it comes from its disk.
-fn stored_at(world: &World<Node>, server: NodeId, key: u64) -> Option<Stored> {
+fn stored_at(world: &World<Node>, server: NodeId, key: u64) -> Option<Versioned> {
     if let Some(replica) = world.node(server).and_then(Node::replica) {
         return replica.newest(key);
     }

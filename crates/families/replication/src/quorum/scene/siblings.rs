@@ -7,11 +7,11 @@ use sim::{NodeId, Set, World};
 use view::lens::ring::count;
 
 use super::{CLIENT_TIER, QuorumScene, SERVER_TIER, has_timed_out, quorum_sliders, reachable};
-use crate::quorum::dynamo::Sibling;
-use crate::quorum::lab::PACE;
-use crate::quorum::lab::QuorumLab;
+use crate::quorum::dynamo::{Sibling, merge};
+use crate::quorum::lab::{PACE, QuorumLab};
+use crate::quorum::oracle::siblings_on_disk;
 use crate::quorum::words::{key_name, operand, values};
-use crate::quorum::{Config, Msg, Node, Note, Op, Why, siblings_on_disk};
+use crate::quorum::{Config, Msg, Node, Note, Op, StoreReason};
 
 /// The hue of a client's writes. It is never the hue of reads.
 pub(in crate::quorum) const fn writer_hue(sibling: &Sibling) -> Option<u32> {
@@ -20,7 +20,7 @@ pub(in crate::quorum) const fn writer_hue(sibling: &Sibling) -> Option<u32> {
 
 #[derive(Clone, Debug)]
 pub(in crate::quorum) struct SiblingScene {
-    /// Names, outcomes, the key on display and the number of stale reads.
+    /// The regular scene, which supplies names, outcomes, the key on display and the number of stale reads.
     base: QuorumScene,
     /// The clients and keys whose last read returned siblings.
     unresolved: Set<(NodeId, u64)>,
@@ -32,7 +32,8 @@ pub(in crate::quorum) struct SiblingScene {
 
 impl SiblingScene {
     pub fn new(config: Config) -> Self {
-        let (base, sibling_count) = (QuorumScene::new(config), Level::new(PACE.window_us));
+        let base = QuorumScene::new(config);
+        let sibling_count = Level::new(PACE.window_us);
         Self { base, unresolved: Set::new(), latest: None, sibling_count, has_had_conflict: false }
     }
 
@@ -42,8 +43,8 @@ impl SiblingScene {
         vector.entries().map(|(client, count)| format!("{}{count}", letter(client))).collect::<Vec<_>>().join(" ")
     }
 
-    /// The first replica with the most siblings, and their number.
-    fn fullest(&self, world: &World<Node>) -> (usize, usize) {
+    /// Returns the index of the first replica with the most siblings, and their number.
+    fn most_siblings(&self, world: &World<Node>) -> (usize, usize) {
         let counts = world.config().replicas().map(|id| (id.index(), siblings_on_disk(world, id, self.base.key).len()));
         counts.fold((0, 0), |best, next| if next.1 > best.1 { next } else { best })
     }
@@ -52,26 +53,28 @@ impl SiblingScene {
         let config = world.config();
         if node.0 < config.n {
             let siblings = siblings_on_disk(world, node, self.base.key);
-            let vectors: Vec<String> = siblings.iter().map(|it| self.vector_text(&it.vector)).collect();
+            let vectors: Vec<String> = siblings.iter().map(|sibling| self.vector_text(&sibling.vector)).collect();
             let rows = vec![Row::new("Vector", fit(vectors.join(" | "), 14, count(vectors.len(), "vector")))];
             let replica = world.node(node).and_then(Node::dynamo_replica);
-            let label = replica.map(|it| values(it.table.get(&1).map_or(&[], Vec::as_slice)));
+            let label = replica.map(|replica| values(replica.table.get(&1).map_or(&[], Vec::as_slice)));
             return Card { chars: 20, rows, ..Card::new(node.index(), SERVER_TIER).role("replica").label(label) };
         }
+
         let client = world.node(node).and_then(Node::dynamo_client);
         let current = client.and_then(|client| client.op());
-        let value = match (current, client.and_then(|client| client.last.as_ref())) {
+        let value = match (current, client.and_then(|client| client.last_result.as_ref())) {
             (Some(op @ Op::Write(..)), _) => Row::new("Writing", fit(operand(op), 12, key_name(op.key()))),
-            (Some(op), _) => Row::new(if op == Op::Read(op.key()) { "Reading" } else { "Deleting" }, operand(op)),
+            (Some(op), _) => Row::new(if op.is_read() { "Reading" } else { "Deleting" }, operand(op)),
             (None, Some((op, siblings))) => {
                 let text =
                     fit(format!("{}={}", key_name(op.key()), values(siblings)), 14, count(siblings.len(), "value"));
-                Row::new(if matches!(op, Op::Read(_)) { "Read" } else { "Wrote" }, text)
+                Row::new(if op.is_read() { "Read" } else { "Wrote" }, text)
             }
             (None, None) => Row::new("Value", ""),
         };
+
         let context = client.and_then(|client| client.contexts.get(&self.base.key));
-        let context = context.map(|it| fit(self.vector_text(it), 12, count(it.len(), "writer")));
+        let context = context.map(|vector| fit(self.vector_text(vector), 12, count(vector.len(), "writer")));
         let finished = self.base.clients.get(&node).into_iter().flat_map(|log| log.outcomes.iter().copied());
         Card {
             chars: 20,
@@ -84,7 +87,8 @@ impl SiblingScene {
 
     fn shelf(&self, world: &World<Node>, replica: NodeId) -> Shelf {
         let siblings = siblings_on_disk(world, replica, self.base.key).chunks(1).take(Shelf::CELLS_MAX);
-        let cells = siblings.map(|one| Cell::new(fit(values(one), 4, "long".into()), writer_hue(&one[0]))).collect();
+        let cells =
+            siblings.map(|single| Cell::new(fit(values(single), 4, "long".into()), writer_hue(&single[0]))).collect();
         Shelf { owner: replica.index(), label: "Values", cells, ..Shelf::default() }
     }
 
@@ -98,20 +102,19 @@ impl SiblingScene {
                 text,
             ));
         }
-        let latest = self.latest.as_ref().filter(|(_, at_us)| now_us < at_us + PACE.callout_us);
-        let blocked = || {
-            world.node_ids().filter(|&node| has_timed_out(world, node)).find_map(|node| {
-                let needed = world.config().quorum_for(world.node(node)?.dynamo_client()?.op()?);
-                let reached = reachable(world, node).count();
-                let text = format!("It needs {needed} of the replicas, and it can reach {reached}.");
-                (reached < needed).then(|| Callout::new(Target::Node(node.index()), super::callout::NO_QUORUM, text))
-            })
-        };
-        blocked().or_else(|| latest.map(|(callout, _)| callout.clone())).or_else(|| {
-            let (replica, count) = self.fullest(world);
-            let text = "No writer had seen the others’ values, so the replica keeps them all.";
-            (count > 1).then(|| Callout::new(Target::Shelf(replica), "Concurrent writes became siblings.", text))
-        })
+
+        if let Some(callout) = blocked_client(world) {
+            return Some(callout);
+        }
+        if let Some((callout, at_us)) = &self.latest
+            && now_us < at_us + PACE.callout_us
+        {
+            return Some(callout.clone());
+        }
+
+        let (replica, count) = self.most_siblings(world);
+        let text = "No writer had seen the others’ values, so the replica keeps them all.";
+        (count > 1).then(|| Callout::new(Target::Shelf(replica), "Concurrent writes became siblings.", text))
     }
 }
 
@@ -119,17 +122,21 @@ impl SceneModel<QuorumLab> for SiblingScene {
     fn observe(&mut self, record: &Record<Node>, context: LabContext<'_, QuorumLab>) {
         self.base.count_stale_reads(context);
         let world = context.world;
+
         for (client, note) in record.noted() {
             let Note::Returned { op, siblings, .. } = note else { continue };
             self.base.key = op.key();
-            let (is_read, is_stale) = (matches!(op, Op::Read(_)), self.base.counts_new_stale_read(context));
+            let is_read = op.is_read();
+            let is_stale = self.base.counts_new_stale_read(context);
             self.base.log(client).outcomes.push(if is_stale { CallOutcome::Failed } else { CallOutcome::Ok });
+
             let had_siblings = self.unresolved.remove(&(client, op.key()));
             if siblings.len() > 1 {
                 self.unresolved.insert((client, op.key()));
             }
+
             let down = world.config().replicas().filter(|&replica| !world.is_up(replica)).count() as u32;
-            let words = if is_stale {
+            let explanation = if is_stale {
                 Some(("Stale read.", "None of the replicas that answered had a write that was already acknowledged."))
             } else if siblings.len() > 1 {
                 Some((
@@ -146,10 +153,12 @@ impl SceneModel<QuorumLab> for SiblingScene {
             } else {
                 None
             };
-            self.latest =
-                words.map(|(title, text)| (Callout::new(Target::Node(client.index()), title, text), record.time_us));
+
+            self.latest = explanation
+                .map(|(title, text)| (Callout::new(Target::Node(client.index()), title, text), record.time_us));
         }
-        let (_, count) = self.fullest(world);
+
+        let (_, count) = self.most_siblings(world);
         self.sibling_count.set(record.time_us, count as u64);
         self.has_had_conflict |= count > 1 || context.oracle.lost.is_some();
     }
@@ -164,7 +173,7 @@ impl SceneModel<QuorumLab> for SiblingScene {
         let conflicts = |to: NodeId, msg: &Msg| {
             let Msg::Put { key, siblings, .. } = msg else { return false };
             let mut merged = siblings_on_disk(world, to, *key).to_vec();
-            crate::quorum::dynamo::merge(&mut merged, siblings);
+            merge(&mut merged, siblings);
             world.is_up(to) && merged.len() > 1
         };
         Scene {
@@ -183,21 +192,31 @@ impl SceneModel<QuorumLab> for SiblingScene {
     }
 
     fn label(&self, msg: &Msg, names: &Names) -> Option<MessageLabel> {
-        let found = |siblings: &[Sibling]| fit(values(siblings), 11, count(siblings.len(), "value"));
+        let values_text = |siblings: &[Sibling]| fit(values(siblings), 11, count(siblings.len(), "value"));
         Some(MessageLabel::new(match msg {
-            Msg::Put { why: Why::Write, key, siblings, .. } => {
-                let write = format!("{}={}", key_name(*key), found(siblings));
+            Msg::Put { reason: StoreReason::Write, key, siblings, .. } => {
+                let write = format!("{}={}", key_name(*key), values_text(siblings));
                 fit(format!("{write} [{}]", self.vector_text(&siblings.first()?.vector)), 18, write)
             }
-            Msg::Put { siblings, .. } => format!("repair {}", found(siblings)),
-            Msg::Siblings { siblings, .. } => found(siblings),
+            Msg::Put { siblings, .. } => format!("repair {}", values_text(siblings)),
+            Msg::Siblings { siblings, .. } => values_text(siblings),
             Msg::Push(_) => "anti-entropy".into(),
             _ => return self.base.label(msg, names),
         }))
     }
 }
 
-/// The text if it has at most `chars` characters, or else its summary.
+/// Explains a client that has timed out and cannot reach its quorum, if there is one.
+fn blocked_client(world: &World<Node>) -> Option<Callout> {
+    world.node_ids().filter(|&node| has_timed_out(world, node)).find_map(|node| {
+        let needed = world.config().quorum_for(world.node(node)?.dynamo_client()?.op()?);
+        let reached = reachable(world, node).count();
+        let text = format!("It needs {needed} of the replicas, and it can reach {reached}.");
+        (reached < needed).then(|| Callout::new(Target::Node(node.index()), super::callout::NO_QUORUM, text))
+    })
+}
+
+/// Returns the text if it has at most `chars` characters, or else its summary.
 fn fit(text: String, chars: usize, summary: String) -> String {
     if text.len() <= chars { text } else { summary }
 }

@@ -4,11 +4,12 @@ use lab::cmd;
 use lab::scene::{CallOutcome, Mark, Target};
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{check, save};
 
 use crate::quorum::lab::QuorumLab;
 use crate::quorum::{Config, ENTRY, Op};
-use testkit::scene::{bug_run, callout_title, card, headline_values, message_labels, scene, step_until, still};
+use testkit::scene::{
+    bug_run, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still,
+};
 
 fn opening() -> Scenario<QuorumLab> {
     Scenario::opening(&ENTRY)
@@ -28,6 +29,7 @@ fn one_shared_replica_brings_the_reader_the_newest_version() {
     let mut session = still(&ENTRY);
     save(&session, "quorum-key");
     assert_eq!(quorums(&session), [[0, 1, 2], [2, 3, 4]]);
+
     let rows = ["n1", "n3", "n4", "n5"].map(|node| card(&session, node).rows.remove(0));
     assert_eq!(rows.each_ref().map(|row| row.value.as_str()), ["x=5 v3", "x=5 v3", "x=4 v2", "x=4 v2"]);
     assert_eq!(rows.map(|row| row.mark), [Mark::Plain, Mark::Plain, Mark::Stale, Mark::Stale]);
@@ -35,6 +37,7 @@ fn one_shared_replica_brings_the_reader_the_newest_version() {
     assert_eq!(callout_title(&session), "3 + 3 is more than 5, so the quorums overlap.");
     assert_eq!(scene(&session).callout.unwrap().target, Target::Node(2));
     assert_eq!(headline_values(&session), ["1", "0"]);
+
     session.seek(session.time_us() + 66_000);
     assert_eq!(card(&session, "c2").rows[0].value, "x=5 v3");
 }
@@ -51,11 +54,13 @@ fn the_lab_opens_with_both_quorums_on_the_stage() {
 fn small_quorums_give_a_stale_read_in_slow_motion() {
     let mut session = shrunk_at_ms(399).session_at_ms(399);
     assert_eq!(callout_title(&session), "2 + 2 is not more than 5.");
-    assert!(step_until(&mut session, 600_000, |it| scene(it).key_moment));
+    assert!(step_until(&mut session, 600_000, |session| scene(session).key_moment));
+
     session.seek(599_000);
     save(&session, "quorum-stale");
     assert_eq!(quorums(&session), [[0, 1], [3, 4]]);
     assert_eq!(callout_title(&session), "Stale read: the quorums did not overlap.");
+
     let reader = card(&session, "c2");
     assert_eq!((reader.rows[0].value.as_str(), reader.rows[0].mark), ("x=3 v1", Mark::Wrong));
     assert_eq!(reader.outcomes.unwrap(), [CallOutcome::Ok, CallOutcome::Ok, CallOutcome::Failed]);
@@ -64,7 +69,7 @@ fn small_quorums_give_a_stale_read_in_slow_motion() {
 }
 
 #[test]
-fn the_first_button_parts_the_quorums_within_ten_seconds() {
+fn the_first_button_makes_the_quorums_disjoint_within_ten_seconds() {
     let limit_ms = (10_000.0 * ENTRY.info.speed) as u64;
     let mut late = 0;
     for time_ms in (398..4_000).step_by(37) {
@@ -74,6 +79,7 @@ fn the_first_button_parts_the_quorums_within_ten_seconds() {
         late += u32::from(run.metric("stale-reads") == 0);
         assert!(run.run_until_ms(time_ms + 2 * limit_ms).metric("stale-reads") > 0, "pressed at {time_ms} ms");
     }
+
     assert!(late <= 3, "{late} of 98 presses gave no stale read in ten seconds");
 }
 
@@ -84,6 +90,7 @@ fn quorums_move_past_crashed_replicas_until_too_few_are_left() {
     let mut session = scenario.session_at_ms(1_999);
     save(&session, "quorum-two-down");
     assert_eq!(quorums(&session), [[1, 3, 4], [1, 3, 4]]);
+
     session.seek(3_200_000);
     save(&session, "quorum-blocked");
     assert_eq!(callout_title(&session), "No quorum, so this client waits.");
@@ -116,7 +123,7 @@ fn waiting_for_all_replicas_is_not_blamed_on_a_missing_quorum() {
 }
 
 #[test]
-fn a_correct_read_is_never_called_wrong() {
+fn a_correct_read_is_never_marked_wrong() {
     for settings in ["", "nearest-first=on keys=3 clients=4"] {
         let mut session = Scenario::<QuorumLab>::new(&ENTRY).set(settings).session_at_ms(0);
         let is_alarmed = |session: &Session| {

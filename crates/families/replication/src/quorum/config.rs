@@ -1,0 +1,150 @@
+//! The settings, their limits, and the bug variants.
+
+use sim::{Flags, NodeId, Param, Params};
+
+use super::Op;
+
+/// The highest key. Keys are numbered from 1.
+pub(super) const KEYS_MAX: u64 = 16;
+
+/// The interval of anti-entropy and of hint delivery, in µs.
+pub(super) const SYNC_INTERVAL_US: u64 = 500_000;
+
+/// RNG stream ids.
+pub(super) mod draw {
+    pub const SESSION: u32 = 0;
+    pub const WORKLOAD: u32 = 1;
+    pub const REPLICAS: u32 = 2;
+    pub const SYNC: u32 = 3;
+}
+
+/// The settings that all nodes share. Nodes 0 to `n` − 1 are the replicas, followed by the spare servers and the
+/// clients.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
+pub(super) struct Config {
+    #[param(title = "Replicas (N)", default = 5, bounds = 1..=9)]
+    pub n: u32,
+    #[param(title = "Read quorum (R)", default = 3, bounds = 1..=9, live)]
+    pub r: u32,
+    #[param(title = "Write quorum (W)", default = 3, bounds = 1..=9, live)]
+    pub w: u32,
+    #[param(title = "Spare servers", default = 2, bounds = 0..=3)]
+    pub spares: u32,
+    #[param(title = "Clients", default = 3, bounds = 1..=4)]
+    pub clients: u32,
+    #[param(title = "Keys in use", default = 1, bounds = 1..=KEYS_MAX)]
+    pub keys: u64,
+    #[param(title = "Write-back before a read answers", default = true, live)]
+    pub write_back: bool,
+    #[param(title = "Read repair", default = true, live)]
+    pub read_repair: bool,
+    #[param(title = "Hinted handoff", default = true, live)]
+    pub hinted_handoff: bool,
+    #[param(title = "Anti-entropy", default = true, live)]
+    pub anti_entropy: bool,
+    #[param(title = "Sloppy quorum", default = false, live)]
+    pub sloppy: bool,
+    /// If off, a write goes to only W replicas, a read asks only R, and nothing brings the others up to date.
+    #[param(title = "Writes spread beyond W", default = true)]
+    pub spread: bool,
+    /// The interval between a client's generated operations, in µs; 0 for none.
+    #[param("request-every-ms", title = "Client request interval (0 = off)", default = 100, bounds = 0..=60_000, live)]
+    pub request_us: u64,
+    /// The time that a client waits for replies before it retries, in µs.
+    #[param("timeout-ms", title = "Timeout", default = 100, bounds = 10..=10_000, live)]
+    pub timeout_us: u64,
+    /// A client contacts only the replicas that it needs, and the rest after a timeout. The first client is nearest to
+    /// the first replica, and the other clients to the last one.
+    #[param(title = "Ask the nearest quorum first", default = false, live)]
+    pub nearest_first: bool,
+    #[param(title = "Workload")]
+    pub workload: WorkloadMix,
+    /// Writes take one round and carry version vectors. Concurrent writes become siblings.
+    #[param(title = "Dynamo mode (siblings)", default = false)]
+    pub dynamo: bool,
+    /// With `nearest_first`, the number of the replica that every read includes, from 1; 0 for no preference.
+    #[param(title = "Server that clients ask (0 = any)", default = 0, bounds = 0..=9, live)]
+    pub contact: u32,
+    pub bugs: Bugs,
+}
+
+/// The operations that clients generate.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
+pub(super) enum WorkloadMix {
+    #[default]
+    #[choice("every client reads and writes")]
+    Mixed,
+    /// The first client writes at the start of each interval, and the others read in its middle.
+    #[choice("a writer and readers take turns")]
+    Turns,
+}
+
+impl Config {
+    /// The number of servers: replicas and spares.
+    pub const fn servers(&self) -> u32 {
+        self.n + self.spares
+    }
+
+    pub fn replicas(&self) -> impl Iterator<Item = NodeId> + Clone + use<> {
+        (0..self.n).map(NodeId)
+    }
+
+    pub fn spare_servers(&self) -> impl Iterator<Item = NodeId> + Clone + use<> {
+        (self.n..self.servers()).map(NodeId)
+    }
+
+    /// The number of replicas that must answer a read: R, but at most N.
+    pub fn read_quorum(&self) -> usize {
+        self.r.min(self.n) as usize
+    }
+
+    /// The number of replicas that must store a write: W, but at most N.
+    pub fn write_quorum(&self) -> usize {
+        self.w.min(self.n) as usize
+    }
+
+    /// The number of replies that end an operation in Dynamo mode.
+    pub fn quorum_for(&self, op: Op) -> usize {
+        if matches!(op, Op::Read(_)) { self.read_quorum() } else { self.write_quorum() }
+    }
+
+    /// Whether a server's acknowledgment counts toward W. A spare's counts only in a sloppy quorum.
+    pub const fn counts_for_quorum(&self, server: NodeId) -> bool {
+        self.sloppy || server.0 < self.n
+    }
+
+    /// The client that does the writing in [`WorkloadMix::Turns`].
+    pub const fn first_client(&self) -> NodeId {
+        NodeId(self.servers())
+    }
+
+    /// Whether a feature with this switch is in effect. Turning `spread` off disables all such features.
+    pub const fn is_enabled(&self, switch: bool) -> bool {
+        self.spread && switch
+    }
+}
+
+/// The bug variants. With all flags off, the algorithm is correct.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Flags)]
+pub(super) struct Bugs {
+    /// A read waits until R replicas have sent the same value, ignoring versions. After two partial writes there may be no
+    /// such value, and the read never ends.
+    #[title("waits for equal values")]
+    pub counts_equal_values: bool,
+    /// A write’s version is the time on its client’s clock. A write from a slow clock is acknowledged and then lost.
+    #[title("uses wall clocks as versions")]
+    pub wall_clock_versions: bool,
+    /// A write that does not reach W replicas in time is reported as failed. The replicas that it did reach keep it, and a
+    /// later read returns it.
+    #[title("a failed write reappears")]
+    pub failed_write_reappears: bool,
+    /// A restarted replica overwrites its data with a copy from another replica, which may be older.
+    #[title("restores from an old replica")]
+    pub restore_from_old_replica: bool,
+    /// A write waits for all N replicas, whatever W is. One slow replica delays all writes; one that is down stops them.
+    #[title("waits for all replicas")]
+    pub waits_for_all: bool,
+    /// In Dynamo mode, a replica keeps only the sibling with the latest timestamp. The others were acknowledged, and are lost.
+    #[title("last write wins")]
+    pub last_write_wins: bool,
+}
