@@ -9,7 +9,7 @@ use super::oracle::{GossipMetrics, GossipOracle};
 use super::scene::GossipScene;
 use super::swim::MemberState;
 use super::words::{self, version_name};
-use super::{Bugs, Config, Kind, Msg, Node, Op, Rumour, Timer, Topology, Version, panes};
+use super::{Bugs, Config, GossipKind, Msg, Node, Op, StopRule, Timer, Topology, Version, panes};
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<GossipLab>(&INFO);
@@ -86,7 +86,7 @@ static INFO: LabInfo = LabInfo {
             kind: lab::VariantKind::Cost,
             overrides: &[
                 ("nodes", Setting::number(100)),
-                ("rumour", Setting::number(Rumour::Coin as u64)),
+                ("rumour", Setting::number(StopRule::Coin as u64)),
                 ("k", Setting::number(1)),
                 ("anti-entropy-every-ms", Setting::number(0)),
             ],
@@ -133,7 +133,7 @@ static INFO: LabInfo = LabInfo {
                 // A picture of a hundred nodes is too large for a card.
                 cmd::set(Config::NODES, 64).at_ms(0),
                 cmd::set(Config::SYNCHRONOUS, true).at_ms(0),
-                cmd::set(Config::RUMOUR, Rumour::Coin).at_ms(0),
+                cmd::set(Config::RUMOUR, StopRule::Coin).at_ms(0),
                 cmd::set(Config::GOSSIP_EVERY_MS, 600..=600).at_ms(0),
                 cmd::set(LATENCY, 260..=290).at_ms(0),
             ]
@@ -163,10 +163,10 @@ const WRITES: PlannedOps<Op> = PlannedOps {
     },
 };
 
-/// The fewest nodes that are drawn as a crowd.
-pub(super) const CROWD: u32 = 13;
-/// The most nodes of a full mesh that stand on a circle.
-const CIRCLE: u32 = 32;
+/// The minimum number of nodes that are drawn as a crowd.
+pub(super) const CROWD_MIN: u32 = 13;
+/// The maximum number of nodes of a full mesh that are placed on a circle.
+const CIRCLE_MAX: u32 = 32;
 
 /// The horizontal and vertical distance between nodes of the grid, in stage units.
 fn spacing(config: &Config) -> (u32, u32) {
@@ -176,20 +176,25 @@ fn spacing(config: &Config) -> (u32, u32) {
 }
 
 fn is_circle(config: &Config) -> bool {
-    config.topology == Topology::Complete && config.nodes <= CIRCLE
+    config.topology == Topology::Complete && config.nodes <= CIRCLE_MAX
 }
 
-fn places(config: &Config) -> Vec<layout::Point> {
+fn positions(config: &Config) -> Vec<layout::Point> {
     if is_circle(config) {
         return layout::circle(config.nodes as usize);
     }
-    let ((across, down), columns) = (spacing(config), config.columns());
-    let (left, top) = (320 - (columns - 1) * across / 2, 325 - (config.nodes.div_ceil(columns) - 1) * down / 2);
-    let place = |node| {
-        let (column, row) = config.place(NodeId(node));
+
+    let (across, down) = spacing(config);
+    let columns = config.columns();
+    let rows = config.nodes.div_ceil(columns);
+    let left = 320 - (columns - 1) * across / 2;
+    let top = 325 - (rows - 1) * down / 2;
+
+    let position = |node| {
+        let (column, row) = config.grid_position(NodeId(node));
         layout::Point { x: (left + column * across) as i32, y: (top + row * down) as i32 }
     };
-    (0..config.nodes).map(place).collect()
+    (0..config.nodes).map(position).collect()
 }
 
 /// The radius of a node in a crowd.
@@ -199,7 +204,7 @@ pub(super) fn radius(config: &Config) -> u32 {
 }
 
 /// A value's hue. Values that circulate at the same time usually differ.
-pub(super) fn tint(version: Version) -> Option<u32> {
+pub(super) fn version_hue(version: Version) -> Option<u32> {
     Some(((version.number % 7 * 3 + u64::from(version.by.0)) % u64::from(shapes::HUES)) as u32)
 }
 
@@ -213,11 +218,14 @@ impl Lab for GossipLab {
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config: Config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.nodes);
-        let (oracle, layout) = (GossipOracle::new(names.clone(), config.round_us()), places(&config));
+        let oracle = GossipOracle::new(names.clone(), config.round_us());
+        let layout = positions(&config);
+
         // Long enough for every liveness deadline to pass.
-        let (converges_us, accurate_us) = config.limits_us(run.range_us(&LATENCY).1);
-        let calm_us = if config.swim { accurate_us } else { converges_us };
+        let limits = config.cluster_limits(run.range_us(&LATENCY).1);
+        let calm_us = if config.swim { limits.accuracy_us } else { limits.convergence_us };
         let calm_us = calm_us.saturating_add(1_000_000).min(CALM_MAX_US);
+
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us),
             planned_ops: vec![WRITES],
@@ -235,10 +243,10 @@ impl Lab for GossipLab {
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         match msg {
-            Msg::Gossip { kind: Kind::Pull, .. } => (MessageShape::Triangle, None),
-            Msg::Gossip { kind: Kind::Members, .. } => (MessageShape::Circle, None),
-            Msg::Gossip { has, .. } => (MessageShape::Circle, has.and_then(tint)),
-            Msg::News(value) => (MessageShape::Diamond, value.and_then(tint)),
+            Msg::Gossip { kind: GossipKind::Pull, .. } => (MessageShape::Triangle, None),
+            Msg::Gossip { kind: GossipKind::Members, .. } => (MessageShape::Circle, None),
+            Msg::Gossip { value, .. } => (MessageShape::Circle, value.and_then(version_hue)),
+            Msg::News(value) => (MessageShape::Diamond, value.and_then(version_hue)),
             Msg::Feedback { .. } | Msg::Ack { .. } => (MessageShape::Ring, None),
             Msg::Probe { .. } | Msg::ProbeRequest(_) => (MessageShape::Triangle, None),
         }
@@ -252,10 +260,11 @@ impl Lab for GossipLab {
         super::scenario::access(record)
     }
 
-    /// The node's `value` and its `number`, whether it is `interested` in spreading it, and the members it lists as `dead`.
+    /// The node's `value` and its `number`, whether it is `interested` in spreading it, and the members it lists as
+    /// `dead`.
     fn detail(node: &Node, names: &Names) -> Value {
         let dead = (0..node.members.table().len() as u32).map(NodeId);
-        let dead = dead.filter(|&member| node.members.of(member).is == MemberState::Dead);
+        let dead = dead.filter(|&member| node.members.entry(member).state == MemberState::Dead);
         json!({
             "value": node.value.map(|version| version_name(version, names)),
             "number": node.value.map_or(0, |version| version.number),
@@ -281,7 +290,7 @@ impl Lab for GossipLab {
         before_first(world, 500_000, |node, timer| node == NodeId(0) && timer == Timer::Gossip)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
-        if id == panes::NODES.id { panes::nodes(look) } else { panes::spread(look) }
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+        if id == panes::NODES.id { panes::nodes(context) } else { panes::spread(context) }
     }
 }

@@ -1,4 +1,4 @@
-//! The lab's set-up and words in scenarios.
+//! The lab's setup and vocabulary in scenarios.
 
 use lab::prelude::*;
 use lab::scenario::{Store, register};

@@ -1,11 +1,11 @@
-//! Tests of one node, event by event, and scripts of several.
+//! Tests of a single node, event by event, and scripts with several nodes.
 
 use sim::NodeId;
 use sim::testing::{Bench, Sent, Unsynced};
 
 use super::lab::GossipLab;
-use super::swim::{Member, MemberState};
-use super::{Config, ENTRY, Kind, Mode, Msg, Node, Note, Op, Rumour, Table, Timer, Topology, Value, Version};
+use super::swim::{Member, MemberList, MemberState};
+use super::{Config, ENTRY, GossipKind, Mode, Msg, Node, Note, Op, StopRule, Timer, Topology, Value, Version};
 
 const N1: NodeId = NodeId(0);
 const N2: NodeId = NodeId(1);
@@ -31,8 +31,8 @@ fn value(number: u64, by: NodeId) -> Value {
     Some(Version { number, by, boot: 0 })
 }
 
-fn gossip(kind: Kind, has: Value) -> Msg {
-    Msg::Gossip { kind, has, members: Table::default() }
+fn gossip(kind: GossipKind, value: Value) -> Msg {
+    Msg::Gossip { kind, value, members: MemberList::default() }
 }
 
 #[test]
@@ -44,95 +44,113 @@ fn a_square_of_four_has_four_links() {
 }
 
 #[test]
-fn only_a_newer_value_is_taken_and_kept() {
+fn only_a_newer_value_is_adopted_and_it_survives_a_reboot() {
     let mut bench = bench(N2, config());
-    for (told, taken) in [(value(2, N1), true), (value(1, N3), false), (value(2, N1), false), (value(2, N3), true)] {
-        assert_eq!(bench.message(N1, gossip(Kind::Push, told)).notes().len(), usize::from(taken), "{told:?}");
+    for (offered, is_adopted) in
+        [(value(2, N1), true), (value(1, N3), false), (value(2, N1), false), (value(2, N3), true)]
+    {
+        assert_eq!(
+            bench.message(N1, gossip(GossipKind::Push, offered)).notes().len(),
+            usize::from(is_adopted),
+            "{offered:?}"
+        );
     }
     assert_eq!(bench.node().value, value(2, N3));
     assert_eq!(bench.reboot(Unsynced::Kept).notes(), [&Note::Started(value(2, N3))]);
-    // What a crash has taken never comes back as something else.
+
+    // The version includes the boot count, so one that was lost in a crash is never reused.
     let (_, effects) = bench.request(Op::Write);
     assert_eq!(effects.notes(), [&Note::Wrote(Version { number: 3, by: N2, boot: 1 })]);
 }
 
 #[test]
-fn who_asks_hears_only_what_is_news() {
+fn a_pull_is_answered_only_with_a_newer_value() {
     let mut bench = bench(N1, Config { mode: Mode::Pull, ..config() });
-    assert_eq!(bench.message(N2, gossip(Kind::Pull, None)).sent(), [Sent::now(N2, Msg::News(value(1, N1)))]);
-    assert!(bench.message(N2, gossip(Kind::Pull, value(1, N1))).sent().is_empty());
-    // Its version is no reason to take over what somebody has not told.
-    bench.message(N2, gossip(Kind::Pull, value(7, N2)));
+    assert_eq!(bench.message(N2, gossip(GossipKind::Pull, None)).sent(), [Sent::now(N2, Msg::News(value(1, N1)))]);
+    assert!(bench.message(N2, gossip(GossipKind::Pull, value(1, N1))).sent().is_empty());
+
+    // A pull carries only a version, so the receiver does not adopt it.
+    bench.message(N2, gossip(GossipKind::Pull, value(7, N2)));
     assert_eq!(bench.node().value, value(1, N1));
 }
 
 #[test]
-fn a_counter_counts_contacts_in_a_row() {
-    let mut bench = bench(N1, Config { rumour: Rumour::Counter, k: 2, ..config() });
-    let mut told = |new: bool| !bench.message(N2, Msg::Feedback { of: value(1, N1), new }).notes().is_empty();
-    assert_eq!([false, true, false, false].map(&mut told), [false, false, false, true]);
+fn a_node_loses_interest_after_k_redundant_contacts_in_a_row() {
+    let mut bench = bench(N1, Config { stop_rule: StopRule::Counter, k: 2, ..config() });
+    let mut loses_interest =
+        |was_new: bool| !bench.message(N2, Msg::Feedback { value: value(1, N1), was_new }).notes().is_empty();
+    assert_eq!([false, true, false, false].map(&mut loses_interest), [false, false, false, true]);
     assert!(!bench.node().hot && bench.fire(Timer::Gossip).sent().is_empty());
 }
 
 #[test]
-fn anti_entropy_finds_what_a_rumour_has_missed() {
-    let mut bench = bench(N1, Config { rumour: Rumour::Coin, anti_entropy_us: 20_000, ..config() });
-    bench.message(N2, Msg::Feedback { of: value(1, N1), new: false });
+fn anti_entropy_continues_after_a_node_has_lost_interest() {
+    let mut bench = bench(N1, Config { stop_rule: StopRule::Coin, anti_entropy_us: 20_000, ..config() });
+    bench.message(N2, Msg::Feedback { value: value(1, N1), was_new: false });
+
     let sent = std::iter::repeat_with(|| bench.fire(Timer::Gossip).sent()).find(|sent| !sent.is_empty()).unwrap();
-    assert_eq!(sent[0].msg, gossip(Kind::AntiEntropy, value(1, N1)));
+    assert_eq!(sent[0].msg, gossip(GossipKind::AntiEntropy, value(1, N1)));
     assert!((20_000..25_000).contains(&bench.now_us()));
-    // It answers as well, though it is not interested any more.
-    assert_eq!(bench.message(N3, gossip(Kind::AntiEntropy, None)).sent()[0].msg, Msg::News(value(1, N1)));
+
+    // The node also answers anti-entropy, although it has lost interest.
+    assert_eq!(bench.message(N3, gossip(GossipKind::AntiEntropy, None)).sent()[0].msg, Msg::News(value(1, N1)));
 }
 
 #[test]
-fn what_comes_in_a_synchronous_round_leaves_in_the_next() {
+fn a_value_received_in_a_synchronous_round_spreads_in_the_next() {
     let mut bench = bench(N2, Config { synchronous: true, mode: Mode::PushPull, ..config() });
     bench.fire(Timer::Gossip);
-    bench.message(N1, gossip(Kind::PushPull, value(1, N1)));
-    assert!(bench.message(N3, gossip(Kind::Pull, None)).sent().is_empty());
-    assert_eq!(bench.fire(Timer::Gossip).sent()[0].msg, gossip(Kind::PushPull, value(1, N1)));
+    bench.message(N1, gossip(GossipKind::PushPull, value(1, N1)));
+    assert!(bench.message(N3, gossip(GossipKind::Pull, None)).sent().is_empty());
+
+    assert_eq!(bench.fire(Timer::Gossip).sent()[0].msg, gossip(GossipKind::PushPull, value(1, N1)));
     assert_eq!(bench.now_us(), 2_000);
-    assert_eq!(bench.message(N3, gossip(Kind::Pull, None)).sent()[0].msg, Msg::News(value(1, N1)));
+    assert_eq!(bench.message(N3, gossip(GossipKind::Pull, None)).sent()[0].msg, Msg::News(value(1, N1)));
 }
 
-fn entry(incarnation: u32, is: MemberState) -> Member {
-    Member { incarnation, is }
+fn entry(incarnation: u32, state: MemberState) -> Member {
+    Member { incarnation, state }
 }
 
 #[test]
-fn who_is_silent_is_probed_by_others_and_then_suspected_and_then_dead() {
+fn an_unresponsive_member_is_probed_indirectly_then_suspected_then_declared_dead() {
     let mut bench = bench(N1, Config { swim: true, ..config() });
     let probed = bench.fire(Timer::Probe).to()[0];
     let helper = if probed == N2 { N3 } else { N2 };
-    assert_eq!(bench.fire(Timer::Indirect).sent(), [Sent::now(helper, Msg::ProbeRequest(probed))]);
+
+    assert_eq!(bench.fire(Timer::IndirectProbe).sent(), [Sent::now(helper, Msg::ProbeRequest(probed))]);
     assert_eq!(bench.fire(Timer::Probe).notes(), [&Note::Suspects(probed)]);
     assert_eq!(bench.fire(Timer::Suspicion(probed)).notes(), [&Note::Dead(probed)]);
-    assert_eq!(bench.node().members.of(probed), entry(0, MemberState::Dead));
+    assert_eq!(bench.node().members.entry(probed), entry(0, MemberState::Dead));
 }
 
 #[test]
-fn an_answer_that_comes_through_somebody_else_counts() {
+fn an_indirect_ack_prevents_suspicion() {
     let mut bench = bench(N1, Config { swim: true, ..config() });
     let node = bench.fire(Timer::Probe).to()[0];
     let helper = if node == N2 { N3 } else { N2 };
-    bench.message(helper, Msg::Ack { asker: N1, node, members: bench.node().members.table() });
+    bench.message(helper, Msg::Ack { prober: N1, node, members: bench.node().members.table() });
     assert!(bench.fire(Timer::Probe).notes().is_empty());
 }
 
 #[test]
 fn only_a_node_itself_raises_its_incarnation() {
     let mut bench = bench(N2, Config { swim: true, ..config() });
-    let says =
-        |members: [Member; 3]| Msg::Gossip { kind: Kind::Members, has: None, members: Table::new(members.into()) };
+    let member_list = |members: [Member; 3]| Msg::Gossip {
+        kind: GossipKind::Members,
+        value: None,
+        members: MemberList::new(members.into()),
+    };
     let alive = entry(0, MemberState::Alive);
-    let heard = bench.message(N1, says([alive, entry(4, MemberState::Suspect), entry(2, MemberState::Dead)]));
-    assert_eq!(heard.notes(), [&Note::Refutes(5), &Note::Dead(N3)]);
-    // Of two entries with the same incarnation the worse one counts.
-    bench.message(N1, says([alive, alive, entry(2, MemberState::Alive)]));
-    assert_eq!(bench.node().members.of(N3), entry(2, MemberState::Dead));
-    assert_eq!(bench.message(N1, says([alive, alive, entry(3, MemberState::Alive)])).notes(), [&Note::Back(N3)]);
-    assert_eq!(bench.node().members.of(N2), entry(5, MemberState::Alive));
+
+    let effects = bench.message(N1, member_list([alive, entry(4, MemberState::Suspect), entry(2, MemberState::Dead)]));
+    assert_eq!(effects.notes(), [&Note::Refutes(5), &Note::Dead(N3)]);
+
+    // Between entries with the same incarnation, the worse state wins.
+    bench.message(N1, member_list([alive, alive, entry(2, MemberState::Alive)]));
+    assert_eq!(bench.node().members.entry(N3), entry(2, MemberState::Dead));
+    assert_eq!(bench.message(N1, member_list([alive, alive, entry(3, MemberState::Alive)])).notes(), [&Note::Back(N3)]);
+    assert_eq!(bench.node().members.entry(N2), entry(5, MemberState::Alive));
 }
 
 #[test]

@@ -28,19 +28,20 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
 
 fn narrate_note(note: &Note, from: &str, names: &Names) -> Narration {
     let value = |version: &Version| version_name(*version, names);
-    let shared = |singular: &str, plural: &str, object: String| {
+    let with_plural = |singular: &str, plural: &str, object: String| {
         event(format!("{singular} {object}")).plural(format!("{plural} {object}"))
     };
+
     match note {
         Note::Started(None) => routine("starts without a value"),
-        Note::Started(Some(version)) => shared("starts with", "start with", value(version)),
+        Note::Started(Some(version)) => with_plural("starts with", "start with", value(version)),
         Note::Wrote(version) => milestone("writes a new value").because(value(version)),
-        Note::Learned(version) => shared("learns", "learn", format!("{} from {from}", value(version))),
-        Note::LostInterest(version) => shared("stops spreading", "stop spreading", value(version)),
+        Note::Learned(version) => with_plural("learns", "learn", format!("{} from {from}", value(version))),
+        Note::LostInterest(version) => with_plural("stops spreading", "stop spreading", value(version)),
         Note::Defers(node) => event(format!("makes {} wait", names.of(*node))).because("it holds its lock for a call"),
-        Note::Suspects(node) => shared("suspects", "suspect", names.of(*node).to_owned()),
+        Note::Suspects(node) => with_plural("suspects", "suspect", names.of(*node).to_owned()),
         Note::Dead(node) => milestone(format!("lists {} as dead", names.of(*node))),
-        Note::Back(node) => shared("lists", "list", format!("{} as alive again", names.of(*node))),
+        Note::Back(node) => with_plural("lists", "list", format!("{} as alive again", names.of(*node))),
         Note::Refutes(incarnation) => milestone(format!("announces that it is alive, as incarnation {incarnation}")),
     }
 }

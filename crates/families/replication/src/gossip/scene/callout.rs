@@ -3,12 +3,12 @@
 use lab::scene::{Callout, Target};
 use sim::{NodeId, World, cell};
 
-use super::super::swim::MemberState;
-use super::super::{Cell, Node, Rumour};
 use super::{Context, GossipScene, Notice, blocked_by, running};
 use crate::gossip::lab::PACE;
+use crate::gossip::swim::MemberState;
+use crate::gossip::{Cell, Node, StopRule};
 
-fn at(node: NodeId, title: impl Into<String>, text: impl Into<String>) -> Callout {
+fn callout_at(node: NodeId, title: impl Into<String>, text: impl Into<String>) -> Callout {
     Callout::new(Target::Node(node.index()), title, text)
 }
 
@@ -24,12 +24,12 @@ impl GossipScene {
     fn recent_notice(&self, world: &World<Node>) -> Option<Callout> {
         let (notice, node, _) = self.notice.filter(|&(_, _, at_us)| world.time_us() < at_us + PACE.callout_us)?;
         Some(match notice {
-            Notice::Overwritten => at(
+            Notice::Overwritten => callout_at(
                 node,
                 "Old gossip erased a newer value.",
                 "This node does not compare versions, so it keeps whatever it heard last.",
             ),
-            Notice::Outranked => at(
+            Notice::Outranked => callout_at(
                 node,
                 "This write lost to an earlier one.",
                 "The node had missed the newest value, so its own write got a lower version.",
@@ -37,10 +37,13 @@ impl GossipScene {
         })
     }
 
-    /// The end of the rumor, once it has reached everyone or can no longer spread.
+    /// Describes the rumor's outcome, once it has reached every node or can no longer spread.
     fn outcome(&self, context: Context<'_>, can_spread: bool) -> Option<Callout> {
-        let (world, informed, up) = (context.world, context.oracle.informed, context.oracle.up);
+        let world = context.world;
+        let informed = context.oracle.informed;
+        let up = context.oracle.up;
         let writer = self.rumor?.by;
+
         let Some((missed, _)) = running(world).find(|(_, node)| !self.has_rumor(node)) else {
             let rounds = self.last_round();
             let title = if up as usize == world.machine_count() {
@@ -50,19 +53,27 @@ impl GossipScene {
             };
             let plural = if rounds == 1 { "" } else { "s" };
             let text = format!("It took {rounds} round{plural}, and no node had to track who had heard it.");
-            return (up > 1 && rounds > 0).then(|| at(writer, title, text));
+            return (up > 1 && rounds > 0).then(|| callout_at(writer, title, text));
         };
+
         if can_spread {
             return None;
         }
-        if informed > 0 && world.config().rumour != Rumour::Off {
+        if informed > 0 && world.config().stop_rule != StopRule::Off {
             let text = format!("{} of {up} nodes missed it. All the others have stopped spreading it.", up - informed);
-            return Some(at(missed, "The rumor died out.", text));
+            return Some(callout_at(missed, "The rumor died out.", text));
         }
+
         let is_stored = |&id: &NodeId| cell!(world.disk(id), Cell::Value).copied().flatten() == self.rumor;
         Some(match world.node_ids().filter(|&id| !world.is_up(id)).find(is_stored) {
-            Some(id) => at(id, "No running node has the rumor.", "It survives on the disk of this crashed node."),
-            None => at(writer, "The newest value is gone.", "No node has it anymore, so gossip cannot bring it back."),
+            Some(id) => {
+                callout_at(id, "No running node has the rumor.", "It survives on the disk of this crashed node.")
+            }
+            None => callout_at(
+                writer,
+                "The newest value is gone.",
+                "No node has it anymore, so gossip cannot bring it back.",
+            ),
         })
     }
 }
@@ -73,21 +84,23 @@ fn deadlock(world: &World<Node>) -> Option<Callout> {
         chain.take(world.machine_count()).any(|other| other == id)
     };
     let text = "Each holds its lock until its peer replies, and the peer needs its own lock to reply.";
-    Some(at(world.node_ids().find(is_in_cycle)?, "Deadlock: nodes wait for each other.", text))
+    Some(callout_at(world.node_ids().find(is_in_cycle)?, "Deadlock: nodes wait for each other.", text))
 }
 
 fn false_death(world: &World<Node>) -> Option<Callout> {
     if !world.config().swim {
         return None;
     }
+
     let (id, entry) = running(world).find_map(|(id, _)| {
-        let entries = running(world).map(|(_, peer)| peer.members.of(id));
-        Some((id, entries.filter(|entry| entry.is == MemberState::Dead).max()?))
+        let entries = running(world).map(|(_, peer)| peer.members.entry(id));
+        Some((id, entries.filter(|entry| entry.state == MemberState::Dead).max()?))
     })?;
+
     let text = if entry.incarnation == u32::MAX {
         "It missed one probe. Without a suspicion phase, it can never refute that."
     } else {
         "It did not answer probes in time. It can refute that with a higher incarnation number."
     };
-    Some(at(id, "A live node is listed as dead.", text))
+    Some(callout_at(id, "A live node is listed as dead.", text))
 }

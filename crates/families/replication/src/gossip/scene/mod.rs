@@ -1,4 +1,4 @@
-//! The stage: one circle per node, colored once it has the rumor, and a count of the rounds that took.
+//! The stage: one circle per node, colored once it has the rumor, and a count of the rounds.
 
 mod callout;
 #[cfg(test)]
@@ -9,16 +9,14 @@ use lab::prelude::{Event, LabContext, Names, Record};
 use lab::scene::*;
 use sim::{Map, NodeId, World};
 
-use super::lab::{CROWD, GossipLab, radius, tint};
+use super::lab::{CROWD_MIN, GossipLab, PACE, radius, version_hue};
 use super::swim::MemberState;
-use super::{Config, Kind, Msg, Node, Topology, Value, Version};
-use crate::gossip::lab::PACE;
-use crate::gossip::words::version_name;
-use crate::gossip::{Rumour, Timer};
+use super::words::version_name;
+use super::{Config, GossipKind, Msg, Node, StopRule, Timer, Topology, Value, Version};
 
 /// The number of rounds in the sparkline.
-const HISTORY: usize = 32;
-/// The most nodes whose links are all drawn in a full mesh.
+const HISTORY_ROUNDS: usize = 32;
+/// The maximum size of a full mesh whose links are drawn.
 const WIRED_MAX: u32 = 6;
 /// In a crowd, messages are traced until this many nodes have the rumor.
 const TRACED_MAX: u32 = 12;
@@ -60,7 +58,7 @@ pub(super) struct GossipScene {
     /// The round in which each node first had the rumor.
     heard_in: Map<NodeId, u64>,
     /// Each round in which a node heard the rumor, with the number of nodes that had it by then.
-    history: LastN<(u64, u32), HISTORY>,
+    history: LastN<(u64, u32), HISTORY_ROUNDS>,
     /// The value that each node had after its latest step.
     values: Map<NodeId, Value>,
     /// The latest notice, with its node and its time in µs.
@@ -79,7 +77,7 @@ impl GossipScene {
             history: LastN::new(),
             values: Map::new(),
             notice: None,
-            is_crowd: config.nodes >= CROWD,
+            is_crowd: config.nodes >= CROWD_MIN,
         }
     }
 
@@ -95,9 +93,12 @@ impl GossipScene {
     /// Whether a node or a message can still pass the rumor on.
     fn can_spread(&self, world: &World<Node>) -> bool {
         let config = world.config();
-        let spreads = |node: &Node| node.hot || node.visible(config).1 || config.anti_entropy_us > 0;
+        let spreads = |node: &Node| node.hot || node.visible_state(config).hot || config.anti_entropy_us > 0;
         running(world).any(|(_, node)| self.has_rumor(node) && spreads(node))
-            || world.flights().iter().any(|flight| carried(flight.msg).is_some_and(|it| Some(it) == self.rumor))
+            || world
+                .flights()
+                .iter()
+                .any(|flight| carried(flight.msg).is_some_and(|version| Some(version) == self.rumor))
     }
 
     fn card(
@@ -108,38 +109,46 @@ impl GossipScene {
         highest: Option<Version>,
     ) -> Card {
         let config = world.config();
-        let crowd = (config.nodes >= CROWD).then(|| radius(config));
+        let crowd = (config.nodes >= CROWD_MIN).then(|| radius(config));
         let mut card = Card { rows: vec![Row::new("", "")], crowd, ..Card::new(id.index(), 0).role("node") };
         let Some(node) = world.node(id) else { return card };
+
         if let Some(version) = node.value {
             let is_stale = !self.has_rumor(node);
             let text = match self.heard_in.get(&id) {
                 Some(round) if !is_stale => format!("v{} in round {round}", version.number),
                 _ => format!("old v{}", version.number),
             };
-            card.rows[0] = Row::new("", text).hue(tint(version)).mark_if(is_stale, Mark::Stale);
+            card.rows[0] = Row::new("", text).hue(version_hue(version)).mark_if(is_stale, Mark::Stale);
             card.label = version_name(version, names);
-            // A crowd has no room for labels, so color alone shows who has the rumor.
+            // A crowd has no room for labels, so color alone shows which nodes have the rumor.
             if crowd.is_none() || node.value == highest {
-                card.hue = tint(version);
+                card.hue = version_hue(version);
             }
         }
+
         if crowd.is_none() {
-            card.timer_us = world.timers(id).find(|it| it.timer == Timer::Gossip).map(|it| (it.set_us, it.due_us));
-            let listed = running(world).filter(|&(other, _)| other != id).map(|(_, peer)| peer.members.of(id).is).max();
+            card.timer_us = world
+                .timers(id)
+                .find(|running| running.timer == Timer::Gossip)
+                .map(|running| (running.set_us, running.due_us));
+            let listed =
+                running(world).filter(|&(other, _)| other != id).map(|(_, peer)| peer.members.entry(id).state).max();
             card.remark = match listed.unwrap_or_default() {
                 MemberState::Dead => Some("listed as dead".into()),
                 MemberState::Suspect => Some("suspected".into()),
-                MemberState::Alive if config.rumour == Rumour::Off || node.hot || node.value.is_none() => None,
+                MemberState::Alive if config.stop_rule == StopRule::Off || node.hot || node.value.is_none() => None,
                 MemberState::Alive => Some("lost interest".into()),
             };
         }
-        let lists = |state| world.config().swim && running(world).any(|(_, peer)| peer.members.of(id).is == state);
+
+        let is_listed_as =
+            |state| world.config().swim && running(world).any(|(_, peer)| peer.members.entry(id).state == state);
         card.status = if blocked_by(world, id).is_some() {
             Some(Status::new(StatusKind::Blocked, "Blocked"))
-        } else if lists(MemberState::Dead) {
+        } else if is_listed_as(MemberState::Dead) {
             Some(Status::new(StatusKind::Trouble, "Declared dead"))
-        } else if lists(MemberState::Suspect) {
+        } else if is_listed_as(MemberState::Suspect) {
             Some(Status::new(StatusKind::Blocked, "Suspected"))
         } else if has_died_out && !self.has_rumor(node) {
             Some(Status::new(StatusKind::Trouble, "Missed it"))
@@ -150,7 +159,8 @@ impl GossipScene {
     }
 
     fn headlines(&self, context: Context<'_>, can_spread: bool) -> Vec<Headline> {
-        let (informed, up) = (if self.rumor.is_some() { context.oracle.informed } else { 0 }, context.oracle.up);
+        let informed = if self.rumor.is_some() { context.oracle.informed } else { 0 };
+        let up = context.oracle.up;
         let is_spreading = can_spread && informed < up;
         let rounds = if is_spreading { self.rounds.at(context.world.time_us()) } else { self.last_round() };
         let history = self.history.iter().map(|&(_, count)| count).chain([informed]).map(u64::from).collect();
@@ -166,7 +176,9 @@ impl GossipScene {
 impl SceneModel<GossipLab> for GossipScene {
     fn observe(&mut self, record: &Record<Node>, context: Context<'_>) {
         let LabContext { world, oracle, .. } = context;
-        let (now_us, round_us) = (record.time_us, world.config().round_us());
+        let now_us = record.time_us;
+        let round_us = world.config().round_us();
+
         if oracle.newest != self.rumor {
             self.rumor = oracle.newest;
             self.rounds = RoundCounter { rounds_before: 0, since_us: now_us, round_us };
@@ -201,12 +213,15 @@ impl SceneModel<GossipLab> for GossipScene {
             }
             _ => {}
         }
+
         if self.has_rumor(node) && self.heard_in.get(&id).is_none() {
             let round = self.rounds.at(now_us);
             self.heard_in.insert(id, round);
             match self.history.back_mut() {
-                Some(last) if last.0 == round => last.1 = oracle.informed,
-                _ => _ = self.history.push((round, oracle.informed)),
+                Some((last_round, informed)) if *last_round == round => *informed = oracle.informed,
+                _ => {
+                    self.history.push((round, oracle.informed));
+                }
             }
         }
     }
@@ -242,10 +257,11 @@ impl SceneModel<GossipLab> for GossipScene {
         if self.is_crowd && !(is_young && carried(msg) == self.rumor) {
             return None;
         }
+
         match (carried(msg), msg) {
             (Some(version), _) => Some(MessageLabel::new(format!("v{}", version.number))),
-            (None, Msg::Gossip { kind: Kind::Pull, .. }) => Some(MessageLabel::new("any news?")),
-            (None, Msg::Feedback { new: false, .. }) => Some(MessageLabel::new("old news")),
+            (None, Msg::Gossip { kind: GossipKind::Pull, .. }) => Some(MessageLabel::new("any news?")),
+            (None, Msg::Feedback { was_new: false, .. }) => Some(MessageLabel::new("old news")),
             _ => None,
         }
     }
@@ -258,7 +274,7 @@ fn running(world: &World<Node>) -> impl Iterator<Item = (NodeId, &Node)> {
 /// The value that a message offers to its receiver.
 const fn carried(msg: &Msg) -> Option<Version> {
     match msg {
-        Msg::Gossip { kind, has, .. } if kind.tells() => *has,
+        Msg::Gossip { kind, value, .. } if kind.pushes() => *value,
         Msg::News(value) => *value,
         _ => None,
     }
@@ -266,7 +282,7 @@ const fn carried(msg: &Msg) -> Option<Version> {
 
 /// The peer that has deferred this node's call.
 fn blocked_by(world: &World<Node>, id: NodeId) -> Option<NodeId> {
-    let callee = world.node(id)?.call?;
+    let callee = world.node(id)?.callee?;
     world.node(callee)?.deferred.iter().any(|(caller, _)| *caller == id).then_some(callee)
 }
 
@@ -274,7 +290,7 @@ fn blocked_by(world: &World<Node>, id: NodeId) -> Option<NodeId> {
 fn wires(world: &World<Node>) -> Vec<Wire> {
     let config = world.config();
     let mut wires = Vec::new();
-    if config.nodes <= WIRED_MAX || config.topology == Topology::Square && config.nodes < CROWD {
+    if config.nodes <= WIRED_MAX || config.topology == Topology::Square && config.nodes < CROWD_MIN {
         for a in world.node_ids() {
             let peers = world.node_ids().filter(|&b| a < b && config.linked(a, b));
             wires.extend(peers.map(|b| Wire::new(a.index(), b.index())));

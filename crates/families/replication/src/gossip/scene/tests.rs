@@ -19,10 +19,11 @@ fn small(settings: &str) -> Scenario<GossipLab> {
 }
 
 #[test]
-fn the_opening_rumor_dies_out_and_the_stage_shows_whom_it_missed() {
+fn the_opening_rumor_dies_out_and_the_stage_marks_the_missed_nodes() {
     let mut session = opening().session_at_ms(2_550);
     save(&session, "opening");
     assert_eq!((callout_title(&session), &*headline_values(&session)[1]), (String::new(), "4"));
+
     session.seek(10_000_000);
     save(&session, "key");
     assert_eq!(callout_title(&session), DIED_OUT);
@@ -32,6 +33,7 @@ fn the_opening_rumor_dies_out_and_the_stage_shows_whom_it_missed() {
     assert_eq!(headlines[0], format!("{colored}/100"));
     assert!(scene(&session).headlines[0].warning);
     assert_eq!(scene(&session).cards.iter().filter(|card| card.status.is_some()).count(), 100 - colored);
+
     assert_eq!(problems(&mut session, 12_000_000, 1), [""; 0]);
     assert_eq!(headline_values(&session), headlines, "the count of rounds has stopped");
     assert_eq!(callout_title(&still(&ENTRY)), DIED_OUT);
@@ -43,6 +45,7 @@ fn a_new_rumor_starts_from_one_node_and_anti_entropy_completes_it() {
     let mut session = scenario.at_ms(20_000, cmd::set(Config::ANTI_ENTROPY_EVERY_MS, 2_000)).session_at_ms(10_001);
     assert_eq!(headline_values(&session), ["1/100", "0"]);
     assert_eq!(session.stage().nodes.iter().filter(|node| node.hue.is_some()).count(), 1);
+
     session.seek(14_550_000);
     save(&session, "spreading");
     session.seek(26_000_000);
@@ -51,10 +54,11 @@ fn a_new_rumor_starts_from_one_node_and_anti_entropy_completes_it() {
 }
 
 #[test]
-fn each_node_shows_the_round_in_which_it_heard() {
+fn each_node_shows_the_round_in_which_it_got_the_rumor() {
     let scenario = small("nodes=2").at_ms(2_500, cmd::request("n2", Op::Write));
     let mut session = scenario.session_at_ms(2_600);
     assert_eq!(values(&card(&session, "n1")), ["old v1"]);
+
     session.seek(3_500_000);
     assert_eq!(values(&card(&session, "n1")), ["v2 in round 1"]);
     assert_eq!(headline_values(&session), ["2/2", "1"]);
@@ -66,6 +70,7 @@ fn a_write_that_loses_and_a_rumor_on_a_crashed_node_are_explained() {
     let first = || small("nodes=3").at_ms(100, cmd::request("n1", Op::Write));
     let outranked = first().at_ms(200, cmd::request("n2", Op::Write)).session_at_ms(300);
     assert_eq!(callout_title(&outranked), "This write lost to an earlier one.");
+
     let crashed = first().at_ms(500, cmd::crash("n1")).session_at_ms(600);
     assert_eq!(callout_title(&crashed), "No running node has the rumor.");
 }
