@@ -10,7 +10,7 @@ use render::reveal::Reveal;
 use serde_json::Value;
 use session::story_log::captions;
 use session::{LoadError, Run, Session, picture};
-use view::{PaneAsk, Picture, Theme};
+use view::{PaneQuery, Picture, Theme};
 
 use crate::loader::split_point;
 use crate::platform::theme;
@@ -65,7 +65,7 @@ pub struct ExportRequest {
     reveal: Reveal,
     format: Format,
     subject: Subject,
-    ask: PaneAsk,
+    ask: PaneQuery,
     theme: Theme,
     size: picture::Size,
     times_us: Vec<u64>,

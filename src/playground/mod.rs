@@ -18,7 +18,7 @@ use render::reveal::Reveal;
 use session::explanation::Explanation;
 use session::{Contrast, Session};
 use view::lens::LensKind;
-use view::pane::{Id, PaneAsk};
+use view::pane::{Id, PaneQuery};
 use view::zoom::Zoom;
 use view::{Picture, Sentence, Stage};
 
@@ -75,7 +75,7 @@ pub struct Playground {
     pub pointed: Published<Option<Id>>,
     pub reveal: Published<Reveal>,
     pub highlight: Published<Vec<String>>,
-    pub asks: Published<Map<&'static str, PaneAsk>>,
+    pub asks: Published<Map<&'static str, PaneQuery>>,
     pub lenses: Published<Vec<LensKind>>,
     pub requested_lenses: Published<Vec<LensKind>>,
     pub branch_preview: Published<Option<Stage>>,

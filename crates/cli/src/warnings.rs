@@ -8,7 +8,7 @@ use crate::output::say;
 
 /// The warnings on a run so far. Only a system has any.
 pub fn of(session: &Session) -> Vec<String> {
-    let system = session.ask(&system::Ask).unwrap_or_default();
+    let system = session.ask(&system::Query).unwrap_or_default();
     let unjudged = system.unjudged.iter().map(|what| format!("{what}; use --for to run longer"));
     let limit = system.limit_reached.map(|limit| format!("{limit}, so a real system may differ"));
     system.warnings.into_iter().chain(unjudged).chain(limit).collect()
@@ -27,7 +27,7 @@ pub fn before_seeds(run: &Run, time_us: u64) -> Result<(), Failure> {
 /// Prints the warnings on a system's file.
 pub fn before_search(run: &Run) -> Result<(), Failure> {
     if run.entry.read_system.is_some() {
-        print(&run.open()?.ask(&system::Ask).unwrap_or_default().warnings);
+        print(&run.open()?.ask(&system::Query).unwrap_or_default().warnings);
     }
     Ok(())
 }

@@ -82,7 +82,7 @@ impl BranchBands {
     /// Discards everything after the given step.
     fn truncate(&mut self, step: u64, time_us: u64) {
         self.closed.retain_mut(|closed| {
-            if closed.span.kind == BandKind::Many && closed.span.from_step <= step && closed.to_step > step {
+            if closed.span.kind == BandKind::Merged && closed.span.from_step <= step && closed.to_step > step {
                 (closed.to_step, closed.to_us) = (step, time_us);
             }
             closed.to_step <= step
@@ -97,7 +97,7 @@ fn merge(chunk: &[ClosedSpan]) -> ClosedSpan {
     let earliest = |closed: &&ClosedSpan| closed.span.from_step;
     let first = chunk.iter().min_by_key(earliest).expect("chunks are not empty");
     let last = chunk.last().expect("chunks are not empty");
-    ClosedSpan { span: RoleSpan { kind: BandKind::Many, ..first.span }, ..*last }
+    ClosedSpan { span: RoleSpan { kind: BandKind::Merged, ..first.span }, ..*last }
 }
 
 /// The timeline data of all branches of a run.
@@ -165,11 +165,11 @@ impl Spans {
 
     /// Returns each node that is in charge (true) or a candidate (false), with its number.
     pub fn roles(&self) -> impl Iterator<Item = (NodeId, bool, u64)> {
-        self.open.iter().map(|span| (span.node, span.kind == BandKind::Holds, span.numbers.1))
+        self.open.iter().map(|span| (span.node, span.kind == BandKind::Holder, span.numbers.1))
     }
 
     fn holders(&self) -> impl DoubleEndedIterator<Item = (NodeId, u64)> {
-        let holds = self.open.iter().filter(|span| span.kind == BandKind::Holds);
+        let holds = self.open.iter().filter(|span| span.kind == BandKind::Holder);
         holds.map(|span| (span.node, span.numbers.1))
     }
 
@@ -209,14 +209,14 @@ impl Spans {
     fn change(&mut self, node: NodeId, change: RoleChange, (step, time_us): (u64, u64)) -> Option<ClosedSpan> {
         let index = self.open.iter().position(|span| span.node == node);
         let (kind, number) = match change {
-            RoleChange::Holds(number) => (BandKind::Holds, number),
-            RoleChange::Seeks(number) => (BandKind::Seeks, number),
+            RoleChange::Holds(number) => (BandKind::Holder, number),
+            RoleChange::Seeks(number) => (BandKind::Contender, number),
             RoleChange::Ends => return index.map(|index| self.end(index, step, time_us)),
         };
         if let Some(index) = index {
             let span = &mut self.open[index];
             // A candidate that retries after a failed election stays in the same span.
-            if kind == BandKind::Seeks && span.kind == kind {
+            if kind == BandKind::Contender && span.kind == kind {
                 span.numbers.1 = number;
                 return None;
             }
@@ -271,18 +271,18 @@ fn band(span: &RoleSpan, to: Option<(u64, u64)>, names: &Names, words: &Roles) -
     let RoleSpan { node, kind, numbers: (first, last), from_step, from_us } = *span;
     let (name, Roles { number, holds, seeks, .. }) = (names.of(node), words);
     let doing = match kind {
-        BandKind::Holds => holds,
-        BandKind::Seeks | BandKind::Many => seeks,
+        BandKind::Holder => holds,
+        BandKind::Contender | BandKind::Merged => seeks,
     };
     let doing = if doing.is_empty() { String::new() } else { format!(" {doing}") };
     let label = match kind {
-        BandKind::Many => "many changes".to_owned(),
+        BandKind::Merged => "many changes".to_owned(),
         _ if first == last => format!("{name}{doing} · {number} {last}"),
         _ => format!("{name}{doing} · {number}s {first}–{last}"),
     };
     let hue = last.checked_sub(1).map(|index| (index % u64::from(view::shapes::HUES)) as u32);
-    let hue = hue.filter(|_| kind != BandKind::Many);
-    let short = if kind == BandKind::Many { "many" } else { name }.to_owned();
+    let hue = hue.filter(|_| kind != BandKind::Merged);
+    let short = if kind == BandKind::Merged { "many" } else { name }.to_owned();
     Band { kind, label, short, hue, lane: 0, lanes: 1, from_step, from_us, to }
 }
 
@@ -447,7 +447,7 @@ mod tests {
 
     fn closed(from: u64, to: u64) -> ClosedSpan {
         let span =
-            RoleSpan { node: NodeId(0), kind: BandKind::Holds, numbers: (1, 1), from_step: from, from_us: from * 10 };
+            RoleSpan { node: NodeId(0), kind: BandKind::Holder, numbers: (1, 1), from_step: from, from_us: from * 10 };
         ClosedSpan { span, to_step: to, to_us: to * 10 }
     }
 
@@ -460,11 +460,11 @@ mod tests {
             assert!(branch.closed.len() <= CLOSED_MAX);
         }
         let (first, last) = (branch.closed[0], *branch.closed.last().unwrap());
-        assert_eq!((first.span.kind, first.span.from_step), (BandKind::Many, 0));
-        assert_eq!((last.span.kind, last.to_step), (BandKind::Holds, count));
+        assert_eq!((first.span.kind, first.span.from_step), (BandKind::Merged, 0));
+        assert_eq!((last.span.kind, last.to_step), (BandKind::Holder, count));
         // The merged bands leave no gaps.
         assert!(branch.closed.windows(2).all(|pair| pair[0].to_step == pair[1].span.from_step));
-        let kept = branch.closed.iter().filter(|closed| closed.span.kind == BandKind::Holds).count();
+        let kept = branch.closed.iter().filter(|closed| closed.span.kind == BandKind::Holder).count();
         assert!(kept >= CLOSED_MAX / 2);
         // A branch that forks inside a merged band keeps the part before the fork.
         let middle = first.to_step / 2;

@@ -5,7 +5,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use check::transcript::{Transcript, Witness};
-use view::pane::{Block, Does, Id, Item, Lane, Lanes, Mark, Pane, PaneInfo, Pattern, RunAt, Span};
+use view::pane::{Block, Id, Item, Lane, Lanes, Mark, Pane, PaneAction, PaneInfo, Pattern, RunAt, Span};
 
 /// The pane that shows operations by client.
 pub const HISTORY: PaneInfo = PaneInfo { id: "history", title: "Operations", heading: "What clients were told" };
@@ -22,15 +22,15 @@ pub fn pane(transcript: &Transcript, now_us: u64) -> Pane {
     let lanes = lanes(transcript, found.map_or(&[], |found| &found.calls), &recent);
     let mut pane = Pane::of([Block::Lanes(Lanes::recent("Operations of the last second", now_us, WINDOW_US, lanes))]);
     if let Some(found) = found {
-        show(&mut pane, transcript, found, "Go to that moment", Does::Seek(found.time_us));
+        show(&mut pane, transcript, found, "Go to that moment", PaneAction::Seek(found.time_us));
     }
     pane
 }
 
 /// Appends a witness to a pane: its reason, a button, and lanes with only its operations.
-pub fn show(pane: &mut Pane, transcript: &Transcript, witness: &Witness, title: &str, does: Does) {
+pub fn show(pane: &mut Pane, transcript: &Transcript, witness: &Witness, title: &str, action: PaneAction) {
     let Witness { reason, time_us, calls } = witness;
-    pane.blocks.push(Block::text([Item::new(reason).pattern(Pattern::Fault).full(reason).act(title, does)]));
+    pane.blocks.push(Block::text([Item::new(reason).pattern(Pattern::Fault).full(reason).act(title, action)]));
     if let Some(from) = calls.iter().map(|index| transcript.calls[*index].asked.time_us).min() {
         let lanes = lanes(transcript, calls, &|index| calls.contains(&index));
         // Leave room for the label after the last operation.

@@ -217,7 +217,7 @@ pub fn circle(of: Membership) -> Arc<Circle> {
 /// cached, because both the stage and the pane ask for it during a drag.
 #[must_use]
 pub fn moved(circle: &Circle, member: usize, index: u32, position: u32) -> Option<Arc<Circle>> {
-    let of = (circle.of.clone(), member, index, position);
+    let of = (circle.membership.clone(), member, index, position);
     let make = |_: &MovedToken| circle.with_token(member, index, position).map(Arc::new);
     MOVED.with_borrow_mut(|moved| moved.of(of, make).clone())
 }

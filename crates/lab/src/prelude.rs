@@ -8,7 +8,7 @@ pub use sim::random::Stream;
 pub use sim::{ClusterConfig, Command, Event, Flag, Metrics, Named, NodeId, Outcome, Record, World};
 pub use view::lens::LensKind;
 pub use view::narration::Weight;
-pub use view::{MessageShape, Pane, PaneAsk, PaneInfo, Picture, Stage, layout, shapes};
+pub use view::{MessageShape, Pane, PaneInfo, PaneQuery, Picture, Stage, layout, shapes};
 
 pub use crate::bands::RoleChange;
 pub use crate::clients::{Cause, ClientFlow, ClientLedger, Health, Service, ServiceLimits, round_trip_us};

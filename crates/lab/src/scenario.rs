@@ -179,13 +179,13 @@ pub enum Access {
 /// Asks for the data of a node: [`Lab::stored`](crate::Lab::stored).
 pub struct StoredAt(pub NodeId);
 
-impl view::lens::Question for StoredAt {
+impl view::lens::LensQuery for StoredAt {
     type Answer = Values;
 }
 
 /// Asks for the client work that the latest step ended, and for its [`Lab::access`](crate::Lab::access).
 pub struct LatestStep(pub u64);
 
-impl view::lens::Question for LatestStep {
+impl view::lens::LensQuery for LatestStep {
     type Answer = (Vec<Completion>, Option<Access>);
 }

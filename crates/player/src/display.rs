@@ -2,7 +2,7 @@
 
 use lab::{InputError, LabInfo, Map};
 use view::lens::LensKind;
-use view::pane::{Id, PaneAsk};
+use view::pane::{Id, PaneQuery};
 use view::zoom::Zoom;
 use view::{Picture, Stage};
 
@@ -43,7 +43,7 @@ pub struct Display {
     /// The names that a tour highlights: nodes, links such as `n1-n2`, controls and lenses.
     pub highlight: Vec<String>,
     /// The reader's choices in each pane, by its id.
-    pub asks: Map<&'static str, PaneAsk>,
+    pub asks: Map<&'static str, PaneQuery>,
     /// The open lenses. The panel shows those of its selected tab.
     pub lenses: Vec<LensKind>,
     /// The lenses that an address, a tour or a pane has asked for. The panel shows them together.

@@ -3,7 +3,7 @@
 use render::Rect;
 use render::hit::{self, Messages};
 use view::geometry::Spot;
-use view::hand::{self, Passing};
+use view::pointer::{self, MessageHit};
 use view::shapes::hits;
 
 use crate::gesture::{CLICK_SLACK, LINK_REACH};
@@ -40,7 +40,7 @@ pub(crate) struct Aim {
 
 impl Aim {
     /// The message that the press means, among those that passed it during a span of simulated time.
-    fn message<'a>(self, messages: &Messages<'a>, span_us: [f64; 2]) -> Option<Passing<'a>> {
+    fn message<'a>(self, messages: &Messages<'a>, span_us: [f64; 2]) -> Option<MessageHit<'a>> {
         let (spot, stage, now_us) = (self.spot, messages.stage, span_us[1]);
         if let Some(node) = stage.nodes.iter().rfind(|node| hits(node, spot)) {
             return self.message_on_node(messages, (node.position.x.into(), node.position.y.into()), now_us);
@@ -52,7 +52,7 @@ impl Aim {
         if !self.is_paused && hit::nearest_wire(stage, spot, LINK_REACH).is_some() {
             return messages.passing_where(spot, span_us, REACH, |it| it.label.is_some() || it.held_at_ppm.is_some());
         }
-        if self.is_paused && hand::on_link_midpoint(stage, spot) && !messages.on_label(spot, now_us) {
+        if self.is_paused && pointer::on_link_midpoint(stage, spot) && !messages.on_label(spot, now_us) {
             return None;
         }
         messages.passing(spot, span_us, REACH)
@@ -60,7 +60,7 @@ impl Aim {
 
     /// A message that has just left overlaps its node. In a paused run it takes a press that is nearer to it than to the
     /// node's center, unless it is routine traffic.
-    fn message_on_node<'a>(self, messages: &Messages<'a>, center: Spot, now_us: f64) -> Option<Passing<'a>> {
+    fn message_on_node<'a>(self, messages: &Messages<'a>, center: Spot, now_us: f64) -> Option<MessageHit<'a>> {
         if !self.is_paused {
             return None;
         }
@@ -119,23 +119,23 @@ impl Pointer {
     pub fn on_frame(&mut self, messages: &Messages<'_>, shown_us: f64, speed: f64, now_ms: f64) {
         self.recent.retain(|frame| now_ms - frame.at_ms <= REACTION_MS);
         self.recent.push(ShownFrame { at_ms: now_ms, time_us: shown_us });
-        let braking_us = hand::EASE_MS / 3.0 * 1_000.0 * speed * (1.0 - self.slowdown);
+        let braking_us = pointer::EASE_MS / 3.0 * 1_000.0 * speed * (1.0 - self.slowdown);
         self.is_near_message = now_ms - self.moved_ms < IDLE_MS
             && self.spot.is_some_and(|spot| {
-                !hand::on_node(messages.stage, spot)
+                !pointer::on_node(messages.stage, spot)
                     && messages.passing(spot, [shown_us, shown_us + braking_us], SLOWDOWN_REACH).is_some()
             });
     }
 
     /// Eases the slowdown in or out, and applies it to a speed. With reduced motion it changes at once.
     pub fn slow_down(&mut self, speed: f64, elapsed_ms: f64, is_motion_reduced: bool) -> f64 {
-        let eased_ms = if is_motion_reduced { hand::EASE_MS } else { elapsed_ms };
-        self.slowdown = hand::ease(self.slowdown, self.is_near_message, eased_ms);
-        hand::pace(speed, self.slowdown)
+        let eased_ms = if is_motion_reduced { pointer::EASE_MS } else { elapsed_ms };
+        self.slowdown = pointer::ease_slowdown(self.slowdown, self.is_near_message, eased_ms);
+        pointer::slowed_speed(speed, self.slowdown)
     }
 
     pub fn is_slowing(&self, speed: f64) -> bool {
-        self.is_near_message && speed > hand::SLOWEST
+        self.is_near_message && speed > pointer::HOVER_SPEED_MAX
     }
 
     /// The earliest simulated time that a click now may be aimed at.
@@ -151,6 +151,6 @@ impl Pointer {
         let aim = Aim { spot: pointer, is_paused, is_long_press: false };
         let message = aim.message(messages, [shown_us; 2])?.message;
         let bounds = messages.bounds(&message.id, shown_us)?;
-        Some(HoveredMessage { pointer, bounds, text: hand::words(messages.stage, message, shown_us) })
+        Some(HoveredMessage { pointer, bounds, text: pointer::tooltip(messages.stage, message, shown_us) })
     }
 }

@@ -234,7 +234,7 @@ impl RunView {
 }
 
 fn stage_change(before: &Stage, after: &Stage) -> StageChange {
-    if before.change(after) == Change::Looks {
+    if before.change(after) == Change::Appearance {
         StageChange::Everything
     } else if board(before) != board(after) {
         StageChange::Board

@@ -9,7 +9,7 @@ use render::{Arranger, Glide, Layout, Viewport};
 use session::Session;
 use view::Stage;
 use view::layout::{HEIGHT, Point, WIDTH};
-use view::lens::ring::{Ask, Ring};
+use view::lens::ring::{Query, Ring};
 
 use crate::display::Selection;
 
@@ -105,7 +105,7 @@ impl Surface {
 
     fn arrange_ring(&mut self, session: &Session, stage: &mut Stage) -> Option<Rc<Layout>> {
         let input = self.ring.as_ref()?;
-        let ring = session.ask(&Ask { known: self.ring_arranger.ring(), key: Some(input.key.clone()) })?;
+        let ring = session.ask(&Query { known: self.ring_arranger.ring(), key: Some(input.key.clone()) })?;
         Some(self.ring_arranger.arrange(stage, ring, input, session.reveal(), self.viewport))
     }
 }

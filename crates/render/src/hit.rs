@@ -1,7 +1,7 @@
 //! Finds the message or link under a pointer, as it is drawn. In a scene, a message's label counts as the message.
 
 use view::geometry::{Spot, distance_to_segment};
-use view::hand::{self, Passing};
+use view::pointer::{self, MessageHit};
 use view::shapes;
 use view::{Message, Stage};
 
@@ -49,7 +49,7 @@ impl<'a> Messages<'a> {
 
     /// The message that comes within `reach` of a spot between two times, in simulated µs. Later times take precedence.
     #[must_use]
-    pub fn passing(self, spot: Spot, span_us: [f64; 2], reach: f64) -> Option<Passing<'a>> {
+    pub fn passing(self, spot: Spot, span_us: [f64; 2], reach: f64) -> Option<MessageHit<'a>> {
         self.passing_where(spot, span_us, reach, |_| true)
     }
 
@@ -61,8 +61,9 @@ impl<'a> Messages<'a> {
         [from_us, until_us]: [f64; 2],
         reach: f64,
         filter: fn(&Message) -> bool,
-    ) -> Option<Passing<'a>> {
-        let on_path = || hand::passing(self.stage, spot, [from_us, until_us], reach).filter(|it| filter(it.message));
+    ) -> Option<MessageHit<'a>> {
+        let on_path =
+            || pointer::find_message(self.stage, spot, [from_us, until_us], reach).filter(|it| filter(it.message));
         if self.layout.is_none() {
             return on_path();
         }
@@ -73,7 +74,7 @@ impl<'a> Messages<'a> {
         at(until_us).or_else(on_path).or_else(|| at(f64::midpoint(from_us, until_us))).or_else(|| at(from_us))
     }
 
-    fn nearest(self, spot: Spot, at_us: f64, reach: f64, filter: fn(&Message) -> bool) -> Option<Passing<'a>> {
+    fn nearest(self, spot: Spot, at_us: f64, reach: f64, filter: fn(&Message) -> bool) -> Option<MessageHit<'a>> {
         let to = |(x, y): Spot| (x - spot.0).hypot(y - spot.1);
         let distance = |(center, label): (Spot, Option<Rect>)| match label {
             Some(label) if label.contains(spot) => 0.0,
@@ -83,7 +84,7 @@ impl<'a> Messages<'a> {
         let messages = self.stage.messages.iter().zip(self.places(at_us).into_iter().map(distance));
         let near = messages
             .filter(|(message, distance)| *distance <= reach && message.sent_us as f64 <= at_us && filter(message));
-        near.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(message, _)| Passing { message, at_us })
+        near.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(message, _)| MessageHit { message, at_us })
     }
 }
 
@@ -147,7 +148,7 @@ mod tests {
         let messages = Messages { stage: &stage, layout: Some(&layout), still: false };
         let label = messages.bounds("n1>n2#1", 5_000.0).unwrap();
         let end = (label.right() - 1.0, label.center().1);
-        assert!(hand::passing(&stage, end, [5_000.0; 2], 16.0).is_none(), "it is out of the dot's reach");
+        assert!(pointer::find_message(&stage, end, [5_000.0; 2], 16.0).is_none(), "it is out of the dot's reach");
         assert!(messages.on_label(end, 5_000.0) && messages.passing(end, [5_000.0; 2], 16.0).is_some());
         assert!(messages.passing((end.0 + 12.0, end.1), [5_000.0; 2], 16.0).is_none());
     }
@@ -156,14 +157,14 @@ mod tests {
     fn with_reduced_motion_a_message_is_found_at_the_middle_of_its_link() {
         let (stage, layout) = stage();
         let messages = Messages { stage: &stage, layout: Some(&layout), still: true };
-        let at = |share| messages.passing(shapes::on_way(&stage, (0, 1), share), [0.0, 100.0], 16.0).is_some();
+        let at = |share| messages.passing(shapes::point_on_link(&stage, (0, 1), share), [0.0, 100.0], 16.0).is_some();
         assert!(at(0.5) && !at(0.0));
     }
 
     #[test]
     fn only_a_drawn_link_is_a_wire() {
         let (mut stage, _) = stage();
-        let (x, y) = shapes::on_way(&stage, (0, 1), 0.5);
+        let (x, y) = shapes::point_on_link(&stage, (0, 1), 0.5);
         assert_eq!(nearest_wire(&stage, (x, y + 10.0), 13.0), Some((0, 1)));
         assert_eq!(nearest_wire(&stage, (x, y + 40.0), 13.0), None);
         stage.scene.as_mut().unwrap().wires.clear();

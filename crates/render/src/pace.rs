@@ -90,7 +90,7 @@ fn has_labeled_motion(stage: &Stage, scene: &Scene, time_us: f64) -> bool {
     let mut bounces = scene.wires.iter().filter_map(|wire| wire.gate.as_ref()?.bounce.as_ref());
     let mut moving = stage.messages.iter().filter(|it| it.held_at_ppm.is_none() && it.due_us as f64 >= time_us);
     moving.any(|message| message.label.is_some())
-        || stage.losses.iter().any(|loss| loss.label.is_some() && loss.seen(time_us).is_some())
+        || stage.losses.iter().any(|loss| loss.label.is_some() && loss.phase_at(time_us).is_some())
         || scene.moves.iter().any(|it| it.progress(time_us).is_some())
         || bounces.any(|bounce| time_us < (bounce.at_us + bounce.lasts_us) as f64)
 }

@@ -111,8 +111,8 @@ impl Sizes {
     /// The upper edge and the height of a band.
     fn lane(self, band: &Band) -> (f64, f64) {
         let (top, all) = match band.kind {
-            BandKind::Holds | BandKind::Many => (self.bands, self.leads),
-            BandKind::Seeks => (self.bands + self.leads, self.stands),
+            BandKind::Holder | BandKind::Merged => (self.bands, self.leads),
+            BandKind::Contender => (self.bands + self.leads, self.stands),
         };
         let height = all / f64::from(band.lanes.max(1));
         (top + height * f64::from(band.lane), height)
@@ -159,9 +159,9 @@ pub fn bands(strip: &Strip, window: Window, explored_us: u64, sizes: Sizes) -> B
         let (y, height) = sizes.lane(band);
         let hue = band.hue.map_or(0, |hue| hue as usize % drawn.leads.len());
         let path = match band.kind {
-            BandKind::Holds => &mut drawn.leads[hue],
-            BandKind::Seeks => &mut drawn.stands[hue],
-            BandKind::Many => &mut drawn.many,
+            BandKind::Holder => &mut drawn.leads[hue],
+            BandKind::Contender => &mut drawn.stands[hue],
+            BandKind::Merged => &mut drawn.many,
         };
         let (x, bottom) = (tenth(left), tenth(y + height - 0.4));
         path.push_str(&format!("M{x} {}H{}V{bottom}H{x}z", tenth(y + 0.4), tenth(right)));
@@ -169,7 +169,7 @@ pub fn bands(strip: &Strip, window: Window, explored_us: u64, sizes: Sizes) -> B
         if height >= LABEL_HEIGHT
             && let Some((text, x)) = texts.find_map(|text| Some((text, label_x(text, left, right, &flags)?)))
         {
-            let on_hue = band.kind == BandKind::Holds;
+            let on_hue = band.kind == BandKind::Holder;
             drawn.labels.push(Label { x, y: tenth(y + height / 2.0 + 3.8), text: text.to_owned(), on_hue });
         }
     }
@@ -409,10 +409,10 @@ mod tests {
         let window = Window { from_us: 1_000_000, to_us: 2_000_000 };
         let strip = Strip {
             bands: vec![
-                band(0, Some(900_000), BandKind::Seeks),
-                band(900_000, Some(1_500_000), BandKind::Holds),
-                band(1_500_000, Some(1_510_000), BandKind::Seeks),
-                band(1_510_000, None, BandKind::Holds),
+                band(0, Some(900_000), BandKind::Contender),
+                band(900_000, Some(1_500_000), BandKind::Holder),
+                band(1_500_000, Some(1_510_000), BandKind::Contender),
+                band(1_510_000, None, BandKind::Holder),
             ],
             ..Strip::default()
         };

@@ -45,7 +45,7 @@ const FIGURES: [(&str, Figure); 4] = [
 pub fn metric_names(run: &Run) -> Result<Vec<String>, InputError> {
     let mut names: Vec<String> = run.entry.metrics().into_iter().map(str::to_owned).collect();
     if run.entry.read_system.is_some() {
-        for component in run.open()?.ask(&system::Ask).unwrap_or_default().components {
+        for component in run.open()?.ask(&system::Query).unwrap_or_default().components {
             names.extend(FIGURES.map(|(id, _)| format!("{}.{id}", component.name)));
         }
     }
@@ -63,7 +63,7 @@ pub fn metric_index(run: &Run, name: &str) -> Result<usize, InputError> {
 fn read(core: &dyn Core, names: &Names, index: usize) -> u64 {
     let mut values = core.metrics();
     if index >= values.len()
-        && let Some(system) = core.answer(&system::Ask, names).and_then(|answer| answer.downcast::<System>().ok())
+        && let Some(system) = core.answer(&system::Query, names).and_then(|answer| answer.downcast::<System>().ok())
     {
         values.extend(system.components.iter().flat_map(|it| FIGURES.map(|(_, figure)| figure(&it.figures))));
     }

@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 
 use algorithms::clocks::{Hybrid, HybridClock, Order};
-use view::lens::comparison::{Clock, Comparison, Component, Picked, Says, Worth};
+use view::lens::comparison::{Accuracy, Clock, ClockVerdict, ComparedEvent, Comparison, Component};
 use view::lens::space_time::{Event, Relation, SpaceTime, Stamp, reading_ms};
 
 /// Compares two events. Returns `None` if either does not exist.
@@ -19,7 +19,7 @@ pub fn compare(diagram: &SpaceTime, first: u32, second: u32) -> Option<Compariso
         if has_own_clocks { [a.stamp.clone(), b.stamp.clone()] } else { derive_stamps(diagram, [first, second]) };
     let name = |event: &Event| diagram.processes.get(event.process as usize).cloned().unwrap_or_default();
     let picked =
-        |number: u32, event: &Event| Picked { event: number, process: name(event), label: event.label.clone() };
+        |number: u32, event: &Event| ComparedEvent { event: number, process: name(event), label: event.label.clone() };
     let components = components(&diagram.processes, &stamp_a, &stamp_b, has_own_clocks);
     let mut clocks = Vec::new();
     if let (Some(wall_a), Some(wall_b)) = (stamp_a.wall_us, stamp_b.wall_us) {
@@ -149,7 +149,7 @@ fn compare_wall(
     (a, wall_a, at_a): (&Event, i64, &str),
     (b, wall_b, at_b): (&Event, i64, &str),
     relation: Relation,
-) -> Says {
+) -> ClockVerdict {
     let order = Order::total(&wall_a, &wall_b);
     let by = duration_text(wall_a.abs_diff(wall_b));
     let verdict = match order {
@@ -166,25 +166,25 @@ fn compare_wall(
     };
     let ahead = |wall_us: i64, event: &Event| i128::from(wall_us) - i128::from(event.time_us);
     let skew = ahead(wall_a, a) - ahead(wall_b, b);
-    let (worth, why) = if order == truth {
+    let (accuracy, why) = if order == truth {
         let why = if relation == Relation::Concurrent { "right by chance" } else { "right, this time" };
-        (Worth::Inconclusive, why.to_owned())
+        (Accuracy::Inconclusive, why.to_owned())
     } else if order == Order::Equal {
-        (Worth::Inconclusive, "cannot tell".to_owned())
+        (Accuracy::Inconclusive, "cannot tell".to_owned())
     } else {
         let (slow, fast) = if skew > 0 { (at_b, at_a) } else { (at_a, at_b) };
         let skew = duration_text(skew.unsigned_abs().min(u128::from(u64::MAX)) as u64);
-        (Worth::Wrong, format!("lies: {slow} is {skew} behind {fast}"))
+        (Accuracy::Wrong, format!("lies: {slow} is {skew} behind {fast}"))
     };
     let readings = format!("{} {} {}", reading_ms(wall_a), sign(order), reading_ms(wall_b));
-    Says { clock: Clock::Wall, readings, verdict, worth, why }
+    ClockVerdict { clock: Clock::Wall, readings, verdict, accuracy, why }
 }
 
 /// Compares two readings of a totally ordered logical clock.
 ///
 /// An effect always has a larger reading than its cause. So C(a) < C(b) implies only that b did not
 /// happen before a, and C(a) = C(b) implies that two distinct events are concurrent.
-fn compare_scalar(clock: Clock, order: Order, readings: String, relation: Relation) -> Says {
+fn compare_scalar(clock: Clock, order: Order, readings: String, relation: Relation) -> ClockVerdict {
     let contradicts = matches!(
         (relation, order),
         (Relation::Before, Order::After | Order::Equal) | (Relation::After, Order::Before | Order::Equal)
@@ -195,21 +195,21 @@ fn compare_scalar(clock: Clock, order: Order, readings: String, relation: Relati
         Order::Equal | Order::Concurrent if relation == Relation::Equal => "equal",
         Order::Equal | Order::Concurrent => "concurrent",
     };
-    let (worth, why) = match (contradicts, relation, order) {
-        (true, Relation::Before, _) => (Worth::Wrong, "lies: it was before"),
-        (true, ..) => (Worth::Wrong, "lies: it was after"),
-        (false, Relation::Equal, _) => (Worth::Exact, "the same event"),
-        (false, Relation::Concurrent, Order::Equal) => (Worth::Exact, "equal at two events"),
-        (false, Relation::Concurrent, _) => (Worth::Inconclusive, "unequal: cannot say “concurrent”"),
-        (false, ..) => (Worth::Inconclusive, "and that is all it says"),
+    let (accuracy, why) = match (contradicts, relation, order) {
+        (true, Relation::Before, _) => (Accuracy::Wrong, "lies: it was before"),
+        (true, ..) => (Accuracy::Wrong, "lies: it was after"),
+        (false, Relation::Equal, _) => (Accuracy::Exact, "the same event"),
+        (false, Relation::Concurrent, Order::Equal) => (Accuracy::Exact, "equal at two events"),
+        (false, Relation::Concurrent, _) => (Accuracy::Inconclusive, "unequal: cannot say “concurrent”"),
+        (false, ..) => (Accuracy::Inconclusive, "and that is all it says"),
     };
-    Says { clock, readings, verdict: verdict.to_owned(), worth, why: why.to_owned() }
+    ClockVerdict { clock, readings, verdict: verdict.to_owned(), accuracy, why: why.to_owned() }
 }
 
 /// The longest vector that fits on one line.
 const INLINE_ENTRIES_MAX: usize = 4;
 
-fn compare_vector(components: &[Component], process_count: usize, relation: Relation) -> Says {
+fn compare_vector(components: &[Component], process_count: usize, relation: Relation) -> ClockVerdict {
     let less = components.iter().any(|component| component.first < component.second);
     let more = components.iter().any(|component| component.first > component.second);
     let reported = match (less, more) {
@@ -218,10 +218,10 @@ fn compare_vector(components: &[Component], process_count: usize, relation: Rela
         (false, true) => Relation::After,
         (true, true) => Relation::Concurrent,
     };
-    let (worth, why) = if reported == relation {
-        (Worth::Exact, "exact".to_owned())
+    let (accuracy, why) = if reported == relation {
+        (Accuracy::Exact, "exact".to_owned())
     } else {
-        (Worth::Wrong, format!("lies: {}", relation_text(relation)))
+        (Accuracy::Wrong, format!("lies: {}", relation_text(relation)))
     };
     let signs = [(Relation::Equal, "="), (Relation::Before, "<"), (Relation::After, ">"), (Relation::Concurrent, "∥")];
     let sign = signs.into_iter().find(|(relation, _)| *relation == reported).map_or("", |(_, sign)| sign);
@@ -235,7 +235,7 @@ fn compare_vector(components: &[Component], process_count: usize, relation: Rela
     } else {
         format!("{} {sign} {}", counts(|component| component.first), counts(|component| component.second))
     };
-    Says { clock: Clock::Vector, readings, verdict: relation_text(reported).to_owned(), worth, why }
+    ClockVerdict { clock: Clock::Vector, readings, verdict: relation_text(reported).to_owned(), accuracy, why }
 }
 
 /// Returns the word for a happened-before relation.

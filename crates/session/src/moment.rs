@@ -38,7 +38,7 @@ pub struct Moment {
     /// The topic under which the step is counted when many are folded together.
     pub topic: Topic,
     /// The step's effect on whether the process is up.
-    pub standing: ProcessChange,
+    pub process_change: ProcessChange,
     /// The step's clock readings.
     pub stamp: Stamp,
     /// The marks on the step's dot.
@@ -125,8 +125,8 @@ pub(crate) fn moment(record: PlainRecord, names: &Names, info: &LabInfo, forgets
         PlainEvent::Vanish(..) | PlainEvent::Command(Command::Move { .. }) => None,
         _ => record.node().map(|node| node.0),
     };
-    let standing = match &record.event {
-        PlainEvent::Boot(_) | PlainEvent::Command(Command::Restart(_)) if forgets => ProcessChange::Anew,
+    let process_change = match &record.event {
+        PlainEvent::Boot(_) | PlainEvent::Command(Command::Restart(_)) if forgets => ProcessChange::Replaced,
         PlainEvent::Boot(_) | PlainEvent::Command(Command::Restart(_)) => ProcessChange::Up,
         PlainEvent::Command(Command::Crash(_) | Command::RemoveNode(_)) => ProcessChange::Down,
         _ => ProcessChange::Same,
@@ -152,7 +152,7 @@ pub(crate) fn moment(record: PlainRecord, names: &Names, info: &LabInfo, forgets
             weight: part.weight,
             annotation: part.annotation,
             topic,
-            standing,
+            process_change,
             stamp: part.stamp.unwrap_or_else(|| stamp.clone()),
         })
     };
@@ -165,7 +165,7 @@ pub(crate) fn moment(record: PlainRecord, names: &Names, info: &LabInfo, forgets
         label,
         weight,
         topic,
-        standing,
+        process_change,
         stamp,
         annotation,
         kind,

@@ -48,7 +48,7 @@ pub const fn caption(session: &Session) -> Caption {
 fn draw(view: Picture, session: &Session, time_us: f64, theme: Theme, size: Size, caption: Caption) -> String {
     let ring = match view {
         Picture::Network => None,
-        Picture::Ring => session.ask(&ring::Ask::default()),
+        Picture::Ring => session.ask(&ring::Query::default()),
         Picture::SpaceTime => return diagram(session, time_us, theme, size),
     };
     let (mut stage, mut viewport, title) =
@@ -104,7 +104,7 @@ pub fn card(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
     let (title, viewport) = (title(&session, time_us), thumbnail::viewport());
     let ring = match entry.info.picture {
         Picture::Network => None,
-        Picture::Ring => session.ask(&ring::Ask::default()),
+        Picture::Ring => session.ask(&ring::Query::default()),
         Picture::SpaceTime => {
             let (sheet, lines) = crate::diagram_sheet::with_plot_area(&session, (viewport.width, viewport.height));
             return Ok(thumbnail::crop(&sheet.svg(theme, &title), lines, 1.0));

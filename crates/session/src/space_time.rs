@@ -208,7 +208,7 @@ impl DiagramBuilder {
             label,
             weight,
             topic,
-            standing,
+            process_change,
             stamp,
             annotation,
             kind,
@@ -244,7 +244,7 @@ impl DiagramBuilder {
                     label,
                     weight,
                     topic,
-                    standing,
+                    process_change,
                     stamp,
                     annotation,
                 });

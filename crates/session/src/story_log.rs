@@ -2,7 +2,7 @@
 
 use view::Sentence;
 use view::narration::Weight;
-use view::timeline::{Target, Turning};
+use view::timeline::{JumpKind, Target};
 
 use crate::session::Session;
 
@@ -54,7 +54,7 @@ pub fn milestones_before(session: &Session, step: u64) -> Vec<Sentence> {
     let mut now = (session.time_us(), step);
     let mut found: Vec<Sentence> = Vec::new();
     for _ in 0..MILESTONES_MAX {
-        let Some(Target { at_us, step: Some(before) }) = strip.before(Turning::Any, now) else { break };
+        let Some(Target { at_us, step: Some(before) }) = strip.before(JumpKind::Any, now) else { break };
         now = (at_us, before);
         found.extend(session.sentence(before).filter(|sentence| sentence.weight == Weight::Milestone));
     }

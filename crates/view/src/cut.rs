@@ -93,7 +93,7 @@ pub fn connected_leader(stage: &Stage) -> Option<&Node> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::hand::tests::{link, node};
+    use crate::pointer::tests::{link, node};
     use crate::scene::{Scene, Wire};
 
     /// n1, n2 and n3 in a row at x = 100, 300 and 500, with a link between neighbors.

@@ -58,7 +58,7 @@ pub fn fan(count: usize) -> Vec<Point> {
 
 /// Returns the position of a machine that is added during the run: at the sides from the bottom up, then in the middle.
 #[must_use]
-pub fn late(index: usize) -> Point {
+pub fn added_node(index: usize) -> Point {
     let sides = [(WIDTH - 50, 420), (50, 420), (WIDTH - 50, 130), (50, 130)];
     let (x, y) = sides.get(index).copied().unwrap_or_else(|| {
         let slot = (index - sides.len()) as i32;

@@ -126,14 +126,14 @@ pub enum Detail {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
     /// The line's sentence, with the step at which the line begins.
-    pub told: Sentence,
+    pub sentence: Sentence,
     /// The lines that are folded into this one, oldest first. Empty for a single sentence.
     pub parts: Vec<Line>,
 }
 
 impl Line {
     fn single(sentence: &Sentence) -> Self {
-        Self { told: sentence.clone(), parts: Vec::new() }
+        Self { sentence: sentence.clone(), parts: Vec::new() }
     }
 }
 
@@ -151,14 +151,14 @@ pub fn lines(story: &[Sentence], names: &[String], detail: Detail) -> Vec<Line> 
     }
 
     let steps = group_steps(story, names);
-    if detail != Detail::TurningPoints || steps.iter().all(|line| line.told.weight < Weight::Milestone) {
+    if detail != Detail::TurningPoints || steps.iter().all(|line| line.sentence.weight < Weight::Milestone) {
         return steps;
     }
 
     let mut lines: Vec<Line> = Vec::new();
     let mut between = Vec::new();
     for line in steps {
-        if line.told.stands_alone() {
+        if line.sentence.stands_alone() {
             lines.extend(summarize(std::mem::take(&mut between)));
             lines.push(line);
         } else {
@@ -178,8 +178,8 @@ fn summarize(mut parts: Vec<Line>) -> Option<Line> {
     let common = parts.iter().max_by_key(|line| line.parts.len())?;
     let more = parts.len() - 1;
     let steps = if more == 1 { "step" } else { "steps" };
-    let text = format!("{}, and {more} more {steps}", common.told.statement.headline());
-    Some(Line { told: Sentence { time_us: common.told.time_us, ..parts[0].told.summary(text) }, parts })
+    let text = format!("{}, and {more} more {steps}", common.sentence.statement.headline());
+    Some(Line { sentence: Sentence { time_us: common.sentence.time_us, ..parts[0].sentence.summary(text) }, parts })
 }
 
 /// Sentences that differ only in the node that is their subject.
@@ -232,7 +232,7 @@ impl Group<'_> {
 
         self.nodes.sort();
         let text = group_sentence(&self.nodes, &first.statement, names);
-        Line { told: first.summary(text), parts: self.sentences.into_iter().map(Line::single).collect() }
+        Line { sentence: first.summary(text), parts: self.sentences.into_iter().map(Line::single).collect() }
     }
 }
 
@@ -293,7 +293,7 @@ mod tests {
 
     fn texts(story: &[Sentence], detail: Detail) -> Vec<String> {
         let names = ["n1", "n2", "n3", "c1", "c2"].map(str::to_owned);
-        lines(story, &names, detail).into_iter().map(|line| line.told.text).collect()
+        lines(story, &names, detail).into_iter().map(|line| line.sentence.text).collect()
     }
 
     #[test]
@@ -383,7 +383,7 @@ mod tests {
 
         let lines = lines(&story, &[], Detail::TurningPoints);
 
-        let dated: Vec<_> = lines.iter().map(|line| (line.told.time_us, &*line.told.text)).collect();
+        let dated: Vec<_> = lines.iter().map(|line| (line.sentence.time_us, &*line.sentence.text)).collect();
         assert_eq!(dated[1..], [(1, "n1 reads"), (2, "n1 hangs"), (4, "n1 fails, and 1 more step")]);
     }
 }

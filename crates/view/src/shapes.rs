@@ -98,12 +98,12 @@ pub fn pulse((start, end): (f64, f64)) -> Option<f64> {
 /// Returns a message's position at `time_us` on its path from rim to rim, in stage units.
 #[must_use]
 pub fn message_position(stage: &Stage, message: &Message, time_us: f64) -> (f64, f64) {
-    on_way(stage, (message.from, message.to), message.progress(time_us))
+    point_on_link(stage, (message.from, message.to), message.progress(time_us))
 }
 
 /// Returns the point at a fraction `share`, from 0 to 1, of the path from one node to another.
 #[must_use]
-pub fn on_way(stage: &Stage, (from, to): (usize, usize), share: f64) -> (f64, f64) {
+pub fn point_on_link(stage: &Stage, (from, to): (usize, usize), share: f64) -> (f64, f64) {
     match stage.placement.as_ref().and_then(|placement| placement.route(from, to)) {
         Some(route) => along(route, if from < to { share } else { 1.0 - share }),
         None => along(&rim_to_rim(&stage.nodes[from], &stage.nodes[to]), share),
@@ -149,7 +149,7 @@ mod tests {
     use super::*;
     use crate::layout::Point;
     use crate::scene::Work;
-    use crate::stage::{Dying, Loss, MessageShape};
+    use crate::stage::{Loss, LossPhase, MessageShape};
 
     fn node_at(x: i32, y: i32) -> Node {
         Node {
@@ -207,17 +207,17 @@ mod tests {
             hue: Some(2),
             lost_us: 2_000,
             at_ppm: 500_000,
-            flies_us: 1_000,
-            bursts_us: 2_000,
+            flight_us: 1_000,
+            burst_us: 2_000,
             label: None,
         };
 
-        assert_eq!(loss.seen(999.0), None);
-        assert_eq!(loss.seen(1_000.0), Some(Dying::Flies(0.0)));
-        assert_eq!(loss.seen(1_500.0), Some(Dying::Flies(0.25)));
-        assert_eq!(loss.seen(2_000.0), Some(Dying::Bursts(0.0)));
-        assert_eq!(loss.seen(3_000.0), Some(Dying::Bursts(0.5)));
-        assert_eq!(loss.seen(4_000.0), None);
+        assert_eq!(loss.phase_at(999.0), None);
+        assert_eq!(loss.phase_at(1_000.0), Some(LossPhase::Flying(0.0)));
+        assert_eq!(loss.phase_at(1_500.0), Some(LossPhase::Flying(0.25)));
+        assert_eq!(loss.phase_at(2_000.0), Some(LossPhase::Bursting(0.0)));
+        assert_eq!(loss.phase_at(3_000.0), Some(LossPhase::Bursting(0.5)));
+        assert_eq!(loss.phase_at(4_000.0), None);
     }
 
     #[test]

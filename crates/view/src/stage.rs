@@ -185,7 +185,7 @@ impl Stage {
             || self.sides != later.sides
             || self.placement != later.placement
         {
-            return Change::Looks;
+            return Change::Appearance;
         }
 
         let changes = self.nodes.iter().zip(&later.nodes).map(|(before, now)| before.change(now));
@@ -202,7 +202,7 @@ pub enum Change {
     /// Text and numbers at nodes, which need only a few updates per second.
     Text,
     /// The appearance of nodes or links.
-    Looks,
+    Appearance,
 }
 
 /// The state of a machine.
@@ -336,7 +336,7 @@ impl Node {
         let same_text = *title == later.title && *label == later.label && *remark == later.remark;
 
         match (same_appearance, same_text) {
-            (false, _) => Change::Looks,
+            (false, _) => Change::Appearance,
             (true, false) => Change::Text,
             (true, true) => Change::Nothing,
         }
@@ -459,40 +459,40 @@ pub struct Loss {
     /// The point of loss, in parts per million of the path.
     pub at_ppm: u32,
     /// The duration of the flight before the loss, in µs.
-    pub flies_us: u64,
+    pub flight_us: u64,
     /// The duration of the burst, in µs.
-    pub bursts_us: u64,
+    pub burst_us: u64,
     /// The text on the message.
     pub label: Option<String>,
 }
 
 /// The phase of a [`Loss`]'s animation.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum Dying {
+pub enum LossPhase {
     /// The message is in flight, at this fraction of its path.
-    Flies(f64),
+    Flying(f64),
     /// The message is bursting, with this progress from 0 to 1.
-    Bursts(f64),
+    Bursting(f64),
 }
 
 impl Loss {
     /// The time at which the animation ends, in simulated µs.
     #[must_use]
-    pub const fn gone_us(&self) -> u64 {
-        self.lost_us.saturating_add(self.bursts_us)
+    pub const fn end_us(&self) -> u64 {
+        self.lost_us.saturating_add(self.burst_us)
     }
 
     /// Returns the phase at `time_us`, or `None` before the message is sent and after its burst.
     #[must_use]
-    pub fn seen(&self, time_us: f64) -> Option<Dying> {
+    pub fn phase_at(&self, time_us: f64) -> Option<LossPhase> {
         let since_us = time_us - self.lost_us as f64;
         if since_us >= 0.0 {
-            let share = since_us / self.bursts_us.max(1) as f64;
-            return (share < 1.0).then_some(Dying::Bursts(share));
+            let share = since_us / self.burst_us.max(1) as f64;
+            return (share < 1.0).then_some(LossPhase::Bursting(share));
         }
 
-        let flown = 1.0 + since_us / self.flies_us.max(1) as f64;
-        (flown >= 0.0).then(|| Dying::Flies(flown * f64::from(self.at_ppm) / 1e6))
+        let flown = 1.0 + since_us / self.flight_us.max(1) as f64;
+        (flown >= 0.0).then(|| LossPhase::Flying(flown * f64::from(self.at_ppm) / 1e6))
     }
 }
 
@@ -544,15 +544,15 @@ mod tests {
             (|node| node.work.busy_ppm = Some(7), Change::Nothing),
             (|node| node.label = "4 served".into(), Change::Text),
             (|node| node.remark = Some("2".into()), Change::Text),
-            (|node| node.remark = None, Change::Looks),
+            (|node| node.remark = None, Change::Appearance),
             (|node| node.work.pools[0].workers = Some(3), Change::Nothing),
-            (|node| (node.label, node.in_charge) = ("4 served".into(), true), Change::Looks),
+            (|node| (node.label, node.in_charge) = ("4 served".into(), true), Change::Appearance),
         ];
 
         for (number, (change, expected)) in changes.into_iter().enumerate() {
             assert_eq!(stage(|_| {}).change(&stage(change)), expected, "{number}");
         }
-        assert_eq!(stage(|_| {}).change(&Stage::default()), Change::Looks);
+        assert_eq!(stage(|_| {}).change(&Stage::default()), Change::Appearance);
     }
 
     #[test]

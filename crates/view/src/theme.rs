@@ -34,7 +34,7 @@ impl Theme {
     }
 
     /// Returns the name and value of each color in this theme.
-    pub fn colours(self) -> impl Iterator<Item = (&'static str, &'static str)> {
+    pub fn colors(self) -> impl Iterator<Item = (&'static str, &'static str)> {
         COLORS.iter().map(move |(name, light, dark)| match self {
             Self::Light => (*name, *light),
             Self::Dark => (*name, *dark),
@@ -91,10 +91,10 @@ mod tests {
         // the light one.
         let dark_blocks = [block(&css, ":root[data-theme=\"dark\"]"), block(&css, ":root:not([data-theme])")];
 
-        for (name, value) in Theme::Light.colours() {
+        for (name, value) in Theme::Light.colors() {
             assert_eq!(variable(light, name), Some(value), "{name} in light");
         }
-        for (name, value) in Theme::Dark.colours() {
+        for (name, value) in Theme::Dark.colors() {
             for dark in dark_blocks {
                 assert_eq!(variable(dark, name).or_else(|| variable(light, name)), Some(value), "{name} in dark");
             }
@@ -117,8 +117,7 @@ mod tests {
     #[test]
     fn lines_and_text_have_enough_contrast_with_the_background() {
         for theme in [Theme::Light, Theme::Dark] {
-            let brightness =
-                |name: &str| luminance(theme.colours().find(|(known, _)| *known == name).unwrap().1) + 0.05;
+            let brightness = |name: &str| luminance(theme.colors().find(|(known, _)| *known == name).unwrap().1) + 0.05;
             for (name, ratio_min) in [("cut", 3.0), ("accent", 3.0), ("mute", 4.5), ("ink", 4.5), ("fault", 4.5)] {
                 for ground in ["ground", "panel"] {
                     let ratio =

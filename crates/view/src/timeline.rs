@@ -23,11 +23,11 @@ pub struct Strip {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BandKind {
     /// A node holds a role, such as leader or lock owner.
-    Holds,
+    Holder,
     /// A node seeks that role, as a candidate does.
-    Seeks,
+    Contender,
     /// Old bands that were merged, because there were too many to keep.
-    Many,
+    Merged,
 }
 
 /// A period in which a node held or sought a role.
@@ -110,7 +110,7 @@ pub struct Branch {
 
 /// The kinds of event that the user can jump to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Turning {
+pub enum JumpKind {
     /// The start of a band: a node seeks a role, or takes it without seeking it first.
     Role,
     /// A fault.
@@ -133,13 +133,13 @@ pub struct Target {
 impl Strip {
     /// Returns the last target before `now`, which is a time in µs and a step.
     #[must_use]
-    pub fn before(&self, kind: Turning, now: (u64, u64)) -> Option<Target> {
+    pub fn before(&self, kind: JumpKind, now: (u64, u64)) -> Option<Target> {
         self.targets(kind).filter(|target| Self::compare(target, now).is_lt()).max()
     }
 
     /// Returns the first target after `now`, which is a time in µs and a step.
     #[must_use]
-    pub fn after(&self, kind: Turning, now: (u64, u64)) -> Option<Target> {
+    pub fn after(&self, kind: JumpKind, now: (u64, u64)) -> Option<Target> {
         self.targets(kind).filter(|target| Self::compare(target, now).is_gt()).min()
     }
 
@@ -152,20 +152,20 @@ impl Strip {
         }
     }
 
-    fn targets(&self, kind: Turning) -> impl Iterator<Item = Target> {
-        let any = kind == Turning::Any;
+    fn targets(&self, kind: JumpKind) -> impl Iterator<Item = Target> {
+        let any = kind == JumpKind::Any;
         let bands = self.bands.iter().flat_map(move |band| {
-            let starts = any || (kind == Turning::Role && self.starts_role_change(band));
+            let starts = any || (kind == JumpKind::Role && self.starts_role_change(band));
             let from = starts.then_some((band.from_step, band.from_us));
             let to = if any { band.to } else { None };
             from.into_iter().chain(to).map(|(step, at_us)| Target { at_us, step: Some(step) })
         });
 
         let marks = self.marks.iter().filter(move |mark| match kind {
-            Turning::Any => true,
-            Turning::Role => false,
-            Turning::Fault => mark.kind == MarkKind::Fault,
-            Turning::Violation => mark.kind == MarkKind::Violation,
+            JumpKind::Any => true,
+            JumpKind::Role => false,
+            JumpKind::Fault => mark.kind == MarkKind::Fault,
+            JumpKind::Violation => mark.kind == MarkKind::Violation,
         });
         bands.chain(marks.map(|mark| Target { at_us: mark.at_us, step: mark.step }))
     }
@@ -173,12 +173,12 @@ impl Strip {
     /// Whether a band starts a change of roles. Holding a role does so only if it does not directly follow seeking one.
     fn starts_role_change(&self, band: &Band) -> bool {
         match band.kind {
-            BandKind::Seeks => true,
-            BandKind::Holds => !self
+            BandKind::Contender => true,
+            BandKind::Holder => !self
                 .bands
                 .iter()
-                .any(|other| other.kind == BandKind::Seeks && other.to == Some((band.from_step, band.from_us))),
-            BandKind::Many => false,
+                .any(|other| other.kind == BandKind::Contender && other.to == Some((band.from_step, band.from_us))),
+            BandKind::Merged => false,
         }
     }
 }
@@ -192,7 +192,7 @@ pub fn assign_lanes(bands: &mut [Band]) {
         let mut ends: Vec<Option<u64>> = Vec::new();
 
         for index in 0..bands.len() {
-            if (bands[index].kind == BandKind::Seeks) != seeking {
+            if (bands[index].kind == BandKind::Contender) != seeking {
                 continue;
             }
 
@@ -244,12 +244,12 @@ mod tests {
     #[test]
     fn bands_that_overlap_are_in_different_lanes() {
         let mut bands = [
-            band(BandKind::Seeks, 1, Some(3)),
-            band(BandKind::Holds, 3, Some(5)),
-            band(BandKind::Holds, 5, None),
-            band(BandKind::Seeks, 5, Some(8)),
-            band(BandKind::Seeks, 6, Some(7)),
-            band(BandKind::Holds, 8, None),
+            band(BandKind::Contender, 1, Some(3)),
+            band(BandKind::Holder, 3, Some(5)),
+            band(BandKind::Holder, 5, None),
+            band(BandKind::Contender, 5, Some(8)),
+            band(BandKind::Contender, 6, Some(7)),
+            band(BandKind::Holder, 8, None),
         ];
 
         assign_lanes(&mut bands);
@@ -262,10 +262,10 @@ mod tests {
     fn a_jump_finds_the_nearest_target_in_each_direction() {
         let strip = Strip {
             bands: vec![
-                band(BandKind::Seeks, 10, Some(14)),
-                band(BandKind::Holds, 14, Some(30)),
+                band(BandKind::Contender, 10, Some(14)),
+                band(BandKind::Holder, 14, Some(30)),
                 // No election precedes this band.
-                band(BandKind::Holds, 40, None),
+                band(BandKind::Holder, 40, None),
             ],
             marks: vec![
                 mark(MarkKind::Fault, Some(20), 20_000),
@@ -277,16 +277,16 @@ mod tests {
         let step = |target: Option<Target>| target.map(|target| target.step);
         let at = |step: u64| (step * 1_000, step);
 
-        assert_eq!(step(strip.after(Turning::Role, at(0))), Some(Some(10)));
-        assert_eq!(step(strip.after(Turning::Role, at(10))), Some(Some(40)));
-        assert_eq!(step(strip.before(Turning::Role, at(10))), None);
-        assert_eq!(step(strip.before(Turning::Role, at(50))), Some(Some(40)));
-        assert_eq!(step(strip.after(Turning::Fault, at(20))), Some(None));
-        assert_eq!(step(strip.before(Turning::Violation, at(40))), Some(Some(35)));
-        assert_eq!(step(strip.after(Turning::Any, at(14))), Some(Some(20)));
-        assert_eq!(step(strip.before(Turning::Any, at(35))), Some(Some(30)));
+        assert_eq!(step(strip.after(JumpKind::Role, at(0))), Some(Some(10)));
+        assert_eq!(step(strip.after(JumpKind::Role, at(10))), Some(Some(40)));
+        assert_eq!(step(strip.before(JumpKind::Role, at(10))), None);
+        assert_eq!(step(strip.before(JumpKind::Role, at(50))), Some(Some(40)));
+        assert_eq!(step(strip.after(JumpKind::Fault, at(20))), Some(None));
+        assert_eq!(step(strip.before(JumpKind::Violation, at(40))), Some(Some(35)));
+        assert_eq!(step(strip.after(JumpKind::Any, at(14))), Some(Some(20)));
+        assert_eq!(step(strip.before(JumpKind::Any, at(35))), Some(Some(30)));
 
         // A command that is scheduled for the current time is still ahead.
-        assert_eq!(step(strip.after(Turning::Fault, (90_000, 60))), Some(None));
+        assert_eq!(step(strip.after(JumpKind::Fault, (90_000, 60))), Some(None));
     }
 }

@@ -20,7 +20,7 @@ impl Default for Zoom {
 
 impl Zoom {
     /// Zooms in or out by a factor. The point at `spot` stays in place, as far as the stage's edges allow.
-    pub fn nearer(self, factor: f64, spot: (f64, f64)) -> Self {
+    pub fn scaled_by(self, factor: f64, spot: (f64, f64)) -> Self {
         let scale = (self.scale * factor).clamp(1.0, SCALE_MAX);
         // Snap to the whole stage.
         let scale = if scale < 1.02 { 1.0 } else { scale };
@@ -49,10 +49,10 @@ mod tests {
 
     #[test]
     fn zooming_keeps_the_point_under_the_pointer_in_place() {
-        let zoom = Zoom::default().nearer(2.0, (0.25, 0.5));
+        let zoom = Zoom::default().scaled_by(2.0, (0.25, 0.5));
         assert_eq!(zoom, Zoom { scale: 2.0, corner: (-0.25, -0.5) });
-        assert_eq!(zoom.nearer(0.5, (0.9, 0.1)), Zoom::default());
+        assert_eq!(zoom.scaled_by(0.5, (0.9, 0.1)), Zoom::default());
         assert_eq!(zoom.moved(5.0, -5.0).corner, (0.0, -1.0), "panning stops at the edge");
-        assert_eq!(zoom.nearer(100.0, (0.0, 0.0)).scale, SCALE_MAX);
+        assert_eq!(zoom.scaled_by(100.0, (0.0, 0.0)).scale, SCALE_MAX);
     }
 }

@@ -16,7 +16,7 @@ pub fn ScriptLens() -> impl IntoView {
     hooks::start_addon("script");
     let script = Memo::new(move |_| {
         playground.revision.track();
-        let script = playground.read(|session| session.ask(&script::Ask)).unwrap_or_default();
+        let script = playground.read(|session| session.ask(&script::Query)).unwrap_or_default();
         (script.source.to_string(), script.workload, script.error)
     });
     // The run's violation, even while it is paused before it. The editor tests each edit against that.

@@ -37,7 +37,7 @@ impl Line {
     fn key(&self) -> (u64, u64) {
         match self {
             // A violation comes right after the step that did it, and is told of the same one.
-            Self::Told(line) => (line.told.step, u64::from(line.told.kind == SentenceKind::Violation)),
+            Self::Told(line) => (line.sentence.step, u64::from(line.sentence.kind == SentenceKind::Violation)),
             Self::Routine(from, to) => (*from, *to + 1),
         }
     }
@@ -94,9 +94,9 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
         for line in told {
             if let Some(Line::Told(before)) = lines.last()
                 && detail == Detail::All
-                && before.told.step + 1 < line.told.step
+                && before.sentence.step + 1 < line.sentence.step
             {
-                lines.push(Line::Routine(before.told.step + 1, line.told.step - 1));
+                lines.push(Line::Routine(before.sentence.step + 1, line.sentence.step - 1));
             }
             lines.push(Line::Told(line));
         }
@@ -104,7 +104,7 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
     });
     // The newest sentence at or before a step.
     let told_at = move |step: u64| {
-        let told = |line: &Line| matches!(line, Line::Told(line) if line.told.step <= step).then(|| line.key());
+        let told = |line: &Line| matches!(line, Line::Told(line) if line.sentence.step <= step).then(|| line.key());
         lines.with(|lines| lines.iter().rev().find_map(told))
     };
     // What has been routine since the newest sentence; it grows, so it is not one of the lines yet.
@@ -213,7 +213,7 @@ fn told_line(
     let parts = move || {
         (open.get() && folds.get()).then(|| {
             let part = |part: narration::Line| {
-                let key = (part.told.step, 0);
+                let key = (part.sentence.step, 0);
                 let line = Memo::new(move |_| part.clone());
                 told_line(line, Signal::stored("-1"), Signal::stored(false), reader, key)
             };
@@ -222,8 +222,8 @@ fn told_line(
     };
     view! {
         <li
-            class:milestone=move || line.with(|line| line.told.weight == Weight::Milestone)
-            class:bad=move || line.with(|line| line.told.kind == SentenceKind::Violation || faults.with(|steps| steps.contains(&line.told.step)))
+            class:milestone=move || line.with(|line| line.sentence.weight == Weight::Milestone)
+            class:bad=move || line.with(|line| line.sentence.kind == SentenceKind::Violation || faults.with(|steps| steps.contains(&line.sentence.step)))
             class:present=move || present.get()
             class:future=move || reader.step.get() < at
         >
@@ -237,8 +237,8 @@ fn told_line(
                 on:focus=move |_| reader.active.set(Some(key))
                 on:click=click
             >
-                <span class="when">{move || line.with(|line| seconds(line.told.time_us))}</span>
-                <span>{move || line.with(|line| told(&line.told.statement))}</span>
+                <span class="when">{move || line.with(|line| seconds(line.sentence.time_us))}</span>
+                <span>{move || line.with(|line| told(&line.sentence.statement))}</span>
             </button>
             {parts}
         </li>

@@ -27,7 +27,7 @@ pub fn SystemLens() -> impl IntoView {
     let system = Memo::new(move |_| {
         playground.revision.track();
         playground.read(|session| {
-            let system = session.ask(&system::Ask).unwrap_or_default();
+            let system = session.ask(&system::Query).unwrap_or_default();
             Attributes {
                 source: system.source.to_string(),
                 machines: machines(&system),

@@ -6,7 +6,7 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use render::pane::{BlockDrawing, Draw, Part, TimeAxis};
 use render::svg::markup;
-use view::pane::{Act, Block, Item, time};
+use view::pane::{Block, Item, ItemButton, time};
 
 use crate::platform::{events, focus, measure};
 use crate::playground::{Event, use_playground};
@@ -113,7 +113,10 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
     let more = Memo::new(move |_| {
         let further = |part: &Part| {
             let item = part.item.as_ref().filter(|item| item.full.is_none())?;
-            let title = |act: &Act| Act { title: format!("{}: {}", item.text, act.title), does: act.does.clone() };
+            let title = |act: &ItemButton| ItemButton {
+                title: format!("{}: {}", item.text, act.title),
+                action: act.action.clone(),
+            };
             Some(item.acts.iter().skip(usize::from(part.has_room())).map(title).collect::<Vec<_>>())
         };
         drawing.with(|drawing| drawing.parts.iter().filter_map(further).flatten().collect::<Vec<_>>())
@@ -122,7 +125,7 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
     // read, which along an axis of time is the newest, or else the first.
     let used = RwSignal::new(None::<String>);
     let reads = |part: &Part| part.item.as_ref().is_some_and(|item| item.full.is_some());
-    let can = move |part: &Part| reads(part) || part.item.as_ref().is_some_and(|item| !item.offered().is_empty());
+    let can = move |part: &Part| reads(part) || part.item.as_ref().is_some_and(|item| !item.buttons().is_empty());
     let stop = Memo::new(move |_| {
         drawing.with(|drawing| {
             let parts = || drawing.parts.iter().filter(|part| can(part));
@@ -184,7 +187,7 @@ fn PartView(
     let item = Memo::new(move |_| part.with(|part| part.as_ref().and_then(|part| part.item.clone())));
     let area = Memo::new(move |_| part.with(|part| part.as_ref().map(|part| part.area)).unwrap_or_default());
     let (picked, lit) = standing(item);
-    let act = Memo::new(move |_| item.with(|item| item.as_ref().and_then(|item| item.offered().into_iter().next())));
+    let act = Memo::new(move |_| item.with(|item| item.as_ref().and_then(|item| item.buttons().into_iter().next())));
     let said = Memo::new(move |_| item.with(|item| item.as_ref().map(Item::spoken)).unwrap_or_default());
     let key = Memo::new(move |_| part.with(|part| part.as_ref().map(|part| part.key.clone())));
     let is_stop = Memo::new(move |_| stop.with(|stop| stop.is_some() && key.with(|key| key == stop)));
@@ -199,7 +202,7 @@ fn PartView(
     let go = move || {
         used.set(key.get_untracked());
         if let Some(act) = act.get_untracked().filter(|_| !reads.get_untracked()) {
-            perform(playground, pane, &act.does);
+            perform(playground, pane, &act.action);
         }
     };
     let has_spot =

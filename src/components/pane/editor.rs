@@ -5,7 +5,7 @@ use lab::command::{NamedCommand, NamedOp};
 use leptos::html::Input;
 use leptos::prelude::*;
 use render::Color;
-use view::pane::{Block, Edit, Editor, PaneAsk};
+use view::pane::{Block, Edit, Editor, PaneQuery};
 
 use crate::platform::timers;
 use crate::playground::{Event, use_playground};
@@ -29,7 +29,7 @@ pub fn EditorView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoVi
         let Some(field) = field.get_untracked() else { return };
         if field.value() != text {
             let place = field.selection_start().ok().flatten().unwrap_or_default() as usize;
-            let place = Edit::between(&field.value(), text).map_or(place, |edit| edit.moves(place)) as u32;
+            let place = Edit::between(&field.value(), text).map_or(place, |edit| edit.map_position(place)) as u32;
             field.set_value(text);
             let _ = field.set_selection_range(place, place);
         }
@@ -37,7 +37,7 @@ pub fn EditorView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoVi
     };
     // As it is at this moment: the pane looks only a few times a second.
     let newest = move |node: &str| {
-        let blocks = playground.read(|session| session.pane(pane, &PaneAsk::default())).unwrap_or_default().blocks;
+        let blocks = playground.read(|session| session.pane(pane, &PaneQuery::default())).unwrap_or_default().blocks;
         blocks.into_iter().find_map(|block| match block {
             Block::Editor(editor) if editor.node == node => Some(editor.text),
             _ => None,
@@ -53,7 +53,7 @@ pub fn EditorView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoVi
         let (before, now) = (shown.get_value(), newest(&node).unwrap_or_default());
         if let Some(Edit { at, deleted, inserted }) = Edit::between(&before, &typed) {
             // Others may have written meanwhile.
-            let at = Edit::between(&before, &now).map_or(at, |others| others.moves(at));
+            let at = Edit::between(&before, &now).map_or(at, |others| others.map_position(at));
             let ask = |op| NamedCommand::Request { node: node.clone(), op };
             let delete = (deleted > 0).then(|| ask(NamedOp::new("delete").number(at as i64).number(deleted as i64)));
             let insert = (!inserted.is_empty()).then(|| ask(NamedOp::new("insert").number(at as i64).text(&inserted)));

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use render::Color;
 use render::pane::mark_figures;
 use render::svg::markup;
-use view::pane::{Act, Does, Id, Item, Mark};
+use view::pane::{Id, Item, ItemButton, Mark, PaneAction};
 
 use crate::app::use_app;
 use crate::playground::{Event, Playground, Selection, use_playground};
@@ -29,25 +29,25 @@ pub fn selection(id: &Id) -> Option<Selection> {
 }
 
 /// Does what an act says.
-pub fn perform(playground: Playground, pane: &'static str, does: &Does) {
-    match does {
+pub fn perform(playground: Playground, pane: &'static str, action: &PaneAction) {
+    match action {
         // Panes are public data, so their commands are JSON.
-        Does::Run(command) => {
+        PaneAction::Command(command) => {
             if let Err(error) = lab::json::parse(command.as_bytes(), "command")
                 .and_then(|json| playground.try_send(Event::ExecuteJson(json)))
             {
                 playground.report(error.to_string());
             }
         }
-        Does::Open(moment) => use_app().open_at(*moment),
-        Does::Seek(time_us) => playground.send(Event::Seek(*time_us)),
-        Does::Select(Id::Step(step)) => playground.send(Event::SeekStep(*step)),
-        Does::Select(id) => match selection(id) {
+        PaneAction::Open(moment) => use_app().open_at(*moment),
+        PaneAction::Seek(time_us) => playground.send(Event::Seek(*time_us)),
+        PaneAction::Select(Id::Step(step)) => playground.send(Event::SeekStep(*step)),
+        PaneAction::Select(id) => match selection(id) {
             Some(picked) => playground.send(Event::Select(Some(picked))),
             // What the stage does not know is lit up in the panes.
             None => playground.send(Event::PointAt(Some(id.clone()))),
         },
-        Does::Ask(name, value) => {
+        PaneAction::SetArg(name, value) => {
             playground.send(Event::AskPane { pane, name: name.clone(), value: Some(value.clone()) })
         }
     }
@@ -95,11 +95,11 @@ pub fn ItemView(pane: &'static str, item: Memo<Option<Item>>) -> impl IntoView {
     let read = move |item: &Item| item.text.clone();
     let text = Memo::new(move |_| item.with(|item| item.as_ref().map(read)).unwrap_or_default());
     let class = Memo::new(move |_| item.with(|item| item.as_ref().map(class_of)).unwrap_or_default());
-    let mark = Memo::new(move |_| item.with(|item| item.as_ref().and_then(|item| item.ink.mark)));
+    let mark = Memo::new(move |_| item.with(|item| item.as_ref().and_then(|item| item.style.mark)));
     let barred = Memo::new(move |_| item.with(|item| item.as_ref().and_then(is_barred)));
     // The pattern's word, unless the text says it.
     let pattern = Memo::new(move |_| {
-        item.with(|item| item.as_ref().and_then(|item| item.ink.pattern.spoken().filter(|word| *word != item.text)))
+        item.with(|item| item.as_ref().and_then(|item| item.style.pattern.spoken().filter(|word| *word != item.text)))
     });
     // What is heard instead of all that is seen.
     let full = Memo::new(move |_| item.with(|item| item.as_ref().and_then(|item| item.full.clone())));
@@ -125,7 +125,7 @@ pub fn ItemView(pane: &'static str, item: Memo<Option<Item>>) -> impl IntoView {
     let is_button = Memo::new(move |_| select.with(Option::is_some));
     let pick = move |_| {
         if let Some(act) = select.get_untracked() {
-            perform(playground, pane, &act.does);
+            perform(playground, pane, &act.action);
         }
     };
     let body = move || {
@@ -172,7 +172,7 @@ pub fn ItemView(pane: &'static str, item: Memo<Option<Item>>) -> impl IntoView {
 
 /// What a lab offers to do, as buttons.
 #[component]
-pub fn Acts(pane: &'static str, acts: Memo<Vec<Act>>) -> impl IntoView {
+pub fn Acts(pane: &'static str, acts: Memo<Vec<ItemButton>>) -> impl IntoView {
     let playground = use_playground();
     let acts = Memo::new(move |_| {
         let acts = acts.get();
@@ -181,10 +181,10 @@ pub fn Acts(pane: &'static str, acts: Memo<Vec<Act>>) -> impl IntoView {
         }
         named(acts.into_iter().map(|act| (act.title.clone(), act)))
     });
-    each(acts, move |act: Memo<Option<Act>>| {
+    each(acts, move |act: Memo<Option<ItemButton>>| {
         let go = move |_| {
             if let Some(act) = act.get_untracked() {
-                perform(playground, pane, &act.does);
+                perform(playground, pane, &act.action);
             }
         };
         let title = move || act.with(|act| act.as_ref().map(|act| act.title.clone()));
@@ -194,8 +194,8 @@ pub fn Acts(pane: &'static str, acts: Memo<Vec<Act>>) -> impl IntoView {
 
 /// How an item looks, for the style sheet.
 pub fn class_of(item: &Item) -> String {
-    let mut class = format!("item looks-{}", item.ink.pattern.name());
-    if let Some(hue) = item.ink.hue {
+    let mut class = format!("item looks-{}", item.style.pattern.name());
+    if let Some(hue) = item.style.hue {
         class.push(' ');
         class.push_str(Color::Hue(hue).name());
     }

@@ -81,10 +81,10 @@ pub fn PaneLens(info: &'static PaneInfo) -> impl IntoView {
     let tool = move |tool: Memo<Option<Tool>>| {
         let title = move || tool.with(|tool| tool.as_ref().map(|tool| tool.title.clone()));
         let sign = move || tool.with(|tool| tool.as_ref().map(|tool| tool.sign.clone()));
-        let idle = move || tool.with(|tool| tool.as_ref().is_none_or(|tool| tool.does.is_none()));
+        let idle = move || tool.with(|tool| tool.as_ref().is_none_or(|tool| tool.action.is_none()));
         let go = move |_| {
-            if let Some(does) = tool.get_untracked().and_then(|tool| tool.does) {
-                perform(playground, info.id, &does);
+            if let Some(action) = tool.get_untracked().and_then(|tool| tool.action) {
+                perform(playground, info.id, &action);
             }
         };
         view! { <button class="square plain" aria-label=title disabled=idle on:click=go>{sign}</button> }.into_any()

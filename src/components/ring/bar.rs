@@ -54,7 +54,7 @@ fn member_weight(id: StoredValue<String>) -> Memo<Option<u32>> {
     Memo::new(move |_| {
         let ring = state.ring.get()?;
         let place = ring.newest().member(&id.get_value())?;
-        Some(ring.newest().of.servers[place].1)
+        Some(ring.newest().membership.servers[place].1)
     })
 }
 

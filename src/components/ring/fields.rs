@@ -34,7 +34,7 @@ fn slider(class: &'static str, label: &'static str, stops: fn(u32) -> Vec<u32>) 
         Some(ring) if !ring.planned().tokens.is_empty() => stops(ring.vnodes_max),
         _ => Vec::new(),
     });
-    let current = Memo::new(move |_| state.ring.get().map_or(1, |ring| ring.planned().of.vnodes));
+    let current = Memo::new(move |_| state.ring.get().map_or(1, |ring| ring.planned().membership.vnodes));
     let shown = move || state.trial.get().unwrap_or_else(|| current.get());
     let thumb = move || stops.with(|stops| stops.partition_point(|stop| *stop <= shown())).to_string();
     let read = move |event: &leptos::ev::Event| {

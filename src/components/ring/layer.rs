@@ -37,7 +37,7 @@ pub fn RingLayer() -> impl IntoView {
 }
 
 fn input(state: RingState) -> Input {
-    let trial = |vnodes: u32| Some(lab::placements::circle(state.ring.get()?.planned().of.with_vnodes(vnodes)));
+    let trial = |vnodes: u32| Some(lab::placements::circle(state.ring.get()?.planned().membership.with_vnodes(vnodes)));
     Input {
         key: if state.is_partial() { String::new() } else { state.asked.with(|key| key.trim().to_owned()) },
         held: state.hand.get().map(|Hand { server, index, position, .. }| HeldToken { server, index, position }),

@@ -63,7 +63,7 @@ fn explain(ring: &Ring, key: &Key) -> Vec<(&'static str, String)> {
             places.iter().filter_map(|&place| ring.servers.get(place)).map(|server| server.name.as_str()).collect();
         if names.is_empty() { "none".to_owned() } else { names.join(", ") }
     };
-    let mut lines = vec![("Hash", format!("{} = {:08x}", ring.now.of.hash, key.position))];
+    let mut lines = vec![("Hash", format!("{} = {:08x}", ring.now.membership.hash, key.position))];
     match ring.scheme {
         Scheme::Clockwise => {
             let walk = ring.now.walk(key.position, ring.count);
@@ -80,7 +80,7 @@ fn explain(ring: &Ring, key: &Key) -> Vec<(&'static str, String)> {
             lines.push(("Walk", "the first virtual node in the unsorted list at or after the key".to_owned()))
         }
         Scheme::Modulo => {
-            let servers = ring.now.of.servers.len().max(1) as u32;
+            let servers = ring.now.membership.servers.len().max(1) as u32;
             lines.push(("Modulo", format!("{} mod {servers} = {}", key.position, key.position % servers)));
         }
         Scheme::Rendezvous => lines.push(("Scores", "the servers with the highest scores for this key".to_owned())),

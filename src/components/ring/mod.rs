@@ -16,7 +16,7 @@ use render::ring::Frame;
 use view::Picture;
 use view::geometry::Spot;
 use view::lens::Ring;
-use view::lens::ring::{Ask, Token};
+use view::lens::ring::{Query, Token};
 
 use crate::playground::{Event, Playground};
 use crate::reactive::{Effect, Memo, RwSignal};
@@ -81,7 +81,7 @@ impl RingState {
             playground.revision.track();
             let key = asked.get();
             let key = Some(key.trim().to_owned()).filter(|key| !key.is_empty());
-            let ask = Ask { known: before.cloned().flatten(), key };
+            let ask = Query { known: before.cloned().flatten(), key };
             playground.read(|session| session.ask(&ask)).map(Arc::new)
         });
         let shown = Memo::new(move |_| playground.picture.get() == Picture::Ring && ring.with(Option::is_some));

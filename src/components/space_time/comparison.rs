@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 use session::comparison::wall_reversal;
 use view::Picture;
-use view::lens::comparison::Worth;
+use view::lens::comparison::Accuracy;
 use view::lens::space_time::DotId;
 use view::lens::space_time::Relation;
 use view::lens::{Comparison, LensKind};
@@ -122,13 +122,13 @@ fn both(state: SpaceTimeState, comparison: Comparison) -> AnyView {
         Relation::Concurrent => "Concurrent",
     };
     let rows = comparison.clocks.into_iter().map(|says| {
-        let worth = match says.worth {
-            Worth::Exact => "exact",
-            Worth::Inconclusive => "inconclusive",
-            Worth::Wrong => "wrong",
+        let accuracy = match says.accuracy {
+            Accuracy::Exact => "exact",
+            Accuracy::Inconclusive => "inconclusive",
+            Accuracy::Wrong => "wrong",
         };
         view! {
-            <tr class=worth>
+            <tr class=accuracy>
                 <th scope="row">{says.clock.title()}</th>
                 <td class="readings">{says.readings}</td>
                 <td>{says.verdict}</td>

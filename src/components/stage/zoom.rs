@@ -66,7 +66,7 @@ impl Zooming {
             if let Some(spot) = self.share(event.client_x(), event.client_y()) {
                 // A pinch on a touchpad comes as many small turns.
                 let turns = (event.delta_y() / 100.0).clamp(-1.0, 1.0);
-                self.playground.send(Event::SetZoom(zoom.nearer(WHEEL.powf(-turns), spot)));
+                self.playground.send(Event::SetZoom(zoom.scaled_by(WHEEL.powf(-turns), spot)));
             }
         } else if let Some(layers) = self.layers.get_untracked().filter(|_| zoom.scale > 1.0) {
             event.prevent_default();
@@ -117,7 +117,7 @@ impl Zooming {
         let middle = |[(_, a), (_, b)]: [(i32, (f64, f64)); 2]| ((a.0 + b.0) / 2.0, (a.1 + b.1) / 2.0);
         let apart = |[(_, a), (_, b)]: [(i32, (f64, f64)); 2]| (a.0 - b.0).hypot(a.1 - b.1).max(0.02);
         let (from, to) = (middle(before), middle(now));
-        let zoom = self.playground.zoom.get_untracked().nearer(apart(now) / apart(before), from);
+        let zoom = self.playground.zoom.get_untracked().scaled_by(apart(now) / apart(before), from);
         self.playground.send(Event::SetZoom(zoom.moved(to.0 - from.0, to.1 - from.1)));
         self.fingers.set_value(now.to_vec());
         true
@@ -144,7 +144,7 @@ impl Zooming {
 
 /// Zooms around the middle of the stage.
 fn zoom_by(playground: Playground, factor: f64) {
-    playground.send(Event::SetZoom(playground.zoom.get_untracked().nearer(factor, (0.5, 0.5))));
+    playground.send(Event::SetZoom(playground.zoom.get_untracked().scaled_by(factor, (0.5, 0.5))));
 }
 
 /// The buttons that zoom out and in. While one has the focus, the arrow keys pan. A space-time diagram has its own.

@@ -4,7 +4,7 @@ use lab::Roles;
 use lab::command::TIME_US_MAX;
 use leptos::prelude::*;
 use view::seconds;
-use view::timeline::{Strip, Target, Turning};
+use view::timeline::{JumpKind, Strip, Target};
 
 use crate::components::icons::{Glyph, Icon};
 use crate::platform::events::Guard;
@@ -21,7 +21,7 @@ const AHEAD_US: u64 = 30_000_000;
 /// Looking ahead for a turning point.
 #[derive(Clone, Copy)]
 struct Search {
-    turning: Turning,
+    jump_kind: JumpKind,
     /// Where it began, as time and step.
     from: (u64, u64),
     until_us: u64,
@@ -50,8 +50,8 @@ impl Jumper {
     /// Takes a key press; returns whether it means something here.
     pub fn key(self, key: &str) -> bool {
         match key {
-            "[" => self.back(Turning::Any),
-            "]" => self.on(Turning::Any),
+            "[" => self.back(JumpKind::Any),
+            "]" => self.on(JumpKind::Any),
             "<" => change_speed(self.playground, false),
             ">" => change_speed(self.playground, true),
             _ => return false,
@@ -69,17 +69,17 @@ impl Jumper {
     }
 
     /// The last turning point before the present, if there is one.
-    fn before(self, turning: Turning) -> Option<Target> {
-        self.find(turning, Strip::before)
+    fn before(self, jump_kind: JumpKind) -> Option<Target> {
+        self.find(jump_kind, Strip::before)
     }
 
     /// The next that is known.
-    fn after(self, turning: Turning) -> Option<Target> {
-        self.find(turning, Strip::after)
+    fn after(self, jump_kind: JumpKind) -> Option<Target> {
+        self.find(jump_kind, Strip::after)
     }
 
-    fn find(self, turning: Turning, look: fn(&Strip, Turning, (u64, u64)) -> Option<Target>) -> Option<Target> {
-        self.axis.strip.with(|strip| look(strip, turning, self.here()))
+    fn find(self, jump_kind: JumpKind, look: fn(&Strip, JumpKind, (u64, u64)) -> Option<Target>) -> Option<Target> {
+        self.axis.strip.with(|strip| look(strip, jump_kind, self.here()))
     }
 
     fn here(self) -> (u64, u64) {
@@ -87,26 +87,26 @@ impl Jumper {
     }
 
     /// Goes to the last turning point before the present.
-    fn back(self, turning: Turning) {
+    fn back(self, jump_kind: JumpKind) {
         self.playground.send(Event::Pause);
-        match untrack(|| self.before(turning)) {
+        match untrack(|| self.before(jump_kind)) {
             Some(target) => self.go(target),
-            None => self.say(format!("No {} before this", noun(turning, self.playground.lab.get_untracked().roles))),
+            None => self.say(format!("No {} before this", noun(jump_kind, self.playground.lab.get_untracked().roles))),
         }
     }
 
     /// Goes to the next turning point, and looks ahead for it if none is known.
-    fn on(self, turning: Turning) {
+    fn on(self, jump_kind: JumpKind) {
         self.playground.send(Event::Pause);
-        match untrack(|| self.after(turning)) {
+        match untrack(|| self.after(jump_kind)) {
             Some(target) => self.go(target),
             // Faults are given by people; the run itself brings none.
-            None if turning == Turning::Fault => self.say("No fault after this".to_owned()),
+            None if jump_kind == JumpKind::Fault => self.say("No fault after this".to_owned()),
             None => {
                 let from = self.here();
                 let known_us = self.playground.read(|session| session.explored_us()).max(from.0);
                 let until_us = (known_us + AHEAD_US).min(TIME_US_MAX);
-                self.search.set_value(Some(Search { turning, from, until_us, at: from }));
+                self.search.set_value(Some(Search { jump_kind, from, until_us, at: from }));
                 self.frames.with_value(|frames| frames.iter().for_each(FrameLoop::start));
             }
         }
@@ -157,12 +157,12 @@ impl Jumper {
     }
 }
 
-fn noun(turning: Turning, roles: Option<&Roles>) -> String {
-    let word = match turning {
-        Turning::Role => return roles.map_or("turning point", |roles| roles.turning).to_ascii_lowercase(),
-        Turning::Fault => "fault",
-        Turning::Violation => "violation",
-        Turning::Any => "turning point",
+fn noun(jump_kind: JumpKind, roles: Option<&Roles>) -> String {
+    let word = match jump_kind {
+        JumpKind::Role => return roles.map_or("turning point", |roles| roles.turning).to_ascii_lowercase(),
+        JumpKind::Fault => "fault",
+        JumpKind::Violation => "violation",
+        JumpKind::Any => "turning point",
     };
     word.to_owned()
 }
@@ -186,12 +186,12 @@ pub fn Jumps(axis: Axis, jumper: Jumper) -> impl IntoView {
     let playground = use_playground();
     let elections = move || {
         let roles = playground.lab.get().roles?;
-        Some(view! { <Pair jumper turning=Turning::Role name=roles.turning /> })
+        Some(view! { <Pair jumper jump_kind=JumpKind::Role name=roles.turning /> })
     };
     view! {
         {elections}
-        <Pair jumper turning=Turning::Fault name="Fault" />
-        <Pair jumper turning=Turning::Violation name="Violation" />
+        <Pair jumper jump_kind=JumpKind::Fault name="Fault" />
+        <Pair jumper jump_kind=JumpKind::Violation name="Violation" />
         <BranchChoice axis />
         <label class="pair">
             <span>"Zoom"</span>
@@ -203,7 +203,7 @@ pub fn Jumps(axis: Axis, jumper: Jumper) -> impl IntoView {
 
 /// Back and on to one kind of turning point.
 #[component]
-fn Pair(jumper: Jumper, turning: Turning, name: &'static str) -> impl IntoView {
+fn Pair(jumper: Jumper, jump_kind: JumpKind, name: &'static str) -> impl IntoView {
     let playground = use_playground();
     let moved = move || {
         playground.revision.track();
@@ -211,27 +211,27 @@ fn Pair(jumper: Jumper, turning: Turning, name: &'static str) -> impl IntoView {
     };
     let none_before = Memo::new(move |_| {
         moved();
-        jumper.before(turning).is_none()
+        jumper.before(jump_kind).is_none()
     });
     let none_after = Memo::new(move |_| {
         moved();
-        turning == Turning::Fault && jumper.after(turning).is_none()
+        jump_kind == JumpKind::Fault && jumper.after(jump_kind).is_none()
     });
-    let noun = noun(turning, playground.lab.get_untracked().roles);
+    let noun = noun(jump_kind, playground.lab.get_untracked().roles);
     view! {
         <div class="pair" role="group" aria-label=name>
             <span aria-hidden="true">{name}</span>
             <button
                 aria-label=format!("Previous {noun}")
                 aria-disabled=move || none_before.get().to_string()
-                on:click=move |_| jumper.back(turning)
+                on:click=move |_| jumper.back(jump_kind)
             >
                 <Glyph icon=Icon::Back />
             </button>
             <button
                 aria-label=format!("Next {noun}")
                 aria-disabled=move || none_after.get().to_string()
-                on:click=move |_| jumper.on(turning)
+                on:click=move |_| jumper.on(jump_kind)
             >
                 <Glyph icon=Icon::On />
             </button>

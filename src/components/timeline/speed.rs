@@ -3,7 +3,7 @@
 use catalog::address::SPEED_RANGE;
 use lab::json;
 use leptos::prelude::*;
-use view::hand::SLOWEST;
+use view::pointer::HOVER_SPEED_MAX;
 
 use crate::components::icons::{Glyph, Icon};
 use crate::components::popover::{Closer, Popover};
@@ -38,7 +38,7 @@ pub fn SpeedMenu(axis: Axis, jumper: Jumper) -> impl IntoView {
     let playground = use_playground();
     let text = Memo::new(move |_| {
         let set = if is_auto(playground) { "Auto".to_owned() } else { speed(playground.speed.get()) };
-        if playground.slowed.get() { speed(SLOWEST) } else { set }
+        if playground.slowed.get() { speed(HOVER_SPEED_MAX) } else { set }
     });
     let (name, label) = (Signal::derive(move || text.get()), Signal::derive(move || format!("Speed: {}", text.get())));
     let title = Signal::stored("Playback".to_owned());

@@ -92,7 +92,7 @@ impl Lab for CounterLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Increment)
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::values(context)
     }
 }

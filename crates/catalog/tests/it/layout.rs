@@ -9,7 +9,7 @@ use render::{Arranger, Figure, Viewport, audit, draw};
 use serde_json::Value;
 use session::{Run, Session, diagram_sheet};
 use view::Picture;
-use view::lens::ring::Ask;
+use view::lens::ring::Query;
 
 use crate::systems::entries;
 use crate::tours::{follow, player, show};
@@ -75,7 +75,7 @@ fn assert_has_halo(stage: &view::Stage, layout: &render::Layout) {
 }
 
 fn ring_problems(session: &Session, viewport: Viewport) -> Vec<String> {
-    let (mut stage, ring) = (session.revealed_stage(), session.ask(&Ask::default()).expect("the lab has a ring"));
+    let (mut stage, ring) = (session.revealed_stage(), session.ask(&Query::default()).expect("the lab has a ring"));
     let layout =
         RingArranger::default().arrange(&mut stage, ring.clone(), &Input::default(), session.reveal(), viewport);
     assert_has_halo(&stage, &layout);

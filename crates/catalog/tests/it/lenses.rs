@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use session::{Run, Session};
-use view::PaneAsk;
+use view::PaneQuery;
 use view::lens::LensKind;
-use view::pane::{Act, Block, Cell, Does, Graph, Grid, Id, Item, Lanes, Mark, Node, Pane, Pattern, Sign, Span, Table};
+use view::pane::{
+    Block, Cell, Graph, Grid, Id, Item, ItemButton, Lanes, Mark, Node, Pane, PaneAction, Pattern, Sign, Span, Table,
+};
 
 fn open(run: Value) -> Session {
     let run = Run::from_json(catalog::catalog(), &run).unwrap();
@@ -41,11 +43,11 @@ fn each_lab_opens_lenses_that_it_offers() {
             let offered = match kind {
                 LensKind::Inspector => session.inspector("n1", false).is_some(),
                 LensKind::SpaceTime | LensKind::Comparison => !session.processes().is_empty(),
-                LensKind::Pane(info) => session.pane(info.id, &PaneAsk::default()).is_some(),
+                LensKind::Pane(info) => session.pane(info.id, &PaneQuery::default()).is_some(),
                 LensKind::Metrics => !session.figures().is_empty(),
                 LensKind::Checks | LensKind::Wire | LensKind::Code | LensKind::Story => true,
-                LensKind::System => session.ask(&view::lens::system::Ask).is_some_and(|it| !it.components.is_empty()),
-                LensKind::Script => session.ask(&view::lens::script::Ask).is_some_and(|it| !it.source.is_empty()),
+                LensKind::System => session.ask(&view::lens::system::Query).is_some_and(|it| !it.components.is_empty()),
+                LensKind::Script => session.ask(&view::lens::script::Query).is_some_and(|it| !it.source.is_empty()),
             };
             assert!(offered, "{} has nothing for {kind:?}", info.id);
         }
@@ -53,8 +55,8 @@ fn each_lab_opens_lenses_that_it_offers() {
 }
 
 /// The grid of the logs, and what its reader can ask for.
-fn log(session: &Session, ask: &PaneAsk) -> (Grid, Pane) {
-    let pane = session.pane("log", ask).unwrap();
+fn log(session: &Session, query: &PaneQuery) -> (Grid, Pane) {
+    let pane = session.pane("log", query).unwrap();
     match &pane.blocks[..] {
         [Block::Grid(grid)] => (grid.clone(), pane),
         other => panic!("a grid, not {other:?}"),
@@ -82,7 +84,7 @@ fn full(item: &Item) -> &str {
 fn standing(cell: &Cell) -> (bool, bool, bool) {
     let full = full(&cell.item);
     let committed = full.contains(", committed");
-    assert_eq!(committed, cell.item.ink.pattern == Pattern::Plain, "{full}: it looks otherwise");
+    assert_eq!(committed, cell.item.style.pattern == Pattern::Plain, "{full}: it looks otherwise");
     assert_eq!(full.ends_with(", applied"), cell.signs.contains(&Sign::Below), "{full}: it looks otherwise");
     (committed, full.ends_with(", applied"), !full.contains("not on disk yet"))
 }
@@ -102,7 +104,7 @@ fn the_log_shows_what_the_servers_have() {
         let end = servers.iter().map(last).max().unwrap();
         let leading = servers.iter().find(|server| server["role"] == "leader");
         // From the end to the beginning, page by page.
-        let mut ask = PaneAsk::default();
+        let mut ask = PaneQuery::default();
         let mut newest = None;
         loop {
             let (grid, pane) = log(&session, &ask);
@@ -114,7 +116,7 @@ fn the_log_shows_what_the_servers_have() {
                 assert_eq!(json!(name), server["id"]);
                 let role = server["role"].as_str().unwrap();
                 assert!(full(&row.head).starts_with(&format!("{name} {role}")), "{}", full(&row.head));
-                assert_eq!(row.head.ink.mark == Some(Mark::Leads), role == "leader");
+                assert_eq!(row.head.style.mark == Some(Mark::Leads), role == "leader");
                 let snapshot = detail["snapshot"].as_u64().unwrap();
                 let folded = row.cells.iter().filter(|cell| full(&cell.item).ends_with("in a snapshot"));
                 let folded: Vec<&str> = folded.map(|cell| cell.item.text.as_str()).collect();
@@ -128,7 +130,7 @@ fn the_log_shows_what_the_servers_have() {
                 for ((index, cell), entry) in shown.iter().zip(known) {
                     assert_eq!(json!(index), entry["index"]);
                     assert!(full(&cell.item).contains(&format!("term {}, ", entry["term"])), "{}", full(&cell.item));
-                    assert_eq!(json!(cell.item.ink.hue), json!((entry["term"].as_u64().unwrap() - 1) % 7));
+                    assert_eq!(json!(cell.item.style.hue), json!((entry["term"].as_u64().unwrap() - 1) % 7));
                     let (committed, applied, _) = standing(cell);
                     assert_eq!(committed, *index <= detail["commit"].as_u64().unwrap());
                     assert_eq!(applied, *index <= detail["applied"].as_u64().unwrap());
@@ -138,13 +140,13 @@ fn the_log_shows_what_the_servers_have() {
                 if let Some(next) = known_of["next"].as_u64() {
                     let told = format!("matched {}, next {next}", known_of["matched"]);
                     assert!(full(&row.head).ends_with(&told), "{}: {told}", full(&row.head));
-                    let leader = grid.rows.iter().find(|row| row.head.ink.mark == Some(Mark::Leads)).unwrap();
+                    let leader = grid.rows.iter().find(|row| row.head.style.mark == Some(Mark::Leads)).unwrap();
                     assert!(full(&leader.head).contains(&format!("{name} {told}")), "{}", full(&leader.head));
                     followed += 1;
                 }
                 snapshots += folded.len();
             }
-            let Some(Does::Ask(name, value)) = &pane.tools[0].does else { break };
+            let Some(PaneAction::SetArg(name, value)) = &pane.tools[0].action else { break };
             ask.args.insert(name.clone(), value.clone());
         }
         assert_eq!(log(&session, &ask).0.columns[0], "1");
@@ -158,15 +160,15 @@ fn an_entry_is_pale_until_a_majority_has_it() {
     session.seek(1_000_000);
     let name = leader(&session);
     session.apply(&json!({"do": "request", "node": name, "op": {"put": ["x", 42]}})).unwrap();
-    let (grid, _) = log(&session, &PaneAsk::default());
+    let (grid, _) = log(&session, &PaneQuery::default());
     let row = grid.rows.iter().position(|row| row.head.text == name).unwrap();
     let (_, cell) = *entries(&grid, row).last().unwrap();
     assert_eq!(cell.item.text, "x=42");
     assert!(full(&cell.item).starts_with("put x=42, "));
     assert_eq!(standing(cell), (false, false, false), "it was only just asked for: {cell:?}");
-    assert_eq!(cell.item.ink.pattern, Pattern::Tentative);
+    assert_eq!(cell.item.style.pattern, Pattern::Tentative);
     session.seek(1_200_000);
-    let (grid, _) = log(&session, &PaneAsk::default());
+    let (grid, _) = log(&session, &PaneQuery::default());
     for row in 0..grid.rows.len() {
         let (_, cell) = *entries(&grid, row).last().unwrap();
         assert_eq!((cell.item.text.as_str(), standing(cell)), ("x=42", (true, true, true)), "row {row}");
@@ -177,11 +179,11 @@ fn an_entry_is_pale_until_a_majority_has_it() {
 fn a_crashed_server_shows_what_its_disk_has() {
     let mut session = open(json!({"lab": "raft-log", "seed": 5}));
     session.seek(2_000_000);
-    let (before, _) = log(&session, &PaneAsk::default());
+    let (before, _) = log(&session, &PaneQuery::default());
     session.apply(&json!({"do": "crash", "node": "n2"})).unwrap();
-    let (after, _) = log(&session, &PaneAsk::default());
+    let (after, _) = log(&session, &PaneQuery::default());
     let head = &after.rows[1].head;
-    assert_eq!(head.ink.pattern, Pattern::Down);
+    assert_eq!(head.style.pattern, Pattern::Down);
     assert!(full(head).starts_with("n2 crashed"), "{}", full(head));
     let survivors = entries(&before, 1).into_iter().filter(|(_, cell)| standing(cell).2);
     let survivors: Vec<u64> = survivors.map(|(index, _)| index).collect();
@@ -189,10 +191,10 @@ fn a_crashed_server_shows_what_its_disk_has() {
     let shown: Vec<u64> = entries(&after, 1).iter().map(|(index, _)| *index).collect();
     assert!(shown.starts_with(&survivors), "{shown:?} does not start with {survivors:?}");
     for (_, cell) in entries(&after, 1) {
-        assert!(full(&cell.item).ends_with(", on disk") && cell.item.ink.pattern == Pattern::Down, "{cell:?}");
+        assert!(full(&cell.item).ends_with(", on disk") && cell.item.style.pattern == Pattern::Down, "{cell:?}");
     }
     // A leader's own row says how far the others are.
-    let known = |grid: &Grid| grid.rows[1].head.ink.mark.is_none() && full(&grid.rows[1].head).contains("matched");
+    let known = |grid: &Grid| grid.rows[1].head.style.mark.is_none() && full(&grid.rows[1].head).contains("matched");
     assert_eq!(known(&after), known(&before), "the leader does not know");
 }
 
@@ -205,7 +207,7 @@ fn noted(session: &Session, note: &str) -> u64 {
 
 /// The diagram of the states.
 fn states(session: &Session) -> Graph {
-    match session.pane("states", &PaneAsk::default()).unwrap().blocks.swap_remove(0) {
+    match session.pane("states", &PaneQuery::default()).unwrap().blocks.swap_remove(0) {
         Block::Graph(graph) => graph,
         other => panic!("a graph, not {other:?}"),
     }
@@ -216,7 +218,7 @@ fn count(session: &Session, from: &str, to: &str) -> u64 {
     let graph = states(session);
     let is = |place: usize, title: &str| graph.nodes[place].item.text == title;
     let drawn = graph.edges.iter().filter(|edge| is(edge.from, from) && is(edge.to, to)).filter_map(|edge| edge.count);
-    let pane = session.pane("states", &PaneAsk::default()).unwrap();
+    let pane = session.pane("states", &PaneQuery::default()).unwrap();
     let Some(Block::Text(text)) = pane.blocks.get(1) else { panic!("{pane:?}") };
     let told = text.lines.iter().filter_map(|line| line.text.strip_prefix(&format!("{from} → {to}: ")));
     let told = told.map(|way| way.trim_end_matches('×').rsplit(' ').next().unwrap().parse::<u64>().unwrap());
@@ -260,7 +262,7 @@ fn transitions_are_counted_as_the_trace_tells_them() {
 
 /// The operations of the last so many ms, and what stands below them.
 fn history(session: &Session, window_ms: u64) -> (Lanes, Vec<Block>) {
-    let mut ask = PaneAsk::default();
+    let mut ask = PaneQuery::default();
     for _ in 0..10 {
         let pane = session.pane("history", &ask).unwrap();
         let mut blocks = pane.blocks;
@@ -269,7 +271,7 @@ fn history(session: &Session, window_ms: u64) -> (Lanes, Vec<Block>) {
             return (lanes, blocks);
         }
         let longer = lanes.until - lanes.from < window_ms * 1_000;
-        let Some(Does::Ask(name, value)) = &pane.tools[usize::from(longer)].does else { break };
+        let Some(PaneAction::SetArg(name, value)) = &pane.tools[usize::from(longer)].action else { break };
         ask.args.insert(name.clone(), value.clone());
     }
     panic!("nobody can see {window_ms} ms");
@@ -282,7 +284,7 @@ fn operations(lanes: &Lanes) -> Vec<&Span> {
 /// The step to which an operation leads.
 fn step(span: &Span) -> u64 {
     match &span.item.acts[..] {
-        [Act { does: Does::Select(Id::Step(step)), .. }] => *step,
+        [ItemButton { action: PaneAction::Select(Id::Step(step)), .. }] => *step,
         other => panic!("it leads to a step, not {other:?}"),
     }
 }
@@ -292,7 +294,7 @@ fn operations_are_those_that_the_verdict_counts() {
     let mut session = open(json!({"lab": "raft-log", "seed": 6}));
     session.seek(3_000_000);
     let (lanes, below) = history(&session, 5_000);
-    let answered = |span: &&&Span| span.until.is_some() && span.item.ink.mark.is_none();
+    let answered = |span: &&&Span| span.until.is_some() && span.item.style.mark.is_none();
     let metrics = session.metrics();
     assert_eq!(metrics["operations"], json!(operations(&lanes).len()));
     assert_eq!(metrics["operations-answered"], json!(operations(&lanes).iter().filter(answered).count()));
@@ -301,7 +303,7 @@ fn operations_are_those_that_the_verdict_counts() {
     assert_eq!(below, [], "there is nothing wrong");
     for span in operations(&lanes) {
         assert!(span.until.is_none_or(|until| until >= span.from));
-        assert_eq!(span.item.ink.pattern, Pattern::Plain);
+        assert_eq!(span.item.style.pattern, Pattern::Plain);
         assert_eq!(full(&span.item).ends_with("no answer yet"), span.until.is_none(), "{}", full(&span.item));
     }
     // A shorter window has those that were not over before it began.
@@ -339,7 +341,7 @@ fn what_cannot_be_placed_is_marked() {
     let all = operations(&lanes);
     let wrong: Vec<_> = all.iter().filter(|it| full(&it.item).contains("nothing explains this answer")).collect();
     let [wrong] = wrong[..] else { panic!("one answer is the first that is wrong") };
-    assert_eq!((wrong.item.ink.pattern, wrong.item.ink.mark), (Pattern::Fault, Some(Mark::No)));
+    assert_eq!((wrong.item.style.pattern, wrong.item.style.mark), (Pattern::Fault, Some(Mark::No)));
     assert!(wrong.until.is_some() && Some(step(wrong)) == verdict.step);
     assert!(!full(&wrong.item).contains("in the order"), "what cannot be placed has no place");
     let order = &facts.groups[0].facts;
@@ -349,7 +351,7 @@ fn what_cannot_be_placed_is_marked() {
     places.sort_unstable();
     assert!(places.iter().zip(1..).all(|(place, number)| *place == number), "{places:?}");
     assert_eq!(order.len(), places.len());
-    for span in all.iter().filter(|span| span.item.ink.mark == Some(Mark::Doubt)) {
+    for span in all.iter().filter(|span| span.item.style.mark == Some(Mark::Doubt)) {
         let told = full(&span.item);
         assert!(told.contains("conflicts with the wrong answer") || told.contains("should come next"), "{told}");
     }
@@ -410,8 +412,8 @@ fn a_summary_counts_steps() {
 }
 
 /// The table of the pane `progress`, and its sentences.
-fn progress(session: &Session, ask: &PaneAsk) -> (Table, Vec<Item>) {
-    let pane = session.pane("progress", ask).unwrap();
+fn progress(session: &Session, query: &PaneQuery) -> (Table, Vec<Item>) {
+    let pane = session.pane("progress", query).unwrap();
     match <[Block; 3]>::try_from(pane.blocks) {
         Ok([Block::Table(table), Block::Facts(_), Block::Text(text)]) => (table, text.lines),
         other => panic!("a table, facts and text, not {other:?}"),
@@ -422,7 +424,7 @@ fn progress(session: &Session, ask: &PaneAsk) -> (Table, Vec<Item>) {
 fn check_progress(session: &Session, said: &mut BTreeMap<&'static str, u32>) {
     let state = state(session);
     let Some(leader) = nodes(&state).into_iter().find(|node| node["role"] == "leader") else { return };
-    let (table, lines) = progress(session, &PaneAsk::default());
+    let (table, lines) = progress(session, &PaneQuery::default());
     let (detail, commit) = (&leader["detail"], leader["detail"]["commit"].as_u64().unwrap());
     let mut matches = Vec::new();
     for row in &table.rows {
@@ -457,9 +459,12 @@ fn check_progress(session: &Session, said: &mut BTreeMap<&'static str, u32>) {
 #[test]
 fn progress_is_what_the_leader_keeps_and_says_why_it_commits() {
     let session = open(json!({"lab": "raft-log", "seed": 3}));
-    assert!(session.pane("no-such-pane", &PaneAsk::default()).is_none());
-    assert!(open(json!({"lab": "raft-election"})).pane("progress", &PaneAsk::default()).is_none(), "not offered there");
-    assert!(session.pane("progress", &PaneAsk::default()).unwrap().spoken().starts_with("There is no leader"));
+    assert!(session.pane("no-such-pane", &PaneQuery::default()).is_none());
+    assert!(
+        open(json!({"lab": "raft-election"})).pane("progress", &PaneQuery::default()).is_none(),
+        "not offered there"
+    );
+    assert!(session.pane("progress", &PaneQuery::default()).unwrap().spoken().starts_with("There is no leader"));
     let mut said = BTreeMap::new();
     // Figure 8 of the paper, with a leader that minds the terms of entries.
     let mut figure_8 = file("bugs/commits-old-terms.json");
@@ -494,11 +499,11 @@ fn an_old_leader_is_asked_for_what_it_still_believes() {
     let others: Vec<String> = (1..=5).map(|number| format!("n{number}")).filter(|name| *name != old).collect();
     session.apply(&json!({"do": "partition", "groups": [[old], others]})).unwrap();
     session.seek(2_000_000);
-    let (table, lines) = progress(&session, &PaneAsk::default());
+    let (table, lines) = progress(&session, &PaneQuery::default());
     assert_ne!(table.rows[0].head.text, old, "the newest leader comes first");
-    let Does::Ask(name, value) = &lines[0].acts[0].does else { panic!("{lines:?}") };
+    let PaneAction::SetArg(name, value) = &lines[0].acts[0].action else { panic!("{lines:?}") };
     assert_eq!(value, &old);
-    let ask = PaneAsk { args: [(name.clone(), value.clone())].into() };
+    let ask = PaneQuery { args: [(name.clone(), value.clone())].into() };
     let (table, _) = progress(&session, &ask);
     assert_eq!(table.rows[0].head.text, old);
     // Who leads no longer is not asked any more.
@@ -511,7 +516,7 @@ fn an_old_leader_is_asked_for_what_it_still_believes() {
 fn one_arrow_stands_for_all_dependencies_between_two_transactions() {
     let mut session = open(json!({"lab": "mvcc"}));
     session.seek(3_000_000);
-    let pane = session.pane("dependencies", &PaneAsk::default()).unwrap();
+    let pane = session.pane("dependencies", &PaneQuery::default()).unwrap();
     let Block::Graph(graph) = &pane.blocks[0] else { panic!("a graph, not {pane:?}") };
     let arrows: BTreeMap<_, _> = graph.edges.iter().map(|edge| ((edge.from, edge.to), &edge.item)).collect();
     assert_eq!(arrows.len(), graph.edges.len());

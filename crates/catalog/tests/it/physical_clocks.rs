@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 use session::{Run, Session};
-use view::PaneAsk;
+use view::PaneQuery;
 use view::pane::{Block, Chart, Facts, Pane, Table};
 
 fn open(variant: &str, set: &[(&str, &str)], commands: &Value) -> Session {
@@ -22,7 +22,7 @@ const EXACT: [(&str, &str); 4] = [("skew-ms", "0"), ("drift-ppm", "0"), ("wait-u
 /// The pane's blocks, in the window that is asked for.
 fn blocks(session: &Session, window: Option<&str>) -> (Facts, Chart, Table) {
     let args = window.map(|window| ("window".to_owned(), window.to_owned())).into_iter().collect();
-    let Pane { blocks, .. } = session.pane("clock-error", &PaneAsk { args }).unwrap();
+    let Pane { blocks, .. } = session.pane("clock-error", &PaneQuery { args }).unwrap();
     match <[Block; 3]>::try_from(blocks) {
         Ok([Block::Chart(chart), Block::Facts(facts), Block::Table(table)]) => (facts, chart, table),
         other => panic!("a chart, facts and a table, not {other:?}"),
@@ -138,7 +138,7 @@ fn the_chart_is_the_same_whichever_way_one_comes_to_a_moment() {
     let here = chart(&mut session, 2_000_000);
     let server = &here.series[0];
     assert!(server.band.is_empty() && server.line.iter().all(|(_, error_us)| *error_us == Some(0)));
-    let spoken = session.pane("clock-error", &PaneAsk::default()).unwrap().spoken();
+    let spoken = session.pane("clock-error", &PaneQuery::default()).unwrap().spoken();
     assert!(reading(&session, "n2").is_none() && spoken.contains("n2, down: Offset down."), "{spoken}");
 }
 

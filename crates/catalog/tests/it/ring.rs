@@ -5,10 +5,10 @@ use std::sync::Arc;
 use lab::placements::circle;
 use serde_json::{Value, json};
 use session::{Run, Session};
-use view::PaneAsk;
+use view::PaneQuery;
 use view::lens::Ring;
-use view::lens::ring::{Ask, Scheme, percent};
-use view::pane::{Block, Does, Pane, Pattern, Row, Table};
+use view::lens::ring::{Query, Scheme, percent};
+use view::pane::{Block, Pane, PaneAction, Pattern, Row, Table};
 
 fn open(run: Value) -> Session {
     let run = Run::from_json(catalog::catalog(), &run).unwrap();
@@ -16,7 +16,7 @@ fn open(run: Value) -> Session {
 }
 
 fn ring(session: &Session) -> Ring {
-    session.ask(&Ask::default()).expect("the lab has a ring")
+    session.ask(&Query::default()).expect("the lab has a ring")
 }
 
 fn ask(session: &mut Session, op: Value) {
@@ -75,7 +75,7 @@ fn what_is_drawn_is_what_is_so_at_every_step_of_a_change() {
         for _ in 0..80 {
             let ring = check(&session);
             // Whoever has a picture of before gets the same one.
-            assert_eq!(session.ask(&Ask { known: before.clone().map(Arc::new), key: None }).as_ref(), Some(&ring));
+            assert_eq!(session.ask(&Query { known: before.clone().map(Arc::new), key: None }).as_ref(), Some(&ring));
             moving += u32::from(ring.next.is_some());
             moved += ring.keys.iter().filter(|key| key.moves()).count();
             before = Some(ring);
@@ -87,7 +87,7 @@ fn what_is_drawn_is_what_is_so_at_every_step_of_a_change() {
     let ring = check(&session);
     assert_eq!((ring.epoch, ring.next), (10, None));
     // A node that has been moved twice is where it was put, as long as it has so many.
-    assert_eq!(ring.now.of.moved.iter().filter(|(_, _, token)| *token == 77).count(), 1);
+    assert_eq!(ring.now.membership.moved.iter().filter(|(_, _, token)| *token == 77).count(), 1);
 }
 
 #[test]
@@ -108,9 +108,9 @@ fn every_variant_and_scheme_has_a_picture() {
         session.seek(1_600_000);
         let change = check(&session).change.expect("there was a change");
         assert_eq!(change.what, "n4 leaves the ring");
-        assert_eq!((change.before.of.servers.len(), change.after.servers.len()), (5, 4));
+        assert_eq!((change.before.membership.servers.len(), change.after.servers.len()), (5, 4));
     }
-    assert!(open(json!({"lab": "raft-log"})).ask(&Ask::default()).is_none());
+    assert!(open(json!({"lab": "raft-log"})).ask(&Query::default()).is_none());
 }
 
 #[test]
@@ -132,9 +132,9 @@ fn circles_are_kept_while_members_stay() {
     let before = ring(&session);
     assert_eq!(before.now.tokens.len(), 1_800);
     session.seek(600_000);
-    let after = session.ask(&Ask { known: Some(Arc::new(before.clone())), key: None }).unwrap();
+    let after = session.ask(&Query { known: Some(Arc::new(before.clone())), key: None }).unwrap();
     assert!(Arc::ptr_eq(&before.now, &after.now) && Arc::ptr_eq(&before.keys, &after.keys));
-    assert_eq!(after.now, circle(after.now.of.clone()));
+    assert_eq!(after.now, circle(after.now.membership.clone()));
     assert_eq!(after, ring(&session));
 }
 
@@ -142,7 +142,7 @@ fn circles_are_kept_while_members_stay() {
 fn a_key_that_nobody_uses_can_be_looked_up() {
     let mut session = open(json!({"lab": "hash-ring"}));
     session.seek(400_000);
-    let ask = |key: &str| session.ask(&Ask { known: None, key: Some(key.into()) }).unwrap().asked;
+    let ask = |key: &str| session.ask(&Query { known: None, key: Some(key.into()) }).unwrap().asked;
     let key = ask("user-7").expect("a key");
     assert_eq!((key.replicas.len(), ring(&session).holders(&key).len()), (3, 0));
     // SHA-1 of `abc` begins so (FIPS 180-4).
@@ -159,7 +159,7 @@ fn the_ring_is_there_while_machines_are_down() {
         session.apply(&json!({"do": "crash", "node": node})).unwrap();
     }
     let ring = check(&session);
-    assert_eq!(ring.now.of.servers.len(), 5);
+    assert_eq!(ring.now.membership.servers.len(), 5);
     for node in ["n1", "n4", "n5", "c1", "c2"] {
         session.apply(&json!({"do": "crash", "node": node})).unwrap();
     }
@@ -179,11 +179,11 @@ fn a_key_of_somebodys_own_joins_those_that_are_used() {
     let before = ring(&session);
     session.apply(&json!({"do": "request", "node": "c1", "op": {"put": ["user-7", 1]}})).unwrap();
     session.seek(800_000);
-    let after = session.ask(&Ask { known: Some(Arc::new(before.clone())), key: None }).unwrap();
+    let after = session.ask(&Query { known: Some(Arc::new(before.clone())), key: None }).unwrap();
     assert_eq!((before.keys.len(), after.keys.len()), (24, 25));
     assert_eq!(after, ring(&session));
     session.seek(400_000);
-    let back = session.ask(&Ask { known: Some(Arc::new(after.clone())), key: None }).unwrap();
+    let back = session.ask(&Query { known: Some(Arc::new(after.clone())), key: None }).unwrap();
     assert_eq!(back.keys, before.keys);
 }
 
@@ -206,7 +206,7 @@ fn a_hundred_servers_and_ten_thousand_keys_have_a_picture() {
 /// A pane of the lab, all of it.
 fn pane(session: &Session, id: &str, args: &[(&str, &str)]) -> Pane {
     let args = args.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-    let ask = PaneAsk { args };
+    let ask = PaneQuery { args };
     let whole = |_| Some(session.pane(id, &ask).unwrap()).filter(|pane| !pane.pending);
     (0..10_000).find_map(whole).expect("it has an end")
 }
@@ -236,7 +236,7 @@ fn shares_are_those_of_the_ring_and_of_what_is_tried() {
         session.apply(&json!({"do": "crash", "node": "n1"})).unwrap();
         let ring = ring(&session);
         let shown = pane(&session, "ring", &[]);
-        for (member, (name, weight)) in ring.now.of.servers.iter().enumerate() {
+        for (member, (name, weight)) in ring.now.membership.servers.iter().enumerate() {
             let keys = ring.server(name).unwrap().keys.map_or_else(|| "down".to_owned(), |keys| keys.to_string());
             let (share, due) = (percent(ring.now.share_ppm[member]), percent(ring.now.fair_ppm()[member]));
             assert_eq!(row(table(&shown), name), [format!("×{weight}"), share, due, keys]);
@@ -282,7 +282,7 @@ fn shares_are_those_of_the_ring_and_of_what_is_tried() {
 fn placements_compare_the_last_change_or_one_more_server() {
     let mut session = open(json!({"lab": "hash-ring", "set": {"nodes": 10, "vnodes": 100}}));
     session.seek(400_000);
-    let first = session.pane("placements", &PaneAsk::default()).unwrap();
+    let first = session.pane("placements", &PaneQuery::default()).unwrap();
     assert!(first.pending && first.spoken().contains("Modulo: Moved counting…, waiting."));
     let moved = |pane: &Pane, way: &str| row(table(pane), way)[0].replace(',', "").parse::<u32>().unwrap();
     let text = |pane: &Pane| match &pane.blocks[0] {
@@ -299,7 +299,7 @@ fn placements_compare_the_last_change_or_one_more_server() {
     assert!((637..=1_181).contains(&moved(&before, "Ring")) && moved(&before, "Modulo") > 8_800);
     // What is far too much says so without its colour.
     let much = |pane: &Pane| -> Vec<String> {
-        let strong = |row: &&Row| row.cells[0][0].ink.pattern == Pattern::Strong;
+        let strong = |row: &&Row| row.cells[0][0].style.pattern == Pattern::Strong;
         table(pane).rows.iter().filter(strong).map(|row| row.head.text.clone()).collect()
     };
     assert_eq!(much(&before), ["Modulo"]);
@@ -311,10 +311,10 @@ fn placements_compare_the_last_change_or_one_more_server() {
             .text
             .starts_with("n2 leaves the ring: keys that move, of 10,000. A balanced placement moves 1,000")
     );
-    let Does::Ask(name, value) = &text(&after).acts[0].does else { panic!("{after:?}") };
+    let PaneAction::SetArg(name, value) = &text(&after).acts[0].action else { panic!("{after:?}") };
     let join = pane(&session, "placements", &[(name, value)]);
     assert!(text(&join).text.starts_with("If one more server joined"));
-    let Does::Ask(name, value) = &text(&join).acts[0].does else { panic!("{join:?}") };
+    let PaneAction::SetArg(name, value) = &text(&join).acts[0].action else { panic!("{join:?}") };
     assert_eq!(pane(&session, "placements", &[(name, value)]), after);
-    assert_eq!(session.whole_pane(catalog::catalog(), "placements", &PaneAsk::default()), Some(after));
+    assert_eq!(session.whole_pane(catalog::catalog(), "placements", &PaneQuery::default()), Some(after));
 }

@@ -8,7 +8,7 @@ use render::{Color, Figure, Layout, Viewport, draw};
 use serde_json::json;
 use session::Session;
 use view::Stage;
-use view::lens::ring::Ask;
+use view::lens::ring::Query;
 
 use crate::tours::{follow, player, show};
 
@@ -20,7 +20,7 @@ fn end_of_step(number: usize) -> Session {
 }
 
 fn lay_out(session: &Session) -> (Stage, Rc<Layout>) {
-    let (mut stage, ring) = (session.revealed_stage(), session.ask(&Ask::default()).unwrap());
+    let (mut stage, ring) = (session.revealed_stage(), session.ask(&Query::default()).unwrap());
     let layout = RingArranger::default().arrange(&mut stage, ring, &Input::default(), session.reveal(), PHONE);
     (stage, layout)
 }
@@ -38,7 +38,7 @@ fn description(session: &Session) -> String {
 fn each_key_lies_on_the_server_of_its_remainder_and_is_marked_if_it_moved() {
     for (step, servers) in [(4, 3), (7, 4)] {
         let session = end_of_step(step);
-        let ((stage, layout), ring) = (lay_out(&session), session.ask(&Ask::default()).unwrap());
+        let ((stage, layout), ring) = (lay_out(&session), session.ask(&Query::default()).unwrap());
         let sprites = &layout.custom.as_ref().unwrap().sprites;
         assert_eq!(sprites.len(), 24);
         for (key, sprite) in ring.keys.iter().zip(sprites) {
@@ -88,7 +88,7 @@ fn each_part_changes_the_picture_and_leaves_a_large_ring_in_place() {
 fn a_hidden_server_leaves_neither_its_name_nor_its_color() {
     for step in [7, 14, 19, 24] {
         let mut session = end_of_step(step);
-        let hue = session.ask(&Ask::default()).unwrap().server("n2").unwrap().hue;
+        let hue = session.ask(&Query::default()).unwrap().server("n2").unwrap().hue;
         let is_trace = |figure: &Figure| match figure {
             Figure::Text { text, .. } => text.contains('B'),
             Figure::Path { fill, stroke, .. } => {
@@ -107,7 +107,7 @@ fn a_hidden_server_leaves_neither_its_name_nor_its_color() {
 #[test]
 fn with_replicas_every_key_can_be_read_after_the_crash() {
     let mut session = end_of_step(24);
-    let ring = session.ask(&Ask::default()).unwrap();
+    let ring = session.ask(&Query::default()).unwrap();
     for key in ring.keys.iter() {
         session.apply(&json!({"do": "request", "node": "c1", "op": {"get": key.name}})).unwrap();
         session.seek(session.time_us() + 2_000_000);

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use session::run::Run;
-use view::timeline::Turning;
+use view::timeline::JumpKind;
 
 #[test]
 fn earlier_turning_points_are_told_without_a_replay() {
@@ -15,7 +15,7 @@ fn earlier_turning_points_are_told_without_a_replay() {
     let (strip, records) = (session.strip(), session.facts().records);
     let mut now = (session.time_us(), session.step_count());
     let mut told = Vec::new();
-    while let Some(target) = strip.before(Turning::Any, now) {
+    while let Some(target) = strip.before(JumpKind::Any, now) {
         now = (target.at_us, target.step.unwrap());
         told.push(session.sentence(now.1).unwrap());
     }

@@ -495,7 +495,7 @@ fn what_is_lost_is_seen_where_it_is_lost_however_one_gets_there() {
         session.seek(time_us);
         seen.push((time_us, session.stage().losses));
     }
-    let into_the_cut: Vec<_> = seen.iter().flat_map(|(_, losses)| losses).filter(|loss| loss.flies_us > 0).collect();
+    let into_the_cut: Vec<_> = seen.iter().flat_map(|(_, losses)| losses).filter(|loss| loss.flight_us > 0).collect();
     assert!(!into_the_cut.is_empty(), "a leader goes on calling");
     assert!(into_the_cut.iter().all(|loss| loss.at_ppm == 750_000));
     for (time_us, losses) in seen.iter().rev() {
@@ -518,7 +518,7 @@ fn what_is_dropped_bursts_where_it_is_and_what_a_crash_takes_at_its_receiver() {
     let dropped = session.stage().losses;
     assert_eq!(dropped.len(), 1);
     assert!((f64::from(dropped[0].at_ppm) / 1e6 - passed).abs() < 0.001);
-    assert_eq!((dropped[0].flies_us, dropped[0].lost_us), (0, session.time_us()));
+    assert_eq!((dropped[0].flight_us, dropped[0].lost_us), (0, session.time_us()));
     // It is gone after a while, and a machine that is down takes what reaches it.
     session.seek(session.time_us() + 100_000);
     assert_eq!(session.stage().losses.iter().filter(|loss| **loss == dropped[0]).count(), 0);

@@ -12,7 +12,7 @@ use session::space_time::DiagramBuilder;
 use session::{Run, Session};
 use view::lens::Comparison;
 use view::lens::SpaceTime;
-use view::lens::comparison::{Clock, Worth};
+use view::lens::comparison::{Accuracy, Clock};
 use view::lens::space_time::{Relation, Window};
 
 const EVERYTHING: Window = Window { from_us: 0, until_us: u64::MAX };
@@ -455,16 +455,24 @@ fn clocks_are_compared_as_they_are() {
                 for says in &clocks {
                     match says.clock {
                         Clock::Vector => {
-                            assert_eq!((says.worth, says.verdict.as_str()), (Worth::Exact, relation_text(relation)))
+                            assert_eq!(
+                                (says.accuracy, says.verdict.as_str()),
+                                (Accuracy::Exact, relation_text(relation))
+                            )
                         }
-                        Clock::Wall => lies += u32::from(says.worth == Worth::Wrong && relation == Relation::Before),
+                        Clock::Wall => {
+                            lies += u32::from(says.accuracy == Accuracy::Wrong && relation == Relation::Before)
+                        }
                         Clock::Lamport | Clock::Hybrid if first != second && says.readings.contains(" = ") => {
-                            let (said, worth) = (says.verdict.as_str(), says.worth);
-                            assert_eq!((relation, said, worth), (Relation::Concurrent, "concurrent", Worth::Exact));
+                            let (said, accuracy) = (says.verdict.as_str(), says.accuracy);
+                            assert_eq!(
+                                (relation, said, accuracy),
+                                (Relation::Concurrent, "concurrent", Accuracy::Exact)
+                            );
                             ties += 1;
                         }
                         Clock::Lamport | Clock::Hybrid => {
-                            assert_ne!(says.worth, Worth::Wrong, "{lab}: {first} {second}");
+                            assert_ne!(says.accuracy, Accuracy::Wrong, "{lab}: {first} {second}");
                             assert_ne!(says.verdict, "concurrent", "unequal clocks cannot say so");
                         }
                     }
@@ -498,7 +506,7 @@ fn a_pair_that_the_wall_clocks_get_wrong_is_found_where_there_is_one() {
             let comparison = compare(&diagram, first, second).unwrap();
             assert_eq!(comparison.relation, Relation::Before);
             let wall = comparison.clocks.iter().find(|says| says.clock == Clock::Wall).unwrap();
-            assert_eq!(wall.worth, Worth::Wrong, "{wall:?}");
+            assert_eq!(wall.accuracy, Accuracy::Wrong, "{wall:?}");
             assert!(wall.verdict.starts_with("after"));
         }
     }
@@ -515,7 +523,7 @@ fn a_mistake_in_a_clock_is_called_a_lie() {
         let count = diagram.events.len() as u32;
         let pairs = (0..count).flat_map(|first| (0..count).map(move |second| (first, second)));
         let said = pairs.flat_map(|(first, second)| compare(&diagram, first, second).unwrap().clocks);
-        said.filter(|says| says.clock == clock && says.worth == Worth::Wrong).count()
+        said.filter(|says| says.clock == clock && says.accuracy == Accuracy::Wrong).count()
     };
     assert_eq!(lies("correct", Clock::Vector) + lies("correct", Clock::Lamport), 0);
     assert!(lies("merge-without-max", Clock::Vector) > 0 && lies("merge-without-max", Clock::Lamport) > 0);

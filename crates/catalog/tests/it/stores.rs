@@ -2,7 +2,7 @@
 
 use catalog::catalog;
 use session::{Run, Session};
-use view::pane::{Block, Does, Mark, Pane, PaneAsk, Span};
+use view::pane::{Block, Mark, Pane, PaneAction, PaneQuery, Span};
 
 fn play(run: &str, at_us: u64) -> Session {
     let mut session = Run::from_text(catalog(), run).unwrap().open().unwrap();
@@ -12,20 +12,20 @@ fn play(run: &str, at_us: u64) -> Session {
 
 fn pane(session: &Session, id: &str, args: &[(&str, &str)]) -> Pane {
     let args = args.iter().map(|&(name, value)| (name.to_owned(), value.to_owned())).collect();
-    session.whole_pane(catalog(), id, &PaneAsk { args }).unwrap()
+    session.whole_pane(catalog(), id, &PaneQuery { args }).unwrap()
 }
 
 fn stores(args: &[(&str, &str)]) -> Pane {
     pane(&play(r#"{"lab": "consistency-models"}"#, 0), "stores", args)
 }
 
-fn acts(block: &Block) -> Vec<Does> {
+fn acts(block: &Block) -> Vec<PaneAction> {
     let items: Vec<_> = match block {
         Block::Text(text) => text.lines.iter().collect(),
         Block::Facts(facts) => facts.groups[0].facts.iter().flat_map(|fact| &fact.value).collect(),
         _ => panic!("{block:?}"),
     };
-    items.iter().flat_map(|item| &item.acts).map(|act| act.does.clone()).collect()
+    items.iter().flat_map(|item| &item.acts).map(|act| act.action.clone()).collect()
 }
 
 fn spans(block: &Block) -> Vec<&Span> {
@@ -35,8 +35,8 @@ fn spans(block: &Block) -> Vec<&Span> {
 
 #[test]
 fn each_store_has_its_row() {
-    let row = |does: &Does| {
-        let Does::Ask(name, id) = does else { panic!("{does:?}") };
+    let row = |action: &PaneAction| {
+        let PaneAction::SetArg(name, id) = action else { panic!("{action:?}") };
         let Block::Grid(grid) = &stores(&[(name, id)]).blocks[2] else { panic!("{id} has no row") };
         grid.rows[0].cells.iter().fold(format!("{id}:"), |row, cell| row + " " + &cell.item.text)
     };
@@ -56,7 +56,7 @@ fn each_store_has_its_row() {
 
 #[test]
 fn no_other_lab_is_needed_until_a_store_is_picked() {
-    assert_eq!(play(r#"{"lab": "consistency-models"}"#, 0).pane("stores", &PaneAsk::default()).unwrap().needs, None);
+    assert_eq!(play(r#"{"lab": "consistency-models"}"#, 0).pane("stores", &PaneQuery::default()).unwrap().needs, None);
 }
 
 #[test]
@@ -69,11 +69,11 @@ fn a_witness_opens_where_the_oracle_of_its_own_lab_finds_the_same() {
     ] {
         let judged = stores(&[("stores", store), ("witness", guarantee)]);
         let [.., words, drawn] = &judged.blocks[..] else { panic!("{judged:?}") };
-        let [Does::Open(moment)] = acts(words)[..] else { panic!("{words:?}") };
+        let [PaneAction::Open(moment)] = acts(words)[..] else { panic!("{words:?}") };
         let broken =
             |at_us| play(moment.run, at_us).verdicts().iter().any(|it| it.property == guarantee && it.reason.is_some());
         assert_eq!((broken(moment.at_us - 1), broken(moment.at_us)), (false, true), "{store} {guarantee}");
-        let last = spans(drawn).into_iter().find(|span| span.item.ink.mark == Some(Mark::No)).unwrap();
+        let last = spans(drawn).into_iter().find(|span| span.item.style.mark == Some(Mark::No)).unwrap();
         let own = pane(&play(moment.run, moment.at_us), "history", &[]);
         assert!(spans(&own.blocks[0]).iter().any(|span| span.item.text == last.item.text && span.until == last.until));
         assert!(spans(&own.blocks[2]).len() >= 2, "{store}: {}", own.spoken());

@@ -34,7 +34,7 @@ fn in_raft_a_new_leader_is_a_turning_point_a_commit_a_step_and_a_heartbeat_routi
 #[test]
 fn an_election_is_a_handful_of_lines() {
     let session = two_leaders();
-    let texts: Vec<String> = told(&session, Detail::TurningPoints).into_iter().map(|line| line.told.text).collect();
+    let texts: Vec<String> = told(&session, Detail::TurningPoints).into_iter().map(|line| line.sentence.text).collect();
     let turning = [
         "n3 starts an election for term 1",
         "n1, n2, n4 and n5 vote for n3 in term 1",
@@ -67,7 +67,7 @@ fn folding_hides_nothing() {
             let mut steps = Vec::new();
             fn collect(line: &Line, steps: &mut Vec<u64>) {
                 if line.parts.is_empty() {
-                    steps.push(line.told.step);
+                    steps.push(line.sentence.step);
                 }
                 line.parts.iter().for_each(|part| collect(part, steps));
             }

@@ -121,10 +121,9 @@ fn check(session: &mut Session) {
     // Bands in one lane do not overlap.
     for (index, band) in strip.bands.iter().enumerate() {
         assert!(band.lane < band.lanes);
-        for other in strip.bands[..index]
-            .iter()
-            .filter(|other| (other.lane, other.kind == BandKind::Seeks) == (band.lane, band.kind == BandKind::Seeks))
-        {
+        for other in strip.bands[..index].iter().filter(|other| {
+            (other.lane, other.kind == BandKind::Contender) == (band.lane, band.kind == BandKind::Contender)
+        }) {
             assert!(other.to.is_some_and(|(step, _)| step <= band.from_step), "{other:?} covers {band:?}");
         }
     }
@@ -220,7 +219,7 @@ fn cut_off() -> (Session, String) {
 fn spans_overlap_when_a_leader_is_cut_off() {
     let (session, leader) = cut_off();
     let strip = session.strip();
-    let spans: Vec<_> = strip.bands.iter().filter(|band| band.kind == BandKind::Holds).collect();
+    let spans: Vec<_> = strip.bands.iter().filter(|band| band.kind == BandKind::Holder).collect();
     assert_eq!(spans.len(), 2);
     assert_eq!(spans[0].label, format!("{leader} · term 1"));
     assert!(spans.iter().all(|band| band.to.is_none()), "the old leader does not know");

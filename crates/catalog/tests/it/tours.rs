@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use session::comparison::compare;
 use session::{Run, Session};
 use tours::{Player, Scene, StepStatus, Tour, link};
-use view::lens::comparison::{Clock, Worth};
+use view::lens::comparison::{Accuracy, Clock};
 use view::lens::space_time::{Relation, SpaceTime, Window};
 
 /// The whole run.
@@ -254,7 +254,7 @@ fn committed_and_gone_says_what_is_so() {
     let session = follow(&mut player, 4);
     assert_eq!(leaders(&session), [("n5".into(), 5)]);
     // The entry that overwrites the others is in sight, at index 1.
-    let log_pane = session.pane("log", &view::PaneAsk::default()).expect("the lab has a log");
+    let log_pane = session.pane("log", &view::PaneQuery::default()).expect("the lab has a log");
     assert!(serde_json::to_string(&log_pane).unwrap().contains("Entries 1 to 8 of 1"), "{log_pane:?}");
     assert_eq!(status(&session, "leader-completeness"), "violated");
     assert!(log(&session, "n3").iter().all(|(term, _)| *term != 1), "n3 has dropped what n1 had called safe");
@@ -349,9 +349,9 @@ fn answered(session: &Session, step: u64, node: &str) -> bool {
 
 /// How many keys a scheme moves, as the pane that compares them says.
 fn moved(session: &Session, scheme: &str) -> u32 {
-    let mut pane = session.pane("placements", &view::PaneAsk::default()).expect("the lab compares schemes");
+    let mut pane = session.pane("placements", &view::PaneQuery::default()).expect("the lab compares schemes");
     while pane.pending {
-        pane = session.pane("placements", &view::PaneAsk::default()).expect("it still does");
+        pane = session.pane("placements", &view::PaneQuery::default()).expect("it still does");
     }
     let tables = pane.blocks.iter().filter_map(|block| match block {
         view::pane::Block::Table(table) => Some(table),
@@ -388,8 +388,8 @@ fn one_server_leaves_says_what_is_so() {
     let mut session = show(player.enter(6));
     session.seek(session.time_us() + 40_000);
     assert_eq!(["n2", "n3", "n5"].map(|node| share(&session, node)), [28, 48, 24]);
-    let ring = session.ask(&view::lens::ring::Ask::default()).unwrap();
-    assert_eq!(ring.newest().of.servers.len(), 3);
+    let ring = session.ask(&view::lens::ring::Query::default()).unwrap();
+    assert_eq!(ring.newest().membership.servers.len(), 3);
 }
 
 #[test]
@@ -413,7 +413,7 @@ fn what_a_ring_cannot_do_says_what_is_so() {
     assert!((235_000..245_000).contains(&most(&session)), "{}", most(&session));
     let session = follow(&mut player, 2);
     assert!((205_000..215_000).contains(&most(&session)), "{}", most(&session));
-    let ring = session.ask(&view::lens::ring::Ask::default()).unwrap();
+    let ring = session.ask(&view::lens::ring::Query::default()).unwrap();
     assert_eq!(ring.newest().tokens.len(), 1_000);
     let session = follow(&mut player, 3);
     assert!(detail(&session, "n6")["map"].get("kiwi").is_none(), "the hot key is where it was");
@@ -442,7 +442,7 @@ fn the_answer_came_first_says_what_is_so() {
     let said = |diagram: &SpaceTime, pair: (u32, u32), clock: Clock| {
         let compared = compare(diagram, pair.0, pair.1).expect("both are there");
         let says = compared.clocks.iter().find(|says| says.clock == clock).expect("the clock is kept");
-        (says.readings.clone(), says.verdict.clone(), says.worth)
+        (says.readings.clone(), says.verdict.clone(), says.accuracy)
     };
     let session = follow(&mut player, 0);
     let [n1, n2] = ["n1", "n2"].map(|node| detail(&session, node));
@@ -452,8 +452,8 @@ fn the_answer_came_first_says_what_is_so() {
     let asked = (place(&diagram, "n1", 1), place(&diagram, "n2", 2));
     assert_eq!(said(&diagram, asked, Clock::Lamport).0, "1 < 3", "a step's stamp is its answer's");
     assert_eq!(diagram.relation(asked.0, asked.1), Relation::Before);
-    let (readings, _, worth) = said(&diagram, asked, Clock::Wall);
-    assert_eq!((readings.as_str(), worth), ("160.0 > 60.0", Worth::Wrong));
+    let (readings, _, accuracy) = said(&diagram, asked, Clock::Wall);
+    assert_eq!((readings.as_str(), accuracy), ("160.0 > 60.0", Accuracy::Wrong));
     let session = follow(&mut player, 2);
     assert_eq!(["n1", "n3"].map(|node| detail(&session, node)["lamport"].clone()), [json!(5), json!(1)]);
     let diagram = session.space_time(ALL);
@@ -461,9 +461,9 @@ fn the_answer_came_first_says_what_is_so() {
     let time_us = |number: u32| diagram.events[number as usize].time_us;
     assert_eq!(time_us(pair.1) - time_us(pair.0), 5_000);
     assert_eq!(diagram.relation(pair.0, pair.1), Relation::Concurrent);
-    assert_eq!(said(&diagram, pair, Clock::Lamport), ("5 > 1".into(), "not before".into(), Worth::Inconclusive));
-    let (readings, verdict, worth) = said(&diagram, pair, Clock::Vector);
-    assert_eq!((verdict.as_str(), worth), ("concurrent", Worth::Exact), "{readings}");
+    assert_eq!(said(&diagram, pair, Clock::Lamport), ("5 > 1".into(), "not before".into(), Accuracy::Inconclusive));
+    let (readings, verdict, accuracy) = said(&diagram, pair, Clock::Vector);
+    assert_eq!((verdict.as_str(), accuracy), ("concurrent", Accuracy::Exact), "{readings}");
     assert_eq!(said(&diagram, pair, Clock::Wall).0, "220.0 > 195.0");
     // It is said to be the same run, and what n1 says of it is the other way round.
     let asked = |run: Run| run.commands.into_iter().filter(|command| command.at_us <= 100_000).collect::<Vec<_>>();
@@ -523,10 +523,10 @@ fn three_nodes_says_what_is_so() {
     assert_eq!(said(Clock::Lamport).readings, "2 > 1");
     assert_eq!(said(Clock::Vector).readings, "[2 0 0] ∥ [0 0 1]");
     assert_eq!(
-        (said(Clock::Lamport).verdict.as_str(), said(Clock::Lamport).worth),
-        ("not before", Worth::Inconclusive)
+        (said(Clock::Lamport).verdict.as_str(), said(Clock::Lamport).accuracy),
+        ("not before", Accuracy::Inconclusive)
     );
-    assert_eq!((said(Clock::Vector).verdict.as_str(), said(Clock::Vector).worth), ("concurrent", Worth::Exact));
+    assert_eq!((said(Clock::Vector).verdict.as_str(), said(Clock::Vector).accuracy), ("concurrent", Accuracy::Exact));
     let time_us = |number: u32| diagram.events[number as usize].time_us;
     assert_eq!(time_us(place("n3", 1)) - time_us(place("n1", 2)), 5_000);
     let session = follow(&mut player, 5);
@@ -536,7 +536,7 @@ fn three_nodes_says_what_is_so() {
     assert_eq!(diagram.relation(of_n1, last), Relation::Before);
     let says = compare(&diagram, of_n1, last).unwrap();
     let vector = says.clocks.iter().find(|says| says.clock == Clock::Vector).unwrap();
-    assert_eq!((vector.verdict.as_str(), vector.worth), ("concurrent", Worth::Wrong));
+    assert_eq!((vector.verdict.as_str(), vector.accuracy), ("concurrent", Accuracy::Wrong));
 }
 
 #[test]

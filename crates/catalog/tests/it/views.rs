@@ -1,7 +1,7 @@
 //! Computes all views of a session, for tests that look for panics and leaks.
 
 use session::{Session, picture};
-use view::{PaneAsk, Theme};
+use view::{PaneQuery, Theme};
 
 /// Computes the stage, the story and the panes, as the page would.
 pub fn compute_views(session: &Session) {
@@ -12,7 +12,7 @@ pub fn compute_views(session: &Session) {
         drop(session.sentence(step));
     }
     for info in session.run_as_opened().entry.info.panes() {
-        if let Some(pane) = session.pane(info.id, &PaneAsk::default()) {
+        if let Some(pane) = session.pane(info.id, &PaneQuery::default()) {
             let svg = picture::pane(session, info, &pane, Theme::Light, None);
             assert!(!svg.contains("NaN"), "the pane {} draws NaN", info.id);
         }

@@ -13,7 +13,7 @@ use formats::export::{FRAMES_MAX, Subject};
 use lab::command::{TIME_US_MAX, parse_duration};
 use session::{Run, Session, picture};
 use tours::{Plan, Tour};
-use view::{PaneAsk, Theme};
+use view::{PaneQuery, Theme};
 
 use crate::args::run_options::{RUN_HELP, RunOptions};
 use crate::args::values;
@@ -229,7 +229,7 @@ struct Renderer {
     still: Option<Still>,
     subject: Subject,
     theme: Theme,
-    ask: PaneAsk,
+    ask: PaneQuery,
     json: bool,
     /// Present if the output is PNG.
     rasterizer: Option<png::Rasterizer>,
@@ -246,7 +246,7 @@ impl Renderer {
             return Err(Failure::input("--scale: applies only to PNG and GIF output"));
         }
         let rasterizer = is_png.then(|| png::Rasterizer::new(args.scale.unwrap_or(2) as f32));
-        let mut ask = PaneAsk::default();
+        let mut ask = PaneQuery::default();
         for (key, value) in &args.ask {
             ask.args.insert(key.clone(), value.clone());
         }

@@ -43,7 +43,7 @@ impl Export {
         let Some(index) = moment.process.map(|process| process as usize).filter(|&at| at < self.host_of.len()) else {
             return Ok(None);
         };
-        if moment.standing == ProcessChange::Anew && !self.newest[self.host_of[index].index()].is_empty() {
+        if moment.process_change == ProcessChange::Replaced && !self.newest[self.host_of[index].index()].is_empty() {
             self.host_of[index] = NodeId(self.newest.len() as u32);
             self.newest.push(VectorClock::default());
             // Add enough primes to keep the name unique across any number of restarts.

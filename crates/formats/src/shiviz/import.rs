@@ -429,7 +429,7 @@ impl Imported {
                 text,
                 weight: Weight::Event,
                 topic: ("event", "events"),
-                standing: ProcessChange::Same,
+                process_change: ProcessChange::Same,
                 annotation: None,
                 stamp: Stamp { vector: vector.collect(), ..Stamp::default() },
             }

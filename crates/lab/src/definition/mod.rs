@@ -14,7 +14,7 @@ use check::{FaultModel, Oracle};
 use serde_json::Value;
 use sim::{ClusterConfig, Flags, Operation, ParamSpec, Params, Protocol, Record, World};
 use view::layout::{self, Point};
-use view::{MessageShape, Pane, PaneAsk};
+use view::{MessageShape, Pane, PaneQuery};
 
 use crate::bands::RoleChange;
 use crate::clients::{ClientLedger, ServiceLimits};
@@ -160,7 +160,7 @@ impl<L: Lab> Setup<L> {
     #[must_use]
     pub fn of(run: RunConfig<'_>) -> Self {
         let mut setup = L::setup(run);
-        let late = (0..ADDED_MAX as usize).map(layout::late);
+        let late = (0..ADDED_MAX as usize).map(layout::added_node);
         setup.cluster.positions = setup.layout.iter().copied().chain(late).map(|Point { x, y }| (x, y)).collect();
         for param in run.info.params {
             setup.cluster.set(param.id(), run.range(param));
@@ -274,7 +274,7 @@ pub trait Lab: Sized + 'static {
     fn opening_us(world: &World<Self::Protocol>) -> u64;
 
     /// Builds the pane with this id, one of those listed in [`LabInfo::lenses`].
-    fn pane(_id: &str, _context: LabContext<'_, Self>, _ask: &PaneAsk) -> Pane {
+    fn pane(_id: &str, _context: LabContext<'_, Self>, _query: &PaneQuery) -> Pane {
         Pane::default()
     }
 
@@ -288,7 +288,7 @@ pub trait Lab: Sized + 'static {
         None
     }
 
-    /// Answers a built-in lens's query ([`view::lens::Question`]), or returns `None` if it does not apply to this lab.
+    /// Answers a built-in lens's query ([`view::lens::LensQuery`]), or returns `None` if it does not apply to this lab.
     fn answer(_question: &dyn Any, _context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         None
     }

@@ -43,13 +43,13 @@ impl Losses {
         // These positions match `view::shapes::cut_mark`.
         let one_way_cut = !net.link_up(id.from, id.to) && net.link_up(id.to, id.from);
         let at_ppm = passed_ppm.unwrap_or(if one_way_cut { 750_000 } else { 500_000 });
-        let flies_us = if passed_ppm.is_some() { 0 } else { way_us / 1_000 * u64::from(at_ppm) / 1_000 };
-        self.0.retain(|lost| lost.look.gone_us() > now_us);
+        let flight_us = if passed_ppm.is_some() { 0 } else { way_us / 1_000 * u64::from(at_ppm) / 1_000 };
+        self.0.retain(|lost| lost.look.end_us() > now_us);
         if self.0.len() == LOSSES_MAX {
             self.0.remove(0);
         }
         let (shape, hue) = look;
-        let lost_us = now_us.saturating_add(flies_us);
+        let lost_us = now_us.saturating_add(flight_us);
         let look = Loss {
             from: 0,
             to: 0,
@@ -57,8 +57,8 @@ impl Losses {
             hue,
             lost_us,
             at_ppm,
-            flies_us,
-            bursts_us: way_us.saturating_mul(3) / 2,
+            flight_us,
+            burst_us: way_us.saturating_mul(3) / 2,
             label,
         };
         self.0.push(Lost { from: id.from, to: id.to, look });

@@ -25,7 +25,7 @@ use sim::timeline::Facts;
 use sim::{BranchId, Command, Flight, MessageId, Net, NodeId, ParamKey, Presence, Stamped};
 use view::MessageShape;
 use view::layout::Point;
-use view::pane::{Pane, PaneAsk};
+use view::pane::{Pane, PaneQuery};
 use view::scene::{Identity, MessageLabel};
 use view::stage::Stage;
 
@@ -175,7 +175,7 @@ pub trait Core {
     /// Returns the lab's buttons for a selected node or message.
     fn actions(&self, selected: Selected, names: &Names) -> Vec<SelectionAction>;
     /// Builds one of the lab's panes.
-    fn pane(&self, id: &str, ask: &PaneAsk, names: &Names) -> Pane;
+    fn pane(&self, id: &str, query: &PaneQuery, names: &Names) -> Pane;
     /// Returns the client history.
     fn transcript(&self, names: &Names) -> Option<Transcript>;
     /// Returns the text of the lab's data file.

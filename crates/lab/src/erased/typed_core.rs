@@ -9,7 +9,7 @@ use serde_json::Value;
 use sim::disk::DiskManners;
 use sim::timeline::Facts;
 use sim::{BranchId, Command, MessageId, Named, Net, NodeId, ParamKey, Stamped, Timeline, World};
-use view::pane::{Pane, PaneAsk};
+use view::pane::{Pane, PaneQuery};
 use view::scene::Identity;
 use view::stage::Stage;
 
@@ -298,8 +298,8 @@ impl<L: Lab> Core for TypedCore<L> {
         self.timeline.observer().model.actions(selected, self.context(names))
     }
 
-    fn pane(&self, id: &str, ask: &PaneAsk, names: &Names) -> Pane {
-        L::pane(id, self.context(names), ask)
+    fn pane(&self, id: &str, query: &PaneQuery, names: &Names) -> Pane {
+        L::pane(id, self.context(names), query)
     }
 
     fn transcript(&self, names: &Names) -> Option<Transcript> {

@@ -45,7 +45,7 @@ impl Player {
     /// Plays both systems from just before the first fault or scheduled event.
     pub(super) fn compare_system(&mut self, earlier: &str) -> Result<(), InputError> {
         let (contrast, session) = (self.system_contrast(earlier)?, &self.first.session);
-        let first_event_us = session.ask(&system::Ask).and_then(|system| system.first_event_us);
+        let first_event_us = session.ask(&system::Query).and_then(|system| system.first_event_us);
         let first_us = session.first_fault().map(|(at_us, _)| at_us).into_iter().chain(first_event_us).min();
         let start_us = first_us.unwrap_or(0).saturating_sub(LEAD_IN_US);
         self.seek(start_us.min(session.time_us()));

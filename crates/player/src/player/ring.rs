@@ -5,7 +5,7 @@ use lab::command::{NamedCommand, NamedOp};
 use lab::params::{ParamInfo, Setting};
 use lab::prelude::Command;
 use session::{Run, Session};
-use view::lens::ring::Ask;
+use view::lens::ring::Query;
 use view::{Condition, Picture};
 
 use super::Player;
@@ -19,7 +19,7 @@ impl Player {
             // A peer joins by itself.
             return self.execute(&NamedCommand::AddNode(format!("n{}", session.processes().len() + 1)));
         }
-        let Some(ring) = session.ask(&Ask { known: None, key: None }) else { return Ok(()) };
+        let Some(ring) = session.ask(&Query { known: None, key: None }) else { return Ok(()) };
         let join =
             |name: &str| NamedCommand::Request { node: ring.admin.clone(), op: NamedOp::new("add-server").text(name) };
         let spare = ring.servers.iter().find(|server| {

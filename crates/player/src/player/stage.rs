@@ -7,8 +7,8 @@ use render::{Viewport, ring};
 use session::Session;
 use view::Stage;
 use view::geometry::Spot;
-use view::hand::on_node;
 use view::layout::{HEIGHT, Point, WIDTH};
+use view::pointer::on_node;
 
 use super::Player;
 use crate::comparison::Side;

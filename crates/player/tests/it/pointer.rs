@@ -5,7 +5,7 @@ use render::Viewport;
 use serde_json::json;
 use view::Message;
 use view::geometry::Spot;
-use view::shapes::on_way;
+use view::shapes::point_on_link;
 
 use crate::page::Page;
 
@@ -41,7 +41,7 @@ fn passing_heartbeats_take_no_click_from_their_link() {
     page.play();
     for frame in 0..60 {
         for share in [0.3, 0.5, 0.7] {
-            let spot = on_way(page.stage(), (message.from, message.to), share);
+            let spot = point_on_link(page.stage(), (message.from, message.to), share);
             assert!(!click_catches(&mut page, spot), "frame {frame}, at {share}");
         }
         page.frame();
@@ -71,7 +71,7 @@ fn a_message_that_overlaps_its_sender_is_caught_while_paused() {
     let center = page.center(&page.stage().nodes[message.from].id);
     let mut inward =
         (0..100).map(|it| f64::from(it) / 100.0).map(|it| (x + (center.0 - x) * it, y + (center.1 - y) * it));
-    let rim = inward.find(|spot| view::hand::on_node(page.stage(), *spot)).unwrap();
+    let rim = inward.find(|spot| view::pointer::on_node(page.stage(), *spot)).unwrap();
     assert!(click_catches(&mut page, rim));
     assert!(!click_catches(&mut page, center));
     assert!(!click_catches(page.play(), rim));

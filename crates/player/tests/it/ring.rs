@@ -4,7 +4,7 @@ use lab::params::Setting;
 use netsplit_player::Event;
 use serde_json::{Value, json};
 use view::lens::Ring;
-use view::lens::ring::Ask;
+use view::lens::ring::Query;
 
 use crate::page::Page;
 
@@ -22,7 +22,7 @@ fn advance(page: &mut Page, by_us: u64) -> &mut Page {
 }
 
 fn ring(page: &Page) -> Ring {
-    page.session().ask(&Ask { known: None, key: None }).unwrap()
+    page.session().ask(&Query { known: None, key: None }).unwrap()
 }
 
 #[test]
@@ -32,7 +32,7 @@ fn five_presses_add_five_servers_at_any_pace() {
         for _ in 0..5 {
             advance(page.send(Event::AddServer), gap_us);
         }
-        assert_eq!(ring(advance(&mut page, 2_000_000)).now.of.servers.len(), 10, "{gap_us} µs apart");
+        assert_eq!(ring(advance(&mut page, 2_000_000)).now.membership.servers.len(), 10, "{gap_us} µs apart");
     }
 }
 
@@ -41,7 +41,7 @@ fn a_removed_server_rejoins_before_a_new_machine_starts() {
     let mut page = open();
     advance(page.send(request(&json!({"remove-server": "n2"}))), 500_000);
     let ring = ring(advance(page.send(Event::AddServer).send(Event::AddServer), 1_000_000));
-    assert_eq!((ring.now.of.servers.len(), ring.servers.len()), (6, 6));
+    assert_eq!((ring.now.membership.servers.len(), ring.servers.len()), (6, 6));
 }
 
 #[test]
@@ -52,8 +52,11 @@ fn changing_the_replicas_keeps_the_ring() {
         let before = ring(advance(&mut page, wait_us));
         let param = page.session().run().entry.info.params.iter().find(|param| param.key == "replicas").unwrap();
         let after = ring(page.send(Event::ChangeSetting { param, setting: Setting::number(2) }).wait(400));
-        assert_eq!((after.count, after.servers.len(), &after.now.of.servers), (2, 6, &before.now.of.servers));
-        assert_eq!(after.planned().of.vnodes, 3);
+        assert_eq!(
+            (after.count, after.servers.len(), &after.now.membership.servers),
+            (2, 6, &before.now.membership.servers)
+        );
+        assert_eq!(after.planned().membership.vnodes, 3);
     }
 }
 

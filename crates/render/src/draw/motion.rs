@@ -3,7 +3,7 @@
 use view::geometry::Spot;
 use view::scene::{Flow, Scene, Slot, Target, TokenKind};
 use view::shapes::{self, Anchor};
-use view::stage::Dying;
+use view::stage::LossPhase;
 use view::{Message, MessageShape, Stage};
 
 use super::{card, link, round};
@@ -64,7 +64,7 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, ti
     let call_labels: Vec<Rect> = layout.arrows().iter().filter_map(|arrow| Some(arrow.label.as_ref()?.rect)).collect();
     // A message passes behind the label of a call.
     let is_behind = |flight: &Flight<'_>| {
-        let center = shapes::on_way(stage, flight.ends, flight.share);
+        let center = shapes::point_on_link(stage, flight.ends, flight.share);
         call_labels.iter().any(|label| label.contains(center))
     };
     let unlabeled =
@@ -128,10 +128,10 @@ fn flights<'a>(stage: &'a Stage, scene: &'a Scene, layout: &Layout, time_us: f64
     for loss in &stage.losses {
         let recorded_end = f64::from(loss.at_ppm) / 1e6;
         // A message that was sent into a partition dies at the border. One that the cut overtook dies where it was.
-        let regions = if loss.flies_us > 0 { layout.plan.regions.as_ref() } else { None };
+        let regions = if loss.flight_us > 0 { layout.plan.regions.as_ref() } else { None };
         let end = regions.and_then(|it| it.crossing(stage, (loss.from, loss.to))).unwrap_or(recorded_end);
-        let (kind, share) = match loss.seen(time_us) {
-            Some(Dying::Flies(share)) if !still => (Kind::of(loss.shape), share * end / recorded_end.max(1e-6)),
+        let (kind, share) = match loss.phase_at(time_us) {
+            Some(LossPhase::Flying(share)) if !still => (Kind::of(loss.shape), share * end / recorded_end.max(1e-6)),
             Some(_) => (Kind::Lost, end.min(open_span(stage, layout, (loss.from, loss.to)).1)),
             None => continue,
         };
@@ -176,7 +176,8 @@ fn bounces<'a>(stage: &Stage, scene: &'a Scene, layout: &Layout, time_us: f64, s
         let (caller, callee) = seat.ends;
         let bounce = scene.wire(caller, callee)?.gate.as_ref()?.bounce.as_ref()?;
         let done = (time_us - bounce.at_us as f64) / bounce.lasts_us.max(1) as f64;
-        let in_gate = |share: &f64| seat.switch.grown(7.0).contains(shapes::on_way(stage, (callee, caller), *share));
+        let in_gate =
+            |share: &f64| seat.switch.grown(7.0).contains(shapes::point_on_link(stage, (callee, caller), *share));
         let bar = probes().rev().find(in_gate)? + 0.5 / f64::from(PROBES);
         let share = bar + (1.0 - bar) * if still { 0.5 } else { done };
         let flight = Flight::new((callee, caller), share, Kind::Refusal, None, Some(&bounce.label));
@@ -245,7 +246,9 @@ impl<'a> Flight<'a> {
     fn find_room(&self, stage: &Stage, bounds: Rect, taken: &[Rect]) -> Option<Rect> {
         let icon_width = if self.kind.is_failure() { 14.0 } else { 0.0 };
         let width = Font::SMALL_BOLD.width(self.label?) + icon_width + 16.0;
-        let at = |share: f64| Rect::around(shapes::on_way(stage, self.ends, share), width, PILL_HEIGHT).within(&bounds);
+        let at = |share: f64| {
+            Rect::around(shapes::point_on_link(stage, self.ends, share), width, PILL_HEIGHT).within(&bounds)
+        };
         let is_free = |share: &f64| {
             (self.bar..=self.end).contains(share) && !taken.iter().any(|room| room.intersects(&at(*share)))
         };
@@ -263,7 +266,8 @@ impl<'a> Flight<'a> {
 
 /// The direction of a link at a share of its way, as a unit vector.
 fn direction(stage: &Stage, ends: (usize, usize), share: f64) -> Spot {
-    let (from, to) = (shapes::on_way(stage, ends, share - 0.03), shapes::on_way(stage, ends, share + 0.03));
+    let (from, to) =
+        (shapes::point_on_link(stage, ends, share - 0.03), shapes::point_on_link(stage, ends, share + 0.03));
     let length = (to.0 - from.0).hypot(to.1 - from.1).max(0.01);
     ((to.0 - from.0) / length, (to.1 - from.1) / length)
 }
@@ -272,7 +276,7 @@ fn direction(stage: &Stage, ends: (usize, usize), share: f64) -> Spot {
 /// above the cards, so they must stay within it.
 fn open_span(stage: &Stage, layout: &Layout, ends: (usize, usize)) -> (f64, f64) {
     let is_clear = |share: &f64| {
-        let point = shapes::on_way(stage, ends, *share);
+        let point = shapes::point_on_link(stage, ends, *share);
         let seats = [&layout.plan.seats[ends.0], &layout.plan.seats[ends.1]];
         !seats.iter().any(|seat| seat.detail.has_corners() && seat.slot().grown(3.0).contains(point))
     };
@@ -281,7 +285,7 @@ fn open_span(stage: &Stage, layout: &Layout, ends: (usize, usize)) -> (f64, f64)
 
 /// The place of a message on its link. Where the link runs behind a card's status, the message waits just outside it.
 fn dot_center(stage: &Stage, scene: &Scene, layout: &Layout, flight: &Flight<'_>) -> Spot {
-    let center = shapes::on_way(stage, flight.ends, flight.share);
+    let center = shapes::point_on_link(stage, flight.ends, flight.share);
     let is_on_status = |node: usize| {
         let seat = &layout.plan.seats[node];
         let status = Rect { y: seat.body.bottom(), height: seat.detail.status_height(), ..seat.body };
@@ -293,7 +297,7 @@ fn dot_center(stage: &Stage, scene: &Scene, layout: &Layout, flight: &Flight<'_>
         return center;
     }
     let (start, end) = open_span(stage, layout, flight.ends);
-    shapes::on_way(stage, flight.ends, flight.share.clamp(start, end))
+    shapes::point_on_link(stage, flight.ends, flight.share.clamp(start, end))
 }
 
 /// The link under a labeled message if that is not drawn anyway, and the bar at which a refusal turned back.
@@ -303,7 +307,8 @@ fn trail(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, fligh
     }
     let (open_from, end) = open_span(stage, layout, flight.ends);
     let start = flight.bar.max(open_from);
-    let way: Vec<Spot> = probes().map(|it| shapes::on_way(stage, flight.ends, start + it * (end - start))).collect();
+    let way: Vec<Spot> =
+        probes().map(|it| shapes::point_on_link(stage, flight.ends, start + it * (end - start))).collect();
     if flight.kind == Kind::Refusal {
         let ((x, y), (dx, dy)) = (way[0], direction(stage, flight.ends, start));
         let reach = if scene.flow == Flow::Mesh { 9.0 } else { 14.0 };
@@ -320,7 +325,7 @@ fn crowd<'a>(out: &mut Drawing, stage: &Stage, flights: impl Iterator<Item = &'a
     for flight in flights {
         let hue = flight.hue.map_or(Color::Mute, Color::Hue);
         let color = if flight.kind.is_failure() { Color::Fault } else { hue };
-        let center = shapes::on_way(stage, flight.ends, flight.share);
+        let center = shapes::point_on_link(stage, flight.ends, flight.share);
         match by_color.iter_mut().find(|(known, _)| known.name() == color.name()) {
             Some((_, centers)) => centers.push(center),
             None => by_color.push((color, vec![center])),
@@ -403,8 +408,8 @@ mod tests {
             hue: None,
             lost_us: 0,
             at_ppm: 750_000,
-            flies_us: 0,
-            bursts_us: 1_000,
+            flight_us: 0,
+            burst_us: 1_000,
             label: Some("ack".into()),
         };
         let mut stage = Stage {

@@ -168,7 +168,7 @@ impl Layout {
             }),
             Target::Link(a, b) => match self.gates.iter().find(|gate| gate.ends == (a, b) || gate.ends == (b, a)) {
                 Some(gate) => gate.switch,
-                None => Rect::around(shapes::on_way(stage, (a, b), 0.5), 24.0, 24.0),
+                None => Rect::around(shapes::point_on_link(stage, (a, b), 0.5), 24.0, 24.0),
             },
         }
     }

@@ -90,11 +90,11 @@ impl Draw for Chart {
         for (index, ((series, (line, band)), end)) in self.series.iter().zip(&visible).zip(ends).enumerate() {
             // A line is too thin to tap, so its actions are listed below the chart.
             let out = drawing.part(item_key(&series.item), Some(series.item.clone()), Rect::default());
-            let color = series.item.ink.hue.map_or(Color::Ink, Color::Hue);
+            let color = series.item.style.hue.map_or(Color::Ink, Color::Hue);
             for piece in band {
                 draw_band(out, &plot, piece, color);
             }
-            let width = match series.item.ink.pattern {
+            let width = match series.item.style.pattern {
                 Pattern::Faint => 1.2,
                 Pattern::Strong => 2.8,
                 _ => 2.0,
@@ -119,7 +119,7 @@ impl Draw for Chart {
             let key = format!("{}@{}", item_key(&point.item), point.at);
             let out = drawing.part(key, Some(point.item.clone()), Rect::around((x, bottom), 24.0, 24.0));
             out.line(&[(x, top), (x, bottom)], stroke(Color::Mute, 1.0));
-            diamond(out, (x, bottom), point.item.ink.hue.map_or(Color::Panel, Color::Hue));
+            diamond(out, (x, bottom), point.item.style.hue.map_or(Color::Panel, Color::Hue));
         }
         drawing.grow_to(right + room, bottom + AXIS_HEIGHT);
         drawing

@@ -71,8 +71,8 @@ impl Draw for Grid {
 
 fn draw_cell(out: &mut Drawing, cell: &Cell, area: Rect, content: &str) {
     let outline = [area.corners().into()];
-    let hue = cell.item.ink.hue.map_or(Color::Panel, Color::Hue);
-    match cell.item.ink.pattern {
+    let hue = cell.item.style.hue.map_or(Color::Panel, Color::Hue);
+    match cell.item.style.pattern {
         _ if cell.item.text.is_empty() => out.polygons(&outline, fill(Color::Ground)),
         Pattern::Tentative => dashed_box(out, area, hue),
         Pattern::Fault => out.polygons(&outline, fill(hue).stroke(Color::Ink, 1.5)),

@@ -29,11 +29,11 @@ pub(super) fn item_key(item: &Item) -> String {
 
 /// Whether an item has a background, and so needs padding.
 fn has_background(item: &Item) -> bool {
-    item.ink.hue.is_some() || matches!(item.ink.pattern, Pattern::Tentative | Pattern::Down | Pattern::Off)
+    item.style.hue.is_some() || matches!(item.style.pattern, Pattern::Tentative | Pattern::Down | Pattern::Off)
 }
 
 fn is_bold(item: &Item) -> bool {
-    matches!(item.ink.pattern, Pattern::Strong | Pattern::Fault)
+    matches!(item.style.pattern, Pattern::Strong | Pattern::Fault)
 }
 
 /// The width of an item's bar, or zero without one.
@@ -47,7 +47,7 @@ fn bar_width(item: &Item) -> f64 {
 
 /// The width of an item, including its bar, mark and padding.
 pub(super) fn item_width(item: &Item) -> f64 {
-    let mark = if item.ink.mark.is_some() { MARK_SIZE + 4.0 } else { 0.0 };
+    let mark = if item.style.mark.is_some() { MARK_SIZE + 4.0 } else { 0.0 };
     let bar = if item.filled_ppm.is_some() { bar_width(item) + 6.0 } else { 0.0 };
     let pad = if has_background(item) { 2.0 * PAD } else { 0.0 };
     mark + bar + pad + text_width(&item.text, is_bold(item))
@@ -60,14 +60,14 @@ pub(super) fn cell_width(items: &[Item]) -> f64 {
 
 /// The color and style of an item's text.
 pub(super) fn text_style(item: &Item) -> (Color, TextStyle) {
-    let color = match (item.ink.pattern, item.ink.hue) {
+    let color = match (item.style.pattern, item.style.hue) {
         // The stripes have no hue.
         (Pattern::Down | Pattern::Off, _) | (Pattern::Plain | Pattern::Strong | Pattern::Tentative, None) => Color::Ink,
         (Pattern::Faint, None) => Color::Mute,
         (Pattern::Fault, None) => Color::Fault,
         (_, Some(_)) => Color::OnHue,
     };
-    let style = match item.ink.pattern {
+    let style = match item.style.pattern {
         Pattern::Strong | Pattern::Fault => TextStyle::Bold,
         // On stripes a text needs a halo.
         Pattern::Down | Pattern::Off => TextStyle::Halo,
@@ -78,8 +78,8 @@ pub(super) fn text_style(item: &Item) -> (Color, TextStyle) {
 
 /// Draws an item's background and outline from its pattern and hue.
 pub(super) fn background(out: &mut Drawing, item: &Item, area: Rect) {
-    match item.ink.pattern {
-        Pattern::Tentative => dashed_box(out, area, item.ink.hue.map_or(Color::Panel, Color::Hue)),
+    match item.style.pattern {
+        Pattern::Tentative => dashed_box(out, area, item.style.hue.map_or(Color::Panel, Color::Hue)),
         Pattern::Fault => out.polygons(&[area.corners().into()], background_style(item)),
         _ => out.rect(area, PILL_RADIUS, background_style(item)),
     }
@@ -87,8 +87,8 @@ pub(super) fn background(out: &mut Drawing, item: &Item, area: Rect) {
 
 /// The fill and solid outline of an item's background.
 pub(super) fn background_style(item: &Item) -> Style {
-    let hue = fill(item.ink.hue.map_or(Color::Panel, Color::Hue));
-    match item.ink.pattern {
+    let hue = fill(item.style.hue.map_or(Color::Panel, Color::Hue));
+    match item.style.pattern {
         Pattern::Down | Pattern::Off => fill(Color::Hatch).stroke(Color::Mute, 1.5),
         Pattern::Faint => hue.stroke(Color::Mute, 1.5),
         Pattern::Fault => hue.stroke(Color::Fault, 2.5),
@@ -103,7 +103,7 @@ pub(super) fn draw_item(out: &mut Drawing, item: &Item, (mut x, y): Spot) {
         draw_bar(out, item, filled_ppm, (x, y));
         x += bar_width(item) + 6.0;
         // The bar has the hue, so the text has no background.
-        color = match item.ink.pattern {
+        color = match item.style.pattern {
             Pattern::Faint => Color::Mute,
             Pattern::Fault => Color::Fault,
             _ => Color::Ink,
@@ -114,7 +114,7 @@ pub(super) fn draw_item(out: &mut Drawing, item: &Item, (mut x, y): Spot) {
     if has_background(item) {
         x += PAD;
     }
-    if let Some(mark) = item.ink.mark {
+    if let Some(mark) = item.style.mark {
         draw_mark(out, mark, (x, y), color);
         x += MARK_SIZE + 4.0;
     }
@@ -126,7 +126,7 @@ fn draw_bar(out: &mut Drawing, item: &Item, filled_ppm: u32, (x, y): Spot) {
     let length = |ppm: u32| bar.width * f64::from(ppm.min(1_000_000)) / 1e6;
     out.rect(bar, PILL_RADIUS, fill(Color::Panel));
     if filled_ppm > 0 {
-        let color = item.ink.hue.map_or(if is_bold(item) { Color::Fault } else { Color::Mute }, Color::Hue);
+        let color = item.style.hue.map_or(if is_bold(item) { Color::Fault } else { Color::Mute }, Color::Hue);
         out.rect(Rect { width: length(filled_ppm).max(BAR_HEIGHT), ..bar }, PILL_RADIUS, fill(color));
     }
     out.rect(bar, PILL_RADIUS, stroke(Color::Ink, 1.5));

@@ -80,9 +80,9 @@ impl Draw for Lanes {
                 let (x, radius) = (x(point.at), 6.0);
                 let key = format!("{key}/{}@{}", item_key(&point.item), point.at);
                 let out = drawing.part(key, Some(point.item.clone()), Rect::around((x, middle), 24.0, 24.0));
-                let color = point.item.ink.hue.map_or(Color::Panel, Color::Hue);
+                let color = point.item.style.hue.map_or(Color::Panel, Color::Hue);
                 out.circle((x, middle), radius, fill(color).stroke(Color::Ink, 1.5));
-                if let Some(mark) = point.item.ink.mark {
+                if let Some(mark) = point.item.style.mark {
                     draw_mark(out, mark, (x - MARK_SIZE / 2.0, middle - radius - MARK_SIZE / 2.0), Color::Ink);
                 }
             }
@@ -96,12 +96,12 @@ impl Draw for Lanes {
             let area = Rect::around((x, y), (from.0 - to.0).abs() + 8.0, (from.1 - to.1).abs());
             let key = format!("{}@{}-{}", item_key(&link.item), link.from.1, link.to.1);
             let out = drawing.part(key, Some(link.item.clone()), area);
-            let dashed = link.item.ink.pattern == Pattern::Tentative;
-            if link.item.ink.hue.is_some() {
+            let dashed = link.item.style.pattern == Pattern::Tentative;
+            if link.item.style.hue.is_some() {
                 // An ink outline gives the hue enough contrast.
                 arrow(out, &[from, to], Color::Ink, 3.5, dashed);
             }
-            arrow(out, &[from, to], link.item.ink.hue.map_or(Color::Ink, Color::Hue), 2.0, dashed);
+            arrow(out, &[from, to], link.item.style.hue.map_or(Color::Ink, Color::Hue), 2.0, dashed);
             text(out, (x + 6.0, y), &link.item.text, TextStyle::Halo, Anchor::Start, Color::Ink);
         }
         drawing.playhead(self.now, (self.from, self.until.max(self.from)), [left, top, right, bottom]);
@@ -115,7 +115,7 @@ impl Draw for Lanes {
 /// `gap` pixels after it. A mark that fits neither goes before it.
 fn draw_span(out: &mut Drawing, span: &Span, area: Rect, gap: f64) {
     let (left, right, y) = (area.x, area.right(), area.center().1);
-    if span.until.is_some() && span.item.ink.pattern == Pattern::Tentative {
+    if span.until.is_some() && span.item.style.pattern == Pattern::Tentative {
         background(out, &span.item, area);
     } else {
         let end = if span.until.is_some() { right } else { right - (area.width / 2.0).min(8.0) };
@@ -123,7 +123,7 @@ fn draw_span(out: &mut Drawing, span: &Span, area: Rect, gap: f64) {
         out.polygons(&[outline], background_style(&span.item));
     }
     let (mut color, mut style) = text_style(&span.item);
-    let mark = span.item.ink.mark.map_or(0.0, |_| MARK_SIZE + 4.0);
+    let mark = span.item.style.mark.map_or(0.0, |_| MARK_SIZE + 4.0);
     let (mut x, mut room) = (left + 8.0, area.width - 16.0);
     if text_width(&span.item.text, false) + mark > room && gap - 8.0 > room {
         (x, room) = (right + 4.0, gap - 8.0);
@@ -131,7 +131,7 @@ fn draw_span(out: &mut Drawing, span: &Span, area: Rect, gap: f64) {
         color = if color == Color::OnHue { Color::Ink } else { color };
         style = TextStyle::Halo;
     }
-    if let Some(mark) = span.item.ink.mark {
+    if let Some(mark) = span.item.style.mark {
         let fits = room >= MARK_SIZE;
         let at = if fits { x } else { left - MARK_SIZE - 2.0 };
         draw_mark(out, mark, (at, y), color);

@@ -28,7 +28,7 @@ pub fn picture(pane: &Pane, width: f64, theme: Theme, title: &str) -> String {
     let gaps = BLOCK_GAP * drawings.len().saturating_sub(1) as f64;
     let height = drawings.iter().map(|drawing| drawing.height).sum::<f64>() + gaps + 2.0 * MARGIN;
     let hatch = format!("netsplit-{}-hatch", theme.name());
-    let ground = theme.colours().find(|(name, _)| *name == "ground").map_or("none", |(_, value)| value);
+    let ground = theme.colors().find(|(name, _)| *name == "ground").map_or("none", |(_, value)| value);
     let rules = [
         ".line{stroke-linejoin:round}",
         ".area{fill-opacity:.15}",

@@ -42,7 +42,7 @@ impl Band {
         let selected = model.input.selected.as_ref().filter(|id| circle.member(id).is_some());
         let member = |server: Option<usize>| {
             let Some(server) = server else { return MemberColors { arcs: Color::Wash(0), ticks: Some(Color::Hue(0)) } };
-            let is_other = selected.is_some_and(|id| *id != ring.servers[server].name) && circle.of.vnodes > 1;
+            let is_other = selected.is_some_and(|id| *id != ring.servers[server].name) && circle.membership.vnodes > 1;
             let hue = ring.servers[server].hue;
             let arcs = if !model.shows_owner(server) {
                 Color::Line

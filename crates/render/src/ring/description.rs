@@ -13,8 +13,8 @@ pub fn of(model: &Model<'_>) -> String {
     }
     let mut sentences = vec![if reveal.shows(Part::Ring) { "A ring" } else { "A row of servers" }.to_owned()];
     if reveal.shows(Part::Ring) && reveal.shows(Part::Servers) && !circle.tokens.is_empty() {
-        sentences.push(if circle.tokens.len() == circle.of.servers.len() {
-            let ids = circle.tokens.iter().map(|token| &circle.of.servers[token.member].0);
+        sentences.push(if circle.tokens.len() == circle.membership.servers.len() {
+            let ids = circle.tokens.iter().map(|token| &circle.membership.servers[token.member].0);
             let nodes = ids.filter_map(|id| stage.shown_nodes().find(|&node| stage.nodes[node].id == *id));
             let names: Vec<&str> = nodes.map(|node| stage.name(node)).collect();
             format!("Servers, clockwise from zero: {}", names.join(", "))

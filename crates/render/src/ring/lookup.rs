@@ -53,7 +53,7 @@ fn answer(model: &Model<'_>) -> Vec<Line> {
         lines.push(line("The lookup finds no server", "No owner", Color::Fault));
         return lines;
     };
-    let servers = model.circle.of.servers.len().max(1);
+    let servers = model.circle.membership.servers.len().max(1);
     let rule = match ring.scheme {
         Scheme::Clockwise if model.circle.tokens.len() > servers => "Next virtual node".to_owned(),
         Scheme::Clockwise => "Next server clockwise".to_owned(),

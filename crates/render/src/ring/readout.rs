@@ -43,7 +43,7 @@ pub fn example(model: &Model<'_>) -> Vec<Line> {
         lines.push(Line { color: Color::Fault, ..line("out of reach".to_owned(), STRONG) });
         return lines;
     }
-    let servers = model.circle.of.servers.len();
+    let servers = model.circle.membership.servers.len();
     let answer = match model.ring.scheme {
         Scheme::Modulo => format!("÷ {servers} leaves remainder {}", key.position as usize % servers),
         _ => format!("belongs to {owner}"),

@@ -30,7 +30,7 @@ pub struct Seat {
 
 /// The side of a server's tile.
 pub fn tile_size(Model { frame, circle, reveal, .. }: &Model<'_>) -> f64 {
-    let crowded = (0.45 * TAU * frame.radius / circle.of.servers.len().max(1) as f64).max(frame.radius / 10.0);
+    let crowded = (0.45 * TAU * frame.radius / circle.membership.servers.len().max(1) as f64).max(frame.radius / 10.0);
     let share = if reveal.is_partial() { 0.24 } else { 0.2 };
     (share * frame.radius).clamp(24.0, 46.0).min(crowded).round()
 }
@@ -57,7 +57,7 @@ pub fn place(model: &Model<'_>) -> Vec<Seat> {
     // A server that the user has placed stays there, and its neighbors make way.
     let is_placed = |id: &str| {
         input.held.as_ref().is_some_and(|held| held.server == id && held.index == 0)
-            || circle.of.moved.iter().any(|&(member, index, _)| index == 0 && circle.name(member) == id)
+            || circle.membership.moved.iter().any(|&(member, index, _)| index == 0 && circle.name(member) == id)
     };
     let has_left = |index: usize| circle.member(&stage.nodes[index].id).is_none();
     on_ring.sort_by_key(|&index| (has_left(index), !is_placed(&stage.nodes[index].id)));
@@ -76,7 +76,7 @@ pub fn place(model: &Model<'_>) -> Vec<Seat> {
 /// The position of each member's first virtual node. Without virtual nodes, members are spaced evenly.
 fn first_positions(circle: &Circle) -> Vec<(&str, u32)> {
     if circle.tokens.is_empty() {
-        let count = circle.of.servers.len() as u64;
+        let count = circle.membership.servers.len() as u64;
         return (0..count).map(|it| (circle.name(it as usize), (((2 * it + 1) << 31) / count) as u32)).collect();
     }
     circle.tokens.iter().filter(|token| token.index == 0).map(|it| (circle.name(it.member), it.position)).collect()

@@ -55,11 +55,12 @@ impl Tally {
         }
         let actual =
             |key: &Key| Ownership { before: key.previous, now: ring.owner(key), after: key.newest().first().copied() };
-        let resize = ring.change.as_ref().filter(|change| change.before.of.servers.len() != change.after.servers.len());
+        let resize =
+            ring.change.as_ref().filter(|change| change.before.membership.servers.len() != change.after.servers.len());
         let by_modulo = resize.map(|change| {
             ring.keys
                 .iter()
-                .map(|key| modulo_owner(&change.before.of, key) != modulo_owner(&change.after, key))
+                .map(|key| modulo_owner(&change.before.membership, key) != modulo_owner(&change.after, key))
                 .collect()
         });
         Self { keys: ring.keys.iter().map(actual).collect(), is_preview: false, by_modulo }
@@ -102,7 +103,8 @@ impl Tally {
         let only_in = |a: &Membership, b: &Membership| {
             a.servers.iter().map(|(name, _)| name).find(|name| b.servers.iter().all(|it| it.0 != **name)).cloned()
         };
-        let (joined, left) = (only_in(&change.after, &change.before.of), only_in(&change.before.of, &change.after));
+        let (joined, left) =
+            (only_in(&change.after, &change.before.membership), only_in(&change.before.membership, &change.after));
         Some(match (joined, left, ring.next.is_some()) {
             (Some(name), _, true) => format!("Keys that move as {name} joins"),
             (Some(name), _, false) => format!("Keys that moved when {name} joined"),
@@ -123,7 +125,7 @@ impl Tally {
         let load = |load: &Load| format!("{} {}", ring.servers[load.server].name, grouped(load.keys));
         let mut text = format!(
             "A hash ring with {}, {} and {}. Keys per server: {}.",
-            count(circle.of.servers.len(), "server"),
+            count(circle.membership.servers.len(), "server"),
             count(circle.tokens.len(), "virtual node"),
             count(self.keys.len(), "key"),
             self.loads(ring, circle).iter().map(load).collect::<Vec<_>>().join(", "),

@@ -157,9 +157,9 @@ impl Plot<'_> {
                 Class::Beside
             };
         }
-        match (event.standing, event.weight) {
+        match (event.process_change, event.weight) {
             (ProcessChange::Down, _) => Class::Down,
-            (ProcessChange::Up | ProcessChange::Anew, _) => Class::Up,
+            (ProcessChange::Up | ProcessChange::Replaced, _) => Class::Up,
             (ProcessChange::Same, Weight::Event | Weight::Milestone)
                 if self.is_conversation && self.index.only_receives[number as usize] =>
             {

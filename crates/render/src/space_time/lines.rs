@@ -11,7 +11,7 @@ use crate::rect::Rect;
 impl Plot<'_> {
     pub(super) fn draw_lines(&self, viewport: &Viewport) -> Vec<Figure> {
         let mut out = Drawing::default();
-        for process in 0..self.index.turns.len() as u32 {
+        for process in 0..self.index.transitions.len() as u32 {
             self.draw_line(&mut out, viewport, process);
         }
         out.0
@@ -31,8 +31,8 @@ impl Plot<'_> {
             }
         };
         let (mut from, mut is_down) = (begin, false);
-        for &event in &self.index.turns[process as usize] {
-            if is_down != (self.event(event).standing == ProcessChange::Down) {
+        for &event in &self.index.transitions[process as usize] {
+            if is_down != (self.event(event).process_change == ProcessChange::Down) {
                 let at = place(self.moment(event));
                 segment(from, at, is_down);
                 (from, is_down) = (at, !is_down);

@@ -227,7 +227,7 @@ impl Plot<'_> {
             && self.columns.is_empty()
             && self.moment(next) <= self.moment(event)
             && second.step <= self.now.1
-            && first.standing == ProcessChange::Same
+            && first.process_change == ProcessChange::Same
             && importance(event) <= importance(next)
     }
 

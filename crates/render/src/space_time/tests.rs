@@ -14,7 +14,7 @@ fn five() -> SpaceTime {
         label: String::new(),
         weight,
         topic: ("event", "events"),
-        standing: ProcessChange::Same,
+        process_change: ProcessChange::Same,
         annotation: None,
         stamp: Stamp::default(),
     };

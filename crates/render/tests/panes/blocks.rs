@@ -4,9 +4,9 @@ use netsplit_render::pane::{Draw, picture};
 use netsplit_render::{Figure, Rect, StyleClass};
 use view::Theme;
 use view::pane::{
-    Align, Arrow, Axis, Block, Cell, Chart, Column, Does, Edge, Editor, Fact, Facts, Graph, Grid, Group, Histogram, Id,
-    Item, Lane, Lanes, Layout, Limit, Line, Mark, Node, Pane, Pattern, Point, Row, Scale, Series, Sign, Span, Table,
-    Text, Tool,
+    Align, Arrow, Axis, Block, Cell, Chart, Column, Edge, Editor, Fact, Facts, Graph, Grid, Group, Histogram, Id, Item,
+    Lane, Lanes, Layout, Limit, Line, Mark, Node, Pane, PaneAction, Pattern, Point, Row, Scale, Series, Sign, Span,
+    Table, Text, Tool,
 };
 
 use super::{check, parse};
@@ -25,7 +25,7 @@ fn table() -> Block {
     ];
     let sibling = |text: &str, hue| Item::new(text).hue(Some(hue)).id(Id::Own(text.to_owned()));
     rows[1].cells.push(vec![sibling("v1", 0), sibling("v2", 1).pattern(Pattern::Tentative)]);
-    rows[2].cells.push(vec![Item::new("31.0 %").hue(Some(3)).filled_of(1_000_000, 640_000)]);
+    rows[2].cells.push(vec![Item::new("31.0 %").hue(Some(3)).filled_with_target(1_000_000, 640_000)]);
     rows[1].rows.push(Row {
         head: Item::new("round 4").pattern(Pattern::Faint),
         cells: vec![
@@ -138,10 +138,13 @@ fn chart(scale: Scale) -> Block {
             series("silent", Some(4), &[(0, Some(9)), (900, None)]),
         ],
         limits: vec![Limit { item: Item::new("too wrong"), value: 50_000 }, Limit::default()],
-        points: vec![Point { item: Item::new("n2 is set").act("Go there", Does::Seek(2_000_000)), at: 2_000_000 }],
+        points: vec![Point {
+            item: Item::new("n2 is set").act("Go there", PaneAction::Seek(2_000_000)),
+            at: 2_000_000,
+        }],
         ..Chart::default()
     };
-    chart.series[0].item.ink.pattern = Pattern::Faint;
+    chart.series[0].item.style.pattern = Pattern::Faint;
     chart.series[1].band =
         vec![(1_500_000, Some((20_000, 80_000))), (2_000_000, Some((300, 9_000))), (3_000_000, Some((400, 9_900)))];
     if scale == Scale::Linear {
@@ -178,13 +181,13 @@ fn graph(layout: Layout) -> Block {
     let mut nodes: Vec<Node> = (1..=6)
         .map(|number| Node { item: Item::new(format!("t{number}")), at: Some(places[number - 1]), ..Node::default() })
         .collect();
-    nodes[1].item = Item::new("t2").hue(Some(3)).act("Abort t2", Does::Run(r#"{"do":"request"}"#.into()));
+    nodes[1].item = Item::new("t2").hue(Some(3)).act("Abort t2", PaneAction::Command(r#"{"do":"request"}"#.into()));
     nodes[4].item = Item::new("t5").mark(Some(Mark::No)).pattern(Pattern::Faint);
     let edge = |(from, to): (usize, usize)| Edge { from, to, ..Edge::default() };
     let mut edges: Vec<Edge> =
         [(0, 1), (1, 2), (2, 0), (0, 3), (3, 4), (0, 4), (4, 4), (3, 0), (7, 1)].map(edge).to_vec();
     edges[0] = Edge { item: Item::new("waits for x"), count: Some(3), ..edges[0].clone() };
-    edges[4].item.ink.pattern = Pattern::Tentative;
+    edges[4].item.style.pattern = Pattern::Tentative;
     Block::Graph(Graph { caption: "Who waits for whom".into(), layout, nodes, edges, cycle: vec![0, 1, 2] })
 }
 
@@ -197,7 +200,7 @@ fn machine() -> Block {
         ..Node::default()
     };
     let mut open = state("Open", (162, 0), &["n2"]);
-    open.remark = Some(Item::left(1_310_000, 2_000_000));
+    open.remark = Some(Item::time_left(1_310_000, 2_000_000));
     let nodes = vec![state("Closed", (0, 0), &["n3"]), open, state("Half-open", (81, 124), &[])];
     let edge = |from, to, cause: &str, count| Edge { from, to, item: Item::new(cause), count: Some(count) };
     let edges = vec![
@@ -314,7 +317,7 @@ fn facts() -> Block {
 fn text() -> Block {
     let long = "Nobody can decide: n2 has promised to do what n1 says, and n1 is down. It waits until n1 is back";
     let lines = vec![
-        Item::new(long).act("See when n1 crashed", Does::Seek(20_000)),
+        Item::new(long).act("See when n1 crashed", PaneAction::Seek(20_000)),
         Item::new("Nothing was lost.").mark(Some(Mark::Yes)).pattern(Pattern::Faint),
     ];
     Block::Text(Text { lines })
@@ -364,8 +367,9 @@ fn blocks_sound_as_they_did() {
 
 #[test]
 fn blocks_are_data() {
-    let tool = |sign, title: &str, does| Tool::new(sign, title.to_owned(), does);
-    let tools = vec![tool("‹", "Earlier", Some(Does::Ask("last".into(), "4".into()))), tool("›", "Later", None)];
+    let tool = |sign, title: &str, action| Tool::new(sign, title.to_owned(), action);
+    let tools =
+        vec![tool("‹", "Earlier", Some(PaneAction::SetArg("last".into(), "4".into()))), tool("›", "Later", None)];
     let graphs = [graph(Layout::Circle), machine()];
     let blocks =
         [table(), chart(Scale::Log), grid(), lanes(Axis::Order), trace(), histogram(Scale::Log), facts(), text()];
@@ -384,7 +388,7 @@ fn parts_keep_their_names_while_their_looks_change() {
     }
     let Block::Table(mut table) = table() else { unreachable!("it is a table") };
     let before = Block::Table(table.clone()).draw(360.0);
-    table.rows[1].head.ink.hue = Some(4);
+    table.rows[1].head.style.hue = Some(4);
     let after = Block::Table(table).draw(360.0);
     let changed: Vec<&str> = before
         .parts

@@ -96,7 +96,7 @@ fn a_dragged_card_stays_where_it_was_put_and_the_others_do_not_move() {
     let Point { x, y } = after.nodes[1].position;
     assert!((x - 120).abs() <= 1 && (y - 110).abs() <= 1, "{x}, {y}");
     assert_eq!(after.nodes[2..], before.nodes[2..]);
-    assert!(shapes::hits(&after.nodes[1], shapes::on_way(&after, (0, 1), 1.0)), "its link follows");
+    assert!(shapes::hits(&after.nodes[1], shapes::point_on_link(&after, (0, 1), 1.0)), "its link follows");
     assert_eq!(audit::problems(&after, &layout), [""; 0]);
 }
 

@@ -64,7 +64,7 @@ impl Recording {
     pub fn open(run: &Run) -> Result<Self, InputError> {
         let session = run.open()?;
         let no_system = || InputError::new("", format!("{} has no system; own-system does", run.entry.info.id));
-        let system = session.ask(&system::Ask).ok_or_else(no_system)?;
+        let system = session.ask(&system::Query).ok_or_else(no_system)?;
         Ok(Self { session, readings: vec![Reading::of(&system)], system })
     }
 
@@ -75,7 +75,7 @@ impl Recording {
     pub fn play_until(&mut self, time_s: usize) {
         for second in self.readings.len()..=time_s {
             self.session.seek(second as u64 * SECOND_US);
-            self.system = self.session.ask(&system::Ask).unwrap_or_default();
+            self.system = self.session.ask(&system::Query).unwrap_or_default();
             self.readings.push(Reading::of(&self.system));
         }
     }

@@ -492,7 +492,10 @@ impl Session {
 
     /// Returns a machine's default position: from the lab's layout, or between the others if it was added later.
     fn default_position(&self, node: NodeId) -> Point {
-        self.initial_layout.get(node.index()).copied().unwrap_or_else(|| layout::late(node.index() - self.initial))
+        self.initial_layout
+            .get(node.index())
+            .copied()
+            .unwrap_or_else(|| layout::added_node(node.index() - self.initial))
     }
 
     /// Fails if `more` additional commands would exceed the limit, or the run takes none.

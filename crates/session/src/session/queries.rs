@@ -4,8 +4,8 @@ use std::any::Any;
 
 use serde_json::{Map, Value};
 use sim::{BranchId, Command, NodeId, Presence};
-use view::lens::{Inspector, Question};
-use view::pane::{Pane, PaneAsk};
+use view::lens::{Inspector, LensQuery};
+use view::pane::{Pane, PaneQuery};
 use view::stage::Condition;
 use view::timeline::Strip;
 
@@ -206,9 +206,9 @@ impl Session {
 
     /// Builds a pane, or returns `None` if the lab has no such pane.
     #[must_use]
-    pub fn pane(&self, id: &str, ask: &PaneAsk) -> Option<Pane> {
+    pub fn pane(&self, id: &str, query: &PaneQuery) -> Option<Pane> {
         let known = self.run.entry.info.panes().find(|info| info.id == id)?;
-        Some(self.core.pane(known.id, ask, &self.names))
+        Some(self.core.pane(known.id, query, &self.names))
     }
 
     /// Returns the client history, or `None` if the lab is not a store.
@@ -225,15 +225,15 @@ impl Session {
 
     /// Builds a pane to completion, polling while it is pending and playing any runs that it needs.
     #[must_use]
-    pub fn whole_pane(&self, catalog: &crate::catalog::Catalog, id: &str, ask: &PaneAsk) -> Option<Pane> {
-        let mut pane = self.pane(id, ask)?;
+    pub fn whole_pane(&self, catalog: &crate::catalog::Catalog, id: &str, query: &PaneQuery) -> Option<Pane> {
+        let mut pane = self.pane(id, query)?;
         for _ in 0..PENDING_MAX {
             if let Some(need) = pane.needs {
                 crate::run::Run::from_text(catalog, need.run).and_then(|run| run.play_for(need)).ok()?;
             } else if !pane.pending {
                 break;
             }
-            pane = self.pane(id, ask)?;
+            pane = self.pane(id, query)?;
         }
         Some(pane)
     }
@@ -268,7 +268,7 @@ impl Session {
 
     /// Answers a built-in lens's query, or returns `None` if the lab does not support it.
     #[must_use]
-    pub fn ask<Q: Question>(&self, question: &Q) -> Option<Q::Answer> {
+    pub fn ask<Q: LensQuery>(&self, question: &Q) -> Option<Q::Answer> {
         self.answer(question)?.downcast().ok().map(|answer| *answer)
     }
 

@@ -95,7 +95,7 @@ impl Session {
                 .core
                 .losses()
                 .iter()
-                .filter(|lost| lost.look.gone_us() > time_us)
+                .filter(|lost| lost.look.end_us() > time_us)
                 .filter_map(|lost| both(lost.from, lost.to).map(|(from, to)| Loss { from, to, ..lost.look.clone() }))
                 .collect(),
             ..Stage::default()

@@ -7,13 +7,13 @@ pub use crate::clock::Clock;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Comparison {
     /// The event that the user picked first.
-    pub first: Picked,
+    pub first: ComparedEvent,
     /// The event that the user picked second.
-    pub second: Picked,
+    pub second: ComparedEvent,
     /// The true causal relation of the first event to the second.
     pub relation: Relation,
     /// The verdict of each available clock.
-    pub clocks: Vec<Says>,
+    pub clocks: Vec<ClockVerdict>,
     /// Both events' vector timestamps, one entry per process. Empty without vector clocks.
     pub components: Vec<Component>,
     /// A sentence that explains the relation.
@@ -24,7 +24,7 @@ pub struct Comparison {
 
 /// One of the two compared events.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Picked {
+pub struct ComparedEvent {
     /// The event's index in the diagram.
     pub event: u32,
     /// The name of the event's process.
@@ -35,7 +35,7 @@ pub struct Picked {
 
 /// One clock's verdict on the order of two events.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Says {
+pub struct ClockVerdict {
     /// The clock.
     pub clock: Clock,
     /// Both readings, such as `3 < 5` or `[2 0] ∥ [0 1]`.
@@ -43,14 +43,14 @@ pub struct Says {
     /// The order that the readings imply for the first event, such as "before, by 10 ms".
     pub verdict: String,
     /// The accuracy of the verdict.
-    pub worth: Worth,
+    pub accuracy: Accuracy,
     /// A short reason for that rating.
     pub why: String,
 }
 
 /// The accuracy of a clock's verdict, measured against the true causal order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Worth {
+pub enum Accuracy {
     /// The verdict is correct and complete.
     Exact,
     /// The verdict is not wrong, but does not determine the order.

@@ -125,20 +125,20 @@ impl LensKind {
 
 /// A typed query from a built-in lens to a lab. A lab downcasts the queries that it can answer, so the layers in
 /// between need not know their types.
-pub trait Question: Any {
+pub trait LensQuery: Any {
     /// The type of the answer.
     type Answer: Any;
 }
 
-impl Question for script::Ask {
+impl LensQuery for script::Query {
     type Answer = script::Script;
 }
 
-impl Question for system::Ask {
+impl LensQuery for system::Query {
     type Answer = system::System;
 }
 
-impl Question for ring::Ask {
+impl LensQuery for ring::Query {
     type Answer = Ring;
 }
 

@@ -83,7 +83,7 @@ pub enum Scheme {
 
 /// A query for the [`Ring`].
 #[derive(Clone, Debug, Default)]
-pub struct Ask {
+pub struct Query {
     /// The caller's previous result, whose unchanged parts are reused.
     pub known: Option<Arc<Ring>>,
     /// A key to look up.
@@ -138,7 +138,12 @@ impl Ring {
     /// Returns the index in [`Ring::servers`] of each member of a circle.
     #[must_use]
     pub fn servers_of(&self, circle: &Circle) -> Vec<Option<usize>> {
-        circle.of.servers.iter().map(|(name, _)| self.servers.iter().position(|server| server.name == *name)).collect()
+        circle
+            .membership
+            .servers
+            .iter()
+            .map(|(name, _)| self.servers.iter().position(|server| server.name == *name))
+            .collect()
     }
 
     /// The key whose lookup is shown.

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 /// A query for the [`Script`].
 #[derive(Clone, Copy, Debug)]
-pub struct Ask;
+pub struct Query;
 
 /// A script, and its state in a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -72,7 +72,7 @@ pub struct Event {
     /// The singular and plural noun under which the event is counted in a folded mark.
     pub topic: (&'static str, &'static str),
     /// The event's effect on whether the process is running.
-    pub standing: ProcessChange,
+    pub process_change: ProcessChange,
     /// The event's timestamps.
     pub stamp: Stamp,
     /// The lab's marks. Most events have none.
@@ -107,7 +107,7 @@ pub enum ProcessChange {
     /// The process starts, and keeps its causal history.
     Up,
     /// The process starts with no causal history, as a new process on the same line.
-    Anew,
+    Replaced,
 }
 
 /// An event's timestamps. Those of clocks that the lab does not keep are absent.

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 /// A query for the [`System`].
 #[derive(Clone, Copy, Debug)]
-pub struct Ask;
+pub struct Query;
 
 /// A system, and its figures so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

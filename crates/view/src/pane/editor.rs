@@ -58,7 +58,7 @@ impl Edit {
 
     /// Maps a caret position before the edit to its position afterward.
     #[must_use]
-    pub fn moves(&self, position: usize) -> usize {
+    pub fn map_position(&self, position: usize) -> usize {
         if position <= self.at {
             position
         } else {
@@ -88,11 +88,11 @@ mod tests {
     fn a_caret_moves_with_the_characters_around_it() {
         // "one two" becomes "one 22 two".
         let edit = Edit::between("one two", "one 22 two").unwrap();
-        assert_eq!([0, 4, 5, 7].map(|position| edit.moves(position)), [0, 4, 8, 10]);
+        assert_eq!([0, 4, 5, 7].map(|position| edit.map_position(position)), [0, 4, 8, 10]);
 
         // A caret inside the deleted text moves to the start of the deletion.
         let edit = Edit::between("one two three", "one three").unwrap();
         assert_eq!(edit.deleted, 4);
-        assert_eq!([3, edit.at + 2, 13].map(|position| edit.moves(position)), [3, edit.at, 9]);
+        assert_eq!([3, edit.at + 2, 13].map(|position| edit.map_position(position)), [3, edit.at, 9]);
     }
 }

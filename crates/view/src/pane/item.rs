@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{Act, Does};
+use super::{ItemButton, PaneAction};
 
 /// A piece of content: the text and style of a cell, a span or a graph node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -17,7 +17,7 @@ pub struct Item {
     pub full: Option<String>,
     /// The style.
     #[serde(flatten)]
-    pub ink: Ink,
+    pub style: ItemStyle,
     /// The fill level of a bar beside the text, in parts per million. The text gives the same value.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub filled_ppm: Option<u32>,
@@ -26,13 +26,13 @@ pub struct Item {
     pub due_ppm: Option<u32>,
     /// The item's buttons, the most likely choice first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub acts: Vec<Act>,
+    pub acts: Vec<ItemButton>,
 }
 
 /// The style of an item. Color never carries meaning alone: the text names the term, ballot or shard that the hue
 /// stands for, and screen readers get patterns and marks as words.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Ink {
+pub struct ItemStyle {
     /// The hue of the item's term, ballot or shard.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hue: Option<u32>,
@@ -177,21 +177,21 @@ impl Item {
     /// Sets the hue.
     #[must_use]
     pub const fn hue(mut self, hue: Option<u32>) -> Self {
-        self.ink.hue = hue;
+        self.style.hue = hue;
         self
     }
 
     /// Sets the pattern.
     #[must_use]
     pub const fn pattern(mut self, pattern: Pattern) -> Self {
-        self.ink.pattern = pattern;
+        self.style.pattern = pattern;
         self
     }
 
     /// Sets the icon before the text.
     #[must_use]
     pub const fn mark(mut self, mark: Option<Mark>) -> Self {
-        self.ink.mark = mark;
+        self.style.mark = mark;
         self
     }
 
@@ -204,7 +204,7 @@ impl Item {
 
     /// Adds a long bar with a fill level and a target level.
     #[must_use]
-    pub const fn filled_of(mut self, ppm: u32, target_ppm: u32) -> Self {
+    pub const fn filled_with_target(mut self, ppm: u32, target_ppm: u32) -> Self {
         self.filled_ppm = Some(ppm);
         self.due_ppm = Some(target_ppm);
         self
@@ -212,7 +212,7 @@ impl Item {
 
     /// Creates an item that shows the time left on a timeout, as text and as a bar: `1.4 s left`.
     #[must_use]
-    pub fn left(left_us: u64, timeout_us: u64) -> Self {
+    pub fn time_left(left_us: u64, timeout_us: u64) -> Self {
         let tenths = left_us.div_ceil(100_000);
         let ppm = u128::from(left_us) * 1_000_000 / u128::from(timeout_us.max(1));
         Self::new(format!("{}.{} s left", tenths / 10, tenths % 10)).filled(ppm.min(1_000_000) as u32)
@@ -220,18 +220,18 @@ impl Item {
 
     /// Adds a button.
     #[must_use]
-    pub fn act(mut self, title: impl Into<String>, does: Does) -> Self {
-        self.acts.push(Act { title: title.into(), does });
+    pub fn act(mut self, title: impl Into<String>, action: PaneAction) -> Self {
+        self.acts.push(ItemButton { title: title.into(), action });
         self
     }
 
     /// Returns the item's buttons. An item that has none and represents something on the stage gets one that selects
     /// it.
     #[must_use]
-    pub fn offered(&self) -> Vec<Act> {
+    pub fn buttons(&self) -> Vec<ItemButton> {
         match &self.id {
             Some(id @ (Id::Node(_) | Id::Link(..) | Id::Message(_))) if self.acts.is_empty() => {
-                vec![Act { title: format!("Select {}", self.text), does: Does::Select(id.clone()) }]
+                vec![ItemButton { title: format!("Select {}", self.text), action: PaneAction::Select(id.clone()) }]
             }
             _ => self.acts.clone(),
         }
@@ -244,7 +244,7 @@ impl Item {
             return full.clone();
         }
 
-        let words = [self.ink.mark.map(Mark::spoken), self.ink.pattern.spoken()];
+        let words = [self.style.mark.map(Mark::spoken), self.style.pattern.spoken()];
         // Skip words that would only repeat the text.
         let suffixes = words.into_iter().flatten().filter(|word| !word.eq_ignore_ascii_case(&self.text));
 

@@ -29,7 +29,7 @@ pub use facts::{Fact, Facts, Group, Text};
 pub use graph::{Edge, Graph, Layout, Node};
 pub use grid::{Cell, Grid, Line, Sign};
 pub use histogram::{Bars, Histogram};
-pub use item::{Id, Ink, Item, Mark, Pattern};
+pub use item::{Id, Item, ItemStyle, Mark, Pattern};
 pub use lanes::{Arrow, Axis, Lane, Lanes, Point, Span, time};
 pub use paging::Page;
 pub use table::{Align, Column, Row, Table};
@@ -79,7 +79,7 @@ pub struct Tool {
     pub title: String,
     /// The action, or `None` while the button is disabled.
     #[serde(flatten)]
-    pub does: Option<Does>,
+    pub action: Option<PaneAction>,
 }
 
 /// A part of a pane.
@@ -108,38 +108,40 @@ pub enum Block {
 
 /// A button on an item.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Act {
+pub struct ItemButton {
     /// The label.
     pub title: String,
     /// The action.
     #[serde(flatten)]
-    pub does: Does,
+    pub action: PaneAction,
 }
 
 /// The action of a button in a pane.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Does {
+pub enum PaneAction {
     /// Issues a command, given as JSON without a time.
-    Run(String),
+    #[serde(rename = "run")]
+    Command(String),
     /// Seeks to a time, in µs.
     Seek(u64),
     /// Selects an entity, on the stage too.
     Select(Id),
     /// Sets an argument of the pane: its name and its new value.
-    Ask(String, String),
+    #[serde(rename = "ask")]
+    SetArg(String, String),
     /// Opens another run in its own lab.
     Open(RunAt),
 }
 
 /// A request for a pane's content, with the choices that the user has made in the pane.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct PaneAsk {
-    /// Arguments by name, as [`Does::Ask`] sets them.
+pub struct PaneQuery {
+    /// Arguments by name, as [`PaneAction::SetArg`] sets them.
     pub args: BTreeMap<String, String>,
 }
 
-impl PaneAsk {
+impl PaneQuery {
     /// Returns the value of an argument.
     #[must_use]
     pub fn arg(&self, name: &str) -> Option<&str> {
@@ -150,8 +152,8 @@ impl PaneAsk {
 impl Tool {
     /// Creates a button. Without an action, the button is disabled.
     #[must_use]
-    pub fn new(sign: &str, title: String, does: Option<Does>) -> Self {
-        Self { sign: sign.to_owned(), title, does }
+    pub fn new(sign: &str, title: String, action: Option<PaneAction>) -> Self {
+        Self { sign: sign.to_owned(), title, action }
     }
 }
 

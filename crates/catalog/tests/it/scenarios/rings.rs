@@ -1,7 +1,7 @@
 //! Rings with the author's servers and keys.
 
 use session::Run;
-use view::lens::ring::Ask;
+use view::lens::ring::Query;
 
 use super::{captions, compile, digest, errors, last_picture};
 
@@ -9,7 +9,7 @@ const CACHES: &str = "hash-ring: cache-a, cache-b, cache-c, cache-d\nkeys user:1
 
 /// Each key's owner, in the order of the ring.
 fn owners(text: &str) -> Vec<usize> {
-    let ring = last_picture(text).ask(&Ask::default()).unwrap();
+    let ring = last_picture(text).ask(&Query::default()).unwrap();
     ring.keys.iter().map(|key| ring.owner(key).unwrap()).collect()
 }
 
@@ -34,7 +34,7 @@ fn keys_are_counted_or_named() {
     for (story, keys) in
         [("keys 12", 12), ("add 12 keys", 12), ("keys 3\nadd 2 more keys", 5), ("keys: a, b\nwrite 42=7", 3)]
     {
-        let ring = last_picture(&format!("ring: A, B\n{story}")).ask(&Ask::default()).unwrap();
+        let ring = last_picture(&format!("ring: A, B\n{story}")).ask(&Query::default()).unwrap();
         assert_eq!((ring.servers.len(), ring.keys.len()), (2, keys), "{story}");
     }
 }
@@ -43,7 +43,7 @@ fn keys_are_counted_or_named() {
 fn a_lookup_shows_its_key() {
     let text = "ring: A\nkeys x, y\nlook up x\nexpect A has 2 keys";
     assert_eq!(captions(text), ["x belongs to A."]);
-    assert_eq!(last_picture(text).ask(&Ask::default()).unwrap().looked_up().name, "x");
+    assert_eq!(last_picture(text).ask(&Query::default()).unwrap().looked_up().name, "x");
 }
 
 #[test]

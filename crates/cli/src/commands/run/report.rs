@@ -43,7 +43,7 @@ pub fn to_json(session: &Session, recorded: &Run) -> Map<String, Value> {
     report.insert("time_us".into(), state.time_us.into());
     report.insert("digest".into(), state.digest.clone().into());
     report.insert("metrics".into(), Value::Object(session.metrics()));
-    if let Some(system) = session.ask(&system::Ask) {
+    if let Some(system) = session.ask(&system::Query) {
         let components = system.components.into_iter().map(|component| (component.name, json!(component.figures)));
         report.insert("components".into(), Value::Object(components.collect()));
         report.insert("warnings".into(), json!(warnings::of(session)));
@@ -75,7 +75,7 @@ pub fn print(session: &Session, out: &mut impl Write) -> io::Result<()> {
     for (name, value) in session.metrics() {
         writeln!(out, "  {name}: {value}")?;
     }
-    for component in session.ask(&system::Ask).unwrap_or_default().components {
+    for component in session.ask(&system::Query).unwrap_or_default().components {
         let Figures { received, succeeded, failed, waiting, p50_us, p99_us, .. } = component.figures;
         let ids: Vec<&str> = component.machines.iter().map(|machine| machine.id.as_str()).collect();
         let (name, p50, p99) = (format!("{} ({})", component.name, ids.join(", ")), duration(p50_us), duration(p99_us));

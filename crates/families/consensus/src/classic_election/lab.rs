@@ -160,7 +160,7 @@ impl Lab for ElectionLab {
         world.config().round_trip_us() + 10_000
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::leaders(context)
     }
 }

@@ -229,7 +229,7 @@ impl Lab for ElectionLab {
         (3 * way_us + config.write_us() + 50_000).clamp(400_000, 2_000_000)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == panes::QUEUE.id { panes::queue(look) } else { panes::leaders(look) }
     }
 }

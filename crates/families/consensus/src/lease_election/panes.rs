@@ -25,7 +25,7 @@ pub(super) fn queue(LabContext { world, names, .. }: LabContext<'_, ElectionLab>
             Some(ahead) => Item::new(format!("after {}", names.of(ahead.owner))),
         };
         let left = match running {
-            Some(_) => Item::left(key.expires_us.saturating_sub(now_us), config.ttl_us),
+            Some(_) => Item::time_left(key.expires_us.saturating_sub(now_us), config.ttl_us),
             None => Item::new("registry is down").pattern(Pattern::Faint),
         };
         let token = Item::new(key.token.to_string()).hue(hue(key.token));

@@ -248,7 +248,7 @@ impl Lab for PaxosLab {
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Start)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == panes::ACCEPTORS.id {
             panes::acceptors(look)
         } else if id == panes::DISKS.id {

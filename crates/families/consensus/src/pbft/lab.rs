@@ -254,7 +254,7 @@ impl Lab for PbftLab {
         2 * FIRST_PAYMENT_US
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::logs(context)
     }
 }

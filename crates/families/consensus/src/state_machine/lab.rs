@@ -177,7 +177,7 @@ impl Lab for MachineLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Workload)
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == panes::MACHINES.id { panes::machines(context) } else { panes::commands(context) }
     }
 }

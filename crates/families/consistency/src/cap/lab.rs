@@ -215,7 +215,7 @@ impl Lab for ShopLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Customer)
     }
 
-    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::books(look)
     }
 }

@@ -207,15 +207,15 @@ impl Lab for TalkLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Thread)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, query: &PaneQuery) -> Pane {
         if id == panes::THREADS.id {
             panes::threads(look)
         } else if id == HISTORY.id {
-            panes::operations(look, ask)
+            panes::operations(look, query)
         } else if id == panes::STORES.id {
-            panes::stores(ask)
+            panes::stores(query)
         } else {
-            panes::guarantees(look, ask)
+            panes::guarantees(look, query)
         }
     }
 }

@@ -9,7 +9,7 @@ use check::memory::Access;
 use check::transcript::{Call, Datum};
 use lab::history;
 use lab::prelude::*;
-use view::pane::{Block, Column, Does, Fact, Facts, Group, Item, Mark, Pattern, Row, Table};
+use view::pane::{Block, Column, Fact, Facts, Group, Item, Mark, PaneAction, Pattern, Row, Table};
 
 use super::lab::TalkLab;
 use super::oracle::{PROPERTIES, version};
@@ -31,7 +31,7 @@ fn facts(facts: Vec<Fact>) -> Block {
 }
 
 /// The pane [`GUARANTEES`].
-pub(super) fn guarantees(look: LabContext<'_, TalkLab>, ask: &PaneAsk) -> Pane {
+pub(super) fn guarantees(look: LabContext<'_, TalkLab>, query: &PaneQuery) -> Pane {
     let now = look.world.config().store;
     let cell = |store: Store, place: usize, property: &Property| {
         let broken = look.oracle.broken(property).filter(|_| store == look.oracle.broken_by[place].unwrap_or(now));
@@ -41,7 +41,7 @@ pub(super) fn guarantees(look: LabContext<'_, TalkLab>, ask: &PaneAsk) -> Pane {
                 .mark(Some(Mark::No))
                 .pattern(if promised { Pattern::Fault } else { used })
                 .full(&evidence.reason)
-                .act("why", Does::Ask(WITNESS.into(), property.id.into())),
+                .act("why", PaneAction::SetArg(WITNESS.into(), property.id.into())),
             (None, true) => Item::new("").mark(Some(Mark::Yes)).pattern(used).full("promised"),
             (None, false) => Item::new("–").pattern(used).full("not promised"),
         }
@@ -58,31 +58,31 @@ pub(super) fn guarantees(look: LabContext<'_, TalkLab>, ask: &PaneAsk) -> Pane {
     };
     let choose = |&store: &Store| {
         let name = store.name();
-        let does = Does::Run(json!({"do": "set", "key": "store", "value": name}).to_string());
-        if store == now { Item::new(name).pattern(Pattern::Strong) } else { Item::new("").act(name, does) }
+        let action = PaneAction::Command(json!({"do": "set", "key": "store", "value": name}).to_string());
+        if store == now { Item::new(name).pattern(Pattern::Strong) } else { Item::new("").act(name, action) }
     };
     let fact = Fact { name: "Store".into(), value: Store::ALL.iter().map(choose).collect() };
     let mut pane = Pane::of([facts(vec![fact]), Block::Table(table)]);
-    if let Some(property) = PROPERTIES.iter().find(|property| ask.arg(WITNESS) == Some(property.id)) {
+    if let Some(property) = PROPERTIES.iter().find(|property| query.arg(WITNESS) == Some(property.id)) {
         let transcript = transcript(look, Some(property));
         if let Some(witness) = &transcript.witness {
-            history::show(&mut pane, &transcript, witness, "Go to that moment", Does::Seek(witness.time_us));
+            history::show(&mut pane, &transcript, witness, "Go to that moment", PaneAction::Seek(witness.time_us));
         }
     }
     pane
 }
 
 /// The pane [`history::HISTORY`], with a button for the witness against each guarantee that is broken.
-pub(super) fn operations(look: LabContext<'_, TalkLab>, ask: &PaneAsk) -> Pane {
+pub(super) fn operations(look: LabContext<'_, TalkLab>, query: &PaneQuery) -> Pane {
     let broken = || PROPERTIES.iter().filter(|property| look.oracle.broken(property).is_some());
-    let shown = broken().find(|property| ask.arg(WITNESS) == Some(property.id)).or_else(|| broken().next());
+    let shown = broken().find(|property| query.arg(WITNESS) == Some(property.id)).or_else(|| broken().next());
     let mut pane = history::pane(&transcript(look, shown), look.world.time_us());
     if shown.is_some() {
         let offer = |property: &Property| {
             let pattern = if shown == Some(property) { Pattern::Strong } else { Pattern::Plain };
             Fact::new(
                 property.name,
-                Item::new("broken").pattern(pattern).act("why", Does::Ask(WITNESS.into(), property.id.into())),
+                Item::new("broken").pattern(pattern).act("why", PaneAction::SetArg(WITNESS.into(), property.id.into())),
             )
         };
         pane.blocks.insert(1, facts(broken().map(offer).collect()));

@@ -237,7 +237,7 @@ impl Lab for CrdtLab {
         if world.config().update_us == 0 { first_us } else { first_us + 50_000 }
     }
 
-    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::replicas(look)
     }
 }

@@ -311,7 +311,7 @@ impl Lab for MvccLab {
         before_first(world, 5_000, |_, timer| timer == Timer::Turn)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         super::panes::pane(id, look)
     }
 }

@@ -230,7 +230,7 @@ impl Lab for ScriptLab {
         before_first(world, 10_000, |_, timer| timer == Timer::NextRequest)
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::console(context)
     }
 
@@ -238,7 +238,7 @@ impl Lab for ScriptLab {
         question: &dyn Any,
         LabContext { world, oracle, names, .. }: LabContext<'_, Self>,
     ) -> Option<Box<dyn Any>> {
-        question.downcast_ref::<script::Ask>()?;
+        question.downcast_ref::<script::Query>()?;
         let config = world.config();
         let error = oracle.first_error.as_ref().map(|(node, error)| script::Error {
             message: format!("{}: {}", names.of(*node), error.message),

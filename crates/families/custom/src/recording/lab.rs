@@ -129,7 +129,7 @@ impl Lab for RecordingLab {
         0
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::pane(id, &context.world.config().recording, context.world.time_us())
     }
 }

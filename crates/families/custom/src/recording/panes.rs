@@ -1,7 +1,7 @@
 //! The panes of a recording: its verdict, latency and throughput over time, stderr, and messages.
 
 use lab::prelude::*;
-use view::pane::{Block, Chart, Column, Does, Item, Pattern, Point, Row, Series, Table};
+use view::pane::{Block, Chart, Column, Item, PaneAction, Pattern, Point, Row, Series, Table};
 use view::seconds;
 
 use super::{Interval, Recording};
@@ -31,7 +31,7 @@ fn verdict(recording: &Recording) -> Pane {
     let mut lines = Vec::new();
     for anomaly in &recording.anomalies {
         let heading = format!("{}: {} in all, this one at {}", anomaly.kind, anomaly.count, seconds(anomaly.time_us));
-        lines.push(Item::new(heading).pattern(Pattern::Fault).act("Go there", Does::Seek(anomaly.time_us)));
+        lines.push(Item::new(heading).pattern(Pattern::Fault).act("Go there", PaneAction::Seek(anomaly.time_us)));
         lines.extend(anomaly.witness.iter().map(|line| Item::new(line.as_str())));
     }
     match &recording.inconclusive {
@@ -74,7 +74,7 @@ fn plots(recording: &Recording, now_us: u64) -> Pane {
 
 /// The partitions and the anomalies.
 fn events(recording: &Recording) -> Vec<Point> {
-    let point = |at, item: Item| Point { at, item: item.act("Go there", Does::Seek(at)) };
+    let point = |at, item: Item| Point { at, item: item.act("Go there", PaneAction::Seek(at)) };
     let mut points: Vec<Point> = Vec::new();
     for stamped in &recording.commands {
         if points.last().is_none_or(|last| last.at != stamped.at_us) {

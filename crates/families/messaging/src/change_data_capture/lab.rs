@@ -202,7 +202,7 @@ impl Lab for CaptureLab {
         world.flights().first().map_or(0, |flight| 5 * flight.due_us).min(1_500_000)
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::rows(context)
     }
 }

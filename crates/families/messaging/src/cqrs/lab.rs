@@ -216,7 +216,7 @@ impl Lab for CqrsLab {
         300_000
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::models(context)
     }
 }

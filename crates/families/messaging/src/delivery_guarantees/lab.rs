@@ -245,7 +245,7 @@ impl Lab for DeliveryLab {
         before_first(world, 50_000, |_, timer| timer == Timer::Send)
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::events(context)
     }
 }

@@ -199,7 +199,7 @@ impl Lab for BankLab {
         300_000
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::balances(context)
     }
 }

@@ -237,7 +237,7 @@ impl Lab for PubSubLab {
         (15 * world.config().publish_every_us).min(4_500_000)
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::offsets(context.oracle, context.world.config(), context.names)
     }
 }

@@ -232,7 +232,7 @@ impl Lab for QueueLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Publish)
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::consumers(context)
     }
 }

@@ -235,7 +235,7 @@ impl Lab for BackupLab {
         (config.backup_interval_us * 13 / 10).min(config.write_interval_us * OPENING_WRITES_MAX)
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::backups(context)
     }
 }

@@ -220,7 +220,7 @@ impl Lab for LimitLab {
         before_first(world, 10_000, |_, _| true)
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::algorithms(context.oracle)
     }
 }

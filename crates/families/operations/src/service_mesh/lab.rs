@@ -233,7 +233,7 @@ impl Lab for MeshLab {
         before_first(world, 10_000, |_, timer| timer == Timer::NextRequest)
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::sidecars(context)
     }
 }

@@ -216,7 +216,7 @@ impl Lab for TracingLab {
         (world.config().interval_us * 19 / 4).min(6_000_000)
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == LOGS.id { panes::logs(context) } else { panes::latency(context) }
     }
 

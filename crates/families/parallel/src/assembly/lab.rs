@@ -127,7 +127,7 @@ impl Lab for AssemblyLab {
         0
     }
 
-    fn pane(_: &str, LabContext { world, oracle, .. }: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, LabContext { world, oracle, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         common::pane(world.node(PROCESS).and_then(|process| process.scheduler.as_ref()), oracle.job.workers)
     }
 }

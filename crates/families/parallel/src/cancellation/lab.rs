@@ -161,7 +161,7 @@ impl Lab for CancellationLab {
         0
     }
 
-    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         let row = |(index, task): (usize, &Task)| {
             let work = Item::new(format!("{} ms", task.work_us / 1_000));
             Row::new(Item::new(words::name(index)), vec![vec![work], vec![Item::new(words::state(task.outcome))]])

@@ -150,7 +150,7 @@ impl Lab for DinnerLab {
         0
     }
 
-    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         common::pane(world, "Meals", |philosopher| {
             let next = world.node(PROCESS).and_then(|it| it.machine.next(&world.config().program, philosopher));
             (

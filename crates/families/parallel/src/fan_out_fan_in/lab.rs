@@ -151,7 +151,7 @@ impl Lab for FanLab {
         0
     }
 
-    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         let mut rows = Vec::new();
         if let Some(Process { job }) = world.node(PROCESS) {
             for (index, worker) in job.workers.iter().enumerate() {

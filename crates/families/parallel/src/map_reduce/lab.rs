@@ -210,7 +210,7 @@ impl Lab for MapReduceLab {
         world.cluster().link.latency_us.0.min(400_000) / 2
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::result(context)
     }
 }

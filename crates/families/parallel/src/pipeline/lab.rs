@@ -164,7 +164,7 @@ impl Lab for PipelineLab {
         0
     }
 
-    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         let row = |worker: Worker| {
             let (state, item) = match world.node(PROCESS)?.activity(worker) {
                 Activity::Working(item, _) => ("working", words::work(item, worker.stage)),

@@ -171,7 +171,7 @@ impl Lab for RaceLab {
         0
     }
 
-    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         common::pane(world, "Increments", |thread| {
             let program = &world.config().program;
             let next = world.node(PROCESS).and_then(|process| process.machine.next(program, thread));

@@ -143,7 +143,7 @@ impl Lab for PoolLab {
         if world.config().is_crawl() { 0 } else { 4_000_000 }
     }
 
-    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         let rows = world.node(PROCESS).into_iter().flat_map(|pool| {
             let running =
                 pool.workers.iter().enumerate().filter(|(index, _)| !pool.runtime.has_exited(task_of(*index)));

@@ -256,7 +256,7 @@ impl Lab for ShardingLab {
         1_500_000
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::shards(context)
     }
 }

@@ -239,7 +239,7 @@ impl Lab for ChainLab {
         if world.config().request_us > 0 { first_us.max(OPENING_US) } else { first_us }
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == HISTORY.id {
             history::pane(&panes::transcript(look), look.world.time_us())
         } else if id == panes::VERSIONS.id {

@@ -290,7 +290,7 @@ impl Lab for GossipLab {
         before_first(world, 500_000, |node, timer| node == NodeId(0) && timer == Timer::Gossip)
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == panes::NODES.id { panes::nodes(context) } else { panes::spread(context) }
     }
 }

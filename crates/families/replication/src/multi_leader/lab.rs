@@ -221,7 +221,7 @@ impl Lab for LeadersLab {
         }
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == panes::WRITES.id { panes::writes(look) } else { panes::replicas(look) }
     }
 }

@@ -271,7 +271,7 @@ impl Lab for QuorumLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == panes::REPLICAS.id {
             panes::replicas(context)
         } else {

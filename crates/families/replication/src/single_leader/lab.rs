@@ -279,7 +279,7 @@ impl Lab for ReplicationLab {
         OPENING_US + world.config().delay_us
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == HISTORY.id {
             history::pane(&panes::transcript(look), look.world.time_us())
         } else if id == panes::LAG.id {

@@ -196,7 +196,7 @@ impl Lab for BulkheadLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == CALLS.id { panes::calls(context) } else { panes::pools(context) }
     }
 }

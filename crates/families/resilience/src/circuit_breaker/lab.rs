@@ -206,7 +206,7 @@ impl Lab for BreakerLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         let LabContext { world, oracle, names, .. } = context;
         if id == CALLS.id { panes::calls(&oracle.stats, names) } else { panes::breakers(world, &oracle.stats, names) }
     }

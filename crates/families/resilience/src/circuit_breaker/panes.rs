@@ -65,7 +65,7 @@ fn countdown(world: &World<Node>) -> Item {
         State::Open { until_us } => Some(world.clock(CALLER).true_time_of(until_us, now_us) - now_us),
         _ => None,
     });
-    remaining_us.min().map_or_else(Item::default, |left_us| Item::left(left_us, world.config().open_us))
+    remaining_us.min().map_or_else(Item::default, |left_us| Item::time_left(left_us, world.config().open_us))
 }
 
 /// Draws the transitions, each with its cause and how often it was taken.

@@ -244,7 +244,7 @@ impl Lab for FailoverLab {
         OPENING_US + world.config().lag_us
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == CALLS.id { panes::calls(context) } else { panes::regions(context) }
     }
 }

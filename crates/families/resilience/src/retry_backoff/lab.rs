@@ -288,7 +288,7 @@ impl Lab for RetryLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == CALLS.id { panes::calls(context) } else { panes::load(context) }
     }
 }

@@ -237,7 +237,7 @@ impl Lab for PagesLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == THREADS.id { panes::threads(context) } else { panes::trace(context) }
     }
 }

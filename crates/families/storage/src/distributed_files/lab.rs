@@ -205,7 +205,7 @@ impl Lab for FilesLab {
         700_000
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::chunks(context)
     }
 }

@@ -254,7 +254,7 @@ impl Lab for LsmLab {
         START_US - 10_000
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::runs(context)
     }
 }

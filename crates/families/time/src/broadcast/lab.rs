@@ -165,7 +165,7 @@ impl Lab for BroadcastLab {
         if world.config().example { EXAMPLE_END_US } else { 0 }
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::chats(context)
     }
 }

@@ -217,7 +217,7 @@ impl Lab for SequencerLab {
         before_first(world, 20_000, |_, timer| timer == Timer::Workload && world.config().workload_us > 0)
     }
 
-    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::order(look)
     }
 }

@@ -231,7 +231,7 @@ impl Lab for PhysicalClocksLab {
         before_first(world, OPENING_LEAD_US, |id, timer| scheme.is_poller(id) && timer == Timer::Poll)
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
-        panes::clock_error(context, ask)
+    fn pane(_: &str, context: LabContext<'_, Self>, query: &PaneQuery) -> Pane {
+        panes::clock_error(context, query)
     }
 }

@@ -4,7 +4,7 @@ use lab::definition::LabContext;
 use lab::prelude::*;
 use sim::NodeId;
 use view::pane::{
-    Block, Chart, Column, Does, Fact, Facts, Group, Item, Limit, Pane, PaneInfo, Pattern, Row, Series, Table,
+    Block, Chart, Column, Fact, Facts, Group, Item, Limit, Pane, PaneAction, PaneInfo, Pattern, Row, Series, Table,
 };
 
 use super::lab::{PhysicalClocksLab, error_and_estimate};
@@ -23,11 +23,11 @@ const WINDOWS: [(u64, &str); 4] = [
 ];
 
 /// Builds the pane [`CLOCK_ERROR`]. The argument `window` is an index into [`WINDOWS`].
-pub(crate) fn clock_error(context: LabContext<'_, PhysicalClocksLab>, ask: &PaneAsk) -> Pane {
-    let chosen = ask.arg("window").and_then(|index| index.parse().ok()).unwrap_or(WINDOWS.len()).min(WINDOWS.len());
+pub(crate) fn clock_error(context: LabContext<'_, PhysicalClocksLab>, query: &PaneQuery) -> Pane {
+    let chosen = query.arg("window").and_then(|index| index.parse().ok()).unwrap_or(WINDOWS.len()).min(WINDOWS.len());
     let (window_us, label) = WINDOWS.get(chosen).copied().unwrap_or((u64::MAX, "the whole run"));
 
-    let select = |index: usize| Does::Ask("window".to_owned(), index.to_string());
+    let select = |index: usize| PaneAction::SetArg("window".to_owned(), index.to_string());
     let mut window = Item::new(label);
     if chosen > 0 {
         window = window.act("Shorter window", select(chosen - 1));
@@ -76,8 +76,8 @@ fn series(context: LabContext<'_, PhysicalClocksLab>, id: NodeId) -> Series {
     if id == SERVER {
         // The server is the reference, and has no estimate.
         bands.clear();
-        if item.ink.pattern == Pattern::Plain {
-            item.ink.pattern = Pattern::Faint;
+        if item.style.pattern == Pattern::Plain {
+            item.style.pattern = Pattern::Faint;
         }
     }
     Series { item, line, band: bands }

@@ -145,7 +145,7 @@ impl Lab for SnapshotLab {
         if world.config().example { EXAMPLE_END_US } else { 0 }
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::banks(context)
     }
 }

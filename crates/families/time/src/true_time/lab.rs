@@ -167,7 +167,7 @@ impl Lab for TrueTimeLab {
         if world.config().example { EXAMPLE_END_US } else { 0 }
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::shards(context)
     }
 }

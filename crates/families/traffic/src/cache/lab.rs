@@ -277,7 +277,7 @@ impl Lab for CacheLab {
         }
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == VALUES.id { panes::values(context) } else { panes::load(context) }
     }
 }

@@ -75,7 +75,7 @@ pub(super) fn values(context: LabContext<'_, CacheLab>) -> Pane {
         let text = |version: Option<u64>| version.map_or_else(String::new, |version| format!("v{version}"));
         let old = left_us > 0 && newest.is_some_and(|newest| entry.version < newest);
         let cached = Item::new(text((left_us > 0).then_some(entry.version))).mark(old.then_some(Mark::No));
-        let left = if left_us > 0 { Item::left(left_us, world.config().ttl_us) } else { Item::new("expired") };
+        let left = if left_us > 0 { Item::time_left(left_us, world.config().ttl_us) } else { Item::new("expired") };
         Row::new(Item::new(key.to_string()), vec![vec![cached], vec![Item::new(text(newest))], vec![left]])
     };
     let entries = cache.into_iter().flat_map(|cache| &cache.entries);

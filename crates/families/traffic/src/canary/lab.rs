@@ -210,7 +210,7 @@ impl Lab for CanaryLab {
         OPENING_US
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == BUCKETS.id { panes::buckets(context) } else { panes::versions(context.oracle) }
     }
 }

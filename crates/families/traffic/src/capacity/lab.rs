@@ -167,7 +167,7 @@ impl Lab for CapacityLab {
         OPENING_US
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         let config = context.world.config();
         match id {
             "loads" => panes::loads(config),

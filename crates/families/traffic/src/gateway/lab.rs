@@ -204,7 +204,7 @@ impl Lab for GatewayLab {
         before_first(world, 10_000, |_, timer| timer == Timer::Request)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == TIMES.id { panes::times(look) } else { panes::trace(look) }
     }
 }

@@ -223,7 +223,7 @@ impl Lab for BalanceLab {
         OPENING_US
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         let LabContext { world, oracle, names, .. } = context;
         if id == SERVERS.id { panes::servers(world, oracle, names) } else { panes::times(world, oracle) }
     }

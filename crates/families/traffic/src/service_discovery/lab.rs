@@ -193,7 +193,7 @@ impl Lab for DiscoveryLab {
         before_first(world, 400_000, |_, timer| timer == Timer::Crash)
     }
 
-    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::registry(look)
     }
 }

@@ -58,7 +58,7 @@ fn heartbeats(look: LabContext<'_, DiscoveryLab>, shown: usize) -> Table {
         let (_, heard_us) = registry.list.iter().find(|(listed, _)| *listed == node)?;
         let silent_us = now_us.saturating_sub(*heard_us);
         let text = format!("{}.{} s ago", silent_us / 1_000_000, silent_us / 100_000 % 10);
-        Some(Item::new(text).filled_of(ppm(silent_us), ppm(config.expiry_us)))
+        Some(Item::new(text).filled_with_target(ppm(silent_us), ppm(config.expiry_us)))
     };
     let row = |number: usize| {
         let node = Config::instance(number);

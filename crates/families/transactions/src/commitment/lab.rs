@@ -154,7 +154,7 @@ impl<P: LabProtocol> Lab for CommitLab<P> {
         }
     }
 
-    fn pane(id: &str, LabContext { world, oracle, names, .. }: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, LabContext { world, oracle, names, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         let oracle = P::shared_oracle(oracle);
         if id == panes::TRANSACTIONS.id {
             panes::transactions(oracle, world, names)

@@ -230,7 +230,7 @@ impl Lab for LockLab {
         (START_US + grant_us + copy_us + 20_000).min(config.ttl_us).max(300_000)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == panes::DISKS.id { panes::disks(look) } else { panes::leases(look) }
     }
 }

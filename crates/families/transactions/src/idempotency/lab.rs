@@ -205,7 +205,7 @@ impl Lab for IdempotencyLab {
         before_first(world, 10_000, |_, timer| timer == Timer::NextPayment)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         let table = if id == KEYS.id { panes::keys(look.world) } else { panes::payments(look.oracle, look.names) };
         Pane::of([Block::Table(table)])
     }

@@ -196,7 +196,7 @@ impl Lab for BankLab {
         before_first(world, 100_000, |_, timer| timer == Timer::Transfer)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == panes::LOCKS.id { panes::locks(look) } else { panes::wait_for(look) }
     }
 }

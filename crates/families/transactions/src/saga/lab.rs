@@ -186,7 +186,7 @@ impl Lab for SagaLab {
         before_first(world, 10_000, |_, timer| timer == Timer::NextOrder)
     }
 
-    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == LOG.id { panes::log(look.world) } else { panes::effects(look.oracle, look.world.time_us()) }
     }
 }

@@ -126,7 +126,7 @@ impl Regions {
         let (mut before, mut beyond) = (0.0, 1.0);
         for _ in 0..9 {
             let share = f64::midpoint(before, beyond);
-            let side = self.side_at(shapes::on_way(stage, ends, share));
+            let side = self.side_at(shapes::point_on_link(stage, ends, share));
             *(if side == stage.sides.of(ends.0) { &mut before } else { &mut beyond }) = share;
         }
         Some(before)

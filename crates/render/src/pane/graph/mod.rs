@@ -107,7 +107,7 @@ impl Draw for Graph {
             let key = format!("{}-{}/{}", edge.from, edge.to, item_key(&edge.item));
             let out = drawing.part(key, Some(edge_item(self, edge)), target);
             let points: Vec<Spot> = points.iter().map(|&(x, y)| (x, y + down)).collect();
-            arrow(out, &points, color, thickness, edge.item.ink.pattern == Pattern::Tentative);
+            arrow(out, &points, color, thickness, edge.item.style.pattern == Pattern::Tentative);
             for (index, row) in rows.iter().enumerate() {
                 let y = area.y + (index as f64 + 0.5) * LABEL_LINE_HEIGHT;
                 text(&mut overlay, (area.center().0, y), row, TextStyle::Halo, Anchor::Middle, color);
@@ -144,7 +144,7 @@ impl Draw for Graph {
 
 /// The color and thickness of an edge.
 fn edge_style(graph: &Graph, edge: &Edge) -> (Color, f64) {
-    let is_wrong = edge.item.ink.pattern == Pattern::Fault || is_on_cycle(graph, edge.from, edge.to);
+    let is_wrong = edge.item.style.pattern == Pattern::Fault || is_on_cycle(graph, edge.from, edge.to);
     match edge.count {
         _ if is_wrong => (Color::Fault, 3.5),
         Some(0) => (Color::Mute, 1.0),
@@ -165,7 +165,7 @@ fn draw_node(out: &mut Drawing, node: &Node, area: Rect) {
     let (color, style) = text_style(&node.item);
     let (x, middle) = area.center();
     let y = if node.holds.is_some() || node.remark.is_some() { area.y + TITLE_HEIGHT / 2.0 } else { middle };
-    if let Some(mark) = node.item.ink.mark {
+    if let Some(mark) = node.item.style.mark {
         draw_mark(out, mark, (area.x + 10.0, y), color);
         text(out, (area.x + MARK_SIZE + 14.0, y), &node.item.text, style, Anchor::Start, color);
     } else {
@@ -222,7 +222,7 @@ struct ContainerSize {
 
 /// The width of a chip, at least that of a pointer target.
 fn chip_width(item: &Item) -> f64 {
-    let mark = if item.ink.mark.is_some() { MARK_SIZE } else { 0.0 };
+    let mark = if item.style.mark.is_some() { MARK_SIZE } else { 0.0 };
     (text_width(&item.text, false) + mark + 8.0).max(24.0)
 }
 
@@ -242,7 +242,7 @@ fn add_chips(drawing: &mut BlockDrawing, items: &[Item], node: Rect, columns: us
             let (mut x, y) = area.center();
             let (color, style) = text_style(item);
             background(out, item, Rect::around((x, y), area.width, 18.0));
-            if let Some(mark) = item.ink.mark {
+            if let Some(mark) = item.style.mark {
                 draw_mark(out, mark, (left + 3.0, y), color);
                 x += MARK_SIZE / 2.0;
             }

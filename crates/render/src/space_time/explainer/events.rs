@@ -35,7 +35,7 @@ impl Painter<'_> {
             event.step <= self.plot.now.1
                 && self.is_shown(event.process)
                 && event.weight != Weight::Routine
-                && event.standing == ProcessChange::Same
+                && event.process_change == ProcessChange::Same
                 && (event.time_us > 0 || self.is_authored(index))
         };
         (0..self.plot.diagram.events.len() as u32).filter(is_shown).collect()

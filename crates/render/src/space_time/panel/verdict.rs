@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use view::lens::comparison::{Clock, Comparison, Component, Worth};
+use view::lens::comparison::{Accuracy, Clock, Comparison, Component};
 use view::lens::space_time::{Relation, SpaceTime};
 use view::scene::CallOutcome;
 use view::shapes::Anchor;
@@ -33,7 +33,7 @@ const fn title(relation: Relation) -> &'static str {
 fn reason(comparison: &Comparison) -> &'static str {
     match (comparison.clocks.iter().find(|it| it.clock == Clock::Vector), comparison.relation) {
         (None, _) => "One has no timestamp.",
-        (Some(vector), _) if vector.worth == Worth::Wrong => "The vectors get it wrong.",
+        (Some(vector), _) if vector.accuracy == Accuracy::Wrong => "The vectors get it wrong.",
         (_, Relation::Before) => "No entry of 1 is larger.",
         (_, Relation::After) => "No entry of 2 is larger.",
         (_, Relation::Equal) => "All entries are equal.",
@@ -138,7 +138,7 @@ fn clocks(out: &mut Drawing, area: Rect, comparison: &Comparison) {
     let pitch = area.height / 4.0;
     for (index, says) in comparison.clocks.iter().enumerate() {
         let (x, y) = (area.x + 100.0, area.y + (index as f64 + 0.5) * pitch);
-        let (outcome, ink, verdict) = grade(says.worth);
+        let (outcome, ink, verdict) = grade(says.accuracy);
         marks::outcome(out, outcome, (area.x + 8.0, y));
         out.text((area.x + 23.0, y), clock_name(says.clock), Font::BODY_BOLD, Anchor::Start, Color::Ink);
         let readings = shorten(Font::BODY, &says.readings, area.right() - x - Font::BODY_BOLD.width(verdict) - 8.0);
@@ -151,7 +151,7 @@ fn clocks(out: &mut Drawing, area: Rect, comparison: &Comparison) {
 fn clock_columns(out: &mut Drawing, area: Rect, comparison: &Comparison) {
     for (index, says) in comparison.clocks.iter().enumerate() {
         let x = area.x + index as f64 * area.width / 4.0;
-        let (outcome, ink, verdict) = grade(says.worth);
+        let (outcome, ink, verdict) = grade(says.accuracy);
         marks::outcome(out, outcome, (x + 7.0, area.y + 15.0));
         out.text((x + 18.0, area.y + 15.0), clock_name(says.clock), Font::SMALL_BOLD, Anchor::Start, Color::Ink);
         out.text((x, area.y + 32.0), verdict, Font::SMALL, Anchor::Start, ink);
@@ -159,10 +159,10 @@ fn clock_columns(out: &mut Drawing, area: Rect, comparison: &Comparison) {
 }
 
 /// The icon, color and words of a clock's verdict.
-const fn grade(worth: Worth) -> (CallOutcome, Color, &'static str) {
-    match worth {
-        Worth::Wrong => (CallOutcome::Failed, Color::Fault, "Wrong order"),
-        Worth::Exact => (CallOutcome::Ok, Color::Ink, "Proves it"),
-        Worth::Inconclusive => (CallOutcome::Waiting, Color::Mute, "No proof"),
+const fn grade(accuracy: Accuracy) -> (CallOutcome, Color, &'static str) {
+    match accuracy {
+        Accuracy::Wrong => (CallOutcome::Failed, Color::Fault, "Wrong order"),
+        Accuracy::Exact => (CallOutcome::Ok, Color::Ink, "Proves it"),
+        Accuracy::Inconclusive => (CallOutcome::Waiting, Color::Mute, "No proof"),
     }
 }

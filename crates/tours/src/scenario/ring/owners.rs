@@ -1,6 +1,6 @@
 //! Finds the owners of keys, and checks claims about them.
 
-use view::lens::ring::{Ask, Key, Ring, count};
+use view::lens::ring::{Key, Query, Ring, count};
 
 use crate::scenario::bound::Bound;
 use crate::scenario::cast::MemberId;
@@ -13,7 +13,7 @@ use crate::scenario::vocabulary::means;
 pub(super) fn ring(playhead: &Playhead, key: Option<&str>) -> Result<Ring, Problem> {
     playhead
         .session
-        .ask(&Ask { known: None, key: key.map(str::to_owned) })
+        .ask(&Query { known: None, key: key.map(str::to_owned) })
         .ok_or_else(|| Problem::new("this lab has no ring"))
 }
 

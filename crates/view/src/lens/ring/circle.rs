@@ -79,7 +79,7 @@ impl Piece {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Circle {
     /// The membership.
-    pub of: Membership,
+    pub membership: Membership,
     /// The virtual nodes, clockwise from 0. Empty if the scheme does not place keys by arcs.
     pub tokens: Vec<Token>,
     /// Each server's share of the key space, in parts per million.
@@ -89,15 +89,15 @@ pub struct Circle {
 impl Circle {
     /// Creates a ring from its virtual nodes.
     #[must_use]
-    pub fn new(of: Membership, mut tokens: Vec<Token>) -> Self {
+    pub fn new(membership: Membership, mut tokens: Vec<Token>) -> Self {
         tokens.sort();
-        let mut circle = Self { of, tokens, share_ppm: Vec::new() };
+        let mut circle = Self { membership, tokens, share_ppm: Vec::new() };
         circle.compute_shares();
         circle
     }
 
     fn compute_shares(&mut self) {
-        let mut arcs = vec![0u64; self.of.servers.len()];
+        let mut arcs = vec![0u64; self.membership.servers.len()];
         if let Some(last) = self.tokens.last() {
             // The arc after the last token wraps around to the first one.
             let mut previous = i64::from(last.position) - (1 << 32);
@@ -113,21 +113,21 @@ impl Circle {
     /// Returns each server's fair share according to its weight, in parts per million.
     #[must_use]
     pub fn fair_ppm(&self) -> Vec<u32> {
-        let total_weight: u64 = self.of.servers.iter().map(|(_, weight)| u64::from(*weight)).sum();
+        let total_weight: u64 = self.membership.servers.iter().map(|(_, weight)| u64::from(*weight)).sum();
         let fair_share = |(_, weight): &(String, u32)| (u64::from(*weight) * 1_000_000 / total_weight.max(1)) as u32;
-        self.of.servers.iter().map(fair_share).collect()
+        self.membership.servers.iter().map(fair_share).collect()
     }
 
     /// Returns the name of a member.
     #[must_use]
     pub fn name(&self, member: usize) -> &str {
-        self.of.servers.get(member).map_or("", |(name, _)| name)
+        self.membership.servers.get(member).map_or("", |(name, _)| name)
     }
 
     /// Returns the index of the member with a name.
     #[must_use]
     pub fn member(&self, name: &str) -> Option<usize> {
-        self.of.servers.iter().position(|(known, _)| known == name)
+        self.membership.servers.iter().position(|(known, _)| known == name)
     }
 
     /// Returns the label of a virtual node, such as `n2#0`.
@@ -239,7 +239,7 @@ impl Circle {
         let token = Token { position, member, index };
         tokens.insert(tokens.partition_point(|known| *known < token), token);
 
-        let mut circle = Self { of: self.of.clone(), tokens, share_ppm: Vec::new() };
+        let mut circle = Self { membership: self.membership.clone(), tokens, share_ppm: Vec::new() };
         circle.compute_shares();
         Some(circle)
     }

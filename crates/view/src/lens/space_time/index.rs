@@ -10,7 +10,7 @@ pub struct Index {
     /// The events of each process, in order.
     pub lines: Vec<Vec<u32>>,
     /// The events at which each process stops or starts, so that its line can be drawn without scanning the others.
-    pub turns: Vec<Vec<u32>>,
+    pub transitions: Vec<Vec<u32>>,
     /// For each event, whether it receives a message and sends none.
     pub only_receives: Vec<bool>,
     /// The offset of each event's direct causes in `causes`, followed by the total length.
@@ -32,14 +32,14 @@ impl Index {
     /// has a speech bubble.
     #[must_use]
     pub fn is_authored(&self, diagram: &SpaceTime, event: u32) -> bool {
-        let Event { stamp, weight, standing, annotation, .. } = &diagram.events[event as usize];
+        let Event { stamp, weight, process_change, annotation, .. } = &diagram.events[event as usize];
         if let Some(annotation) = annotation {
             return annotation.dot == Dot::Bubble;
         }
 
         stamp.lamport.is_some()
             && *weight != Weight::Routine
-            && *standing == ProcessChange::Same
+            && *process_change == ProcessChange::Same
             && !self.only_receives[event as usize]
     }
 
@@ -132,18 +132,18 @@ impl SpaceTime {
         }
 
         let mut lines: Vec<Vec<u32>> = vec![Vec::new(); self.processes.len()];
-        let mut turns = lines.clone();
+        let mut transitions = lines.clone();
         let mut offsets = Vec::with_capacity(self.events.len() + 1);
         let mut causes = Vec::new();
         for (number, event) in (0u32..).zip(&self.events) {
             offsets.push(causes.len() as u32);
             if let Some(line) = lines.get_mut(event.process as usize) {
-                if event.standing != ProcessChange::Anew {
+                if event.process_change != ProcessChange::Replaced {
                     causes.extend(line.last().copied());
                 }
                 line.push(number);
-                if event.standing != ProcessChange::Same {
-                    turns[event.process as usize].push(number);
+                if event.process_change != ProcessChange::Same {
+                    transitions[event.process as usize].push(number);
                 }
             }
 
@@ -162,7 +162,7 @@ impl SpaceTime {
             }
         }
 
-        Index { lines, turns, only_receives: self.only_receives(), offsets, causes }
+        Index { lines, transitions, only_receives: self.only_receives(), offsets, causes }
     }
 
     /// Returns, for each event, whether it receives a message and sends none.

@@ -12,7 +12,7 @@ fn five_events() -> SpaceTime {
         label: String::new(),
         weight,
         topic: ("event", "events"),
-        standing: ProcessChange::Same,
+        process_change: ProcessChange::Same,
         annotation: None,
         stamp: Stamp::default(),
     };

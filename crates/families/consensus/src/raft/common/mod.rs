@@ -122,7 +122,7 @@ impl Lab for RaftLab {
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Election)
     }
 
-    fn pane(id: &str, LabContext { world, oracle, names, .. }: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
+    fn pane(id: &str, LabContext { world, oracle, names, .. }: LabContext<'_, Self>, ask: &PaneQuery) -> Pane {
         match id {
             _ if id == panes::PROGRESS.id => panes::progress(world, names, ask),
             _ if id == panes::STATES.id => panes::states(world, oracle, names),

@@ -64,7 +64,7 @@ fn a_stronger_store_is_not_blamed_for_what_a_weaker_one_has_left() {
         .set("store=eventual")
         .at_ms(0, cmd::delay("n1", "n3", 400).one_way())
         .at_ms(4_000, cmd::set(Config::STORE, Store::Causal));
-    let pane = scenario.session_at_ms(8_000).pane("guarantees", &view::PaneAsk::default());
+    let pane = scenario.session_at_ms(8_000).pane("guarantees", &view::PaneQuery::default());
     let cells = &json!(pane)["blocks"][1]["rows"][2]["cells"];
     assert_eq!([&cells[2][0]["mark"], &cells[3][0]["mark"]], ["yes", "no"]);
 }

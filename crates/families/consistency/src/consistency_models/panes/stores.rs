@@ -5,7 +5,7 @@ use std::cell::OnceCell;
 use check::judge::{GUARANTEES, Ruling, judge};
 use lab::history;
 use lab::prelude::*;
-use view::pane::{Block, Cell, Column, Does, Fact, Grid, Item, Line, Mark, Pattern, Row, RunAt, Table};
+use view::pane::{Block, Cell, Column, Fact, Grid, Item, Line, Mark, PaneAction, Pattern, Row, RunAt, Table};
 
 /// Arguments: the stores that are picked, with commas between them and the one that is explained last; and whose witness is shown.
 const PICKED: &str = "stores";
@@ -106,11 +106,11 @@ impl Store {
 }
 
 /// The pane [`STORES`](super::STORES).
-pub(in super::super) fn stores(ask: &PaneAsk) -> Pane {
-    let picked: Vec<&str> = ask.arg(PICKED).unwrap_or_default().split(',').filter(|id| !id.is_empty()).collect();
+pub(in super::super) fn stores(query: &PaneQuery) -> Pane {
+    let picked: Vec<&str> = query.arg(PICKED).unwrap_or_default().split(',').filter(|id| !id.is_empty()).collect();
     let offer = |item: Item, store: &Store| {
         let ids: Vec<&str> = picked.iter().copied().filter(|id| *id != store.id).chain([store.id]).collect();
-        item.act(store.title, Does::Ask(PICKED.into(), ids.join(",")))
+        item.act(store.title, PaneAction::SetArg(PICKED.into(), ids.join(",")))
     };
     let kind = |stores: &[Store]| Fact::new(stores[0].kind, stores.iter().fold(Item::new(""), offer));
     let choice = super::facts(STORES.chunk_by(|one, other| one.kind == other.kind).map(kind).collect());
@@ -131,7 +131,7 @@ pub(in super::super) fn stores(ask: &PaneAsk) -> Pane {
             continue;
         }
         let broken = |place: &usize| matches!(rulings[*place], Ruling::Broken(_));
-        let asked = GUARANTEES.iter().position(|guarantee| ask.arg(WITNESS) == Some(guarantee.id));
+        let asked = GUARANTEES.iter().position(|guarantee| query.arg(WITNESS) == Some(guarantee.id));
         let shown = asked.into_iter().chain(0..rulings.len()).find(broken);
         pane.blocks.push(Block::text([Item::new(store.summary)]));
         pane.blocks.push(Block::Table(Table {
@@ -141,11 +141,11 @@ pub(in super::super) fn stores(ask: &PaneAsk) -> Pane {
             rows: rulings.iter().enumerate().map(|(place, ruling)| row(place, ruling, shown == Some(place))).collect(),
         }));
         if let Some(Ruling::Broken(witness)) = shown.map(|place| &rulings[place]) {
-            let open = Does::Open(store.at(witness.time_us));
+            let open = PaneAction::Open(store.at(witness.time_us));
             history::show(&mut pane, &transcript, witness, "Open this moment in its lab", open);
         } else {
             let remark = Item::new("No anomaly was found.");
-            pane.blocks.push(Block::text([remark.act("Open this run in its lab", Does::Open(need))]));
+            pane.blocks.push(Block::text([remark.act("Open this run in its lab", PaneAction::Open(need))]));
         }
     }
     if !rows.is_empty() {
@@ -169,7 +169,7 @@ fn row(place: usize, ruling: &Ruling, shown: bool) -> Row {
     let verdict = match ruling {
         Ruling::Holds => Item::new("holds").mark(Some(Mark::Yes)),
         Ruling::Broken(_) => {
-            Item::new("broken").mark(Some(Mark::No)).act("why", Does::Ask(WITNESS.into(), guarantee.id.into()))
+            Item::new("broken").mark(Some(Mark::No)).act("why", PaneAction::SetArg(WITNESS.into(), guarantee.id.into()))
         }
         Ruling::Unknown(why) => Item::new("unknown").mark(Some(Mark::Doubt)).full(format!("unknown: {why}")),
     };

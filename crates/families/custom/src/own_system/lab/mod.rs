@@ -211,12 +211,12 @@ impl Lab for SystemLab {
         0
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::components(context)
     }
 
     fn answer(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
-        question.downcast_ref::<system::Ask>()?;
+        question.downcast_ref::<system::Query>()?;
         Some(Box::new(report::describe(context)))
     }
 }

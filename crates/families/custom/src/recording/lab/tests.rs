@@ -65,7 +65,7 @@ fn the_stage_has_the_partition_the_stderr_and_the_violation() {
     session.seek(15_000);
     assert_eq!(session.state().sides.len(), 2);
     assert_eq!(session.stage().scene.unwrap().cards[0].rows[2].value, "<b>got 7");
-    assert!(session.pane("stderr", &PaneAsk::default()).unwrap().spoken().contains("<b>got 7"));
+    assert!(session.pane("stderr", &PaneQuery::default()).unwrap().spoken().contains("<b>got 7"));
     assert!(session.verdicts().iter().all(|verdict| verdict.status == "holds"));
     session.seek(31_000);
     let violation = session.violation().unwrap();

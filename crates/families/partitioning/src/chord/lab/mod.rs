@@ -202,7 +202,7 @@ impl Lab for ChordLab {
         2_000_000
     }
 
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneAsk) -> Pane {
+    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         panes::pointers(context)
     }
 }

@@ -305,8 +305,8 @@ impl Lab for HashRingLab {
         Some(Box::new(ring::ring(context.world, context.oracle, context.names, ask)))
     }
 
-    fn pane(id: &str, context: LabContext<'_, Self>, ask: &PaneAsk) -> Pane {
-        if id == panes::SHARES.id { panes::shares(context, ask) } else { panes::placements(context, ask) }
+    fn pane(id: &str, context: LabContext<'_, Self>, query: &PaneQuery) -> Pane {
+        if id == panes::SHARES.id { panes::shares(context, query) } else { panes::placements(context, query) }
     }
 
     fn opening_us(world: &World<HashRing>) -> u64 {

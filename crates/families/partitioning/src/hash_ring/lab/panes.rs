@@ -7,7 +7,7 @@ use lab::memo::Memo;
 use lab::placements::{KEYS, PlacementScheme, Placements, Row as SchemeRow, ideal};
 use lab::prelude::*;
 use view::lens::ring::{Circle, Membership, grouped, percent};
-use view::pane::{Block, Column, Does, Item, Mark, Pattern, Row, Table};
+use view::pane::{Block, Column, Item, Mark, PaneAction, Pattern, Row, Table};
 
 use super::ring::{circle, hue, membership, newest_view};
 use super::{HashRingLab, words};
@@ -27,13 +27,13 @@ const STEPS_PER_REFRESH: usize = 14;
 const EXCESS_FACTOR: u32 = 4;
 
 /// Builds the pane [`SHARES`]. The argument `token` (`n1#0@2147483648`) or `virtual-nodes` previews a change.
-pub(super) fn shares(context: LabContext<'_, HashRingLab>, ask: &PaneAsk) -> Pane {
+pub(super) fn shares(context: LabContext<'_, HashRingLab>, query: &PaneQuery) -> Pane {
     let LabContext { world, names, .. } = context;
     let config = world.config();
     let view = newest_view(world);
     let members = view.next.as_ref().unwrap_or(&view.current);
     let current = circle(config, members);
-    let preview = preview(&current, ask);
+    let preview = preview(&current, query);
     let (caption, circle) = match &preview {
         Some(preview) => ("Preview", preview),
         None => ("Now", &current),
@@ -53,7 +53,7 @@ pub(super) fn shares(context: LabContext<'_, HashRingLab>, ask: &PaneAsk) -> Pan
             Item::node(names.of(id)).hue(hue).pattern(if running.is_some() { Pattern::Plain } else { Pattern::Down }),
             vec![
                 cell(format!("×{weight}")),
-                vec![Item::new(percent(share)).hue(hue).filled_of(bar(share), bar(fair_share))],
+                vec![Item::new(percent(share)).hue(hue).filled_with_target(bar(share), bar(fair_share))],
                 cell(percent(fair_share)),
                 cell(stored),
             ],
@@ -85,18 +85,18 @@ fn format_ratio(ppm: u32) -> String {
 }
 
 /// Returns the ring that the arguments preview: with one virtual node moved, or with another number of them.
-fn preview(current: &Circle, ask: &PaneAsk) -> Option<Arc<Circle>> {
+fn preview(current: &Circle, query: &PaneQuery) -> Option<Arc<Circle>> {
     if current.tokens.is_empty() {
         return None;
     }
-    if let Some(token) = ask.arg("token") {
+    if let Some(token) = query.arg("token") {
         let (token, position) = token.split_once('@')?;
         let (name, index) = token.split_once('#')?;
         return lab::placements::moved(current, current.member(name)?, index.parse().ok()?, position.parse().ok()?);
     }
 
-    let vnodes = ask.arg("virtual-nodes")?.parse().ok().filter(|vnodes| (1..=VNODES_MAX).contains(vnodes))?;
-    Some(lab::placements::circle(current.of.with_vnodes(vnodes)))
+    let vnodes = query.arg("virtual-nodes")?.parse().ok().filter(|vnodes| (1..=VNODES_MAX).contains(vnodes))?;
+    Some(lab::placements::circle(current.membership.with_vnodes(vnodes)))
 }
 
 thread_local! {
@@ -105,11 +105,11 @@ thread_local! {
 
 /// Builds the pane [`PLACEMENTS`] for the last change. Before the first change, or if `compare` is `join`, it shows the
 /// effect of adding a server.
-pub(super) fn placements(context: LabContext<'_, HashRingLab>, ask: &PaneAsk) -> Pane {
+pub(super) fn placements(context: LabContext<'_, HashRingLab>, query: &PaneQuery) -> Pane {
     let LabContext { world, oracle, names, .. } = context;
     let config = world.config();
     let last = oracle.last_change();
-    let join = last.is_none() || ask.arg("compare") == Some("join");
+    let join = last.is_none() || query.arg("compare") == Some("join");
     let (subject, memberships) = match last {
         Some((before, after, change)) if !join => {
             (words::change_heading(change, names), [membership(config, before), membership(config, after)])
@@ -137,7 +137,7 @@ pub(super) fn placements(context: LabContext<'_, HashRingLab>, ask: &PaneAsk) ->
     if last.is_some() {
         let (title, value) =
             if join { ("Compare the last change", "last") } else { ("Compare one more server", "join") };
-        heading = heading.act(title, Does::Ask("compare".to_owned(), value.to_owned()));
+        heading = heading.act(title, PaneAction::SetArg("compare".to_owned(), value.to_owned()));
     }
 
     let table = Table {
@@ -163,7 +163,7 @@ fn scheme_row(scheme: PlacementScheme, outcome: Option<&SchemeRow>, ideal_moved:
         |SchemeRow { max_ppm, moved, .. }| {
             let bar = |keys: u32| (u64::from(keys) * 1_000_000 / KEYS as u64) as u32;
             let is_excessive = *moved > EXCESS_FACTOR * ideal_moved.max(1);
-            let moved = Item::new(grouped(*moved as usize)).filled_of(bar(*moved), bar(ideal_moved));
+            let moved = Item::new(grouped(*moved as usize)).filled_with_target(bar(*moved), bar(ideal_moved));
             vec![
                 vec![moved.pattern(if is_excessive { Pattern::Strong } else { Pattern::Plain })],
                 vec![Item::new(format_ratio(*max_ppm))],

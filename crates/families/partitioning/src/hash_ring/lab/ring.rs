@@ -13,7 +13,7 @@ use crate::hash_ring::{
 };
 use sim::{NodeId, Set, World};
 use view::Condition;
-use view::lens::ring::{Ask, Change, Circle, Key, Membership, Ring, Scheme, Server};
+use view::lens::ring::{Change, Circle, Key, Membership, Query, Ring, Scheme, Server};
 
 use super::words;
 use lab::memo::Memo;
@@ -25,7 +25,7 @@ const KEYS_MAX: usize = 12_000;
 const SAMPLE_KEYS: u32 = 2_000;
 
 /// Builds the picture's data for the current moment.
-pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask: &Ask) -> Ring {
+pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask: &Query) -> Ring {
     let config = world.config();
     let view = newest_view(world);
     let rings = rings_of(world, &view).unwrap_or_else(|| Rings::new(config, &view));
@@ -73,8 +73,8 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
     let has_same_keys = |known: &&Ring| {
         let same_servers =
             known.servers.iter().map(|server| &server.name).eq(server_views.iter().map(|server| &server.name));
-        known.now.of == now.of
-            && known.next.as_ref().map(|next| &next.of) == next.as_ref().map(|next| &next.of)
+        known.now.membership == now.membership
+            && known.next.as_ref().map(|next| &next.membership) == next.as_ref().map(|next| &next.membership)
             && (known.count, known.scheme, known.used) == (config.replicas as usize, scheme(config), config.keys)
             && same_servers
             && known.change == change
@@ -244,7 +244,7 @@ fn sample_shares(config: &Config, members: &Members, membership: Membership) -> 
             share_ppm[index] += 1_000_000 / SAMPLE_KEYS;
         }
     }
-    Circle { of: membership, tokens: Vec::new(), share_ppm }
+    Circle { membership, tokens: Vec::new(), share_ppm }
 }
 
 /// The hue of a server.

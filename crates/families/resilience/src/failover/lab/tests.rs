@@ -22,7 +22,7 @@ fn set_n2(mode: Service) -> cmd::LabCommand {
 
 /// Returns the rows of the calls pane.
 fn recent_calls(scenario: &Scenario<FailoverLab>, time_ms: u64) -> Vec<Row> {
-    let mut pane = scenario.session_at_ms(time_ms).pane("calls", &PaneAsk::default()).unwrap();
+    let mut pane = scenario.session_at_ms(time_ms).pane("calls", &PaneQuery::default()).unwrap();
     let Block::Table(calls) = pane.blocks.swap_remove(0) else { panic!("the pane is a table") };
     calls.rows
 }

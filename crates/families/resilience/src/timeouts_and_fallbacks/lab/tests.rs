@@ -38,7 +38,7 @@ fn a_page_takes_the_sum_of_its_parts_or_the_longest_or_until_its_deadline() {
 fn a_trace_shows_work_that_goes_on_for_nobody() {
     let spans = |settings: &str| {
         let session = one_page("correct", settings).session_at_ms(20_000);
-        let Block::Lanes(lanes) = session.pane("trace", &PaneAsk::default()).unwrap().blocks.swap_remove(0) else {
+        let Block::Lanes(lanes) = session.pane("trace", &PaneQuery::default()).unwrap().blocks.swap_remove(0) else {
             panic!("a trace is lanes")
         };
         assert_eq!((lanes.lanes.len(), lanes.until), (7, 5_000_000));

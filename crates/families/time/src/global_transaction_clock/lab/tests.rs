@@ -15,7 +15,7 @@ fn idle(commands: impl IntoIterator<Item = TimedCommand>) -> Scenario<SequencerL
 fn checked_session(variant: &str, scenario: &Scenario<SequencerLab>, until_ms: u64) -> Session {
     let session = scenario.clone().variant(variant).session_at_ms(until_ms);
     assert_eq!(session.violation().is_none(), variant == "correct");
-    assert!(session.pane("order", &PaneAsk::default()).is_some() && !session.stage().nodes.is_empty());
+    assert!(session.pane("order", &PaneQuery::default()).is_some() && !session.stage().nodes.is_empty());
     session
 }
 

@@ -65,7 +65,7 @@ fn the_disks_pane_shows_synced_records_even_on_a_node_that_is_down() {
     fn records<P: LabProtocol>(scenario: Scenario<CommitLab<P>>, time_us: u64) -> Vec<String> {
         let mut run = scenario.start();
         let context = run.run_until_us(time_us).context();
-        let pane = CommitLab::pane("disks", context, &PaneAsk::default());
+        let pane = CommitLab::pane("disks", context, &PaneQuery::default());
         let Block::Table(table) = &pane.blocks[0] else { panic!("no table") };
         table.rows[..2].iter().flat_map(|row| &row.cells).map(|cell| cell[0].text.clone()).collect()
     }
@@ -78,7 +78,7 @@ fn the_disks_pane_shows_synced_records_even_on_a_node_that_is_down() {
 #[test]
 fn a_participant_that_was_removed_is_not_blocked() {
     let session = two_phase(AFTER_VOTES_MS).at_ms(100, cmd::remove_node("n2")).session_at_ms(100);
-    let locks = json!(session.pane("locks", &PaneAsk::default())).to_string();
+    let locks = json!(session.pane("locks", &PaneQuery::default())).to_string();
     assert!(locks.contains("n3 has been locked by T1 for 89 ms. Blocked"));
     assert!(!locks.contains("n2 has been locked"));
 }

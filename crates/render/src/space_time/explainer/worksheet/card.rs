@@ -44,10 +44,10 @@ pub fn wrap(font: Font, text: &str, room: f64) -> Vec<String> {
 
 impl Painter<'_> {
     fn event_name(&self, event: u32) -> &str {
-        match self.plot.event(event).standing {
+        match self.plot.event(event).process_change {
             ProcessChange::Same => &self.plot.event(event).label,
             ProcessChange::Down => "crashes",
-            ProcessChange::Up | ProcessChange::Anew => "restarts",
+            ProcessChange::Up | ProcessChange::Replaced => "restarts",
         }
     }
 
@@ -77,8 +77,8 @@ impl Painter<'_> {
 
     /// Draws a card, and returns it in words.
     pub(super) fn draw_card(&mut self, event: u32, card: &Card, rect: Rect) -> String {
-        let (process, standing) = (self.plot.event(event).process, self.plot.event(event).standing);
-        let edge = if standing == ProcessChange::Down { Color::Fault } else { Color::Hue(process) };
+        let (process, process_change) = (self.plot.event(event).process, self.plot.event(event).process_change);
+        let edge = if process_change == ProcessChange::Down { Color::Fault } else { Color::Hue(process) };
         self.out.rect(rect, 0.4 * self.em, fill(Color::Panel).stroke(edge, 1.6));
         let (x, mut y) = (rect.center().0, rect.y + (PADDING_EM + LINE_EM / 2.0) * self.em);
         for (lines, bold) in [(&card.name, self.is_authored(event)), (&card.readings, false)] {

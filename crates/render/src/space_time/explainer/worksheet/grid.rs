@@ -38,7 +38,7 @@ impl Painter<'_> {
     fn ranks(&self) -> Vec<Vec<u32>> {
         let mut ranks: Vec<Vec<u32>> = Vec::new();
         for (index, event) in (0u32..).zip(&self.plot.diagram.events) {
-            let is_crash_or_restart = event.standing != ProcessChange::Same && event.time_us > 0;
+            let is_crash_or_restart = event.process_change != ProcessChange::Same && event.time_us > 0;
             if !self.is_shown(event.process) || event.stamp.lamport.is_none() && !is_crash_or_restart {
                 continue;
             }

@@ -4,7 +4,7 @@ use check::linearizability::Witness;
 use check::operations::{End, History, Operation};
 use sim::{NodeId, World};
 use view::pane::{
-    Block, Does, Fact, Facts, Group, Id, Item, Lane, Lanes, Mark, Pane, PaneAsk, PaneInfo, Pattern, Span, Tool,
+    Block, Fact, Facts, Group, Id, Item, Lane, Lanes, Mark, Pane, PaneAction, PaneInfo, PaneQuery, Pattern, Span, Tool,
 };
 use view::seconds;
 
@@ -29,8 +29,8 @@ const WINDOWS_MS: [u64; 6] = [250, 500, 1_000, 2_000, 5_000, 10_000];
 const WINDOW: &str = "window-ms";
 
 /// Builds the pane [`HISTORY`].
-pub fn history(world: &World<Raft>, oracle: &RaftOracle, names: &Names, ask: &PaneAsk) -> Pane {
-    let window = WINDOWS_MS.iter().position(|ms| ask.arg(WINDOW) == Some(ms.to_string().as_str())).unwrap_or(1);
+pub fn history(world: &World<Raft>, oracle: &RaftOracle, names: &Names, query: &PaneQuery) -> Pane {
+    let window = WINDOWS_MS.iter().position(|ms| query.arg(WINDOW) == Some(ms.to_string().as_str())).unwrap_or(1);
     let now_us = world.time_us();
     let window_us = WINDOWS_MS[window] * 1_000;
     let from_us = now_us.saturating_sub(window_us);
@@ -74,8 +74,10 @@ pub fn history(world: &World<Raft>, oracle: &RaftOracle, names: &Names, ask: &Pa
     }
 
     let tool = |sign, title: &str, other: Option<usize>| {
-        let ask = other.and_then(|other| WINDOWS_MS.get(other)).map(|ms| Does::Ask(WINDOW.to_owned(), ms.to_string()));
-        Tool::new(sign, title.to_owned(), ask)
+        let query = other
+            .and_then(|other| WINDOWS_MS.get(other))
+            .map(|ms| PaneAction::SetArg(WINDOW.to_owned(), ms.to_string()));
+        Tool::new(sign, title.to_owned(), query)
     };
     pane.with(vec![tool("+", "Shorter window", window.checked_sub(1)), tool("−", "Longer window", Some(window + 1))])
 }
@@ -148,7 +150,7 @@ fn span(number: u32, operation: &Operation<KvOp, KvRet>, names: &Names, witness:
         .pattern(pattern)
         .mark(mark)
         .full(format!("{client} at {at}: {}: {outcome}{blame}{position}", op_text(&operation.op)))
-        .act(format!("Go to {}", seconds(shown_us)), Does::Select(Id::Step(step)));
+        .act(format!("Go to {}", seconds(shown_us)), PaneAction::Select(Id::Step(step)));
     Span { item, from: operation.asked.time_us, until: end.map(|(at_us, _)| at_us) }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::raft::{Entry, Payload, Progress, Raft, Server};
 use sim::{NodeId, World};
-use view::pane::{self, Block, Grid, Item, Line, Mark, Page, Pane, PaneAsk, PaneInfo, Pattern, Sign};
+use view::pane::{self, Block, Grid, Item, Line, Mark, Page, Pane, PaneInfo, PaneQuery, Pattern, Sign};
 
 use lab::kit::hue;
 use lab::names::Names;
@@ -19,14 +19,14 @@ pub const LOG: PaneInfo = PaneInfo { id: "log", title: "Log", heading: "Replicat
 const COLUMNS: u32 = 8;
 
 /// Builds the pane [`LOG`]. A crashed server shows the log on its disk.
-pub fn log(world: &World<Raft>, names: &Names, ask: &PaneAsk) -> Pane {
+pub fn log(world: &World<Raft>, names: &Names, query: &PaneQuery) -> Pane {
     let servers = || world.node_ids().filter(|&id| !world.config().is_client(id));
     let sources: Vec<(NodeId, LogSource<'_>)> = servers().map(|id| (id, LogSource::of(world, id))).collect();
     let end = sources.iter().map(|(_, source)| source.last_index()).max().unwrap_or(0);
 
     // Open at the end of the running servers' logs, where entries change. A crashed server may have a longer log.
     let running = sources.iter().filter(|(id, _)| world.is_up(*id)).map(|(_, source)| source.last_index());
-    let page = Page::opened_at(conflict_view_end(world).or(running.max()).unwrap_or(end), ask, COLUMNS, end);
+    let page = Page::opened_at(conflict_view_end(world).or(running.max()).unwrap_or(end), query, COLUMNS, end);
 
     let leader = newest_leader(world);
     let row = |(id, source): &(NodeId, LogSource<'_>)| Line {

@@ -4,7 +4,9 @@ use std::cmp::Reverse;
 
 use crate::raft::{Progress, Raft, Server, Term};
 use sim::{Map, NodeId, World};
-use view::pane::{Block, Column, Does, Fact, Facts, Group, Item, Mark, Pane, PaneAsk, PaneInfo, Pattern, Row, Table};
+use view::pane::{
+    Block, Column, Fact, Facts, Group, Item, Mark, Pane, PaneAction, PaneInfo, PaneQuery, Pattern, Row, Table,
+};
 
 use lab::kit::hue;
 use lab::names::Names;
@@ -16,14 +18,14 @@ pub const PROGRESS: PaneInfo = PaneInfo { id: "progress", title: "Progress", hea
 const LEADER: &str = "leader";
 
 /// Builds the pane [`PROGRESS`].
-pub fn progress(world: &World<Raft>, names: &Names, ask: &PaneAsk) -> Pane {
+pub fn progress(world: &World<Raft>, names: &Names, query: &PaneQuery) -> Pane {
     // A deposed leader may not know it yet, so there can be several. The newest comes first.
     let by_term = |id: NodeId| {
         let server = world.node(id)?.server().filter(|server| server.is_leader())?;
         Some(((Reverse(server.current_term), id), server))
     };
     let leaders: Map<(Reverse<Term>, NodeId), &Server> = world.node_ids().filter_map(by_term).collect();
-    let selected = leaders.iter().find(|((_, id), _)| ask.arg(LEADER) == Some(names.of(*id)));
+    let selected = leaders.iter().find(|((_, id), _)| query.arg(LEADER) == Some(names.of(*id)));
     let Some((&(_, leader_id), &leader)) = selected.or(leaders.first_key_value()) else {
         let line = Item::new("There is no leader, so no one tracks how far the logs have got.");
         return Pane::of([Block::text([line])]);
@@ -34,7 +36,7 @@ pub fn progress(world: &World<Raft>, names: &Names, ask: &PaneAsk) -> Pane {
         let name = names.of(id);
         let term = server.current_term;
         let line = Item::new(format!("{name} also thinks it leads, in term {term}."));
-        lines.push(line.act(format!("Show what {name} knows"), Does::Ask(LEADER.to_owned(), name.to_owned())));
+        lines.push(line.act(format!("Show what {name} knows"), PaneAction::SetArg(LEADER.to_owned(), name.to_owned())));
     }
     let explanation = explain_commit(leader_id, leader);
     lines.extend(explanation.lines);

@@ -288,6 +288,6 @@ fn the_logs_show_the_conflict_that_a_new_leader_will_overwrite() {
     let texts: Vec<_> = shelves[2].cells.iter().map(|cell| cell.text.as_str()).collect();
     assert_eq!(texts, ["T1", "x=1", "x=2", "x=3", "x=4", "+12"]);
 
-    let pane = session.pane("log", &view::pane::PaneAsk::default()).unwrap();
+    let pane = session.pane("log", &view::pane::PaneQuery::default()).unwrap();
     assert!(pane.blocks.iter().any(|block| matches!(block, view::pane::Block::Grid(grid) if grid.columns[0] == "1")));
 }

@@ -36,7 +36,7 @@ fn every_window_keeps_the_finished_conversation() {
 
 #[test]
 fn the_threads_pane_says_that_a_client_has_moved_on() {
-    let pane = json!(one_question("store=eventual").session_at_ms(1_500).pane("threads", &view::PaneAsk::default()));
+    let pane = json!(one_question("store=eventual").session_at_ms(1_500).pane("threads", &view::PaneQuery::default()));
     let bob = &pane["blocks"][0]["rows"][4];
     assert_eq!([&bob["head"]["text"], &bob["cells"][0][0]["text"]], ["c2", "done reading"]);
 }

@@ -1,11 +1,11 @@
 //! Settings without effect, and what a run's verdicts do not cover.
 
-use view::lens::system::{Ask, System};
+use view::lens::system::{Query, System};
 
 use super::*;
 
 fn report(scenario: &Scenario<SystemLab>, time_ms: u64) -> System {
-    scenario.session_at_ms(time_ms).ask(&Ask).unwrap()
+    scenario.session_at_ms(time_ms).ask(&Query).unwrap()
 }
 
 #[test]

@@ -68,7 +68,7 @@ fn a_subscriber_that_has_not_read_a_partition_has_no_read_cursor_there() {
 
 #[test]
 fn the_pane_names_partitions_as_the_stage_does() {
-    let pane = format!("{:?}", opening().session_at_ms(4_500).pane("offsets", &view::PaneAsk::default()));
+    let pane = format!("{:?}", opening().session_at_ms(4_500).pane("offsets", &view::PaneQuery::default()));
     assert!(pane.contains("P0") && !pane.contains("t0p0"), "{pane}");
 }
 

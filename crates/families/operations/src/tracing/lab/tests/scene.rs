@@ -5,7 +5,7 @@ use lab::scene::{Content, Scene};
 use session::{BoardEffect, Session};
 use testkit::Scenario;
 use testkit::scene::{callout_title, check, headline_values, save, scene, step_until, still};
-use view::PaneAsk;
+use view::PaneQuery;
 use view::pane::Block;
 
 use super::{ENTRY, TracingLab, fail};
@@ -102,7 +102,7 @@ fn faults_are_explained() {
 fn the_logs_show_an_error_whose_trace_is_gone() {
     for (sampling, trace) in [("sampling=head", "none"), ("sampling=tail", "kept")] {
         let session = opening().set(sampling).at_ms(5_900, fail(1)).session_at_ms(8_000);
-        let pane = session.pane(LOGS.id, &PaneAsk::default()).unwrap();
+        let pane = session.pane(LOGS.id, &PaneQuery::default()).unwrap();
         let [Block::Table(table)] = &pane.blocks[..] else { panic!("the pane has no table") };
         let cells: Vec<_> = table.rows.iter().flat_map(|row| row.cells.iter().flatten()).map(|it| &it.text).collect();
         assert_eq!(cells, [trace, "error", "error", "error"]);

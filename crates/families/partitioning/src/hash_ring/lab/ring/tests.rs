@@ -10,7 +10,7 @@ use render::reveal::Reveal;
 use render::ring::{BASE_LAYER, Frame, HeldToken, Input, RingArranger};
 use render::{Color, Figure, Layout, Viewport, audit, draw};
 use session::{Run, Session};
-use view::lens::ring::Ask;
+use view::lens::ring::Query;
 
 use crate::hash_ring::ENTRY;
 
@@ -61,7 +61,7 @@ struct Drawing {
 impl Drawing {
     fn new(session: &Session, input: &Input, viewport: Viewport) -> Self {
         let mut stage = session.stage();
-        let ask = Ask { known: None, key: Some(input.key.clone()) };
+        let ask = Query { known: None, key: Some(input.key.clone()) };
         let layout =
             RingArranger::default().arrange(&mut stage, session.ask(&ask).unwrap(), input, session.reveal(), viewport);
         Self { stage, layout }
@@ -222,7 +222,7 @@ fn a_drag_on_a_thousand_virtual_nodes_reuses_the_band() {
     let [before, after] = [Input::default(), dragging("n1", 77)].map(|input| {
         let layout = arranger.arrange(
             &mut session.stage(),
-            session.ask(&Ask::default()).unwrap(),
+            session.ask(&Query::default()).unwrap(),
             &input,
             session.reveal(),
             DESKTOP,

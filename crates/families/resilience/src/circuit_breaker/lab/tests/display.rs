@@ -2,14 +2,14 @@
 
 use serde_json::Value;
 use session::{Run, Session};
-use view::PaneAsk;
+use view::PaneQuery;
 use view::pane::{Block, Graph, Node};
 
 use super::{ENTRY, breaker, set_n2};
 use crate::services::Service;
 
 fn state_machine(session: &Session) -> Graph {
-    let mut pane = session.pane("breakers", &PaneAsk::default()).unwrap();
+    let mut pane = session.pane("breakers", &PaneQuery::default()).unwrap();
     let Block::Graph(graph) = pane.blocks.swap_remove(0) else { panic!("the state machine comes first") };
     graph
 }

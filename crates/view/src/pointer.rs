@@ -3,11 +3,11 @@
 //! A click lags by the user's reaction time, so a message is searched for along its recent path.
 
 use crate::geometry::Spot;
-use crate::shapes::{hits, message_position, on_way};
+use crate::shapes::{hits, message_position, point_on_link};
 use crate::stage::{Message, Stage};
 
 /// The top speed while the pointer is near a message, in simulated seconds per real second.
-pub const SLOWEST: f64 = 1.0 / 200.0;
+pub const HOVER_SPEED_MAX: f64 = 1.0 / 200.0;
 /// The time that playback takes to slow down or to recover, in ms.
 pub const EASE_MS: f64 = 150.0;
 /// The radius around a link's midpoint that belongs to the link, in stage units.
@@ -15,7 +15,7 @@ const MIDPOINT_REACH: f64 = 7.0;
 
 /// A message that passed near the pointer.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Passing<'a> {
+pub struct MessageHit<'a> {
     /// The message.
     pub message: &'a Message,
     /// The time of its closest approach, in simulated µs.
@@ -25,7 +25,7 @@ pub struct Passing<'a> {
 /// Finds the messages that come within `radius` of a spot between two times, in simulated µs, and returns the one that
 /// is nearest to the spot at the end.
 #[must_use]
-pub fn passing(stage: &Stage, spot: Spot, [from_us, until_us]: [f64; 2], radius: f64) -> Option<Passing<'_>> {
+pub fn find_message(stage: &Stage, spot: Spot, [from_us, until_us]: [f64; 2], radius: f64) -> Option<MessageHit<'_>> {
     let distance = |x: f64, y: f64| (x - spot.0).hypot(y - spot.1);
 
     let mut best = None;
@@ -50,7 +50,7 @@ pub fn passing(stage: &Stage, spot: Spot, [from_us, until_us]: [f64; 2], radius:
         if best.is_none_or(|(nearest, _)| final_distance < nearest) {
             // The message may have arrived before `until_us`.
             let until_us = until_us.min((message.due_us as f64).max(from_us));
-            best = Some((final_distance, Passing { message, at_us: from_us + (until_us - from_us) * share }));
+            best = Some((final_distance, MessageHit { message, at_us: from_us + (until_us - from_us) * share }));
         }
     }
 
@@ -67,7 +67,7 @@ pub fn on_node(stage: &Stage, spot: Spot) -> bool {
 #[must_use]
 pub fn on_link_midpoint(stage: &Stage, (x, y): Spot) -> bool {
     stage.links.iter().any(|link| {
-        let middle = on_way(stage, (link.a, link.b), 0.5);
+        let middle = point_on_link(stage, (link.a, link.b), 0.5);
         (middle.0 - x).hypot(middle.1 - y) <= MIDPOINT_REACH
     })
 }
@@ -75,22 +75,22 @@ pub fn on_link_midpoint(stage: &Stage, (x, y): Spot) -> bool {
 /// Returns the slowdown, from 0 to 1, after another `elapsed_ms`. It grows while the pointer is near a message, and
 /// shrinks otherwise.
 #[must_use]
-pub fn ease(slowdown: f64, is_near_message: bool, elapsed_ms: f64) -> f64 {
+pub fn ease_slowdown(slowdown: f64, is_near_message: bool, elapsed_ms: f64) -> f64 {
     let step = elapsed_ms / EASE_MS;
     (if is_near_message { slowdown + step } else { slowdown - step }).clamp(0.0, 1.0)
 }
 
 /// Applies a slowdown to a speed. Playback brakes early and recovers late, so that few messages slip past.
 #[must_use]
-pub fn pace(speed: f64, slowdown: f64) -> f64 {
+pub fn slowed_speed(speed: f64, slowdown: f64) -> f64 {
     let normal_period = 1.0 / speed;
-    let slowest_period = 1.0 / speed.min(SLOWEST);
+    let slowest_period = 1.0 / speed.min(HOVER_SPEED_MAX);
     1.0 / (normal_period + (slowest_period - normal_period) * slowdown)
 }
 
 /// Returns the tooltip of a message at `time_us`: `n2 → n3 · vote granted · lands in 4 ms`.
 #[must_use]
-pub fn words(stage: &Stage, message: &Message, time_us: f64) -> String {
+pub fn tooltip(stage: &Stage, message: &Message, time_us: f64) -> String {
     let (from, to) = (stage.nodes[message.from].short_name(), stage.nodes[message.to].short_name());
     let kind = message.kind.replace('-', " ");
 
@@ -159,7 +159,7 @@ pub(crate) mod tests {
     }
 
     fn hit_at(stage: &Stage, spot: Spot, span: [f64; 2]) -> Option<(&str, f64)> {
-        passing(stage, spot, span, 16.0).map(|hit| (hit.message.id.as_str(), hit.at_us.round()))
+        find_message(stage, spot, span, 16.0).map(|hit| (hit.message.id.as_str(), hit.at_us.round()))
     }
 
     #[test]
@@ -197,22 +197,22 @@ pub(crate) mod tests {
 
     #[test]
     fn playback_slows_down_and_recovers_within_the_easing_time() {
-        let slowdown = ease(ease(0.0, true, 100.0), true, 100.0);
+        let slowdown = ease_slowdown(ease_slowdown(0.0, true, 100.0), true, 100.0);
         assert_eq!(slowdown, 1.0);
-        assert!((pace(0.05, slowdown) - SLOWEST).abs() < 1e-12);
-        assert!((pace(0.05, ease(slowdown, false, EASE_MS)) - 0.05).abs() < 1e-12);
-        assert!((pace(0.001, 1.0) - 0.001).abs() < 1e-12, "a speed below the limit is unchanged");
-        assert!(pace(0.05, 0.2) < 0.02, "playback brakes early");
+        assert!((slowed_speed(0.05, slowdown) - HOVER_SPEED_MAX).abs() < 1e-12);
+        assert!((slowed_speed(0.05, ease_slowdown(slowdown, false, EASE_MS)) - 0.05).abs() < 1e-12);
+        assert!((slowed_speed(0.001, 1.0) - 0.001).abs() < 1e-12, "a speed below the limit is unchanged");
+        assert!(slowed_speed(0.05, 0.2) < 0.02, "playback brakes early");
     }
 
     #[test]
     fn a_tooltip_shows_the_time_until_arrival() {
         let mut stage = stage();
-        assert_eq!(words(&stage, &stage.messages[0], 6_000.0), "n2 → n3 · vote granted · lands in 4 ms");
-        assert_eq!(words(&stage, &stage.messages[0], 9_700.0), "n2 → n3 · vote granted · lands in 0.3 ms");
+        assert_eq!(tooltip(&stage, &stage.messages[0], 6_000.0), "n2 → n3 · vote granted · lands in 4 ms");
+        assert_eq!(tooltip(&stage, &stage.messages[0], 9_700.0), "n2 → n3 · vote granted · lands in 0.3 ms");
 
         stage.messages[0].held_at_ppm = Some(1);
-        assert_eq!(words(&stage, &stage.messages[0], 0.0), "n2 → n3 · vote granted · held");
+        assert_eq!(tooltip(&stage, &stage.messages[0], 0.0), "n2 → n3 · vote granted · held");
 
         assert!(on_node(&stage, (30.0, 110.0)) && !on_node(&stage, (60.0, 100.0)));
     }
