@@ -70,7 +70,20 @@ use crate::reason::Citations;
 /// ```
 pub trait Oracle<P: Protocol>: Observer<P> {
     /// Returns the verdicts at `now_us`, which must not precede the last observed step.
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict>;
+    ///
+    /// # Panics
+    ///
+    /// If the oracle implements neither this method nor [`Oracle::board`].
+    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+        let board = self.board().expect("an oracle implements `board` or `verdicts`");
+        board.verdicts(now_us, |property| self.basis(property, now_us))
+    }
+
+    /// Returns the [`Verdict::basis`] that the default [`Oracle::verdicts`] gives a property, such as "12 writes
+    /// checked". It is empty by default.
+    fn basis(&self, _property: &Property, _now_us: u64) -> String {
+        String::new()
+    }
 
     /// Returns the board that the other methods use by default. An oracle with several boards overrides those methods
     /// instead.

@@ -1,4 +1,4 @@
-//! Implementations of `Lab::detail` and `Lab::message_look` that follow from `#[derive(Inspect)]` and `#[derive(Message)]`.
+//! The usual implementations of `Lab`'s methods, which follow from a lab's types and modules.
 
 use serde_json::Value;
 use sim::inspect::{Detail, MessageKind};
@@ -8,8 +8,14 @@ use view::MessageShape;
 use crate::kit::hue;
 use crate::names::Names;
 
-/// Implements methods of `Lab` from the attributes on a protocol's types. Inside `impl Lab`, write
-/// `lab::derived!(detail, message_look);`, or name only one of the two.
+/// Implements the listed methods inside `impl Lab`: `lab::derived!(detail, message_look, narrate, metrics);`.
+///
+/// | Method | Comes from |
+/// | --- | --- |
+/// | `detail` | the protocol's `#[derive(Inspect)]` |
+/// | `message_look` | the message's `#[derive(Message)]` |
+/// | `narrate` | `words::narrate(record, names)`, where `words` is a module in scope |
+/// | `metrics` | the oracle's method `metrics()`, whose result has `#[derive(Metrics)]` |
 #[macro_export]
 macro_rules! derived {
     (detail) => {
@@ -24,9 +30,22 @@ macro_rules! derived {
             $crate::derived::message_look(msg)
         }
     };
-    ($first:ident, $second:ident) => {
+    (narrate) => {
+        fn narrate(
+            record: &::sim::Record<Self::Protocol>,
+            names: &$crate::names::Names,
+        ) -> $crate::narration::Narration {
+            words::narrate(record, names)
+        }
+    };
+    (metrics) => {
+        fn metrics(oracle: &Self::Oracle, _: &$crate::clients::ClientLedger) -> Vec<u64> {
+            ::sim::Metrics::values(&oracle.metrics())
+        }
+    };
+    ($first:ident, $($rest:ident),+) => {
         $crate::derived!($first);
-        $crate::derived!($second);
+        $crate::derived!($($rest),+);
     };
 }
 

@@ -1,6 +1,6 @@
 //! The checks. They compare each replica's state with the messages it has sent, and ignore its notes.
 
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason, };
 use sim::{Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{Msg, Replica};
@@ -86,10 +86,10 @@ impl Oracle<Replica> for CounterOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             MONOTONIC => format!("{} replicas have sent a value", self.highest_sent.len()),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -97,7 +97,7 @@ impl Lab for ElectionLab {
     type Oracle = ElectionOracle;
     type Clients = Followers;
 
-    lab::derived!(detail, message_look);
+    lab::derived!(detail, message_look, narrate);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -131,10 +131,6 @@ impl Lab for ElectionLab {
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(ElectionScene::new())
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {

@@ -1,7 +1,7 @@
 //! The elections' checks. One leader is promised only while silence means a crash; agreement is promised after any fault.
 
 use check::works::Bounds;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::excuses::Excuses;
@@ -165,11 +165,11 @@ impl Observer<Node> for ElectionOracle {
 }
 
 impl Oracle<Node> for ElectionOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             ONE_LEADER => format!("leaders now: {}", self.leaders.len()),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

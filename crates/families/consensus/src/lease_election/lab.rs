@@ -134,6 +134,8 @@ impl Lab for ElectionLab {
     type Oracle = ElectionOracle;
     type Clients = ElectionClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.candidates).and("reg").and("db");
@@ -201,20 +203,12 @@ impl Lab for ElectionLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn role_change(note: &Note) -> Option<RoleChange> {
         match *note {
             Note::Elected(token) => Some(RoleChange::Holds(token)),
             Note::Resigned | Note::SteppedDown => Some(RoleChange::Ends),
             _ => None,
         }
-    }
-
-    fn metrics(oracle: &ElectionOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     /// Opens once there is a leader and its first write has arrived.

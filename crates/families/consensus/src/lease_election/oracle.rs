@@ -2,7 +2,7 @@
 
 use algorithms::bounded::keep_last;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, MessageId, Metrics, NodeId, Observer, Outcome, Record, World};
 
 use super::{Candidate, DRIFT_PPM_MAX, Database, Msg, Node, Note, Op, Timer};
@@ -302,12 +302,12 @@ impl Observer<Node> for ElectionOracle {
 }
 
 impl Oracle<Node> for ElectionOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             FENCED => format!("writes checked: {}", self.counts.writes),
             SAFETY => format!("elections checked: {}", self.counts.elections),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

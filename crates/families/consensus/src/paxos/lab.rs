@@ -162,6 +162,8 @@ impl Lab for PaxosLab {
     type Oracle = PaxosOracle;
     type Clients = PaxosClients;
 
+    lab::derived!(metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let acceptors = check::Names::servers(config.acceptors);
@@ -233,10 +235,6 @@ impl Lab for PaxosLab {
         from_notes(record, words::narrate_note)
             .unwrap_or_else(|| words::narrate_event(record, names))
             .counted(("message", "messages"))
-    }
-
-    fn metrics(oracle: &PaxosOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

@@ -2,7 +2,7 @@
 
 use algorithms::bounded::LastN;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use super::{Config, Decree, Msg, Node, Note, Op, Timer, Vote};
@@ -289,13 +289,13 @@ impl Observer<Node> for PaxosOracle {
 }
 
 impl Oracle<Node> for PaxosOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match (*property, self.chosen()) {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match (*property, self.chosen()) {
             (AGREEMENT | VALIDITY, 0) => "nothing chosen yet".to_owned(),
             (AGREEMENT | VALIDITY, 1) => "1 slot checked".to_owned(),
             (AGREEMENT | VALIDITY, slots) => format!("{slots} slots checked"),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

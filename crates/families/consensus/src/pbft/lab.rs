@@ -178,6 +178,8 @@ impl Lab for PbftLab {
     type Oracle = PbftOracle;
     type Clients = Payments;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(config.nodes, config.clients);
@@ -223,10 +225,6 @@ impl Lab for PbftLab {
                 json!({"unfinished": client.unfinished, "bob": client.accepted.map(|it| it.balance)})
             }
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {

@@ -1,7 +1,7 @@
 //! The checks of PBFT. They compare honest replicas and clients with a bank of their own, and promise nothing beyond f traitors.
 
 use algorithms::bounded::keep_last;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use super::bank::{AMOUNT, Digest, Payee, Receipt, Request};
@@ -267,12 +267,12 @@ impl Observer<Node> for PbftOracle {
 }
 
 impl Oracle<Node> for PbftOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match (*property, self.executions.keys().next()) {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match (*property, self.executions.keys().next()) {
             (AGREEMENT, Some(first @ 2..)) => format!("requests compared from #{first} on"),
             (AGREEMENT | VALIDITY | TRUE_RESULTS, _) => format!("requests checked: {}", self.metrics.requests_executed),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

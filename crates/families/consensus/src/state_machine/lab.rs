@@ -111,6 +111,8 @@ impl Lab for MachineLab {
     type Oracle = MachineOracle;
     type Clients = MachineClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.replicas).and("log");
@@ -163,14 +165,6 @@ impl Lab for MachineLab {
             }),
             Node::Log(log) => json!({"index": log.last_index(), "snapshot": log.snapshot.index}),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &MachineOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -2,7 +2,7 @@
 
 use algorithms::bounded::{LastN, keep_last};
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, Named, NodeId, Observer, Outcome, Record, World, Write};
 
 use super::replica::POLL_US;
@@ -247,11 +247,11 @@ impl Observer<Node> for MachineOracle {
 }
 
 impl Oracle<Node> for MachineOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             AGREEMENT | ORDER | ONCE => format!("commands checked: {}", self.counts.commands),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -152,6 +152,8 @@ impl Lab for ShopLab {
     type Oracle = ShopOracle;
     type Clients = Customers;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let nodes = config.nodes;
@@ -196,14 +198,6 @@ impl Lab for ShopLab {
             "apologies": node.books.apologies,
             "last": node.last.map(|ret| ret.name()),
         })
-    }
-
-    fn narrate(record: &Record<Site>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &ShopOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

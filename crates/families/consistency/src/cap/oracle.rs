@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use algorithms::traffic::Histogram;
 use check::clients::LINEARIZABILITY;
 use check::convergence::{Deliveries, EVENTUAL_DELIVERY, Reach, Received};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{BOOKS_US, Books, Config, Msg, Note, Ret, Seating, Site, Timer};
@@ -331,15 +331,15 @@ impl Observer<Site> for ShopOracle {
 }
 
 impl Oracle<Site> for ShopOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let metrics = self.metrics();
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             NO_OVERSELLING => format!("{} seats sold", metrics.sold),
             LINEARIZABILITY => self.history.basis(),
             MAJORITY_SERVES => format!("{} customers timed out", metrics.refused),
             EVENTUAL_DELIVERY => format!("within {} ms", self.deliveries.longest_us() / 1_000),
             _ => String::new(),
-        })
+        }
     }
 
     fn suspension(&self, property: &Property) -> Option<&'static str> {

@@ -145,6 +145,8 @@ impl Lab for TalkLab {
     type Oracle = TalkOracle;
     type Clients = ChatClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(PEOPLE, PEOPLE);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -188,14 +190,6 @@ impl Lab for TalkLab {
             }
             Node::Client(client) => json!({"thread": client.thread, "sees": authors(&client.seen)}),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &TalkOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

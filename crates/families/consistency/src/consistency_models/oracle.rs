@@ -13,7 +13,7 @@ use check::convergence::{Deliveries, EVENTUAL_DELIVERY, Group, Reach};
 use check::linearizability::Model;
 use check::memory::{Access, CAUSAL, OPERATIONS_MAX, Operation, SEQUENTIAL, causal, sequential};
 use check::sessions::{Broken, MONOTONIC_READS, MONOTONIC_WRITES, READ_YOUR_WRITES, Sessions, WRITES_FOLLOW_READS};
-use check::{At, Board, Evidence, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Evidence, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::client::RETRY_US;
@@ -454,13 +454,13 @@ impl Observer<Node> for TalkOracle {
 }
 
 impl Oracle<Node> for TalkOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             LINEARIZABILITY => self.clients.basis(),
             EVENTUAL_DELIVERY => format!("within {} ms", self.deliveries.longest_us() / 1_000),
             TERMINATION => format!("{} waiting", self.requests.waiting()),
             _ => format!("{} reads", self.requests.answered(false)),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -177,6 +177,8 @@ impl Lab for CrdtLab {
     type Oracle = CrdtOracle;
     type Clients = Editors;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let nodes = config.nodes;
@@ -221,14 +223,6 @@ impl Lab for CrdtLab {
             "received": vector(Type::Counter),
             "edits": vector(Type::Text),
         })
-    }
-
-    fn narrate(record: &Record<Replica>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &CrdtOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Replica>) -> u64 {

@@ -10,7 +10,7 @@ use algorithms::bounded::keep_last;
 use algorithms::clocks::{Dot, VectorClock};
 use algorithms::crdt::{LetterId, Stamp};
 use check::convergence::{Deliveries, EVENTUAL_DELIVERY, Reach, STRONG_CONVERGENCE};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, cell};
 
 use super::{Cell, Note, Op, Replica, Ret, Type};
@@ -373,8 +373,8 @@ impl Observer<Replica> for CrdtOracle {
 }
 
 impl Oracle<Replica> for CrdtOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             STRONG_CONVERGENCE => {
                 format!("{} updates, {} of them concurrent", self.counts.operations, self.counts.conflicts)
             }
@@ -383,7 +383,7 @@ impl Oracle<Replica> for CrdtOracle {
             }
             EVENTUAL_DELIVERY => format!("within {} ms", self.deliveries.longest_us() / 1_000),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -232,6 +232,8 @@ impl Lab for MvccLab {
     type Oracle = MvccOracle;
     type Clients = MvccClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(1, CLIENTS);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -278,10 +280,6 @@ impl Lab for MvccLab {
             }
             Node::Client(client) => json!({"tx": client.tx, "answer": client.results.last()}),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn metrics(oracle: &MvccOracle, ledger: &ClientLedger) -> Vec<u64> {

@@ -14,7 +14,7 @@ use std::rc::Rc;
 
 use algorithms::bounded::LastN;
 use check::dependencies::{self, Anomaly, Dependencies, Witness};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Event, Map, Metrics, NodeId, Observer, Record, Set, World, cell};
 
 use super::{AbortReason, Cell, DATABASE, Isolation, Node, Note, ROWS, Row, Seen, Table, row_name};
@@ -555,11 +555,11 @@ impl Observer<Node> for MvccOracle {
 }
 
 impl Oracle<Node> for MvccOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             SERIALIZABILITY => format!("{} transactions committed", self.counts.committed),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -159,6 +159,8 @@ impl Lab for ScriptLab {
     type Oracle = ScriptOracle;
     type Clients = ScriptClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let mut config: Config = run.config();
         if let Some(template) = starters::template(run.variant.id).filter(|_| run.source().is_none()) {
@@ -207,10 +209,6 @@ impl Lab for ScriptLab {
             Node::Client(_) => json!({}),
             Node::Service(service) => json!({"requests": service.requests}),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {

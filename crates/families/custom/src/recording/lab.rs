@@ -91,6 +91,8 @@ impl Lab for RecordingLab {
     // The verdict is the test's. A ledger would add a check of its own.
     type Clients = NoClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let Loaded { config, properties, .. } = loaded(run);
         let names = check::Names::new(config.recording.names.iter().cloned());
@@ -115,10 +117,6 @@ impl Lab for RecordingLab {
 
     fn detail(_: &Node, _: &Names) -> Value {
         json!({})
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn metrics(_: &RecordedVerdict, _: &ClientLedger) -> Vec<u64> {

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, NodeId, Observer, Record, World};
 
 use super::{Anomaly, Node, Note, Phase, Recording};
@@ -111,7 +111,7 @@ impl Oracle<Node> for RecordedVerdict {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |_| "as recorded".into())
+    fn basis(&self, _property: &Property, _now_us: u64) -> String {
+        "as recorded".into()
     }
 }

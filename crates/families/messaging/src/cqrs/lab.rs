@@ -153,6 +153,8 @@ impl Lab for CqrsLab {
     type Oracle = CqrsOracle;
     type Clients = CqrsClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(SERVERS, config.clients);
@@ -198,17 +200,9 @@ impl Lab for CqrsLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         let CqrsMetrics { stale, torn, .. } = context.oracle.metrics();
         describe_damage(&[(stale, "stale read"), (torn, "torn read")])
-    }
-
-    fn metrics(oracle: &CqrsOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     /// Opens once the read models have caught up with the history.

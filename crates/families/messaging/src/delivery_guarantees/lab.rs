@@ -171,6 +171,8 @@ impl Lab for DeliveryLab {
     type Oracle = DeliveryOracle;
     type Clients = DeliveryClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SENDER.0, 1);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -228,17 +230,9 @@ impl Lab for DeliveryLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         let DeliveryMetrics { duplicates, lost_results, .. } = context.oracle.metrics();
         describe_damage(&[(duplicates, "double charge"), (lost_results, "lost result")])
-    }
-
-    fn metrics(oracle: &DeliveryOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -137,6 +137,8 @@ impl Lab for BankLab {
     type Oracle = BankOracle;
     type Clients = BankClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(SERVERS, config.clients);
@@ -181,17 +183,9 @@ impl Lab for BankLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         let overdrawn: i64 = context.oracle.ledgers.iter().map(|account| -account.balance.min(0)).sum();
         (overdrawn > 0).then(|| format!("an overdraft of {overdrawn}"))
-    }
-
-    fn metrics(oracle: &BankOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     /// Opens once the projection has caught up with the history.

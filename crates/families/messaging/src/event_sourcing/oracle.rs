@@ -2,7 +2,7 @@
 
 use algorithms::bounded::LastN;
 use check::works::Backlogs;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, DiskMode, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World};
 
 use super::{ACCOUNTS, BROKER, Config, Msg, Node, Note, PROJECTION};
@@ -281,10 +281,10 @@ impl Oracle<Node> for BankOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             NO_OVERDRAFT | STREAM_VERSIONS => format!("{} events checked", self.head),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -169,7 +169,7 @@ impl Lab for PubSubLab {
     type Oracle = PubSubOracle;
     type Clients = PubSubClients;
 
-    lab::derived!(message_look);
+    lab::derived!(message_look, narrate, metrics);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -219,17 +219,9 @@ impl Lab for PubSubLab {
         detail
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         let PubSubMetrics { skipped, redelivered, .. } = context.oracle.metrics();
         describe_damage(&[(skipped, "skipped message"), (redelivered, "repeated message")])
-    }
-
-    fn metrics(oracle: &PubSubOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     /// Opens once the partitions have a few messages each.

@@ -6,7 +6,7 @@ mod liveness;
 
 use std::rc::Rc;
 
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::messages::{Commit, Delivery};
@@ -332,13 +332,13 @@ impl Oracle<Node> for PubSubOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let metrics = self.metrics();
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             PARTITION_ORDER => format!("{} deliveries checked", metrics.delivered + metrics.redelivered),
             ACKNOWLEDGED_KEPT => format!("{} messages acknowledged", metrics.acknowledged),
             EVERY_GROUP_GETS_ALL => format!("{} delivered, {} to go", metrics.delivered, metrics.lag + metrics.skipped),
             _ => String::new(),
-        })
+        }
     }
 }

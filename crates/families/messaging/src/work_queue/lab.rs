@@ -163,6 +163,8 @@ impl Lab for QueueLab {
     type Oracle = QueueOracle;
     type Clients = QueueClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let consumers = (1..=config.consumers).map(|number| format!("c{number}"));
@@ -214,10 +216,6 @@ impl Lab for QueueLab {
                 "slow": consumer.slowdown,
             }),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

@@ -4,7 +4,7 @@ mod abandoned;
 mod publish_times;
 
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, Set, World, Write};
 
 use super::{Admission, BROKER, Broker, Cell, Delivery, FIRST_CONSUMER, Msg, Node, Note, PRODUCER, RETRY_US};
@@ -113,12 +113,12 @@ impl Observer<Node> for QueueOracle {
 }
 
 impl Oracle<Node> for QueueOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             NO_LOSS => format!("{} jobs accepted", self.metrics.accepted),
             BOUNDED_BUFFER => format!("at most {} waiting", self.metrics.most_waiting),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

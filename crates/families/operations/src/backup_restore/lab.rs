@@ -152,6 +152,8 @@ impl Lab for BackupLab {
     type Oracle = RecoveryOracle;
     type Clients = BackupClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(3);
@@ -206,10 +208,6 @@ impl Lab for BackupLab {
         };
         let table = db.table.unwrap_or_default();
         json!({"lsn": db.lsn, "dropped": db.table.is_none(), "orders": table.orders, "payments": table.payments})
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

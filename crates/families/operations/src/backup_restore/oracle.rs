@@ -1,7 +1,7 @@
 //! Compares each restored table with the table that was dropped.
 
 use algorithms::bounded::LastN;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Metrics, NodeId, Observer, Record, World, cell};
 
 use super::{
@@ -109,12 +109,12 @@ impl Observer<Node> for RecoveryOracle {
 }
 
 impl Oracle<Node> for RecoveryOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             RECOVERY_POINT => format!("restores checked: {}", self.metrics.restores),
             RESTORABLE => format!("backups stored: {}", self.metrics.backups),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -152,6 +152,8 @@ impl Lab for LimitLab {
     type Oracle = LimitOracle;
     type Clients = LimitClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let gateways = (1..=config.gateways).map(|number| format!("g{number}"));
@@ -193,10 +195,6 @@ impl Lab for LimitLab {
                 "remaining_at_last_request": gateway.local.as_ref().map(Limiter::remaining),
             }),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

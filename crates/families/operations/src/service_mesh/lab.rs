@@ -173,6 +173,8 @@ impl Lab for MeshLab {
     type Oracle = MeshOracle;
     type Clients = MeshClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let mut config = Config { bugs: run.bugs(), ..run.config() };
         config.initial_policy = config.policy();
@@ -219,10 +221,6 @@ impl Lab for MeshLab {
             detail["connected"] = sidecar.is_connected.into();
         }
         detail
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn metrics(oracle: &MeshOracle, _: &ClientLedger) -> Vec<u64> {

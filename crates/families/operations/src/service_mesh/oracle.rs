@@ -1,7 +1,7 @@
 //! Follows each request from the application's side, and compares every sidecar's configuration with the control plane's.
 
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::control_plane::stored_route;
@@ -105,14 +105,14 @@ impl Observer<Node> for MeshOracle {
 }
 
 impl Oracle<Node> for MeshOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let metrics = self.metrics;
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             NO_BLACK_HOLE => format!("{} calls routed", metrics.calls),
             CONFIG_CONVERGES => format!("version {}", metrics.config_version),
             STEADY_STATE => format!("{} of {} requests failed", metrics.failed, metrics.requests),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

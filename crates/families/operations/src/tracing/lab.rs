@@ -157,6 +157,8 @@ impl Lab for TracingLab {
     type Oracle = TracingOracle;
     type Clients = TracingClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let services = (1..=config.services).map(|number| format!("n{number}"));
@@ -201,10 +203,6 @@ impl Lab for TracingLab {
                 "log_lines": service.log.len(),
             }),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn metrics(oracle: &TracingOracle, _: &ClientLedger) -> Vec<u64> {

@@ -85,6 +85,8 @@ impl Lab for AmdahlLab {
     type Oracle = SpeedupOracle;
     type Clients = JobClients;
 
+    lab::derived!(metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         common::setup(Config { bugs: run.bugs(), ..run.config() }, JOB_US, SpeedupOracle::new)
     }
@@ -103,10 +105,6 @@ impl Lab for AmdahlLab {
 
     fn narrate(record: &Record<Process>, _: &Names) -> Narration {
         common::narrate(record)
-    }
-
-    fn metrics(oracle: &Self::Oracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Process>) -> u64 {

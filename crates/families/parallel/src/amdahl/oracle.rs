@@ -1,7 +1,7 @@
 //! The checks. They time the tasks, and compare the measured speedup with the law.
 
 use algorithms::schedule::Scheduler;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Metrics, Observer, Record, World};
 
 use super::Part;
@@ -110,9 +110,5 @@ impl Observer<Process> for SpeedupOracle {
 impl Oracle<Process> for SpeedupOracle {
     fn board(&self) -> Option<&Board> {
         Some(&self.board)
-    }
-
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |_| String::new())
     }
 }

@@ -94,6 +94,8 @@ impl Lab for AssemblyLab {
     type Oracle = AssemblyOracle;
     type Clients = JobClients;
 
+    lab::derived!(metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         common::setup(Config { bugs: run.bugs(), ..run.config() }, CHAOS_US, AssemblyOracle::new)
     }
@@ -117,10 +119,6 @@ impl Lab for AssemblyLab {
 
     fn narrate(record: &Record<Process>, _: &Names) -> Narration {
         common::narrate(record)
-    }
-
-    fn metrics(oracle: &Self::Oracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Process>) -> u64 {

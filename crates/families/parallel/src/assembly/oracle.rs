@@ -1,7 +1,7 @@
 //! The checks. They look every contig up in the genome.
 
 use algorithms::schedule::Scheduler;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Metrics, Observer, Record, World};
 
 use super::Config;
@@ -95,9 +95,5 @@ impl Observer<Process> for AssemblyOracle {
 impl Oracle<Process> for AssemblyOracle {
     fn board(&self) -> Option<&Board> {
         Some(&self.board)
-    }
-
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |_| String::new())
     }
 }

@@ -1,7 +1,7 @@
 //! The checks. They compare the response with the tasks that are still running and the errors that have occurred.
 
 use check::works::Bounds;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::clock::Clock;
 use sim::{Metrics, Observer, Record, World};
 
@@ -149,10 +149,10 @@ impl Oracle<Process> for CancellationOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             ERROR_REPORTED if self.request.failed.is_none() => "no task has failed".to_owned(),
             _ => String::new(),
-        })
+        }
     }
 }

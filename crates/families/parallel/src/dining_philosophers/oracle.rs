@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use algorithms::threads::{Instruction, Machine, Program};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Metrics, Observer, Record, World};
 
 use super::SEATS;
@@ -108,10 +108,10 @@ impl Oracle<Process> for DinnerOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             DEADLOCK_FREEDOM => format!("{} meals so far", self.metrics.meals_eaten),
             _ => String::new(),
-        })
+        }
     }
 }

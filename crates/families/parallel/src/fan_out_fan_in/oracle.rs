@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use algorithms::traffic::Service;
 use check::works::Bounds;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Metrics, Observer, Record, World};
 
 use super::job::Job;
@@ -167,10 +167,10 @@ impl Oracle<Process> for FanOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             IN_ORDER if !self.is_ordered => "an unordered merge promises no order".into(),
             _ => String::new(),
-        })
+        }
     }
 }

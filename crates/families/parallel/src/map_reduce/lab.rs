@@ -150,6 +150,8 @@ impl Lab for MapReduceLab {
     type Oracle = JobOracle;
     type Clients = TaskClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.workers).and("m1");
@@ -195,10 +197,6 @@ impl Lab for MapReduceLab {
                 json!({"workers": workers, "finished": it.is_finished, "result": result})
             }
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn metrics(oracle: &JobOracle, _: &ClientLedger) -> Vec<u64> {

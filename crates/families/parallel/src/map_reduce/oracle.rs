@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, Write};
 
 use super::coordinator::Coordinator;
@@ -246,14 +246,14 @@ impl Oracle<Node> for JobOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let progress = &self.progress;
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             MATCHES_SEQUENTIAL if progress.finished_us.is_some() => {
                 format!("{} keys compared", progress.expected.len())
             }
             ONE_COMMIT_PER_TASK => format!("{} tasks committed", progress.commits.len()),
             _ => String::new(),
-        })
+        }
     }
 }

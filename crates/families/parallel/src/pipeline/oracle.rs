@@ -2,7 +2,7 @@
 
 use algorithms::traffic::Service;
 use check::works::Bounds;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Metrics, Observer, Record, World};
 
 use super::math::{mean, transform};
@@ -211,11 +211,11 @@ impl Oracle<Process> for PipelineOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             MATCHES_SEQUENTIAL if self.job.may_reorder => "workers can overtake, so only the last mean counts".into(),
             MATCHES_SEQUENTIAL => format!("{} compared so far", self.job.means),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use algorithms::threads::{Instruction, Machine, Program};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Metrics, Observer, Record, World};
 
 use crate::threads::oracle::{Replay, blocked_thread, expect_progress, held_locks};
@@ -126,12 +126,12 @@ impl Oracle<Process> for RaceOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let has_lock = self.program.threads[0].body.iter().any(|it| matches!(it, Instruction::Unlock(_)));
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             NO_LOST_UPDATE => format!("{} increments so far", self.written),
             MUTUAL_EXCLUSION if !has_lock => "the code takes no lock".to_owned(),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -104,6 +104,8 @@ impl Lab for StealingLab {
     type Oracle = StealingOracle;
     type Clients = JobClients;
 
+    lab::derived!(metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         Setup { planned_ops: vec![RANDOM_OPS], ..common::setup(config, CHAOS_US, StealingOracle::new) }
@@ -123,10 +125,6 @@ impl Lab for StealingLab {
 
     fn narrate(record: &Record<Process>, _: &Names) -> Narration {
         common::narrate(record)
-    }
-
-    fn metrics(oracle: &Self::Oracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Process>) -> u64 {

@@ -1,7 +1,7 @@
 //! The checks. They compare the tasks that ran with the list, and the job's time with Graham's bound.
 
 use algorithms::schedule::{Assignment, Scheduler};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Metrics, Observer, Record, World};
 
 use super::process::{Process, SLOWDOWN};
@@ -162,12 +162,12 @@ impl Oracle<Process> for StealingOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             EXACTLY_ONCE => format!("{} of {} tasks started", self.tasks_run(), self.has_run.len()),
             GREEDY_BOUND if self.job.disturbed => "not claimed after a pause or a change of the clock".to_owned(),
             GREEDY_BOUND => self.exemption.unwrap_or_default().to_owned(),
             _ => String::new(),
-        })
+        }
     }
 }

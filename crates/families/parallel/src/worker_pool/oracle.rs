@@ -1,7 +1,7 @@
 //! The checks and metrics. They start over when the process does.
 
 use check::works::Bounds;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Metrics, Observer, Record, World};
 
 use super::pool::Pool;
@@ -184,12 +184,12 @@ impl Oracle<Pool> for PoolOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let metrics = &self.tally.metrics;
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             FETCHED_ONCE => format!("{} pages so far", metrics.fetched),
             BOUNDED_FRONTIER => format!("{} of {} slots in use", metrics.queued, self.capacity),
             _ => String::new(),
-        })
+        }
     }
 }

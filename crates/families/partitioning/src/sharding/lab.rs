@@ -196,6 +196,8 @@ impl Lab for ShardingLab {
     type Oracle = ShardingOracle;
     type Clients = ShardingClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config: Config = run.config();
         let config = Config { bugs: run.bugs(), initial_strategy: config.strategy, ..config };
@@ -235,20 +237,12 @@ impl Lab for ShardingLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         match context.oracle.metrics().stale_reads {
             0 => None,
             1 => Some("1 stale read".into()),
             count => Some(format!("{count} stale reads")),
         }
-    }
-
-    fn metrics(oracle: &ShardingOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Node>) -> u64 {

@@ -2,7 +2,7 @@
 
 use algorithms::bounded::keep_last;
 use check::works::Backlogs;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, DiskMode, Event, Map, Metrics, NodeId, Observer, Outcome, Presence, Record, World, cell};
 
 use super::ownership::Ownership;
@@ -420,12 +420,12 @@ impl Oracle<Node> for ShardingOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             ONE_OWNER => format!("{} writes checked", self.counts.writes),
             LINEARIZABILITY => format!("{} reads checked", self.counts.reads),
             MOVE_COMPLETES => format!("{} moves completed", self.counts.moves),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -145,6 +145,8 @@ impl Lab for ChainLab {
     type Oracle = ChainOracle;
     type Clients = ChainClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(config.servers, config.clients).and("cfg");
@@ -222,16 +224,8 @@ impl Lab for ChainLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(ChainScene::new(&run.config()))
-    }
-
-    fn metrics(oracle: &ChainOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

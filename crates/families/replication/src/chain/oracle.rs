@@ -6,7 +6,7 @@ use algorithms::bounded::LastN;
 use algorithms::client::Origin;
 use check::clients::{ClientHistory, LINEARIZABILITY};
 use check::models::{Register, RegisterOp, RegisterRet};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{Config, History, Node, Note, Op, View};
@@ -254,13 +254,13 @@ impl Observer<Node> for ChainOracle {
 }
 
 impl Oracle<Node> for ChainOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             LINEARIZABILITY => self.requests.basis(),
             UPDATE_PROPAGATION => format!("{} versions checked", self.newest),
             AVAILABILITY => format!("{} requests answered, {} waiting", self.requests.counts().0, self.open.len()),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

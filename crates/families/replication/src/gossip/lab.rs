@@ -215,6 +215,8 @@ impl Lab for GossipLab {
     type Oracle = GossipOracle;
     type Clients = NoClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config: Config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.nodes);
@@ -271,14 +273,6 @@ impl Lab for GossipLab {
             "interested": node.hot,
             "dead": dead.map(|member| names.of(member)).collect::<Vec<_>>(),
         })
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &GossipOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

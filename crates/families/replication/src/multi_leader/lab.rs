@@ -150,6 +150,8 @@ impl Lab for LeadersLab {
     type Oracle = LeadersOracle;
     type Clients = Editors;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let nodes = config.nodes;
@@ -203,14 +205,6 @@ impl Lab for LeadersLab {
             "versions": node.state.versions.iter().map(|version| &version.text).collect::<Vec<_>>(),
             "heard": Value::Object(heard.collect()),
         })
-    }
-
-    fn narrate(record: &Record<Leader>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &LeadersOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Leader>) -> u64 {

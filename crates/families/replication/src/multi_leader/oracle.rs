@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 use algorithms::bounded::LastN;
 use algorithms::clocks::{Dot, Order, VectorClock};
 use check::convergence::{self, Deliveries, EVENTUAL_DELIVERY, Reach, STRONG_CONVERGENCE};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, cell};
 
 use self::edits::{EditLog, MergeFault};
@@ -325,12 +325,12 @@ impl Observer<Leader> for LeadersOracle {
 }
 
 impl Oracle<Leader> for LeadersOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             NO_LOST_UPDATE => format!("{} writes, {} of them in conflict", self.counts.writes, self.counts.conflicts),
             EVENTUAL_DELIVERY => format!("within {} ms", self.deliveries.longest_us() / 1_000),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

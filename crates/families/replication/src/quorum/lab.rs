@@ -162,6 +162,8 @@ impl Lab for QuorumLab {
     type Oracle = QuorumOracle;
     type Clients = QuorumClients;
 
+    lab::derived!(metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = config_of(run);
         let names = check::Names::servers_and_clients(config.servers(), config.clients);
@@ -251,10 +253,6 @@ impl Lab for QuorumLab {
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         words::narrate(record, names).counted(("message", "messages"))
-    }
-
-    fn metrics(oracle: &QuorumOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

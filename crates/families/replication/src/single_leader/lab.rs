@@ -181,6 +181,8 @@ impl Lab for ReplicationLab {
     type Oracle = ReplicationOracle;
     type Clients = FeedClients;
 
+    lab::derived!(metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config_with(&NOT_OFFERED) };
         let servers = config.replicas + 1;
@@ -264,10 +266,6 @@ impl Lab for ReplicationLab {
             Note::Sealed { .. } => Some(RoleChange::Ends),
             _ => None,
         }
-    }
-
-    fn metrics(oracle: &ReplicationOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 use algorithms::bounded::LastN;
 use algorithms::traffic::Histogram;
 use check::sessions::{MONOTONIC_READS, MONOTONIC_WRITES, READ_YOUR_WRITES, Sessions, WRITES_FOLLOW_READS};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Presence, Record, World, cell};
 
 use self::acknowledged::{Ack, Acknowledged, Loss};
@@ -381,8 +381,8 @@ impl Observer<Node> for ReplicationOracle {
 }
 
 impl Oracle<Node> for ReplicationOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             DURABILITY => {
                 format!("{} posts acknowledged, {} lost", self.counts.acknowledged, self.counts.lost_after_failover)
             }
@@ -390,7 +390,7 @@ impl Oracle<Node> for ReplicationOracle {
             AVAILABILITY => format!("{} requests waiting", self.progress.requests.len()),
             RECOVERY => format!("epoch {}", self.primary.0),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -137,6 +137,8 @@ impl Lab for BulkheadLab {
     type Oracle = BulkheadOracle;
     type Clients = BulkheadClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -182,14 +184,6 @@ impl Lab for BulkheadLab {
             Node::Service(service) => json!({"is": service.name()}),
             Node::Client(client) => json!({"last": client.last_outcome.map(|last| last.name())}),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &BulkheadOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

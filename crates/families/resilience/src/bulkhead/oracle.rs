@@ -3,7 +3,7 @@
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, Named, Observer, Record, World};
 
 use super::{CALLER, Call, CallId, Caller, Capacity, Config, Kind, Msg, Node, Note, SERVERS};
@@ -290,15 +290,15 @@ impl Observer<Node> for BulkheadOracle {
 }
 
 impl Oracle<Node> for BulkheadOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             ISOLATION => {
                 let metrics = self.metrics();
                 format!("{} calls accepted, {} rejected", metrics.accepted, metrics.rejected)
             }
             NO_ZOMBIES => format!("{} calls timed out", self.metrics().timed_out),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

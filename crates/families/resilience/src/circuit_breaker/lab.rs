@@ -150,6 +150,8 @@ impl Lab for BreakerLab {
     type Oracle = BreakerOracle;
     type Clients = BreakerClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(SERVERS, config.clients());
@@ -192,10 +194,6 @@ impl Lab for BreakerLab {
             Node::Service(service) => json!({"is": service.name()}),
             Node::Client(client) => json!({"last": client.last_outcome.map(|outcome| outcome.name())}),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn metrics(oracle: &BreakerOracle, _: &ClientLedger) -> Vec<u64> {

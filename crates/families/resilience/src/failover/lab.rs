@@ -171,6 +171,8 @@ impl Lab for FailoverLab {
     type Oracle = FailoverOracle;
     type Clients = FailoverClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -224,20 +226,12 @@ impl Lab for FailoverLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn role_change(note: &Note) -> Option<RoleChange> {
         match note {
             Note::Leads(epoch) => Some(RoleChange::Holds(*epoch)),
             Note::Follows => Some(RoleChange::Ends),
             _ => None,
         }
-    }
-
-    fn metrics(oracle: &FailoverOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

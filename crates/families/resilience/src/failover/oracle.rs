@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, Named, NodeId, Observer, Record, World};
 
 use self::downtime::Downtime;
@@ -364,8 +364,8 @@ impl Observer<Node> for FailoverOracle {
 }
 
 impl Oracle<Node> for FailoverOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, now_us: u64) -> String {
+        match *property {
             FALLBACK => {
                 format!("{} of {} requests failed", self.counts.failed, self.counts.succeeded + self.counts.failed)
             }
@@ -375,7 +375,7 @@ impl Oracle<Node> for FailoverOracle {
                 format!("no write has succeeded for {} ms", now_us.saturating_sub(since_us) / 1_000)
             }),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

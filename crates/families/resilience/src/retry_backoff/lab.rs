@@ -213,6 +213,8 @@ impl Lab for RetryLab {
     type Oracle = RetryOracle;
     type Clients = RetryClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let (servers, clients) = (config.servers(), config.clients);
@@ -268,20 +270,12 @@ impl Lab for RetryLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         match context.oracle.double_payments {
             0 => None,
             1 => Some("1 duplicate payment".into()),
             count => Some(format!("{count} duplicate payments")),
         }
-    }
-
-    fn metrics(oracle: &RetryOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{Attempt, CallId, Config, Intent, Msg, Node, Note, SERVICE, Scenario, Timer};
@@ -363,12 +363,12 @@ impl Observer<Node> for RetryOracle {
 }
 
 impl Oracle<Node> for RetryOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             BUDGET => format!("{} calls for {} requests", self.counts.calls, self.counts.requests),
             TERMINATION => format!("{} of {} requests still open", self.open.len(), self.counts.requests),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -171,6 +171,8 @@ impl Lab for PagesLab {
     type Oracle = PagesOracle;
     type Clients = PagesClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -223,14 +225,6 @@ impl Lab for PagesLab {
             Node::Backend(backend) => json!({"is": backend.mode.name(), "there": backend.pool.len()}),
             Node::Client(client) => json!({"last": client.last_answer.map(|last| last.name())}),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &PagesOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -4,7 +4,7 @@ mod recovery;
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use self::recovery::Recovery;
@@ -407,12 +407,12 @@ impl Observer<Node> for PagesOracle {
 }
 
 impl Oracle<Node> for PagesOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             DEADLINE => format!("{} pages answered", self.answers.iter().sum::<u64>()),
             RECOVERY => format!("{} of the last 20 pages complete", self.metrics().complete_of_last_20),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

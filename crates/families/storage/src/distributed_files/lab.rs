@@ -147,6 +147,8 @@ impl Lab for FilesLab {
     type Oracle = FileOracle;
     type Clients = FileClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let data_nodes = (1..=config.data_nodes).map(|number| format!("d{number}"));
@@ -184,20 +186,12 @@ impl Lab for FilesLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         match context.oracle.census.lost - context.oracle.census.destroyed() {
             0 => None,
             1 => Some("1 chunk unreadable".to_owned()),
             count => Some(format!("{count} chunks unreadable")),
         }
-    }
-
-    fn metrics(oracle: &FileOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Node>) -> u64 {

@@ -3,7 +3,7 @@
 mod census;
 
 use check::works::Backlogs;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, DiskMode, Event, Metrics, NodeId, Observer, Record, World};
 
 use super::placement::{rack_number, spans_racks};
@@ -91,13 +91,13 @@ impl Observer<Node> for FileOracle {
 }
 
 impl Oracle<Node> for FileOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             RACK_DIVERSITY if !self.claims_two_racks() => "not promised with these settings".to_owned(),
             DURABILITY | RACK_DIVERSITY => format!("{} chunks checked", self.census.acknowledged),
             READ_EQUALS_WRITTEN => format!("{} reads checked", self.counts.reads),
             _ => String::new(),
-        })
+        }
     }
 
     /// Durability is conceded only while some chunk has no live replica.

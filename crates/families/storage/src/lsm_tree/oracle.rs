@@ -2,7 +2,7 @@
 
 mod model;
 
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Disk, Event, Metrics, Observer, Outcome, Record, World, Write, cell};
 
 use super::tree::Tree;
@@ -303,12 +303,12 @@ impl Oracle<Store> for LsmOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             MATCHES_MODEL => format!("the model has {} keys", self.metrics.live_keys),
             DURABILITY => format!("{} writes were acknowledged", self.metrics.writes),
             SORTED_RUNS => format!("{} entries were written to files", self.metrics.entries_written),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -127,7 +127,7 @@ impl Lab for BroadcastLab {
     type Oracle = BroadcastOracle;
     type Clients = BroadcastClients;
 
-    lab::derived!(detail, message_look);
+    lab::derived!(detail, message_look, narrate);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), retry_us: retry_us(run, 500_000), ..run.config() };
@@ -143,10 +143,6 @@ impl Lab for BroadcastLab {
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(BroadcastScene::new(People::new(run, &NODES)))
-    }
-
-    fn narrate(record: &Record<Member>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn metrics(oracle: &BroadcastOracle, _: &ClientLedger) -> Vec<u64> {

@@ -1,6 +1,6 @@
 //! The checks. They work out each post's causes from the members' deliveries, and never read a header.
 
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{Config, Member, Order, Post, PostId, SEQUENCER};
@@ -290,15 +290,13 @@ impl Oracle<Member> for BroadcastOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| {
-            let (count, anomaly) = match *property {
-                FIFO_ORDER => (self.metrics.out_of_fifo_order, "an author’s posts to swap"),
-                CAUSAL_ORDER => (self.metrics.out_of_causal_order, "a post before its cause"),
-                TOTAL_ORDER => (self.metrics.out_of_total_order, "members to differ in order"),
-                _ => return String::new(),
-            };
-            format!("weaker or mixed orders allow {anomaly}: {count} of {} deliveries", self.metrics.deliveries)
-        })
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        let (count, anomaly) = match *property {
+            FIFO_ORDER => (self.metrics.out_of_fifo_order, "an author’s posts to swap"),
+            CAUSAL_ORDER => (self.metrics.out_of_causal_order, "a post before its cause"),
+            TOTAL_ORDER => (self.metrics.out_of_total_order, "members to differ in order"),
+            _ => return String::new(),
+        };
+        format!("weaker or mixed orders allow {anomaly}: {count} of {} deliveries", self.metrics.deliveries)
     }
 }

@@ -156,6 +156,8 @@ impl Lab for ClocksLab {
     type Oracle = ClocksOracle;
     type Clients = NoClients;
 
+    lab::derived!(narrate, metrics);
+
     const FORGETS: bool = true;
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
@@ -206,14 +208,6 @@ impl Lab for ClocksLab {
             "newest": newest,
             "conflicts": process.conflicts,
         })
-    }
-
-    fn narrate(record: &Record<Process>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &ClocksOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Process>) -> u64 {

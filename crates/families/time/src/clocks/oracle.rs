@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use algorithms::clocks::{Order, VectorClock};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict, span};
+use check::{At, Board, Names, Oracle, Property, Reason, span};
 use sim::{Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use super::{ComparedBy, Config, EventKind, Note, Process};
@@ -408,18 +408,18 @@ impl Observer<Process> for ClocksOracle {
 }
 
 impl Oracle<Process> for ClocksOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let events = || format!("{} events checked", self.counts.events);
         let compared = || match self.unchecked {
             0 => format!("{} verdicts checked", self.counts.verdicts),
             unchecked => format!("{} verdicts checked, {unchecked} not known any more", self.counts.verdicts),
         };
 
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             CLOCK_CONDITION | VECTOR_CHARACTERIZES | HYBRID_BOUNDS => events(),
             NO_REVERSAL | EXACT_VERDICTS => compared(),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

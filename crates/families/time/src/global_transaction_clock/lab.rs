@@ -150,6 +150,8 @@ impl Lab for SequencerLab {
     type Oracle = OrderOracle;
     type Clients = ReplicaClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(config.replicas).and("seq");
@@ -200,14 +202,6 @@ impl Lab for SequencerLab {
         let Store { ledger, queue, .. } = node.store();
         let held = node.replica().map_or(0, |replica| replica.held.len());
         json!({"balance": ledger.balance, "number": ledger.number, "waiting": queue.len(), "held": held})
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &OrderOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

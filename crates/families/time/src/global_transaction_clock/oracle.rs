@@ -2,7 +2,7 @@
 
 use algorithms::bounded::keep_last;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, Write};
 
 use super::replica::QUEUE_MAX;
@@ -348,13 +348,13 @@ impl Observer<Node> for OrderOracle {
 }
 
 impl Oracle<Node> for OrderOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             TOTAL_ORDER | BALANCE => format!("{} checked", self.counts.applied),
             UNIQUE => format!("{} given out", self.sequenced()),
             DELIVERY if !self.awaited.is_empty() => "transactions are in flight".into(),
             _ => String::new(),
-        })
+        }
     }
 
     /// Delivery to a faulty replica stays on hold while the others' deadline runs, so that the summary does not flicker.

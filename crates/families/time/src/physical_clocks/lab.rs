@@ -167,6 +167,8 @@ impl Lab for PhysicalClocksLab {
     type Oracle = PhysicalOracle;
     type Clients = SyncClients;
 
+    lab::derived!(metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let nodes = run.count(&NODES);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -216,10 +218,6 @@ impl Lab for PhysicalClocksLab {
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         narrate_notes(record, names).unwrap_or_else(|| narrate_event(record, names)).counted(topic(record))
-    }
-
-    fn metrics(oracle: &PhysicalOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn metrics_at(oracle: &PhysicalOracle, _: &ClientLedger, now_us: u64) -> Vec<u64> {

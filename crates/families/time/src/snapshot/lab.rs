@@ -115,7 +115,7 @@ impl Lab for SnapshotLab {
     type Oracle = SnapshotOracle;
     type Clients = SnapshotClients;
 
-    lab::derived!(detail, message_look);
+    lab::derived!(detail, message_look, narrate, metrics);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), retry_us: retry_us(run, 400_000), ..run.config() };
@@ -131,14 +131,6 @@ impl Lab for SnapshotLab {
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(SnapshotScene::new(People::new(run, &NODES)))
-    }
-
-    fn narrate(record: &Record<Bank>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &SnapshotOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Bank>) -> u64 {

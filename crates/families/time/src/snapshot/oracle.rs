@@ -1,6 +1,6 @@
 //! The checks. They follow each transfer from disk to disk, and compare every snapshot with the true state at its cut.
 
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::bank::Recording;
@@ -237,10 +237,10 @@ impl Oracle<Bank> for SnapshotOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             CONSISTENT_CUT | ADDS_UP => format!("snapshots checked: {}", self.metrics.snapshots),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -137,7 +137,7 @@ impl Lab for TrueTimeLab {
     type Oracle = TrueTimeOracle;
     type Clients = TrueTimeClients;
 
-    lab::derived!(detail, message_look);
+    lab::derived!(detail, message_look, narrate);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), retry_us: retry_us(run, 80_000), ..run.config() };
@@ -153,10 +153,6 @@ impl Lab for TrueTimeLab {
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(TrueTimeScene::new(People::new(run, &NODES)))
-    }
-
-    fn narrate(record: &Record<Region>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn metrics(oracle: &TrueTimeOracle, _: &ClientLedger) -> Vec<u64> {

@@ -1,7 +1,7 @@
 //! The checks. They compare the timestamps and values that clients get with the true order of events.
 
 use algorithms::bounded::{LastN, keep_last};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{Purpose, Region, Response, Timestamp, Transaction};
@@ -298,11 +298,11 @@ impl Oracle<Region> for TrueTimeOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             EXTERNAL_CONSISTENCY => format!("transactions checked: {}", self.metrics.commits + self.metrics.reads),
             SNAPSHOT_READS => format!("reads checked: {}", self.metrics.reads),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -218,6 +218,8 @@ impl Lab for VectorClocksLab {
     type Oracle = FeedOracle;
     type Clients = FeedClients;
 
+    lab::derived!(metrics);
+
     const FORGETS: bool = true;
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
@@ -285,10 +287,6 @@ impl Lab for VectorClocksLab {
             .counted(topic(record))
             .labelled(label(record, names))
             .stamped(diagram_stamp(record, names))
-    }
-
-    fn metrics(oracle: &FeedOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Process>) -> u64 {

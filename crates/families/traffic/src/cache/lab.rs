@@ -191,6 +191,8 @@ impl Lab for CacheLab {
     type Oracle = CacheOracle;
     type Clients = CacheClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
         let config: Config = Config { bugs: run.bugs(), ..run.config() };
@@ -254,19 +256,11 @@ impl Lab for CacheLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         // A read that overlaps a write may return the old value until the delete arrives.
         let stale_us = context.oracle.stale_us;
         let is_harmful = stale_us > 2 * round_trip_us(context.world.cluster()) + context.world.config().service_us;
         is_harmful.then(|| format!("a read was {} out of date", lab::scene::duration(stale_us)))
-    }
-
-    fn metrics(oracle: &CacheOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

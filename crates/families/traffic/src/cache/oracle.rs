@@ -2,7 +2,7 @@
 //! the database's disk.
 
 use algorithms::bounded::LastN;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World, cell};
 
 use super::availability::{AVAILABILITY, Availability};
@@ -308,12 +308,12 @@ impl Observer<Node> for CacheOracle {
 }
 
 impl Oracle<Node> for CacheOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             INVALIDATION => format!("{} reads checked", self.answered),
             STALENESS => format!("at most {} ms", self.stale_us / 1_000),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -144,6 +144,8 @@ impl Lab for CanaryLab {
     type Oracle = CanaryOracle;
     type Clients = CanaryClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(SERVERS as u32 + 1, CLIENTS);
@@ -190,20 +192,12 @@ impl Lab for CanaryLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         match context.oracle.users_hurt {
             0 => None,
             1 => Some("1 user got an error in this release".into()),
             count => Some(format!("{count} users got errors in this release")),
         }
-    }
-
-    fn metrics(oracle: &CanaryOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Node>) -> u64 {

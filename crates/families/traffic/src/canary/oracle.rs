@@ -3,7 +3,7 @@
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Event, Map, Metrics, NodeId, Observer, Record, World, Write};
 
 use super::{CallId, Cell, Config, Msg, Node, Plan, ROUTER, SERVERS, Strategy, Timer, USERS};
@@ -377,11 +377,11 @@ impl Observer<Node> for CanaryOracle {
 }
 
 impl Oracle<Node> for CanaryOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             STICKY => format!("{} users tracked", self.users.iter().filter(|user| user.new.is_some()).count()),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

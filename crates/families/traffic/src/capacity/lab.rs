@@ -140,7 +140,7 @@ impl Lab for CapacityLab {
         Box::new(CapacityScene::new(&Config { bugs: run.bugs(), ..run.config() }))
     }
 
-    lab::derived!(message_look);
+    lab::derived!(message_look, narrate, metrics);
 
     /// The server's requests that are `waiting` and being `served`, or a client's that were `sent` and `answered`.
     fn detail(node: &Node, _: &Names) -> Value {
@@ -153,14 +153,6 @@ impl Lab for CapacityLab {
             }
             Node::Client(client) => json!({"sent": client.sent, "answered": client.answered}),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &CapacityOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Node>) -> u64 {

@@ -2,7 +2,7 @@
 //! the reported latencies against Little's law. The `client-` metrics are measured at the clients.
 
 use algorithms::traffic::Usage;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{Msg, Node, Note, SERVER, Timer};
@@ -273,11 +273,11 @@ impl Observer<Node> for CapacityOracle {
 }
 
 impl Oracle<Node> for CapacityOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             LITTLE => format!("{} requests checked", self.times.all.count()),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -145,6 +145,8 @@ impl Lab for GatewayLab {
     type Oracle = GatewayOracle;
     type Clients = GatewayClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(SERVERS, CLIENTS);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -190,14 +192,6 @@ impl Lab for GatewayLab {
             Node::Service(service) => json!({"slow": service.slow}),
             Node::Client(client) => json!({"sent": client.sent, "answered": client.answered}),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &GatewayOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

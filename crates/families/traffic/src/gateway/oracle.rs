@@ -2,7 +2,7 @@
 //! pages that it sends. A page's message says only whether it is complete, so its missing parts come from the gateway's note.
 
 use algorithms::bounded::LastN;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use super::{GATEWAY, Msg, Node, Note, Outcome, SERVERS, Timer, service_of};
@@ -320,11 +320,11 @@ impl Observer<Node> for GatewayOracle {
 }
 
 impl Oracle<Node> for GatewayOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             AGGREGATION => format!("{} pages checked", self.counts.pages),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -156,6 +156,8 @@ impl Lab for BalanceLab {
     type Oracle = BalanceOracle;
     type Clients = BalanceClients;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config: Config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(config.servers + 1, CLIENTS);
@@ -203,20 +205,12 @@ impl Lab for BalanceLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         match context.oracle.sessions.lost {
             0 => None,
             1 => Some("1 session lost".into()),
             count => Some(format!("{count} sessions lost")),
         }
-    }
-
-    fn metrics(oracle: &BalanceOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(_: &World<Node>) -> u64 {

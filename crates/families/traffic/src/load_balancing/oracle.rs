@@ -5,7 +5,7 @@ mod queues;
 mod sessions;
 
 use algorithms::traffic::{Outcome, Usage};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Event, Map, MessageId, Metrics, NodeId, Observer, Record, World};
 
 use super::{BALANCER, Config, Health, Msg, Node, Sessions, Strategy, Timer};
@@ -402,8 +402,8 @@ impl Observer<Node> for BalanceOracle {
 }
 
 impl Oracle<Node> for BalanceOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             HEALTH => format!("{} calls checked", self.servers.iter().map(|server| server.calls).sum::<u64>()),
             QUEUES => {
                 let longest = self.servers.iter().map(|server| server.backlog).max().unwrap_or(0);
@@ -414,7 +414,7 @@ impl Oracle<Node> for BalanceOracle {
                 open => format!("{open} open, {} lost", self.sessions.lost),
             },
             _ => String::new(),
-        })
+        }
     }
 
     /// Two checks are conceded while no server passes its health check. They resume as soon as one does.

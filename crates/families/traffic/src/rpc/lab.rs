@@ -169,7 +169,7 @@ impl Lab for RpcLab {
         Box::new(RpcScene::new())
     }
 
-    lab::derived!(message_look);
+    lab::derived!(message_look, narrate, metrics);
 
     /// The server reports its phase (`is`) and its `executed` and `running` calls. A client reports whether it `waits`,
     /// the `outcome` of its last call, and the value `returned`.
@@ -186,20 +186,12 @@ impl Lab for RpcLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         match context.oracle.metrics().executed_twice {
             0 => None,
             1 => Some("1 call executed twice".into()),
             count => Some(format!("{count} calls executed twice")),
         }
-    }
-
-    fn metrics(oracle: &RpcOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -160,7 +160,7 @@ impl Lab for DiscoveryLab {
         Box::new(DiscoveryScene::new(&run.config()))
     }
 
-    lab::derived!(message_look);
+    lab::derived!(message_look, metrics);
 
     /// The registry has `listed`. An instance has its phase in `is`, and whether it believes it is `registered`. A client
     /// has its cached `list` and its `last` outcome.
@@ -179,10 +179,6 @@ impl Lab for DiscoveryLab {
         from_notes(record, |note| narrate_note(note, names))
             .unwrap_or_else(|| narrate_event(record, names))
             .counted(("message", "messages"))
-    }
-
-    fn metrics(oracle: &DiscoveryOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Event, Map, Metrics, Named, NodeId, Observer, Record, World};
 
 use super::{Config, Msg, Node, Note, REGISTRY, Timer};
@@ -320,11 +320,11 @@ impl Observer<Node> for DiscoveryOracle {
 }
 
 impl Oracle<Node> for DiscoveryOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             COMPLETENESS | UNIQUE | LEASE => format!("{} lists checked", self.lists),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -139,6 +139,8 @@ impl Lab for LockLab {
     type Oracle = LockOracle;
     type Clients = Workers;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let stores: &[(i32, i32)] = match config.store {
@@ -201,20 +203,12 @@ impl Lab for LockLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn role_change(note: &Note) -> Option<RoleChange> {
         match *note {
             Note::Acquired(_, token) => Some(RoleChange::Holds(token)),
             Note::Released | Note::Lost => Some(RoleChange::Ends),
             _ => None,
         }
-    }
-
-    fn metrics(oracle: &LockOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     /// Opens once there is a holder to pause. A majority of stores needs two round trips to grant the lock.

@@ -2,7 +2,7 @@
 
 use algorithms::bounded::LastN;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, cell};
 
 use super::{Cell, Config, DATABASE, Msg, Node, Note, Owner, PRIMARY, REPLICA, Timer, Topology};
@@ -412,13 +412,13 @@ impl Observer<Node> for LockOracle {
 }
 
 impl Oracle<Node> for LockOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             FENCED => format!("writes checked: {}", self.counts.writes),
             EXCLUSION | MONOTONIC => format!("grants checked: {}", self.counts.acquired),
             HOLDER if self.vacant_us.is_some() => "waiting for the next holder".into(),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -144,6 +144,8 @@ impl Lab for IdempotencyLab {
     type Oracle = ChargeOracle;
     type Clients = Payers;
 
+    lab::derived!(narrate, metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(1, CLIENTS);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -186,14 +188,6 @@ impl Lab for IdempotencyLab {
             Node::Server(server) => json!({"charges": server.ledger.charges, "keys": server.ledger.keys.len()}),
             Node::Client(client) => json!({"intents": client.intents, "open": client.open.len()}),
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
-    fn metrics(oracle: &ChargeOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use check::works::Backlogs;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, Write, cell};
 
 use super::{Cell, Charge, End, Intent, Key, Msg, Node, Note, SERVER, Timer};
@@ -339,12 +339,12 @@ impl Observer<Node> for ChargeOracle {
 }
 
 impl Oracle<Node> for ChargeOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             AT_MOST_ONCE => format!("{} charged", self.counts.charges),
             PAID => format!("{} paid", self.counts.paid),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

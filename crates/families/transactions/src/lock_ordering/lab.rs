@@ -117,6 +117,8 @@ impl Lab for BankLab {
     type Oracle = BankOracle;
     type Clients = BankClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let places: &[(i32, i32)] = match config.clients {
@@ -182,10 +184,6 @@ impl Lab for BankLab {
                 json!({"balances": Value::Object(balances.collect()), "locks": Value::Object(locks.collect())})
             }
         }
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn metrics(oracle: &BankOracle, ledger: &ClientLedger) -> Vec<u64> {

@@ -2,7 +2,7 @@
 
 use algorithms::bounded::LastN;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, Write, cell};
 
 use super::client::Transfer;
@@ -332,13 +332,13 @@ impl Observer<Node> for BankOracle {
 }
 
 impl Oracle<Node> for BankOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let deadlocked = self.claims.iter().any(|it| it.state == ClaimState::Deadlocked && it.until_us.is_none());
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             FREEDOM if deadlocked => "there is a cycle right now".into(),
             CONSERVATION | SERIALIZABILITY => format!("commits checked: {}", self.written),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

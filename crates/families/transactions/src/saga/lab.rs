@@ -132,6 +132,8 @@ impl Lab for SagaLab {
     type Oracle = SagaOracle;
     type Clients = Shoppers;
 
+    lab::derived!(metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(config.nodes(), 0);
@@ -176,10 +178,6 @@ impl Lab for SagaLab {
 
     fn narrate(record: &Record<Node>, _: &Names) -> Narration {
         words::narrate(record)
-    }
-
-    fn metrics(oracle: &SagaOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

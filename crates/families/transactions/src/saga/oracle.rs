@@ -1,7 +1,7 @@
 //! The saga's guarantees, judged by the services' disks: work that a crash undoes has not happened.
 
 use check::works::Backlogs;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, cell};
 
 use super::{BROKER, Cell, Node, ORDERS, Phase, Route, SERVICES, STEPS, Saga, Work};
@@ -259,12 +259,12 @@ impl Observer<Node> for SagaOracle {
 }
 
 impl Oracle<Node> for SagaOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             ATOMICITY => format!("{} completed, {} aborted", self.counts.completed, self.counts.aborted),
             ONCE => format!("{} executed, {} compensated", self.counts.executed, self.counts.compensated),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

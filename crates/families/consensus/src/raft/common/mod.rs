@@ -73,6 +73,8 @@ impl Lab for RaftLab {
     type Oracle = RaftOracle;
     type Clients = client_model::RaftClients;
 
+    lab::derived!(metrics);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         setup::setup(run)
     }
@@ -112,10 +114,6 @@ impl Lab for RaftLab {
             Note::SteppedDown { .. } => Some(RoleChange::Ends),
             _ => None,
         }
-    }
-
-    fn metrics(oracle: &RaftOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn opening_us(world: &World<Raft>) -> u64 {

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use algorithms::bounded::LastN;
 use check::clients::{ClientHistory, LINEARIZABILITY};
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use histories::errors::{ABORT, KEY_DOES_NOT_EXIST, PRECONDITION_FAILED, TXN_CONFLICT};
 use histories::{Completion, Request};
 use sandbox::ScriptError;
@@ -365,15 +365,15 @@ impl Oracle<Node> for ScriptOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let ScriptMetrics { requests, succeeded, final_reads, .. } = self.metrics;
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             LINEARIZABILITY => self.registers.basis(),
             CONVERGENCE if final_reads == 0 => "waiting for the first final reads".into(),
             CONVERGENCE => format!("{final_reads} final reads checked"),
             PROGRESS => format!("{succeeded} of {requests} requests succeeded"),
             ECHO | UNIQUE_IDS | NO_PHANTOMS | LOG_ORDER | ISOLATION => self.history.basis(succeeded),
             _ => String::new(),
-        })
+        }
     }
 }

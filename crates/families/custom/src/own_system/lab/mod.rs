@@ -157,6 +157,8 @@ impl Lab for SystemLab {
     type Oracle = SystemOracle;
     type Clients = SystemClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         setup::setup(run)
     }
@@ -197,10 +199,6 @@ impl Lab for SystemLab {
             "backlog": machine.backlog,
             "standby": machine.failover.as_ref().is_some_and(|failover| !failover.is_primary()),
         })
-    }
-
-    fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names)
     }
 
     fn metrics(oracle: &SystemOracle, _: &ClientLedger) -> Vec<u64> {

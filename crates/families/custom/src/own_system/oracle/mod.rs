@@ -4,7 +4,7 @@ mod message_age;
 mod objective;
 mod tally;
 
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Metrics, NodeId, Observer, Record, World};
 
 use super::machine::{Machine, Origin};
@@ -239,8 +239,8 @@ impl Observer<Node> for SystemOracle {
 }
 
 impl Oracle<Node> for SystemOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match self.monitors.iter().find(|it| it.property == *property) {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match self.monitors.iter().find(|it| it.property == *property) {
             Some(monitor) => {
                 let basis = match monitor.unjudged(&self.tallies[monitor.client.index()]).count() {
                     0 => monitor.describe(),
@@ -254,7 +254,7 @@ impl Oracle<Node> for SystemOracle {
             None => {
                 self.ages.iter().find(|age| age.property == *property).map(AgeMonitor::describe).unwrap_or_default()
             }
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

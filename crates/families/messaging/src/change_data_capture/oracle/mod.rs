@@ -4,7 +4,7 @@ mod syncs;
 
 use algorithms::bounded::LastN;
 use check::works::{Backlogs, Bounds, holds_message};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, Observer, Record, World};
 
 use super::database::UNSYNCED_MAX;
@@ -290,14 +290,14 @@ impl Oracle<Node> for CaptureOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let CaptureMetrics { changes, captured, .. } = self.metrics;
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             NO_MISSED_CHANGE if self.promises_all => format!("{captured} of {changes} changes captured"),
             NO_MISSED_CHANGE => {
                 format!("{captured} of {changes} captured; polling promises only a row's latest version")
             }
             _ => String::new(),
-        })
+        }
     }
 }

@@ -5,7 +5,7 @@ mod queries;
 
 use algorithms::bounded::LastN;
 use check::works::{Backlogs, Bounds};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Metrics, NodeId, Observer, Record, World};
 
 use super::{BALANCE, Config, Msg, Node, Note, Op, READ_MODELS, View};
@@ -298,10 +298,10 @@ impl Oracle<Node> for CqrsOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             CONSISTENT_PREFIX | READ_YOUR_WRITES => format!("{} answers checked", self.counts.answered),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -4,7 +4,7 @@ mod ledger;
 mod no_loss;
 
 use check::works::Backlogs;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, NodeId, Observer, Outcome, Record, Set, World, Write};
 
 use super::journal::{Entry, Fact};
@@ -213,13 +213,13 @@ impl Oracle<Node> for DeliveryOracle {
         self.board.suspension(property).or(loss)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let DeliveryMetrics { effects, duplicates, results, failures, .. } = self.totals;
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             AT_MOST_ONCE => format!("{effects} effects, {duplicates} repeated"),
             NO_LOSS => format!("{results} results, {failures} of them failures"),
             TRUE_RESULTS => format!("{results} results checked"),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -9,7 +9,7 @@ mod promise;
 mod rejections;
 
 use algorithms::bounded::{LastN, keep_last};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{Algorithm, Msg, Node, PENDING_MAX, Rule, STORE};
@@ -113,11 +113,11 @@ impl Observer<Node> for LimitOracle {
 }
 
 impl Oracle<Node> for LimitOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             RATE_BOUND => format!("{} requests admitted", self.metrics.admitted),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

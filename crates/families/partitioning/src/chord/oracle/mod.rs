@@ -3,7 +3,7 @@
 mod assumptions;
 mod topology;
 
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Metrics, NodeId, Observer, Record, World};
 
 use super::identifiers::successor_in;
@@ -276,11 +276,11 @@ impl Oracle<Node> for ChordOracle {
         Some(&self.board)
     }
 
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             LIVE_SUCCESSOR | NONE_SKIPPED | ONE_RING => format!("members checked: {}", self.metrics.members),
             RIGHT_OWNER => format!("answers checked: {}", self.metrics.lookups),
             _ => String::new(),
-        })
+        }
     }
 }

@@ -249,7 +249,7 @@ impl Lab for HashRingLab {
         !link.ids.iter().all(|&id| world.config().is_client(id))
     }
 
-    lab::derived!(message_look);
+    lab::derived!(message_look, narrate, metrics);
 
     /// A node's state as JSON.
     ///
@@ -284,20 +284,12 @@ impl Lab for HashRingLab {
         }
     }
 
-    fn narrate(record: &Record<HashRing>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
-
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         match context.oracle.stale_results() {
             0 => None,
             1 => Some("1 stale result".into()),
             count => Some(format!("{count} stale results")),
         }
-    }
-
-    fn metrics(oracle: &HashRingOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics().values()
     }
 
     fn answer(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {

@@ -4,7 +4,7 @@ mod durability;
 mod handoff;
 mod placement;
 
-use check::{At, Board, Names, Oracle, Property, Verdict};
+use check::{At, Board, Names, Oracle, Property};
 use sim::{Metrics, NodeId, Observer, Record, World};
 
 use self::durability::DurabilityCheck;
@@ -138,15 +138,15 @@ impl Observer<HashRing> for HashRingOracle {
 }
 
 impl Oracle<HashRing> for HashRingOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             EVERY_KEY_HAS_AN_OWNER | DISTINCT_REPLICAS => self.placement.operations_basis(),
             MINIMAL_MOVEMENT => self.placement.changes_basis(),
             ACKNOWLEDGED_WRITES => self.durability.basis(),
             HAND_OFF_COMPLETES => format!("{} changes complete", self.handoff.changes_completed),
             HINTED_WRITE => format!("{} hints kept", self.handoff.hints),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

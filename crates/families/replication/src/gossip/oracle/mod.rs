@@ -8,7 +8,7 @@ mod deadlines;
 use std::rc::Rc;
 
 use algorithms::bounded::LastN;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World, cell};
 
 use self::deadlines::Deadline;
@@ -423,12 +423,12 @@ impl Observer<Node> for GossipOracle {
 }
 
 impl Oracle<Node> for GossipOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             CONVERGENCE => format!("{} of {} have the newest value", self.informed, self.up),
             ACCURACY => format!("{} false alarms", self.false_deaths),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

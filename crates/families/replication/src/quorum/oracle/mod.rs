@@ -10,7 +10,7 @@ mod siblings;
 use algorithms::bounded::LastN;
 use algorithms::client::Origin;
 use check::clients::{ClientHistory, LINEARIZABILITY};
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict};
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, Set, World};
 
 use self::freshness::RecentWrites;
@@ -385,8 +385,8 @@ impl Observer<Node> for QuorumOracle {
 }
 
 impl Oracle<Node> for QuorumOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
-        self.board.verdicts(now_us, |property| match *property {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
+        match *property {
             NO_LOST_SIBLINGS if self.dynamo => "every disk and every read checked".to_owned(),
             NO_LOST_SIBLINGS => "not checked: Dynamo mode is off".to_owned(),
             LINEARIZABILITY if self.dynamo => format!("not promised: {ONE_ROUND}"),
@@ -398,7 +398,7 @@ impl Oracle<Node> for QuorumOracle {
             }
             HANDED_OFF => format!("{} hints kept", self.counts.hints),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

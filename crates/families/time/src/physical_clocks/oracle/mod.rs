@@ -11,7 +11,7 @@ mod premises;
 mod tests;
 
 use algorithms::physical_clocks::Slewed;
-use check::{At, Board, Names, Oracle, Property, Reason, Verdict, span};
+use check::{At, Board, Names, Oracle, Property, Reason, span};
 use sim::clock::Clock;
 use sim::{Command, Event, Metrics, NodeId, Observer, Record, World};
 
@@ -370,17 +370,17 @@ impl Observer<Node> for PhysicalOracle {
 }
 
 impl Oracle<Node> for PhysicalOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, _now_us: u64) -> String {
         let clients = self.running_clients().count();
         let synchronized = self.running_clients().filter(|client| client.is_synchronized).count();
 
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             NEVER_BACK => format!("{} corrections checked", self.counts.corrections),
             WITHIN_HALF | TRUTH_IN_BAND => format!("{} measurements checked", self.counts.measurements),
             CONVERGES if synchronized == clients => format!("{synchronized} clocks agree"),
             CONVERGES => format!("{synchronized} of {clients} clocks agree"),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {

@@ -8,7 +8,7 @@ mod delivery;
 mod registers;
 mod vectors;
 
-use check::{At, Board, Names, Oracle, Property, Verdict};
+use check::{At, Board, Names, Oracle, Property};
 use sim::{Command, Event, Metrics, NodeId, Observer, Record, Set, World};
 
 use super::{EventKind, Msg, Note, Process};
@@ -288,20 +288,20 @@ fn touched_keys(record: &Record<Process>) -> Vec<&str> {
 }
 
 impl Oracle<Process> for FeedOracle {
-    fn verdicts(&self, now_us: u64) -> Vec<Verdict> {
+    fn basis(&self, property: &Property, now_us: u64) -> String {
         let Self { vectors, delivery, registers, .. } = self;
         let checked = |count: u64, noun: &str, unchecked: u64| match unchecked {
             0 => format!("{count} {noun} checked"),
             _ => format!("{count} {noun} checked, {unchecked} not known any more"),
         };
 
-        self.board.verdicts(now_us, |property| match *property {
+        match *property {
             VECTOR_CHARACTERIZES => checked(self.events, "events", vectors.unchecked),
             CAUSAL_DELIVERY => checked(delivery.delivered, "posts", delivery.unchecked),
             NO_LOST_WRITE | NO_FALSE_SIBLING => checked(registers.write_count, "writes", registers.unchecked),
             CONVERGENCE => self.convergence.basis(now_us),
             _ => String::new(),
-        })
+        }
     }
 
     fn board(&self) -> Option<&Board> {
