@@ -35,7 +35,7 @@ pub struct Client {
     pub leader: NodeId,
     /// The last completed operation and its result, for display.
     pub answer: Option<(KvOp, KvRet)>,
-    /// The search for the leader. It stays out of the digest, which sees its effect on `leader`.
+    /// The search for the leader. `Aside` leaves it out of the state's hash.
     search: Aside<Search>,
 }
 

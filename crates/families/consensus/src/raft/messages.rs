@@ -53,7 +53,7 @@ pub enum Msg {
         term: Term,
         /// The `round` of the request.
         round: u64,
-        /// The paper's `success`, with details.
+        /// The paper's `success`: true is `Matched`, and false is `Rejected` or `OldTerm`.
         outcome: AppendOutcome,
     },
     /// A leader sends its snapshot to a follower that needs compacted entries (§7).

@@ -30,14 +30,15 @@
 //!
 //! - Persistent state is on disk before any other node learns of it: votes and acknowledgments are sent with
 //!   `send_durable`. So are a leader's entries, which lets it count itself toward the majority.
-//! - A read is answered once a majority has confirmed a round of heartbeats sent after the read arrived.
+//! - Without a lease, a read is answered once a majority has confirmed a round of heartbeats sent after its arrival.
 //! - The oracle counts a vote when its message is sent. A vote that a crash loses on its way to the disk does not
 //!   count.
 //! - `raft-log` enables the vote guard against disruptive servers (diss. §4.2.3), even without check-quorum and leases:
 //!   a server that hears from a leader ignores vote requests and their terms. The variant `no-vote-guard` shows a
 //!   removed server forcing election after election. `raft-election` keeps the paper's basic algorithm.
-//! - A forced election (a leadership transfer or `time-out`) bypasses that guard, but not a lease. With pre-vote,
-//!   `time-out` starts a pre-vote, so a healthy leader stays.
+//! - A forced election (a leadership transfer or `time-out`) bypasses that guard. With leases, only a transfer does,
+//!   because the leader gives up its lease first. With pre-vote, `time-out` starts a pre-vote, so a healthy leader
+//!   stays.
 //! - Once its removal is committed, a server neither leads nor campaigns, even when told to (diss. §4.2.2).
 //! - A leader stops sending to a server as soon as it removes it, so that server never learns of its removal.
 //! - A cluster never shrinks below two servers.
@@ -46,7 +47,7 @@
 //!
 //! - Non-voting members that catch up before they join (§6; diss. §4.2.1). If a majority needs the new servers, nothing
 //!   commits until they have the log.
-//! - Chunked snapshots, batching and flow control.
+//! - Chunked snapshots, batching of client requests, and flow control.
 //! - Registering and expiring sessions (diss. §6.3). A client draws a session id at each boot, and its first command
 //!   opens the session. The state machine and its snapshots therefore grow with every client boot. The dissertation
 //!   refuses a command from an unknown session, because it may be a retry from an expired one; here it is executed,

@@ -16,6 +16,7 @@ impl Actor<Raft> for Server {
             current_term,
             voted_for,
             role: Role::Follower { leader: None },
+            // Figure 2 starts both at 0, but a snapshot's entries are already committed and applied.
             commit_index: log.snapshot().index,
             last_applied: log.snapshot().index,
             kv: log.snapshot().kv.clone(),
@@ -51,7 +52,7 @@ impl Actor<Raft> for Server {
             return;
         }
 
-        // All servers: adopt a newer term from any request or reply, and become a follower (§5.1).
+        // All servers: adopt a newer term from a request or reply that passed the guard, and become a follower (§5.1).
         if let Some(term) = msg.term()
             && term > self.current_term
         {
@@ -84,7 +85,7 @@ impl Actor<Raft> for Server {
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Raft>) {
         match timer {
             Timer::Election if self.is_leader() => self.check_quorum(fx),
-            // A non-member never campaigns. It waits for a leader to add it.
+            // A server outside a committed configuration does not campaign. It waits to be added.
             Timer::Election if self.is_removed(fx) => self.reset_election_timer(fx),
             Timer::Election => self.campaign(Campaign::Normal, fx),
             Timer::Heartbeat => self.on_heartbeat_timeout(fx),

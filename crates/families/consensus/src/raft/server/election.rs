@@ -30,8 +30,8 @@ impl Server {
         fx.set_timer(Timer::Election, timeout_us);
     }
 
-    /// Followers and candidates: an election timeout starts a new election (§5.2). With pre-vote enabled, even a
-    /// forced election starts with a pre-vote.
+    /// Followers and candidates: an election timeout starts a new election (§5.2). With pre-vote enabled, it starts
+    /// a pre-vote, even for an operator's `time-out`.
     pub(super) fn campaign(&mut self, kind: Campaign, fx: &mut Fx<'_, Raft>) {
         if fx.config().pre_vote {
             self.start_pre_vote(fx);
@@ -89,7 +89,7 @@ impl Server {
         let refusal = match self.voted_for {
             // 1. Refuse a candidate from an older term (§5.1).
             _ if term < self.current_term => Some(VoteRefusal::OldTerm),
-            // 2. Grant the vote, unless another candidate has it (§5.2) or the candidate's log is behind (§5.4.1).
+            // 2. Grant the vote if `votedFor` is empty or this candidate (§5.2), and its log is not behind (§5.4.1).
             Some(other) if other != candidate => Some(VoteRefusal::VotedFor(other)),
             // The old vote went to this candidate, but the voter is now a candidate itself.
             _ if bug!(fx, votes_once_ever) && self.is_candidate() => Some(VoteRefusal::VotedFor(fx.me())),
@@ -165,8 +165,9 @@ impl Server {
         self.role = Role::Leader(leader);
         fx.note(Note::BecameLeader { term: self.current_term, votes });
 
-        // A leader needs its election timer only to schedule quorum checks.
+        // Only the bug `wins_by_waiting` leaves this timer running.
         fx.cancel_timer(Timer::TransferTimeout);
+        // A leader needs its election timer only to schedule quorum checks.
         if fx.config().check_quorum {
             self.reset_election_timer(fx);
         } else {
@@ -174,6 +175,7 @@ impl Server {
         }
 
         // Entries from older terms commit only together with one from this term, so start with a no-op (§5.4.2, §8).
+        // `propose` also sends the first AppendEntries, which carries the no-op where Figure 2's is empty.
         self.propose(Payload::Noop, fx);
         fx.set_timer(Timer::Heartbeat, fx.config().heartbeat_us);
         self.advance_commit_index(fx);

@@ -155,6 +155,7 @@ impl Server {
 
         leader.progress.retain(|node, _| peers.contains(node));
         for peer in peers {
+            // Unlike after an election, `nextIndex` starts at the last entry: the configuration just appended.
             leader.progress.entry(peer).or_insert_with(|| Progress::starting_at(self.log.last_index()));
         }
     }

@@ -13,11 +13,12 @@
 //! | adopt a newer term and become a follower | `on_message`, `step_down` | `dispatch.rs` |
 //! | **Followers:** answer candidates and leaders | `on_message` | `dispatch.rs` |
 //! | become a candidate when the election timer fires | `campaign` | `election.rs` |
+//! | restart that timer on AppendEntries or a granted vote | `follow`, `on_request_vote` | `replication.rs`, `election.rs` |
 //! | **Candidates:** start an election | `start_election` | `election.rs` |
 //! | become the leader with a majority of the votes | `count_votes` | `election.rs` |
 //! | become a follower of a new leader | `follow` | `replication.rs` |
 //! | start a new election when the election timer fires | `campaign` | `election.rs` |
-//! | **Leaders:** announce the election's result | `become_leader` | `election.rs` |
+//! | **Leaders:** upon election, send the first AppendEntries | `become_leader` | `election.rs` |
 //! | repeat heartbeats | `on_heartbeat_timeout` | `replication.rs` |
 //! | append a client's command | `on_client_request` | `requests.rs` |
 //! | answer the client once the command is applied | `answer_write` | `requests.rs` |

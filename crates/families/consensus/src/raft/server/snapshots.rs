@@ -76,8 +76,8 @@ impl Server {
         let position = self.log.compact(snapshot);
         fx.discard(position);
 
-        // 8. Load the state machine and the configuration from the snapshot. This also follows step 6, because the
-        //    discarded entries were not all applied.
+        // 8. Load the state machine and the configuration from the snapshot. Figure 13 stops at step 6 if the log
+        //    matches. We continue, because some of the discarded entries were never applied.
         self.kv = self.log.snapshot().kv.clone();
         self.commit_index = last_included_index;
         self.last_applied = last_included_index;

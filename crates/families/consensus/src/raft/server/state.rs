@@ -25,7 +25,7 @@ pub struct Server {
     pub last_applied: u64,
     /// The state machine (volatile), which is rebuilt from the snapshot and the log.
     pub kv: Kv,
-    /// The time of the last message from a leader, on this server's monotonic clock.
+    /// The time of the last message from a leader, or else of the boot, on this server's monotonic clock.
     pub(super) leader_contact_us: Option<u64>,
 
     /// The time of the last message from each server. Only the bug `majority_of_reachable` uses it.
@@ -66,7 +66,8 @@ pub struct LeaderState {
     pub round: u64,
     /// The number and send time of each recent round, on the leader's monotonic clock.
     pub(super) recent_rounds: VecDeque<(u64, u64)>,
-    /// The end of the lease, on the leader's monotonic clock. No other leader can be elected before then.
+    /// The end of the lease, on the leader's monotonic clock. Barring a transfer or excessive clock drift, no other
+    /// leader is elected before then.
     pub(super) lease_until_us: u64,
     /// Whether a leadership transfer was ever started in this term, which rules out lease reads.
     pub(super) has_started_transfer: bool,

@@ -16,7 +16,7 @@ impl Server {
         is_enabled && (self.is_leader() || self.has_live_leader(fx))
     }
 
-    /// Whether this server has heard from a leader within the minimum election timeout.
+    /// Whether this server has booted or heard from a leader within the minimum election timeout.
     pub(super) fn has_live_leader(&self, fx: &Fx<'_, Raft>) -> bool {
         let (min_timeout_us, _) = fx.config().election_timeout_us;
         self.leader_contact_us.is_some_and(|contact_us| fx.monotonic_us() < contact_us + min_timeout_us)
