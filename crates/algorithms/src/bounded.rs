@@ -9,8 +9,8 @@ use sim::{Inspect, Map};
 
 /// The last `N` items that were pushed, oldest first. It dereferences to a [`VecDeque`] for reading.
 ///
-/// It hashes like a `VecDeque` of the same items. That also matches a `Vec`, unless the items are bare integers, which
-/// a `Vec` hashes as one block of bytes.
+/// It hashes like a `VecDeque` of the same items. It also hashes like a `Vec`, unless the items are bare integers,
+/// which a `Vec` hashes as one block of bytes.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LastN<T, const N: usize>(VecDeque<T>);
 

@@ -60,7 +60,7 @@ pub struct Origin {
 /// An operation in progress.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Job<Op> {
-    /// The outside request to reply to, or `None` if the client generated the operation itself.
+    /// The external request to reply to, or `None` if the client generated the operation itself.
     pub request: Option<RequestId>,
     /// The operation.
     pub op: Op,
@@ -161,7 +161,7 @@ impl<Op> Client<Op> {
     }
 }
 
-/// Draws a session id. Call it when a client boots.
+/// Draws a session id from the RNG stream `purpose`. Call it when a client boots.
 pub fn session<P: Protocol>(purpose: u32, fx: &mut Fx<'_, P>) -> u64 {
     fx.draw(purpose, 1, u64::from(u32::MAX))
 }
@@ -183,7 +183,8 @@ pub enum Workload {
 }
 
 impl Workload {
-    /// Sets the timer for the next tick. Call it at boot and whenever that timer fires.
+    /// Sets the timer for the next tick, drawing the interval from the RNG stream `purpose`. Call this at boot and
+    /// whenever the timer fires.
     pub fn arm<P: Protocol>(self, timer: P::Timer, purpose: u32, fx: &mut Fx<'_, P>) {
         let (Self::Closed { every_us } | Self::Open { every_us }) = self;
         if every_us > 0 {

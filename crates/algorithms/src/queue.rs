@@ -2,7 +2,7 @@
 //!
 //! A message is *waiting*, then *leased* to one consumer, and finally acknowledged or dead. A lease that is released or
 //! expires puts the message back in publish order, so it is redelivered before any newer message. The queue reads no
-//! clock and has no capacity: the caller passes the time in, and limits [`Queue::backlog`] and the number of leases.
+//! clock and has no size limit: the caller passes the time in, and limits [`Queue::backlog`] and the number of leases.
 
 use std::collections::VecDeque;
 
@@ -147,7 +147,7 @@ impl<T, C> Queue<T, C> {
         Some(Fate::Requeued)
     }
 
-    /// Returns the oldest lease that has expired by `now_us`. It stays in force until it is passed to
+    /// Returns the oldest lease that has expired by `now_us`. Expiry alone does not end the lease: pass its receipt to
     /// [`Queue::release`].
     pub fn expired(&self, now_us: u64) -> Option<&Lease<T, C>> {
         self.leases.iter().find(|lease| lease.until_us <= now_us)
@@ -297,7 +297,7 @@ mod tests {
         }
 
         #[test]
-        fn keeps_only_the_last_dead_letters(count in 0..50u64) {
+        fn a_full_dead_letter_queue_drops_its_oldest_message(count in 0..50u64) {
             let mut queue = Queue::default();
             for _ in 0..count {
                 queue.push(());

@@ -35,10 +35,11 @@
 //! - *Sometimes* (coverage) is unseen until [`Board::see`].
 //! - *Eventually* (liveness) starts out met. [`Board::wait`] starts a deadline, [`Board::meet`] clears it, and
 //!   [`Board::excuse`] suspends the check while its premise is false. An oracle that tracks its own deadline, because
-//!   its goal changes, calls [`Board::lack`] and then [`Board::miss`].
+//!   its goal changes, calls [`Board::lack`] while it waits, and [`Board::miss`] if the deadline passes.
 //!
 //! [`Board::violate_with`], [`Board::miss_with`] and [`Board::wait_for`] also record the nodes and steps that a
-//! violation concerns, as [`Citations`]. Tools that explain a violation read those, never its sentence.
+//! violation concerns, as [`Citations`]. Tools that explain a violation read the citations, and never parse the
+//! reason's text.
 
 use std::rc::Rc;
 
@@ -180,7 +181,7 @@ impl Board {
         }
     }
 
-    /// Records a violation of a safety property. Only the first is kept, and `reason` is called only then.
+    /// Records a violation of a safety property. Only the first violation is kept, and later ones do not call `reason`.
     pub fn violate(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> String) {
         self.violate_with(property, at, |names| Reason::new(reason(names)));
     }
@@ -227,7 +228,7 @@ impl Board {
         }
     }
 
-    /// Marks a coverage property as seen. Only the first occurrence is kept, and `reason` is called only then.
+    /// Marks a coverage property as seen. Only the first occurrence is kept, and later ones do not call `reason`.
     pub fn see(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> String) {
         debug_assert_eq!(property.kind, Kind::Sometimes, "{}", property.id);
         self.record_evidence(property, at, |names| Reason::new(reason(names)));
@@ -241,8 +242,8 @@ impl Board {
         self.wait_for(property, at, bound_us, premise, missing, []);
     }
 
-    /// Like [`Board::wait`]. A missed deadline involves `nodes` and cites the step of `at`, where the wait began.
-    /// `nodes` is only iterated when a wait begins, and nothing is allocated.
+    /// Like [`Board::wait`], with citations: a missed deadline lists `nodes` as involved, and cites the step at which
+    /// the wait began. `nodes` is only iterated when a wait begins, and nothing is allocated.
     pub fn wait_for(
         &mut self,
         property: &Property,
@@ -269,8 +270,8 @@ impl Board {
         self.liveness_entry(property).progress = Progress::Pending;
     }
 
-    /// Records that a liveness property missed a deadline tracked by the oracle. Only the first miss is kept, and
-    /// `reason` is called only then.
+    /// Records that a liveness property missed a deadline tracked by the oracle. Only the first miss is kept, and later
+    /// ones do not call `reason`.
     pub fn miss(&mut self, property: &Property, at: At, reason: impl FnOnce(&Names) -> String) {
         self.miss_with(property, at, |names| Reason::new(reason(names)));
     }
@@ -304,7 +305,7 @@ impl Board {
         }
     }
 
-    /// Pairs the last observed step with `time_us`, which must not precede it.
+    /// Returns an [`At`] with the last observed step and `time_us`. The time must not be earlier than that step.
     #[must_use]
     pub const fn moment(&self, time_us: u64) -> At {
         At { step: self.last_step, time_us }
@@ -479,7 +480,7 @@ mod tests {
     }
 
     #[test]
-    fn an_oracle_can_track_its_own_deadline() {
+    fn a_deadline_tracked_by_the_oracle_stays_pending_until_the_oracle_reports_a_miss() {
         let mut board = board();
         board.lack(&LIVE);
         let verdict = board.verdicts(1 << 60, |_| "1 of 2 delivered".into()).remove(1);

@@ -138,8 +138,9 @@ impl<M: Model, T: Ord + Copy> ClientHistory<M, T> {
         if violated { self.witness() } else { None }
     }
 
-    /// Like [`ClientHistory::answer`], but returns a [`Reason`]. It involves the clients of the invalid response and of
-    /// the conflicting operation, and cites the steps of both responses. The caller may add the server at fault.
+    /// Like [`ClientHistory::answer`], but returns a [`Reason`]. The reason lists the clients of the invalid response
+    /// and of the conflicting operation as involved, and cites the steps of both responses. The caller may add the
+    /// server at fault.
     pub fn check_answer(&mut self, at: At, op_id: T, ret: M::Ret) -> Option<Reason> {
         let witness = self.answer(at, op_id, ret)?;
         let ids = [Some(witness.answer), witness.blamed];

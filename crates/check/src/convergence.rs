@@ -1,6 +1,6 @@
 //! Checks strong eventual consistency: replicas accept updates without coordination and still converge.
 //!
-//! Every update reaches all replicas, and those that have received the same updates are equal, at every moment and
+//! Every update reaches all replicas. Replicas that have received the same updates are equal, at every moment and
 //! without a round of agreement (Shapiro, Preguiça, Baquero, Zawirski, "Conflict-free Replicated Data Types", SSS 2011,
 //! definition 2.3).
 //!
@@ -99,7 +99,7 @@ pub fn compare(board: &mut Board, at: At, (node, value): (NodeId, &str), (other_
 pub struct Deliveries<R> {
     /// Whether the premise holds, so that a deadline may start.
     healthy: bool,
-    /// The replicas that are checked, after [`regroup`](Self::regroup).
+    /// The replicas that are checked, as set by [`regroup`](Self::regroup). [`turn`](Self::turn) clears the group.
     group: Group,
     /// The updates that every replica must receive, and the time at which the wait began, in µs.
     awaited: Option<(R, u64)>,
@@ -119,7 +119,8 @@ impl<R: Received> Deliveries<R> {
         self.longest_us
     }
 
-    /// Resets the check after nodes or links change. The check is suspended unless all are `healthy`.
+    /// Resets the check after nodes or links change. `healthy` says whether all nodes and links are healthy. If not,
+    /// the check is suspended.
     pub fn turn(&mut self, board: &mut Board, healthy: bool) {
         self.healthy = healthy;
         self.group = Group::default();
@@ -135,8 +136,8 @@ impl<R: Received> Deliveries<R> {
     /// Resets the check after nodes or links change, and restricts it to `group`.
     ///
     /// Unlike [`turn`](Self::turn), this keeps checking the replicas that are still connected. From now on, pass only
-    /// the updates of the [`members`](Self::members). While they agree, the check is reported as suspended for the
-    /// rest.
+    /// the updates of the [`members`](Self::members). If the group excludes some replicas, the check is reported as
+    /// suspended, not as met, while the members agree.
     pub fn regroup(&mut self, board: &mut Board, group: Group) {
         self.healthy = true;
         self.group = group;
@@ -144,7 +145,7 @@ impl<R: Received> Deliveries<R> {
         self.clear_deadline(board);
     }
 
-    /// Returns the replicas of the last [`regroup`](Self::regroup).
+    /// Returns the members of the group that was last passed to [`regroup`](Self::regroup).
     #[must_use]
     pub fn members(&self) -> &[NodeId] {
         &self.group.members

@@ -1,9 +1,9 @@
 //! Checks serializability by finding cycles in the dependency graph of transactions.
 //!
-//! The vertices are committed transactions. An edge orders one before another if it wrote a version that the other
-//! overwrote (write-write) or read (write-read), or if it read a version that the other overwrote (read-write, or
-//! anti-dependency). A cycle rules out any serial order, and its edge kinds classify the anomaly (Adya, "Weak
-//! consistency", 1999, chapter 3; Kingsbury and Alvaro, "Elle", VLDB 2020).
+//! The vertices are committed transactions. An edge orders T1 before T2 if T1 wrote a version that T2 overwrote
+//! (write-write) or read (write-read), or if T1 read a version that T2 overwrote (read-write, or anti-dependency). A
+//! cycle rules out any serial order, and its edge kinds classify the anomaly (Adya, "Weak consistency", 1999, chapter
+//! 3; Kingsbury and Alvaro, "Elle", VLDB 2020).
 //!
 //! ```
 //! use check::dependencies::{Anomaly, Dependencies, Read, Transaction, Version, Write};
@@ -39,7 +39,7 @@ pub const WINDOW: usize = 128;
 pub struct Version {
     /// The writing transaction, or 0 for the initial version.
     pub tx: u64,
-    /// The number of the write among the transaction's writes to this object, starting at 1.
+    /// The write's sequence number among the transaction's writes to this object, starting at 1.
     pub write: u32,
 }
 
@@ -305,8 +305,8 @@ impl Dependencies {
         writes.filter(|(next, _)| *next > place).min().map(|(_, tx)| tx)
     }
 
-    /// Returns the position in the version order of the version that was read, or `None` if it is not yet or no longer
-    /// known.
+    /// Looks up the version that `read` observed, and returns its position in the version order. Returns `None` if the
+    /// position is not yet or no longer known.
     fn place_of(&self, read: &Read) -> Option<u64> {
         let writer = read.version.tx;
         if writer == Version::INITIAL.tx {
@@ -355,11 +355,11 @@ impl Dependencies {
 
     /// Finds and classifies a cycle that adding `tx` has closed.
     fn find_cycle_anomaly(&self, tx: u64) -> Option<Witness> {
-        // A transaction that read from `tx` before it finished gets its read-write edges only now.
+        // A transaction that read a write of `tx` before `tx` finished gets its read-write edges only now.
         let readers = self.committed().filter(|other| other.reads.iter().any(|read| read.version.tx == tx));
         let mut starts = std::iter::once(tx).chain(readers.map(|reader| reader.tx));
 
-        // There is almost never a cycle, and one unrestricted search per start shows that.
+        // Cycles are rare, so look for any cycle first, with one unrestricted search per start. Classify it afterward.
         let start = starts.find(|&start| self.shortest_cycle(start, Anomaly::G2Item, usize::MAX).is_some())?;
         let (anomaly, edges) = CYCLE_CLASSES
             .iter()
@@ -385,7 +385,8 @@ impl Dependencies {
             for edge in self.edges(tx) {
                 let count = count_so_far + usize::from(edge.kind == Kind::ReadWrite);
                 let allowed = anomaly != Anomaly::G0 || edge.kind == Kind::WriteWrite;
-                // An earlier path to the same transaction with no more read-write edges gets at least as far.
+                // Skip the edge if an earlier path reaches the same transaction with at most as many read-write edges,
+                // or with any number if there is no limit.
                 let redundant = paths.iter().any(|path| {
                     path.edge.to == edge.to && (path.anti_dependencies <= count || anti_dependencies_max > 1)
                 });

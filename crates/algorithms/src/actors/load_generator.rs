@@ -43,11 +43,11 @@ pub enum LoadNote {
 }
 
 /// An open-loop client. Every request ends exactly once, with its first response or a timeout, unless the client
-/// crashes. Any operation sent to this node makes one extra request.
+/// crashes. Any operation submitted to this node triggers one extra request, outside the schedule.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LoadGenerator {
     sent: u64,
-    /// The number of scheduled arrivals, which leaves out extra requests.
+    /// The number of arrivals scheduled so far. Extra requests do not count.
     arrivals: u64,
     pending: Set<RpcId>,
     last_outcome: Option<Outcome>,

@@ -17,8 +17,9 @@ pub use load_generator::{HasLoad, LoadConfig, LoadGenerator, LoadNote, LoadTimer
 pub use request_stats::RequestStats;
 pub use worker_server::{Job, ServerConfig, ServerTimer, WorkerServer};
 
-/// RNG stream ids of these actors. A protocol's own ids must stay below them.
+/// The RNG stream id for arrival times. A protocol's own stream ids must be lower.
 const DRAW_ARRIVAL: u32 = 1_000;
+/// The RNG stream id for service times.
 const DRAW_SERVICE: u32 = 1_001;
 
 /// Identifies a request across clients and restarts.

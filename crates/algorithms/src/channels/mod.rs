@@ -230,8 +230,8 @@ impl<T> Runtime<T> {
         self.select(task, vec![case], |_| 0);
     }
 
-    /// Blocks a running task until one of the cases is ready. If several are ready now, `choose` gets their count and
-    /// returns the index of one, which should be uniformly random.
+    /// Blocks a running task until one of the cases is ready. If several cases are ready now, `choose` gets their count
+    /// and should return a uniformly random index below that count.
     pub fn select(&mut self, task: TaskId, mut cases: Vec<Case<T>>, choose: impl FnOnce(usize) -> usize) {
         let ready: Vec<usize> = (0..cases.len()).filter(|&index| self.is_ready(task, &cases[index])).collect();
         if ready.is_empty() {
@@ -313,7 +313,7 @@ impl<T> Runtime<T> {
         })
     }
 
-    /// Returns the task other than `except` that has waited longest for a matching case, and that case's index.
+    /// Returns the longest-waiting task that is blocked on a matching case, and that case's index. Skips `except`.
     fn partner(&self, except: Option<TaskId>, matches: impl Fn(&Case<T>) -> bool) -> Option<(TaskId, usize)> {
         let mut others = self.blocked.iter().filter(|&&task| Some(task) != except);
         others.find_map(|&task| Some((task, self.cases(task).iter().position(&matches)?)))
@@ -339,7 +339,7 @@ impl<T> Runtime<T> {
                     || !self.buffer(channel).is_empty()
                     || self.sender(channel, Some(task)).is_some()
             }
-            // A blocked task's timer fires in `next`, one at a time.
+            // The timers of blocked tasks fire only in `next`, one at a time.
             Case::Until(due_us) => due_us <= self.now_us && !matches!(self.tasks[task], Task::Blocked(_)),
             Case::Group(group) => self.count(group) == 0,
             Case::Cancelled(context) => self.is_cancelled(context),
@@ -399,7 +399,7 @@ impl<T> Runtime<T> {
         });
     }
 
-    /// Completes the cases of blocked tasks that have become ready, first in, first out.
+    /// Wakes each blocked task that now has a ready case, longest-waiting first, and completes that case.
     fn wake_blocked(&mut self) {
         while let Some((task, index)) = self.first_ready_case() {
             let case = self.unblock(task).swap_remove(index);

@@ -12,7 +12,8 @@ use super::VectorClock;
 pub struct Broadcast<T> {
     /// The sender.
     pub from: NodeId,
-    /// The number of broadcasts that the sender had delivered from each process. Its own entry includes this one.
+    /// The number of broadcasts that the sender had delivered from each process. The sender's own entry includes this
+    /// broadcast.
     pub clock: VectorClock,
     /// The payload.
     pub body: T,

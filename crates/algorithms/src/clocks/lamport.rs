@@ -22,7 +22,8 @@ impl LamportClock {
         self.tick()
     }
 
-    /// Applies only the paper's rule IR2(b): the clock keeps at least its current value, and exceeds the attached one.
+    /// Applies only the paper's rule IR2(b): the clock keeps at least its current value, and exceeds the attached
+    /// timestamp.
     ///
     /// If the receiver is already ahead, the clock does not change. A receipt that counts as an event also needs IR1,
     /// which gives [`LamportClock::receive`].

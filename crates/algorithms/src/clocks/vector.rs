@@ -70,8 +70,8 @@ impl VectorClock {
 
     /// Removes a process's entry to save space.
     ///
-    /// This is incorrect while other clocks that have the entry may still be compared with this one: the clock loses
-    /// that process's events, so "before" can turn into "concurrent".
+    /// Pruning is incorrect if this clock may still be compared with clocks that have the entry. This clock forgets the
+    /// process's events, so "before" can turn into "concurrent".
     pub fn prune(&mut self, node: NodeId) {
         self.0.remove(&node);
     }

@@ -34,7 +34,7 @@ impl Join for GCounter {
     }
 }
 
-/// A counter that can also decrease (PN-Counter), built from two G-Counters. A single one would not work, because
+/// A counter that can also decrease (PN-Counter), built from two G-Counters. A single G-Counter would not work, because
 /// taking the maximum would undo decrements.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct PnCounter {

@@ -7,7 +7,7 @@ use super::Join;
 /// The unique timestamp of a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Stamp {
-    /// The writer's wall clock time, in µs. It is raised if necessary to exceed that of the value being replaced.
+    /// The writer's wall clock time, in µs. If necessary, it is raised above the replaced value's timestamp.
     pub time_us: u64,
     /// The writer, which breaks ties between equal times.
     pub node: NodeId,

@@ -8,7 +8,7 @@ use sim::NodeId;
 /// The unique, permanent id of a character: a Lamport timestamp and a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LetterId {
-    /// The Lamport timestamp. It exceeds that of every character that the author had seen.
+    /// The Lamport timestamp. It exceeds the timestamp of every character that the author had seen.
     pub time: u64,
     /// The replica that inserted the character.
     pub node: NodeId,

@@ -42,7 +42,7 @@ impl Bounded {
 }
 
 impl Placement for Bounded {
-    /// A single key never meets a full node, so its owners are those of the plain ring.
+    /// When a key is placed alone, no node is full, so the key has the same owners as on the plain ring.
     fn owners(&self, key: &[u8], count: usize) -> Vec<u32> {
         self.ring.owners(key, count)
     }
@@ -50,7 +50,7 @@ impl Placement for Bounded {
     /// A key counts only against the capacity of its primary owner.
     fn place(&self, keys: &[&[u8]], count: usize) -> Vec<Vec<u32>> {
         let mut free_capacity = self.room(keys.len() as u64);
-        // For each node, the number of the last key whose walk visited it. With this, a walk can skip repeated
+        // For each node, the sequence number of the last key that visited it. This lets a key's walk skip repeated
         // nodes and stop early, instead of going around the whole ring.
         let mut last_visit = vec![0usize; free_capacity.len()];
         let mut placements = Vec::with_capacity(keys.len());
@@ -74,7 +74,7 @@ impl Placement for Bounded {
 
             if let Some(&primary) = owners.first() {
                 free_capacity[primary as usize] -= 1;
-                // The skipped nodes can still hold replicas, and come last.
+                // The full nodes that were skipped can still hold replicas. They go last in the preference list.
                 owners.extend(full_nodes);
             }
             owners.truncate(count);

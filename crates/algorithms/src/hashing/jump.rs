@@ -1,8 +1,8 @@
 //! Jump consistent hash: maps a key to a numbered bucket without any table. Only the last bucket can be removed.
 //!
 //! John Lamping and Eric Veach, "A Fast, Minimal Memory, Consistent Hash Algorithm", arXiv:1406.2294, 2014. The paper
-//! uses floating-point division, and this code uses exact integer division. Up to 2²⁰ buckets a double is precise
-//! enough that both give the same result, which the tests check.
+//! uses floating-point division, and this code uses exact integer division. With at most 2²⁰ buckets, a double is
+//! precise enough that both divisions give the same result, which the tests check.
 
 /// The maximum number of buckets.
 pub const BUCKETS_MAX: u32 = 1 << 20;

@@ -2,9 +2,9 @@
 //! key's token is the first four bytes of its own digest.
 //!
 //! Richard Jones, "libketama: a consistent hashing algo for memcache clients", 2007, with weights as in libmemcached. A
-//! node has ⌊40 · nodes · weight / total weight⌋ digests, of `NAME-0`, `NAME-1` and so on, and each is read as four
-//! little-endian numbers. The quotient is exact here, while both C libraries compute it with floats. libmemcached names
-//! a node `HOST` if its port is 11211, and `HOST:PORT` otherwise.
+//! node has ⌊40 · nodes · weight / total weight⌋ digests: those of `NAME-0`, `NAME-1` and so on. Each digest is read as
+//! four little-endian numbers. The quotient is exact here, while both C libraries compute it with floats. libmemcached
+//! names a node `HOST` if its port is 11211, and `HOST:PORT` otherwise.
 
 use super::functions::{label, md5};
 use super::ring::clockwise;

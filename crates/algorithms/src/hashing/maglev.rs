@@ -97,8 +97,8 @@ impl Placement for Maglev {
 mod tests {
     use super::*;
 
-    /// Table 1 of the paper, with seven slots. The permutations are 3 0 4 1 5 2 6 for B0, 0 2 4 6 1 3 5 for B1, and 3 4
-    /// 5 6 0 1 2 for B2. The first tests of github.com/dgryski/go-maglev expect the same two tables.
+    /// Table 1 of the paper, with seven slots. The permutations are 3 0 4 1 5 2 6 for B0, 0 2 4 6 1 3 5 for B1, and
+    /// 3 4 5 6 0 1 2 for B2. The first tests of github.com/dgryski/go-maglev expect the same two tables.
     #[test]
     fn tables_match_the_papers_example_before_and_after_a_removal() {
         let b0 = Permutation { offset: 3, skip: 4, weight: 1 };

@@ -1,6 +1,7 @@
 //! Modulo hashing: a key's node is its hash modulo the number of nodes.
 //!
-//! This is the problem that consistent hashing solves: when a node joins or leaves, about N of every N + 1 keys move.
+//! This is the problem that consistent hashing solves: when a cluster grows from N nodes to N + 1, or shrinks back,
+//! about N of every N + 1 keys move.
 
 use super::{HashKind, Node, Placement, in_order};
 

@@ -24,7 +24,7 @@ pub struct Rendezvous {
     weighted: bool,
 }
 
-/// A node's rank for one key. The lowest `cost / weight` wins.
+/// A node that competes for one key. The lowest `cost / weight` wins.
 struct Candidate {
     node: u32,
     cost: u64,
@@ -79,8 +79,8 @@ impl Placement for Rendezvous {
 /// Returns −log₂((score + ½) / 2⁶⁴) as a fixed-point number with [`LOG_BITS`] fractional bits.
 ///
 /// Each squaring of the mantissa yields one bit: for x in [1, 2), x² ≥ 2 exactly when log₂(x) ≥ ½. The mantissa has 63
-/// fractional bits. The truncation error of each squaring weighs half as much as that of the previous one, so the total
-/// is below 2⁻⁶¹.
+/// fractional bits. Each squaring's truncation affects the result half as much as the previous squaring's, so the total
+/// error is below 2⁻⁶¹.
 pub(crate) fn minus_log2(score: u64) -> u64 {
     let odd = u128::from(score) * 2 + 1;
     let exponent = 127 - odd.leading_zeros();
@@ -89,7 +89,7 @@ pub(crate) fn minus_log2(score: u64) -> u64 {
     let mut log = u64::from(exponent);
     for _ in 0..LOG_BITS {
         // Square in 32-bit halves, because wasm has no 128-bit multiplication. `top` holds bits 64 and up of the
-        // square, and bit 30 of `middle` is bit 63.
+        // square, and bit 30 of `middle` is the square's bit 63.
         let (high, low) = (mantissa >> 32, mantissa & 0xffff_ffff);
         let middle = high * low + ((low * low) >> 33);
         let top = high * high + (middle >> 31);

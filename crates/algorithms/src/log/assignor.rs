@@ -55,7 +55,7 @@ fn sticky(partitions: &[Partition], members: &[NodeId], previous: &Assignment) -
     let mut assignment = Assignment::new();
     let mut loads = Vec::new();
 
-    // Each member keeps its share, and one more while extras remain.
+    // Each member keeps up to `share` of its previous partitions. Up to `extra` members keep one more.
     for &member in members {
         let owned = partitions.iter().filter(|partition| previous.get(*partition) == Some(&member));
         let before = assignment.len();

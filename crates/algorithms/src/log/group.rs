@@ -6,7 +6,7 @@ use super::{Assignment, Assignor, Offsets, Partition, offset_of};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct Member {
-    /// The number of the member's latest join request.
+    /// The sequence number of the member's latest join request.
     request: u64,
     /// Whether the member has joined the rebalance in progress.
     has_joined: bool,
@@ -20,7 +20,7 @@ pub struct Group {
     members: Map<NodeId, Member>,
     owners: Assignment,
     offsets: Offsets,
-    /// The partitions that were rewound in this generation. Their owners' commits would undo that.
+    /// The partitions that were rewound in this generation. Commits to them are ignored, so as not to undo the rewind.
     rewound: Set<Partition>,
 }
 
@@ -51,7 +51,7 @@ impl Group {
         self.members.keys().copied()
     }
 
-    /// Returns the number of a member's latest join request.
+    /// Returns the sequence number of a member's latest join request.
     pub fn request_of(&self, member: NodeId) -> Option<u64> {
         self.members.get(&member).map(|member| member.request)
     }
@@ -82,7 +82,8 @@ impl Group {
         owned.map(|(&partition, _)| (partition, self.committed(partition))).collect()
     }
 
-    /// Handles a join request. A member numbers its requests, so that only a new one starts a rebalance.
+    /// Handles a join request. `request` is its sequence number: a new request starts a rebalance, and a duplicate does
+    /// not.
     pub fn join(&mut self, member: NodeId, request: u64) {
         let latest = self.request_of(member);
         if latest < Some(request) {
@@ -113,7 +114,7 @@ impl Group {
         true
     }
 
-    /// Advances committed offsets. A delayed commit never moves one back.
+    /// Advances committed offsets. A delayed commit never moves an offset back.
     pub fn commit(&mut self, offsets: &Offsets) {
         for (&partition, &offset) in offsets.iter() {
             if offset > self.committed(partition) && !self.rewound.contains(&partition) {

@@ -26,7 +26,7 @@ pub struct Tail<T> {
 /// The change that makes a follower's log equal to its leader's.
 #[derive(Clone, Debug, Hash)]
 pub enum Delta<T> {
-    /// The follower has a prefix, and lacks these records.
+    /// The follower has a prefix of the leader's log, and lacks these records.
     Append(Vec<T>),
     /// The follower has diverged, or is behind the leader's retention.
     Replace(Log<T>),
@@ -97,7 +97,7 @@ impl<T: Clone + PartialEq> Log<T> {
         Tail { end: self.end, last: self.last().cloned() }
     }
 
-    /// Returns whether the log with this tail is known to be a prefix of this one.
+    /// Returns whether the follower's log, which ends in `tail`, is known to be a prefix of this log.
     pub fn extends(&self, tail: &Tail<T>) -> bool {
         match &tail.last {
             Some(last) => self.get(tail.end - 1) == Some(last),
@@ -105,7 +105,7 @@ impl<T: Clone + PartialEq> Log<T> {
         }
     }
 
-    /// Returns the change that the log with this tail needs, or `None` if it is up to date.
+    /// Returns the change for a follower whose log ends in `tail`, or `None` if the follower is up to date.
     pub fn delta(&self, tail: &Tail<T>) -> Option<Delta<T>> {
         if !self.extends(tail) {
             Some(Delta::Replace(self.clone()))

@@ -49,7 +49,7 @@ fn patterns_match_whole_names() {
 }
 
 #[test]
-fn a_group_fences_old_generations_and_protects_a_rewind() {
+fn a_group_fences_old_generations_and_a_commit_does_not_undo_a_rewind() {
     let all = partitions(1, 1);
     let [a, b] = [0, 1].map(NodeId);
     let offsets = |offset| Offsets::from_iter([(all[0], offset)]);

@@ -1,6 +1,6 @@
 //! The parts of a log-structured merge tree: a memtable, SSTables with a sparse index and a Bloom filter, and a merge.
 //!
-//! Tables are immutable and shared through `Rc`, so cloning or hashing a run does not touch its entries.
+//! Tables are immutable and shared through `Rc`, so cloning or hashing a sorted run does not touch its entries.
 
 mod bloom;
 mod memtable;

@@ -81,7 +81,7 @@ pub fn ptp(t1_us: u64, t2_us: u64, t3_us: u64, t4_us: u64) -> Measured {
     ntp(t3_us, t4_us, t1_us, t2_us)
 }
 
-/// NTP's clock filter. Of the last eight samples it selects the one with the lowest delay, because that one suffered
+/// NTP's clock filter. Of the last eight samples it selects the one with the lowest delay, because that sample suffered
 /// the least queueing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Filter {
@@ -132,7 +132,7 @@ pub fn berkeley(offsets_us: &[i64], gamma_us: u64) -> Vec<i64> {
     let mut sorted = all_offsets.clone();
     sorted.sort_unstable();
 
-    // The set is a contiguous window of the sorted offsets. Try the longest window that starts at each one.
+    // The set is a contiguous window of the sorted offsets. Try the longest window that starts at each offset.
     let windows = (0..sorted.len()).map(|first| {
         let within_gamma = sorted[first..].iter().take_while(|offset| offset.abs_diff(sorted[first]) <= gamma_us);
         &sorted[first..first + within_gamma.count()]
@@ -160,7 +160,7 @@ pub struct Slewed {
     remaining_us: i64,
     /// The total correction applied so far, in µs.
     applied_us: i64,
-    /// The raw clock's reading up to which `applied_us` is current.
+    /// The reading of the raw (uncorrected) clock up to which the correction has been applied, in µs.
     raw_us: u64,
     /// The slew rate, in parts per million.
     rate_ppm: u64,
@@ -418,8 +418,8 @@ mod tests {
 
     #[test]
     fn ptp_has_the_same_asymmetry_error_as_ntp() {
-        // The master is 4 ms ahead. Messages take 60 ms to the master and 10 ms back, so NTP and PTP are both off by 25
-        // ms.
+        // The master is 4 ms ahead. Messages take 60 ms to the master and 10 ms back, so NTP and PTP are both off by
+        // 25 ms.
         let outbound_us = 60_000;
         let inbound_us = 10_000;
         let ahead_us = 4_000;

@@ -77,7 +77,7 @@ fn stealing_balances_like_a_shared_queue_without_its_lock() {
 }
 
 #[test]
-fn a_worker_can_be_slowed_and_untaken_tasks_dropped() {
+fn a_slowed_worker_finishes_later_and_dropped_tasks_never_run() {
     let mut scheduler = Scheduler::new(blocks(&[10; 8]), 4, Policy::Static, 0);
     scheduler.slow_down(3, 5);
     scheduler.advance(0, |_| 0);

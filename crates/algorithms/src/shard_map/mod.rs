@@ -191,8 +191,8 @@ impl ShardMap {
         Some(self.with_starts(starts))
     }
 
-    /// Gives all of a shard's ranges to the neighbor of its first range, on the left if there is one. Returns `None`
-    /// under [`Strategy::Modulo`], or if the shard is unknown or alone.
+    /// Gives all of a shard's ranges to a neighbor: the shard to the left of its first range, or else the shard to the
+    /// right. Returns `None` under [`Strategy::Modulo`], or if the shard is unknown or alone.
     #[must_use]
     pub fn merge(&self, shard: Shard) -> Option<Self> {
         if self.strategy == Strategy::Modulo {
@@ -220,8 +220,9 @@ impl ShardMap {
         Some(moved)
     }
 
-    /// Cuts the line at the boundaries of both maps, and returns each piece with its shard in `next`. Returns `None` if
-    /// the maps compute points differently, in which case any key may go anywhere.
+    /// Cuts the line at the boundaries of both maps, and returns each piece as a range of this map, paired with the
+    /// piece's shard in `next`. Returns `None` if the maps compute points differently, in which case any key may go
+    /// anywhere.
     #[must_use]
     pub fn overlay(&self, next: &Self) -> Option<Vec<(Range, Shard)>> {
         if (self.strategy, self.points()) != (next.strategy, next.points()) {
@@ -243,12 +244,12 @@ impl ShardMap {
 
 /// Unrolls a hash ring into ranges.
 fn token_ranges(shards: u32) -> Vec<(u64, Shard)> {
-    // The ring numbers its nodes in the order of their names, hence the padding.
+    // The ring numbers its nodes in the order of their names, so the names are zero-padded.
     let nodes = (0..shards).map(|shard| Node::new(format!("shard-{shard:03}"), 1)).collect();
     let ring = Ring::new(nodes, HashKind::Murmur3, TOKENS_PER_SHARD);
     let points = ring.points();
 
-    // A token owns the hashes up to and including its own. The first token also owns those after the last.
+    // A token owns the hashes up to and including its own. The first token also owns the hashes after the last token.
     let starts = [0].into_iter().chain(points.iter().map(|point| u64::from(point.token) + 1));
     let mut ranges: Vec<_> = starts.zip(points.iter().cycle().map(|point| point.node)).collect();
     ranges.dedup_by_key(|&mut (_, shard)| shard);
@@ -262,7 +263,7 @@ fn rebalance(table: &mut [Shard], shards: u32) {
         slot_counts[shard as usize] += 1;
     }
 
-    // The slots that do not divide evenly stay with the shards that hold the most.
+    // If the slots do not divide evenly, the shards that now hold the most slots get a quota of one more.
     let quota = |shard: usize| {
         let larger_shards =
             (0..slot_counts.len()).filter(|&other| (slot_counts[other], shard) > (slot_counts[shard], other)).count();
@@ -270,7 +271,7 @@ fn rebalance(table: &mut [Shard], shards: u32) {
     };
     let mut remaining_quota: Vec<u32> = (0..slot_counts.len()).map(quota).collect();
 
-    // Each shard keeps slots up to its quota. Its other slots go to the shards that are below theirs.
+    // Each shard keeps slots up to its quota. Its other slots go to the shards that are below their quotas.
     let mut surplus = Vec::new();
     for shard in table {
         match remaining_quota.get_mut(*shard as usize) {

@@ -1,8 +1,8 @@
 //! Append-only event streams with optimistic concurrency, snapshots and a global feed.
 //!
-//! All streams share one log. A record has a *version* in its stream and a *position* in the log, and both count from
-//! 1. A writer appends with the version that it expects, and a projection follows the log by position. To bound memory,
-//! the oldest records can be folded into an [`Archive`].
+//! All streams share one log. A record has a *version* in its stream and a *position* in the log, and both count
+//! from 1. A writer appends with the version that it expects, and a projection follows the log by position. To bound
+//! memory, the oldest records can be folded into an [`Archive`].
 
 #[cfg(test)]
 mod tests;

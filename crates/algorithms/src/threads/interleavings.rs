@@ -1,6 +1,6 @@
-//! Counts a program's interleavings: the orders of instructions that run until no thread can continue.
+//! Counts a program's interleavings: the orders in which its instructions can run, until no thread can continue.
 //!
-//! The search is breadth first, with a path count per state, so its cost depends on the states and not on the paths.
+//! The search is breadth first, with a path count per state, so its cost grows with the number of states, not of paths.
 
 use std::collections::BTreeMap;
 use std::fmt;

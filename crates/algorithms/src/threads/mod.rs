@@ -35,7 +35,8 @@ pub enum Instruction {
 pub struct Code {
     /// The body of the thread's loop.
     pub body: Vec<Instruction>,
-    /// The lines after the body, which a failed [`Instruction::TryLock`] can jump to. The round then starts over.
+    /// The lines after the body, which a failed [`Instruction::TryLock`] can jump to. After the last of them, the
+    /// thread starts its round over.
     pub fallback: Vec<Instruction>,
 }
 
@@ -66,7 +67,7 @@ pub struct Thread {
     pub round: u32,
     /// The line that runs next.
     pub pc: usize,
-    /// The register, from a load until the store.
+    /// The register's value. A load fills the register, and a store empties it.
     pub register: Option<u64>,
 }
 

@@ -61,7 +61,7 @@ proptest! {
     }
 
     #[test]
-    fn a_mutex_loses_no_update_and_a_semaphore_admits_its_permits(
+    fn a_mutex_loses_no_update_and_a_semaphore_never_exceeds_its_permits(
         schedule in prop::collection::vec(0..4_usize, 0..300),
     ) {
         let guarded = vec![Acquire(1), Lock(0), Load(0), Add, Store(0), Unlock(0), Unlock(1)];

@@ -37,9 +37,10 @@ pub struct Server {
     pub up: bool,
     /// The number of this balancer's calls that are in flight at the server.
     pub under_way: u32,
-    /// The number of calls in flight that the policies use. It can be stale: see [`Balancer::look`].
+    /// The in-flight count that the policies read. It can lag behind `under_way`: see [`Balancer::look`].
     pub seen: u32,
-    /// A moving average of the latency, in µs, in which the newest call has the weight 1/8. It is 0 until a call ends.
+    /// A moving average of the latency, in µs, in which the newest call has the weight 1/8. It is 0 until the first
+    /// call ends.
     pub latency_us: u64,
     /// The server's credit in smooth round robin, which nginx calls its current weight.
     credit: i64,
@@ -50,8 +51,8 @@ pub struct Server {
 pub struct Balancer {
     policy: Policy,
     servers: Vec<Server>,
-    /// The number of picks so far. It is incremented before round robin reads it, so the first call goes to the second
-    /// share.
+    /// The number of picks so far. It is incremented before round robin reads it, so with weights of 1 the first call
+    /// goes to the second server.
     picks: u64,
     /// Whether [`Server::seen`] follows every change, instead of being a snapshot.
     has_live_counts: bool,
@@ -184,7 +185,7 @@ impl Balancer {
         Some(picked)
     }
 
-    /// Compares the loads, relative to their weights, that two servers would have if they got the call.
+    /// Compares two servers by the load that each would have if it got the call, divided by its weight.
     fn compare_load(&self, first: usize, second: usize) -> Ordering {
         let first = &self.servers[first];
         let second = &self.servers[second];

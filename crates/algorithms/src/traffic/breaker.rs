@@ -1,7 +1,7 @@
 //! A circuit breaker: after consecutive failures it rejects calls at once, until a few probes have succeeded.
 //!
-//! Michael Nygard, "Release It!", 2007. A result counts only if the breaker has not changed since its call began: the
-//! result of an older call says nothing about the service now.
+//! Michael Nygard, "Release It!", 2007. A result counts only if the breaker has not changed state since the call began:
+//! the result of an older call says nothing about the service now.
 
 use sim::Named;
 
@@ -12,7 +12,7 @@ use super::Outcome;
 pub struct Rules {
     /// The number of consecutive failures that opens the breaker.
     pub failures: u32,
-    /// The time for which the breaker stays open, in µs.
+    /// How long the breaker stays open, in µs.
     pub open_us: u64,
     /// The number of calls, at least 1, that pass while half-open. The breaker closes if all succeed, and opens again
     /// if one fails.

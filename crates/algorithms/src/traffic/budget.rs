@@ -7,7 +7,7 @@
 /// A client's retry budget.
 ///
 /// Over its lifetime it allows at most `reserve` retries, plus `percent` retries per hundred calls. The balance is
-/// capped at the reserve, or at one deposit plus a fraction of a retry if that is larger.
+/// capped at the reserve, or at one deposit plus 0.99 retries if that is larger.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Budget {
     percent: u32,

@@ -56,8 +56,9 @@ impl Histogram {
         self.buckets.iter().map(|(&lowest, &count)| (lowest, (lowest + bucket_mask(lowest)).saturating_add(1), count))
     }
 
-    /// Returns the quantile at `ppm` parts per million: the smallest value that at least this fraction of all values do
-    /// not exceed. 500,000 gives the median, and 990,000 gives p99. Returns `None` if the histogram is empty.
+    /// Returns the quantile at `ppm` parts per million: the smallest value such that at least this fraction of all
+    /// values are at or below it. 500,000 gives the median, and 990,000 gives p99. Returns `None` if the histogram is
+    /// empty.
     #[must_use]
     pub fn quantile(&self, ppm: u32) -> Option<u64> {
         let rank = (u128::from(self.count) * u128::from(ppm)).div_ceil(1_000_000).max(1);

@@ -5,6 +5,7 @@ pub const WINDOW_US: u64 = 2_000_000;
 
 /// The number of buckets into which the window is divided.
 const BUCKETS: u64 = 20;
+/// The length of one bucket, in µs.
 const BUCKET_US: u64 = WINDOW_US / BUCKETS;
 
 /// Measures the utilization of workers over the last [`WINDOW_US`], in constant space.
@@ -46,8 +47,8 @@ impl Usage {
         (u128::from(busy_us) * 1_000_000 / capacity_us.max(1)) as u32
     }
 
-    /// Returns the time that the buckets cover. It excludes the time before the start and the rest of the current
-    /// bucket.
+    /// Returns the time that the buckets cover. It excludes any time before 0, and the part of the current bucket that
+    /// has not yet elapsed.
     const fn window_us(&self) -> u64 {
         let unfilled_us = (BUCKET_US - self.now_us % BUCKET_US) % BUCKET_US;
         if self.now_us < WINDOW_US { self.now_us } else { WINDOW_US - unfilled_us }

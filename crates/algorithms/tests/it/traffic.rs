@@ -109,7 +109,7 @@ fn retries_stay_within_their_budget() {
         let reserve = stream.range(0, 20) as u32;
         let mut budget = Budget::new(percent, reserve);
 
-        // The retries minus the deposits, in hundredths of a retry, and the minimum of that so far.
+        // The retries minus the deposits, in hundredths of a retry.
         let mut net_spent = 0i64;
         let mut net_spent_min = 0;
         for _ in 0..1_000 {
@@ -125,8 +125,8 @@ fn retries_stay_within_their_budget() {
     }
 }
 
-/// Returns the number of calls that reach the backend below all layers when the top layer is called once and every call
-/// fails.
+/// Calls the top layer once, and returns the number of calls that reach the backend. Every call fails, so each layer
+/// retries as far as its budget and the default backoff allow.
 fn backend_calls(layers: &mut [Budget]) -> u64 {
     let Some((budget, below)) = layers.split_first_mut() else { return 1 };
     budget.deposit();
@@ -221,7 +221,7 @@ fn calls_are_shared_by_weight_among_servers_that_are_up() {
 }
 
 #[test]
-fn a_key_stays_with_its_server_while_that_is_up() {
+fn a_key_moves_only_while_its_server_is_down() {
     let mut balancer = Balancer::new(Policy::Consistent, &[1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 5, 1]);
     let owners = |balancer: &mut Balancer| -> Vec<usize> {
         (0..1_000u32).map(|key| balancer.pick(&key.to_le_bytes(), 0).unwrap()).collect()

@@ -4,10 +4,10 @@ use sim::{Command, Event, Map, NodeId, Outcome, Protocol, Record, Set, World};
 
 use crate::works::Bounds;
 
-/// A disk is backlogged while its queue is longer than this many of its slowest syncs.
+/// A disk is backlogged while its queue needs more than this many times [`Bounds::sync_us`] to drain.
 const QUEUE_SYNCS: u64 = 4;
 
-/// Tracks the disks whose write queues exceed a time limit, due to either faults or load.
+/// Tracks the disks whose write queues need longer than a limit to drain, due to either faults or load.
 #[derive(Clone, Debug, Default)]
 pub struct DiskQueues {
     /// The time at which each disk's last queued write becomes durable, in µs.
@@ -28,7 +28,8 @@ impl DiskQueues {
         let Some(due_us) = self.due_us.get_mut(&node) else { return false };
         let queued = world.unsynced_writes(node) > 0;
         if queued && matches!(record.event, Event::Command(Command::Disk { .. })) {
-            // A change of mode can reschedule the queue, so its length is unknown until the next write.
+            // Changing the disk's mode can reschedule the queued writes, so their due time is unknown until the next
+            // write.
             *due_us = u64::MAX;
         }
 
@@ -101,8 +102,8 @@ impl Reach {
 
     /// Returns the largest connected group of healthy replicas among `nodes`.
     ///
-    /// `sends` says whether the protocol sends updates from one node to another, and `two_way` whether that also
-    /// requires the reverse link.
+    /// `sends` says whether the protocol sends updates from one node to another, and `two_way` says whether sending
+    /// also needs a healthy reverse link.
     pub fn group<P: Protocol>(
         &self,
         world: &World<P>,
