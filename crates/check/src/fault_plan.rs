@@ -5,7 +5,7 @@
 //! 2012), because runs with few kinds reach states that runs with all kinds do not. After a chaos phase all faults are
 //! repaired, so that liveness can be checked in the rest of the run.
 //!
-//! A plan cannot know which messages will be in flight. To drop or duplicate one, it uses the placeholder
+//! A plan cannot know which messages will be in flight. To drop or duplicate a message, the plan uses the placeholder
 //! [`MessageId::any`], which [`run_seed`](crate::run_seed) replaces with a real id.
 //!
 //! Faults that depend on the cluster's state, such as "crash the leader", are not generated. A lab can plan them as its
@@ -34,9 +34,9 @@ pub enum FaultKind {
     ClockDrift,
     /// Sets a wall clock ahead or back, by up to [`FaultModel::offset_us_max`].
     ClockOffset,
-    /// Makes a disk lose all unsynced writes on a crash, and crashes its node during the fault half of the time.
+    /// Makes a disk lose all unsynced writes on a crash. Half of these faults also crash the node.
     LoseUnsynced,
-    /// Makes a disk leave a torn record on a crash, and crashes its node during the fault half of the time.
+    /// Makes a disk leave a torn record on a crash. Half of these faults also crash the node.
     TornWrites,
     /// Makes a disk slow.
     SlowDisk,

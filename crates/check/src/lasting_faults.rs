@@ -29,8 +29,8 @@ impl FaultModel {
     /// server, a full disk, a cut link, or a minority of servers that is cut off from the other servers or from all
     /// nodes.
     ///
-    /// Those runs continue for `detection_us` after the fault, up to [`LONG_RUN_US`]. A few other runs continue that
-    /// long after the last repair.
+    /// Those runs continue for `detection_us` after the fault, up to [`LONG_RUN_US`]. A few other runs continue for the
+    /// same time after the last repair.
     #[must_use]
     pub fn sweep_plan_with_lasting_faults<Op>(
         &self,
@@ -136,7 +136,7 @@ mod tests {
     fn a_minority_is_cut_off_from_the_other_servers_or_from_all_nodes() {
         let cuts: sim::Set<usize> =
             lasting_plans(&[FaultKind::Partition]).iter().map(|plan| plan.commands.len()).collect();
-        // One server against four or six nodes, and two against three or five.
+        // One server is cut off from four or six nodes, or two servers are each cut off from three or five.
         assert_eq!(cuts.into_iter().collect::<Vec<_>>(), [4, 6, 10]);
     }
 }

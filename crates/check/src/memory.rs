@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stale_read_is_sequential_but_a_read_that_goes_back_is_not() {
+    fn a_stale_read_is_sequential_but_a_non_monotonic_read_is_not() {
         // Only each client's program order matters, not real time.
         assert_eq!(sequential_and_causal(&[(1, X, Write(1)), (2, X, Read(None)), (2, X, Read(Some(1)))]), (true, true));
         assert_eq!(
@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reply_without_the_comment_is_not_causal() {
+    fn seeing_a_reply_without_its_post_is_not_causal() {
         let thread = [(1, X, Write(1)), (2, X, Read(Some(1))), (2, Y, Write(2)), (3, Y, Read(Some(2)))];
         assert_eq!(sequential_and_causal(&[&thread[..], &[(3, X, Read(Some(1)))]].concat()), (true, true));
 
@@ -271,10 +271,10 @@ mod tests {
         assert_eq!(sequential_and_causal(&cycle), (false, false));
     }
 
-    /// The history of a single memory is sequentially consistent, and therefore causal. With one read changed, it often
-    /// is not.
+    /// The history of a single memory is sequentially consistent, and therefore causal. With one read changed, the
+    /// history is often no longer sequentially consistent.
     #[test]
-    fn histories_of_a_single_memory_are_accepted_and_most_altered_ones_rejected() {
+    fn histories_of_a_single_memory_are_accepted_and_many_altered_ones_rejected() {
         let mut rejected = 0;
         for seed in 0..300 {
             let mut stream = Stream::new(seed, Domain::Workload, 0);

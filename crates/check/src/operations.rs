@@ -4,7 +4,8 @@
 //! abandoned. An open operation may take effect at any time after its invocation, or never (Herlihy, Wing:
 //! "Linearizability: a correctness condition for concurrent objects", TOPLAS 1990, §2).
 //!
-//! Histories are stored in keyframes, so clones share their chunks and copy them on write.
+//! Every keyframe holds a clone of the history, so cloning is cheap: operations are stored in shared, copy-on-write
+//! chunks.
 //!
 //! Call [`History::forget`] to bound memory in a long run. Positions and event numbers remain valid.
 
@@ -127,7 +128,7 @@ impl<Op: Clone, Ret: Clone> Clone for History<Op, Ret> {
     }
 }
 
-// A derived `Default` would require it of `Op` and `Ret` too.
+// A derived `Default` would require `Op: Default` and `Ret: Default`.
 impl<Op, Ret> Default for History<Op, Ret> {
     fn default() -> Self {
         Self {
@@ -393,7 +394,7 @@ mod tests {
 
     #[test]
     fn clones_share_chunks() {
-        // A run of 10,000 operations with 128 keyframes, which would hold 645,000 operations without sharing. At most
+        // A run of 10,000 operations with 127 keyframes, which would hold 632,000 operations without sharing. At most
         // three chunks change between two keyframes, because ten clients have at most ten operations pending.
         let mut history = History::default();
         let mut keyframes = Vec::new();

@@ -16,24 +16,27 @@ const LONG_RUN_ONE_IN: u64 = 100;
 /// The extra length of a long run, in µs: enough to fill bounded tables and to wrap counters.
 pub const LONG_RUN_US: u64 = 120_000_000;
 
-/// RNG stream ids, above those of the [`FaultKind`]s.
-const SHAPE_STREAM: u64 = 99;
+/// The id of the RNG stream that picks long runs and runs with only compound faults. The ids of the [`FaultKind`]s'
+/// streams are lower.
+const RUN_KIND_STREAM: u64 = 99;
+
+/// The id of the first [`CompoundFault`]'s RNG stream. The other compound faults use the following ids.
 const COMPOUND_STREAMS: u64 = 100;
 
 /// A fault that combines several commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum CompoundFault {
-    /// One message in flight is held, and released later. Half of the time a server is down meanwhile, so that the
-    /// message arrives after a failover.
+    /// One message in flight is held, and released later. Half of the time a random node is down meanwhile, so that the
+    /// message may arrive after a failover.
     DelayMessage,
     /// A node can send but not receive, or the reverse.
     OneWayPartition,
     /// Some links from or to a node are slow in that direction.
     SlowLinks,
     /// A node's outgoing messages are held, and all clients but one pause. The messages are released after the active
-    /// client has had time to work with the rest of the cluster. The others then resume one by one with their old
-    /// requests.
+    /// client has had time to work with the rest of the cluster. The paused clients then resume one by one with their
+    /// old requests.
     Stall,
     /// A client crashes and restarts.
     RestartClient,
@@ -97,10 +100,10 @@ impl FaultModel {
     #[must_use]
     pub fn sweep_plan<Op>(&self, seed: u64, cluster: &Cluster, requests: Vec<Stamped<Op>>) -> SweepPlan<Op> {
         let nodes = cluster.nodes;
-        let mut shape_stream = Stream::new(seed, Domain::Faults, SHAPE_STREAM);
+        let mut run_kind_stream = Stream::new(seed, Domain::Faults, RUN_KIND_STREAM);
 
         // Frequent faults block most operations, so a quarter of the seeds have only compound faults.
-        let compound_only = shape_stream.happens(250_000);
+        let compound_only = run_kind_stream.happens(250_000);
         let mut commands = requests;
         for (stream_id, &fault) in (COMPOUND_STREAMS..).zip(CompoundFault::ALL) {
             let mut stream = Stream::new(seed, Domain::Faults, stream_id);
@@ -119,13 +122,13 @@ impl FaultModel {
         let basic_model = if compound_only { &Self { kinds: Vec::new(), ..self.clone() } } else { self };
         let mut commands = basic_model.plan_around(seed, nodes, commands);
 
-        if shape_stream.range(1, LONG_RUN_ONE_IN) > 1 {
+        if run_kind_stream.range(1, LONG_RUN_ONE_IN) > 1 {
             return SweepPlan { commands, horizon_us: self.horizon_us };
         }
 
-        // The faults may start anywhere in a long run. Late ones hit aged state, and early ones test long-term
-        // recovery.
-        let delay_us = shape_stream.range(0, LONG_RUN_US);
+        // The faults may start anywhere in a long run. Late faults hit state that has built up over time, and early
+        // faults test long-term recovery.
+        let delay_us = run_kind_stream.range(0, LONG_RUN_US);
         for stamped in &mut commands {
             stamped.at_us += delay_us;
         }

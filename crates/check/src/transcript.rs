@@ -139,8 +139,9 @@ impl Transcript {
 
     /// Builds a witness by finding the calls behind an oracle's evidence.
     ///
-    /// These are the call that completed at that step and, for each of its keys, the latest earlier call with a newer
-    /// version. For a guarantee that spans clients, they also include the writes that the call observed.
+    /// The witness has the call that completed at the evidence's step and, for each of that call's keys, the latest
+    /// earlier call with a newer version. For a guarantee that spans clients, a write that the violating call observed
+    /// also qualifies.
     #[must_use]
     pub fn locate(&self, guarantee: &Property, evidence: &Evidence) -> Witness {
         let mut calls = Vec::new();

@@ -47,7 +47,7 @@ impl Bounds {
         self.fault(world, nodes).is_none()
     }
 
-    /// Returns the reason that a node is unhealthy, if any, worded for a suspended check.
+    /// Returns why a node is unhealthy, if it is. The text is shown as the reason why a check is suspended.
     pub fn node_fault<P: Protocol>(&self, world: &World<P>, node: NodeId) -> Option<&'static str> {
         let (mode, sync_us) = world.disk_mode(node);
         if !world.is_up(node) {
@@ -65,7 +65,7 @@ impl Bounds {
         }
     }
 
-    /// Returns the reason that a directed link is unhealthy, if any, worded for a suspended check.
+    /// Returns why a directed link is unhealthy, if it is. The text is shown as the reason why a check is suspended.
     pub fn link_fault<P: Protocol>(&self, world: &World<P>, from: NodeId, to: NodeId) -> Option<&'static str> {
         let profile = world.link_profile(from, to);
         if !world.link_up(from, to) {

@@ -22,7 +22,8 @@ pub trait Searchable<P: Protocol>: Oracle<P> {
     /// them all.
     const SCOPES: &'static [Scope<P>];
 
-    /// Adds all oracle state that a later safety verdict can depend on. Omitting any can hide a violation.
+    /// Adds to `identity` all oracle state that a later safety verdict can depend on. Leaving some out can hide a
+    /// violation.
     fn identify(&self, identity: &mut Identity);
 
     /// Evaluates named conditions that show that a scope is not vacuous. They may read only data that is part of the
@@ -31,16 +32,16 @@ pub trait Searchable<P: Protocol>: Oracle<P> {
 
     /// Returns the requests that are enabled in this state, in addition to the scope's.
     ///
-    /// The search branches on each, for example to choose the next thread to run. They must eventually run out, or the
-    /// search ends only at its limits.
+    /// The search branches on each request, for example to choose the next thread to run. The requests must eventually
+    /// run out, or the search ends only at its limits.
     fn enabled_requests(_world: &World<P>) -> Requests<P> {
         Vec::new()
     }
 
     /// Returns the number of interchangeable nodes, starting at node 0, for symmetry reduction.
     ///
-    /// They must not draw random numbers, receive requests, or be named in a message or on a disk. Add any other state
-    /// that names one with [`Identity::add_to`].
+    /// These nodes must not draw random numbers, receive requests, or be named in a message or on a disk. Use
+    /// [`Identity::add_to`] for any other state that names such a node.
     fn symmetric(_config: &P::Config) -> u32 {
         0
     }
@@ -90,7 +91,8 @@ pub struct Bounds {
 
 /// A node fault that the search may inject.
 ///
-/// A run has at most one, at any node and between any two moves. A crash may also occur before any write is synced.
+/// A run has at most one fault, at any node and between any two moves. A crash may also occur before any write is
+/// synced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// All nodes keep running.

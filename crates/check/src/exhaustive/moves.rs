@@ -1,8 +1,8 @@
 //! The moves of a search: a request, a delivery, a crash or restart, a pause or resume, a partition, or time passing.
 //!
-//! No message arrives by itself: its link is held, or time stops short of its arrival. Only a `deliver` command moves
-//! it. A move includes everything that is then due at the same instant: disk syncs, and all timers that expire
-//! together.
+//! No message arrives by itself: its link is held, or time stops short of its arrival. A message arrives only through a
+//! `deliver` command. A move includes everything that is then due at the same instant: disk syncs, and all timers that
+//! expire together.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use sim::{ClusterConfig, Command, DiskMode, InFlight, LinkChange, MessageAct, No
 
 use super::{Bounds, Fault, Network, Requests, Scope, Searchable};
 
-/// The part of its scope's requests and faults that a run has used.
+/// The requests and faults that a run has used so far, out of those that the scope allows.
 #[derive(Clone, Copy, Default, Hash)]
 pub(super) struct Usage {
     /// The number of the scope's requests that were submitted.
@@ -226,7 +226,8 @@ impl<P: Protocol, O: Searchable<P>> Space<P, O> {
     /// Returns the states that are one move away.
     #[must_use]
     pub fn successors(&self, state: &State<P, O>) -> Vec<State<P, O>> {
-        // Only a running receiver can declare a message obsolete, so drop those before a node may stay down.
+        // A message is known to be obsolete only while its receiver is running, so drop obsolete messages before a
+        // crash that may leave a node down.
         let pruned = (self.bounds.fault == Fault::Outage && self.may_crash(state)).then(|| state.without_obsolete());
         let state = pruned.as_ref().unwrap_or(state);
         let world = &state.world;
@@ -328,8 +329,8 @@ impl<P: Protocol, O: Searchable<P>> Space<P, O> {
         self.finish_move(state, successors);
     }
 
-    /// Finishes a move by running the events that are due now. A crash branches off before each sync, so every prefix
-    /// of the writes survives in some state.
+    /// Finishes a move by running the events that are due now. Before each sync, the search also tries a crash, so
+    /// every prefix of the writes survives in some state.
     fn finish_move(&self, mut state: State<P, O>, successors: &mut Vec<State<P, O>>) {
         while !state.violated() && state.world.next_event_us() == Some(state.world.time_us()) {
             if self.may_crash(&state) {

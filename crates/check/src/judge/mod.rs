@@ -98,8 +98,8 @@ fn find_read_of<'a>(write: &Call, calls: &[&'a Call]) -> Option<&'a Datum> {
     data_read.find(|read| read.key == write.data[0].key && read.value == write.data[0].value)
 }
 
-/// Removes the calls that the violation does not need. A write stays as long as a read observes it, because removing it
-/// would create a different violation.
+/// Removes the calls that the violation does not need. A write is kept while any remaining read observes it, because
+/// removing the write would create a different violation.
 fn minimize<'a>(guarantee: &Property, mut calls: Vec<&'a Call>) -> Vec<&'a Call> {
     // The second pass removes the writes whose readers were removed in the first.
     for _ in 0..2 {
@@ -151,8 +151,8 @@ fn holds(guarantee: &Property, calls: &[&Call]) -> CheckResult {
 fn accesses(calls: &[&Call]) -> Result<Vec<Operation>, &'static str> {
     let mut accesses: Vec<Operation> = Vec::new();
     for call in calls {
-        // A snapshot becomes a pass over its keys and a pass back. Keys that read the same in both passes had these
-        // values at one instant.
+        // A snapshot read becomes one read of each key, forward and then backward (a double collect). Keys that read
+        // the same in both passes had these values at one instant.
         for &Datum { key, value, .. } in call.data.iter().chain(call.data.iter().rev().skip(1)) {
             let is_unique =
                 |value| !accesses.iter().any(|other| other.key == key && other.access == Access::Write(value));
@@ -175,7 +175,8 @@ fn check_session_guarantee(guarantee: &Property, calls: &[&Call]) -> CheckResult
     for call in calls {
         let mut versions = Vec::new();
         for datum in &call.data {
-            // A write without a version takes it from a read that observed it, provided that values are unique.
+            // If a write has no version, use the version from a read that observed the write, provided that values are
+            // unique.
             let version = datum.version.or_else(|| accesses(calls).ok().and(find_read_of(call, calls))?.version);
             versions.push((datum.key, version.ok_or("the store does not tell the order of its writes")?));
             keys.insert(datum.key);
@@ -200,8 +201,8 @@ fn check_session_guarantee(guarantee: &Property, calls: &[&Call]) -> CheckResult
 /// Checks linearizability by trying the orders that respect real time. All keys form one object, because a read may
 /// span several.
 ///
-/// Transcripts are short. Another instantiation of [`crate::linearizability`], which is built for long histories, would
-/// add 10 KB to the page.
+/// Transcripts are short, so a simple search is enough. [`crate::linearizability`] is built for long histories, and
+/// instantiating it for another model would add 10 KB to the web page.
 fn linearizable(calls: &[&Call]) -> CheckResult {
     let mut visited = sim::Set::new();
     // A state is the indices of the calls that are not yet linearized, and the index of each key's latest write.

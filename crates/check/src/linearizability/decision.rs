@@ -23,8 +23,8 @@ pub struct Decision {
     pub explored: u64,
     /// The position of an operation such that the history up to its response is not linearizable.
     pub unexplained: Option<u32>,
-    /// Whether the history is known to be linearizable before that response, or to its end if there is none. If not,
-    /// the budget ran out.
+    /// Whether the history is known to be linearizable before the response of `unexplained`, or to its end if
+    /// `unexplained` is `None`. If `false`, the budget ran out or the start of the history was discarded.
     pub complete: bool,
 }
 
@@ -141,8 +141,8 @@ pub fn decide<M: Model>(history: &History<M::Op, M::Ret>, states_max: u64, state
     Decision { complete: undecided.is_empty(), ..decision }
 }
 
-/// Searches a history of one key for a linearization, with a budget as in [`decide`]. Returns the states explored and,
-/// if it found one, the positions of the operations in that order.
+/// Searches a history of one key for a linearization, with a budget as in [`decide`]. Returns the number of states
+/// explored and, if a linearization was found, the positions of its operations in order.
 #[must_use]
 pub fn linearize<M: Model>(
     history: &History<M::Op, M::Ret>,

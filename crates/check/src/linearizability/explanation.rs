@@ -38,7 +38,7 @@ impl<'a, M: Model> Subhistory<'a, M> {
             unreachable!("only a response can reveal a violation");
         };
 
-        // The first search measures the longest partial linearization, and the second stops when it gets there.
+        // The first search measures the longest partial linearization, and the second stops at that length.
         let items = self.items(event, Alteration::None);
         let longest = Search::run(&items, self, EXPLANATION_STATES_MAX, u32::MAX).longest;
         let partial = Search::run(&items, self, EXPLANATION_STATES_MAX, longest);
@@ -59,9 +59,9 @@ impl<'a, M: Model> Subhistory<'a, M> {
 
     /// Finds an operation that conflicts with the one at position `violating`, whose response is `response_event`.
     ///
-    /// The first choice is an operation that completed before the violating one was invoked, such that an invocation
-    /// before that completion would have made the response valid. The second choice is an operation without whose
-    /// response the history is linearizable.
+    /// The first choice is an operation that completed before `violating` was invoked, if the violating response would
+    /// have been valid had the two overlapped. The second choice is an operation whose response, if removed, leaves the
+    /// history linearizable.
     fn find_conflict(&self, violating: u32, response_event: u32) -> Option<&'a Operation<M::Op, M::Ret>> {
         let invocation_event = self.operation(violating).asked_event;
         let earlier = sorted_pairs(self.responses().filter(|&(event, _)| event < response_event));

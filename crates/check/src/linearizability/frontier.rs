@@ -48,7 +48,8 @@ pub(super) struct Frontier<M: Model> {
     pub(super) explored: u64,
     /// The number of searches of the key's whole history.
     pub(super) searches: u32,
-    /// The starting point of such a search, or `None` if the retained history has no checkpoint before this epoch.
+    /// The starting point of a search of the whole history, or `None` if the retained history has no checkpoint before
+    /// this epoch.
     checkpoint: Option<Checkpoint<M::State>>,
     /// The first checkpoint of the current epoch, which replaces `checkpoint` when earlier operations are discarded.
     next_checkpoint: Option<Checkpoint<M::State>>,
@@ -145,7 +146,8 @@ impl<M: Model> Frontier<M> {
     }
 
     /// Stops tracking the abandoned operations that have taken effect in every configuration, and the oldest ones
-    /// beyond [`ABANDONED_MAX`]. They never expire otherwise, because they may take effect at any later time.
+    /// beyond [`ABANDONED_MAX`]. Abandoned operations never expire otherwise, because they may take effect at any later
+    /// time.
     fn prune_abandoned(&mut self) {
         let mut abandoned_count = self.pending.iter().filter(|pending| pending.abandoned).count();
         let mut index = 0;
@@ -171,8 +173,8 @@ impl<M: Model> Frontier<M> {
         }
     }
 
-    /// Keeps at most `limit` of `configurations`, without subsumed ones. Those with the fewest linearized operations
-    /// come first.
+    /// Drops subsumed configurations and keeps at most `limit` of the rest, preferring those with the fewest linearized
+    /// operations.
     fn set_configurations(&mut self, configurations: Vec<Configuration<M::State, M::Ret>>, limit: usize) {
         let mut by_count: Map<usize, Vec<_>> = Map::new();
         for configuration in configurations {
@@ -191,7 +193,8 @@ impl<M: Model> Frontier<M> {
 
     /// Records a response. Keeps the configurations that agree with it, linearizing pending operations as needed.
     ///
-    /// If none is left, returns all responses that would have been valid, provided that they are few and known.
+    /// If no configuration is left, returns all responses that would have been valid, provided that they are few and
+    /// known.
     pub(super) fn respond(&mut self, position: u32, ret: &M::Ret, limits: Limits) -> Option<Vec<M::Ret>> {
         let Some(index) = self.pending.iter().position(|pending| pending.position == position) else {
             unreachable!("the operation is pending in the history");
@@ -323,7 +326,7 @@ impl<M: Model> Frontier<M> {
         }
     }
 
-    /// Searches the key's retained history for a linearization, and continues from it if there is one.
+    /// Searches the key's retained history for a linearization. If one is found, the frontier is rebuilt from it.
     pub(super) fn search(&mut self, subhistory: &Subhistory<'_, M>, states_max: u64) -> SearchOutcome {
         let items = subhistory.items(u32::MAX, Alteration::None);
         let result = Search::run(&items, subhistory, states_max, u32::MAX);
@@ -334,7 +337,8 @@ impl<M: Model> Frontier<M> {
         result.outcome
     }
 
-    /// Rebuilds the frontier from one linearization of the history so far. There may be others, so it is not exact.
+    /// Rebuilds the frontier from one linearization of the history so far. There may be other linearizations, so the
+    /// new frontier is not exact.
     fn restart(&mut self, subhistory: &Subhistory<'_, M>, items: &[Item<'_, M>], order: &[u32]) {
         let reads: Vec<(u32, u32)> = (self.pending.iter())
             .filter(|pending| M::reads_only(&pending.op))

@@ -23,8 +23,8 @@ pub struct Limits {
     pub states_max: u64,
     /// The maximum number of configurations retained per key.
     pub configurations_max: u32,
-    /// The maximum number of states in a search of a key's whole history. That search runs when all retained
-    /// configurations fail and others were discarded.
+    /// The maximum number of states in a search of a key's whole history. This search runs when all retained
+    /// configurations fail, but some configurations were discarded earlier.
     pub search_states_max: u64,
     /// The minimum number of recent operations retained across all keys, for full searches and witnesses. Up to twice
     /// as many may be retained. By default, all are.

@@ -140,7 +140,7 @@ pub struct Witness {
     pub answer: OpId,
     /// The step and time of the response.
     pub at: At,
-    /// The longest partial linearization that was found, of the key's history up to that response.
+    /// The longest partial linearization found for the key's history up to the response of `answer`.
     pub order: Vec<OpId>,
     /// The candidates to follow `order`, none of which is valid.
     pub stuck: Vec<OpId>,
@@ -152,8 +152,9 @@ pub struct Witness {
     pub reason: String,
 }
 
-/// The budget of a key's first search, in states: a base amount, and an extra amount per operation.
+/// The base budget of a key's first search, in states.
 const FIRST_STATES: u64 = 10_000;
+/// The extra budget of a key's first search, in states per operation.
 const FIRST_STATES_PER_OPERATION: u64 = 32;
 
 /// Checks a complete history for linearizability.

@@ -68,8 +68,8 @@ impl<M: Model> Subhistory<'_, M> {
         (ReplayOutcome::Linearizable, frontier.explored)
     }
 
-    /// Bisects a history that is not linearizable for the first response that a search within the budget rejects.
-    /// This is the fallback when [`Subhistory::replay`] is inconclusive.
+    /// Finds the first response that a search within the budget rejects, by bisection. The history must contain a
+    /// violation. This is the fallback when [`Subhistory::replay`] is inconclusive.
     pub(super) fn bisect(&self, states_max: u64) -> Violation<M::Ret> {
         let responses = sorted_pairs(self.responses());
 

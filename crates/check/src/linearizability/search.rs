@@ -174,8 +174,8 @@ impl<'a, M: Model> Search<'a, M> {
     fn candidates(&mut self, state: &M::State) -> Vec<u32> {
         let mut candidates: Vec<u32> = self.minimal_items().collect();
 
-        // A completed read that matches the state is the only candidate needed: any linearization that has it later
-        // stays valid if it moves here. A read that does not match has to wait, and a pending read is never needed.
+        // A completed read that matches the state is the only candidate needed: moving the read to this point keeps any
+        // linearization valid. A read that does not match has to wait, and a pending read is never needed.
         let mut matching_read = None;
         candidates.retain(|&item| {
             let Item { op, ret, .. } = self.items[item as usize];
@@ -230,7 +230,7 @@ impl<'a, M: Model> Search<'a, M> {
             None => (frame.completed, with_member(&frame.pending, item).into()),
         };
 
-        // If the previous item is pending and this one has the same result without it, the previous one was redundant.
+        // Prune the branch if the previous item is pending and skipping it would give `item` the same result.
         if let [.., parent, Frame { item: Some(previous), .. }] = frames
             && self.items[*previous as usize].ret.is_none()
         {
@@ -241,8 +241,8 @@ impl<'a, M: Model> Search<'a, M> {
             }
         }
 
-        // A visit that used only a subset of these pending items subsumes this one, whether it has failed or is still
-        // in progress.
+        // An earlier visit that used only a subset of these pending items subsumes this visit, whether the earlier
+        // visit has failed or is still in progress.
         let visits = self.visited.entry(completed ^ fingerprint(&state)).or_default();
         if visits.iter().take(COMPARISONS_MAX).any(|earlier| is_subset(earlier, &pending)) {
             return None;

@@ -75,7 +75,7 @@ fn generate(workload: Workload) -> Vec<Event> {
     events
 }
 
-/// Makes a read stale: lowers the first response in `events` that exceeds `age` by that amount.
+/// Makes a read stale by subtracting `age` from the first response in `events` that is greater than `age`.
 fn make_read_stale(events: &mut [Event], age: u32) {
     let value = events.iter_mut().find_map(|event| match event {
         Event::Respond(_, Ret::Number(number)) if *number > age => Some(number),
@@ -163,8 +163,8 @@ fn ten_clients_on_one_key_stay_within_budget() {
 
 #[test]
 fn ten_crashing_clients_on_one_key_are_unknown() {
-    // This exceeds both checkers: ten clients share a register, and about two hundred abandoned writes may take effect
-    // at any time. Neither checker guesses.
+    // This history exceeds the budgets of both checkers: ten clients share a register, and about two hundred abandoned
+    // writes may take effect at any time. Neither checker guesses.
     let cost = measure(&generate(Workload { crashes: true, ..TEN_CLIENTS }), "unknown");
     assert!(cost.per_event <= 1_002_100, "{cost:?}");
 }

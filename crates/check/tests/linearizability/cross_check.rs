@@ -55,7 +55,7 @@ fn checker_after(events: &[Event]) -> Incremental<Kv> {
     checker
 }
 
-/// Asserts that every claim in the checker's witness is true, if it has one.
+/// If the checker has a witness, asserts that every claim in the witness is true.
 fn check_witness(checker: &Incremental<Kv>, events: &[Event], verdicts: &[&str]) {
     let Some((violated_key, witness)) = checker.violation() else { return };
     let history = checker.history();

@@ -24,7 +24,7 @@ struct Shape {
     corruptions: u32,
 }
 
-/// Records clients of a correct store, with all random choices read from `tape`. Each operation takes effect at a
+/// Generates a history of a correct store, with all random choices read from `tape`. Each operation takes effect at a
 /// random point between its invocation and its response, and some clients crash. Then up to `shape.corruptions`
 /// responses are changed.
 fn record(shape: Shape, tape: &[u8]) -> Vec<Event> {

@@ -13,8 +13,8 @@ const QUEUE_MAX: usize = 64;
 /// The request timeout, in heartbeat intervals.
 const RETRY_HEARTBEATS: u64 = 3;
 
-/// The number of timed-out redirects from one server after which the search ignores where they lead. A follower
-/// redirects to a crashed leader until its election timer fires, so a few are normal.
+/// After this many of a server's redirects end in a timeout, the search continues from that server, not from the
+/// redirect's target. A follower redirects to a crashed leader until its election timer fires, so a few are normal.
 const FAILED_REDIRECTS_MAX: u32 = 3;
 
 /// An operation, with the id of the user's request. Background operations have no id.
@@ -46,7 +46,7 @@ struct Search {
     position: NodeId,
     /// For each server, the number of its redirects that ended in a timeout.
     failed_redirects: Map<NodeId, u32>,
-    /// Whether a leader has confirmed the latest attempt.
+    /// Whether a leader has sent `Msg::Received` for the latest attempt.
     is_received: bool,
 }
 
@@ -60,8 +60,8 @@ impl Search {
         let failures = self.failed_redirects.get(&self.position).unwrap_or(&0) + u32::from(silent != self.position);
         self.failed_redirects.insert(self.position, failures);
 
-        // A follower in a minority redirects to its stale leader forever, and continuing from there may lead back to
-        // it.
+        // A follower in a minority redirects to its stale leader forever. Continuing from that leader may lead back to
+        // the same follower.
         let previous = if failures < FAILED_REDIRECTS_MAX { silent } else { self.position };
         self.position = next_server(previous, fx);
         self.position
@@ -118,7 +118,7 @@ impl Actor<Raft> for Client {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Raft>) {
         match timer {
-            // The timer keeps running, because the setting may change.
+            // Keep the timer running, because `manual_retry` may be turned off.
             Timer::Retry if self.awaits_manual_retry(fx.config()) => set_retry_timer(fx),
             Timer::Retry => {
                 // The server is down, is cut off, or knows no leader, so try the next one.

@@ -23,7 +23,9 @@ pub(super) struct AcknowledgedWrites {
     recent: LastN<Write, RECENT_MAX>,
     /// The highest index that a leader has applied.
     applied: u64,
+    /// The number of acknowledged writes.
     total: u64,
+    /// The number of acknowledged writes that a leader has replaced with another committed entry.
     overwritten: u64,
 }
 
@@ -43,7 +45,7 @@ impl AcknowledgedWrites {
         }
     }
 
-    /// Counts the writes that a leader has replaced with another committed entry, and those beyond the end of every
+    /// Counts the acknowledged writes that are lost: replaced by another committed entry, or beyond the end of every
     /// disk's log.
     pub fn lost(&self, world: &World<Raft>) -> u64 {
         let last_index = |node| {

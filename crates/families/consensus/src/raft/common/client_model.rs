@@ -1,4 +1,4 @@
-//! Raft's clients in the ledger: reads and writes, which a healthy majority must serve.
+//! The client model. It records each read and write in the ledger, and expects a healthy majority to serve them.
 
 use check::Oracle as _;
 use lab::prelude::*;
@@ -10,7 +10,7 @@ use crate::raft::{Config, Note, Op, Origin, Raft, RaftOracle, Ret};
 
 /// A client's operation, which it retries until it is answered.
 const REQUEST: &str = "request";
-/// An operation given directly to a server, which refuses it unless it leads.
+/// An operation submitted directly to a server. Only a leader accepts it.
 const DIRECT: &str = "direct request";
 
 #[derive(Clone, Default)]
@@ -22,7 +22,7 @@ impl ClientModel<RaftLab> for RaftClients {
     const STORES_DATA: bool = true;
 
     fn observe(&mut self, record: &Record<Raft>, world: &World<Raft>, _: &RaftOracle, ledger: &mut ClientLedger) {
-        // Most steps are heartbeats, which begin and end nothing.
+        // Most steps are heartbeats, which neither start nor finish an operation.
         let is_relevant = |outcome: &Outcome<Raft>| matches!(outcome, Outcome::Noted(_) | Outcome::Replied { .. });
         if !matches!(record.event, Event::Command(_)) && !record.outcomes.iter().any(is_relevant) {
             return;
@@ -60,7 +60,7 @@ impl ClientModel<RaftLab> for RaftClients {
     fn limits(&self, config: &Config, cluster: &ClusterConfig) -> ServiceLimits {
         let election_us = config.election_timeout_us.1;
         let retry_us = 3 * config.heartbeat_us;
-        // A search may follow each server's stale redirect a few times before it moves on.
+        // A client that searches for the leader may follow each server's stale redirect a few times.
         let search_us = 4 * u64::from(config.servers + 2) * (retry_us + round_trip_us(cluster));
         ServiceLimits::new(election_us + retry_us + 4 * round_trip_us(cluster), 20 * election_us + search_us)
     }
@@ -81,7 +81,7 @@ impl ClientModel<RaftLab> for RaftClients {
             .iter()
             .filter_map(|&node| Some((node, world.node(node)?.server().filter(|server| server.is_leader())?)));
         let newest = leaders.max_by_key(|(_, server)| server.current_term);
-        // A server that hears the leader starts no election, whatever its other links are like.
+        // A server that gets the leader's heartbeats starts no election, even if its other links are faulty.
         let all_hear_leader = newest.is_some_and(|(leader, server)| {
             servers.iter().all(|&node| {
                 !world.is_up(node) || server.members().contains(&node) && health.path(&[leader, node]).is_ok()

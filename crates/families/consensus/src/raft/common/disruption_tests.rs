@@ -1,4 +1,4 @@
-//! Tests of unusual configurations and partial partitions, in the lab's cluster. n3 is its first leader.
+//! Tests of unusual configurations and partial partitions, in the lab's cluster. The first leader is n3.
 
 use lab::cmd;
 use sim::NodeId;

@@ -26,7 +26,8 @@ pub const TWO_LEADERS: Hint = hint(
 )
 .allowing(&["put", "heal"])
 .with_actions(&[
-    // An automatic retry would commit x=7 just as it is overwritten, as if the minority had won.
+    // An automatic retry would commit x=7 just as the old leader's entry is overwritten, which would look as if the
+    // minority had won.
     action("Write to both", || {
         vec![cmd::set(Config::MANUAL_RETRY, true), put(cmd::OLD_LEADER_CLIENT, 7), put(cmd::LEADER_CLIENT, 9)]
     }),

@@ -44,8 +44,8 @@ impl<'a> LogSource<'a> {
     }
 }
 
-/// Returns the last index that displays should show, if the newest leader or candidate could overwrite a longer log.
-/// The conflict is then at the end of the shorter log, and the end of the longer one would push it out of view.
+/// Returns the last log index to display, if the newest leader or candidate could overwrite a longer log. The conflict
+/// is then at the end of the shorter log, and scrolling to the end of the longer log would hide the conflict.
 pub fn conflict_view_end(world: &World<Raft>) -> Option<u64> {
     let servers = world.node_ids().filter_map(|node| world.node(node)?.server());
     let contenders = servers.filter(|server| matches!(server.role, Role::Leader(_) | Role::Candidate { .. }));

@@ -27,10 +27,10 @@ pub use operations::{ADD, ADD_SERVER, CHANGE_MEMBERS, GET, PUT, REMOVE_SERVER, T
 /// The playback speed of both labs.
 pub const SPEED: f64 = 0.05;
 
-/// The durations for which the scene shows an event.
+/// How long callouts last in the scene, and the time window that its headlines cover.
 const PACE: lab::scene::Pace = lab::scene::Pace::of(&LabInfo { speed: SPEED, ..LabInfo::BASE });
 
-/// The algorithm as published.
+/// The correct variant, which follows the paper.
 pub const CORRECT: VariantInfo =
     correct("Whatever must survive a crash is on disk before any other node learns of it.");
 

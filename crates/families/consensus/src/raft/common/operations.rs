@@ -34,8 +34,8 @@ pub const CHANGE_MEMBERS: OpInfo = op(
     "These become the members, in one change; a server named twice counts once. Until that is done, every decision needs \
      a majority of the old members and one of the new ones.",
 )
-// The form replaces a missing server with the first one, and rejects the same server twice in a row. In this order, the
-// default is valid even before n6 and n7 exist.
+// The form replaces a server that does not exist with n1, and rejects a list with the same server twice in a row. In
+// this order, the default is valid even before n6 and n7 exist.
 .with(&[nodes("Members", &["n1", "n2", "n6", "n3", "n7"], SERVERS_MAX)]);
 
 pub const WIPE_DISK: OpInfo = op(

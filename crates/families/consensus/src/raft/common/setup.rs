@@ -26,7 +26,7 @@ pub(super) fn setup(run: RunConfig<'_>) -> Setup<RaftLab> {
         // The election lab has no membership changes, so sweeps plan only transfers.
         vec![TRANSFERS]
     };
-    // The other bugs need no joint changes, and sweeps find them sooner without.
+    // The other bugs need no joint changes, and sweeps find those bugs sooner without them.
     if has_membership_changes && [CORRECT.id, Bugs::SKIPS_JOINT.name].contains(&run.variant.id) {
         planned_ops.push(JOINT_CHANGES);
     }
@@ -47,7 +47,7 @@ fn fault_model(variant: &VariantInfo, config: &Config) -> FaultModel {
     }
 }
 
-/// The time until which sweeps send operations, which is as long as they inject faults.
+/// The time at which sweeps stop sending operations, in µs. It is also the end of the chaos phase.
 const OPS_UNTIL_US: u64 = 4_000_000;
 
 /// Asks a random server to add or remove a random server. Only a leader accepts, so most requests are refused.
@@ -69,7 +69,7 @@ const JOINT_CHANGES: PlannedOps<Op> = PlannedOps {
     swarm: true,
     next: |stream, nodes| {
         let mut members: Vec<_> = (0..stream.range(2, 4)).map(|_| draw_node(stream, nodes.min(5))).collect();
-        // A run that names a node twice in a row could not be read back.
+        // Loading a saved run fails if a list names the same node twice in a row.
         members.dedup();
         Some(Command::Request { node: draw_node(stream, nodes), op: Op::ChangeMembers(members) })
     },
@@ -86,14 +86,14 @@ const TRANSFERS: PlannedOps<Op> = PlannedOps {
     },
 };
 
-/// Sends a read or write directly to a random server, without a session or retries.
+/// Submits a read or write to a random node. A server handles it directly, without a session or retries.
 const DIRECT_REQUESTS: PlannedOps<Op> = PlannedOps {
     interval_us: 100_000,
     until_us: OPS_UNTIL_US,
     swarm: true,
     next: |stream, nodes| {
         let key = String::from(if stream.happens(500_000) { "x" } else { "y" });
-        // Values that no client writes, so that a read tells whose write it saw.
+        // Values that no client writes, so that a read's result identifies the write that it saw.
         let value = stream.range(1_000_000, 2_000_000) as i64;
         let op = if stream.happens(500_000) { KvOp::Put { key, value } } else { KvOp::Get { key } };
         Some(Command::Request { node: draw_node(stream, nodes), op: Op::Kv(op) })

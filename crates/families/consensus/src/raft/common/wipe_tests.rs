@@ -1,4 +1,4 @@
-//! Tests of servers that restart with an empty disk, in a cluster of three. n3 is its first leader.
+//! Tests of servers that restart with an empty disk, in a cluster of three. The first leader is n3.
 
 use lab::cmd;
 use testkit::Scenario;
@@ -47,7 +47,7 @@ fn a_wiped_leader_catches_up_and_keeps_its_new_log() {
 
 #[test]
 fn a_wiped_server_votes_twice_in_a_term() {
-    // n1 hears nothing of term 1, until it campaigns in it.
+    // n1 misses n3's election for term 1, and later campaigns in the same term.
     let run = cluster("clients=0 election-timeout-ms=5000..9000")
         .at_ms(0, cmd::cut("n1", "n3"))
         .at_ms(100, cmd::request("n3", Op::TimeOut))
@@ -61,7 +61,7 @@ fn a_wiped_server_votes_twice_in_a_term() {
 }
 
 #[test]
-fn a_leader_whose_followers_are_wiped_cannot_commit_and_the_check_says_why() {
+fn a_leader_whose_followers_are_wiped_cannot_commit_and_the_liveness_check_is_suspended() {
     let run = cluster("clients=0")
         .at_ms(1_000, wipe("n1"))
         .at_ms(1_000, wipe("n2"))

@@ -50,7 +50,7 @@ fn narrate_timer(timer: Timer) -> Narration {
     }
 }
 
-/// Narrates an event that several servers often share, with the verb in the singular and the plural.
+/// Narrates an event that often happens on several nodes at once. `singular` and `plural` are the forms of the verb.
 fn shared_event(singular: &str, plural: &str, object: &str) -> Narration {
     event(format!("{singular} {object}")).plural(format!("{plural} {object}"))
 }

@@ -1,4 +1,4 @@
-//! Tests of the clients' figures and of the summary.
+//! Tests of the client metrics and of the service summary.
 
 use lab::cmd;
 use testkit::Scenario;

@@ -144,7 +144,7 @@ fn item(world: &World<Raft>, names: &Names, id: NodeId, entry: &Entry) -> Item {
         .full(format!("{description}, term {term}, {status}{applied}"))
 }
 
-/// Returns the leader of the newest term. An older one may still believe that it leads.
+/// Returns the leader with the highest term. A deposed leader may not have stepped down yet.
 fn newest_leader(world: &World<Raft>) -> Option<&Server> {
     let servers = world.node_ids().filter_map(|id| world.node(id)?.server());
     servers.filter(|server| server.is_leader()).max_by_key(|server| server.current_term)

@@ -19,7 +19,7 @@ const LEADER: &str = "leader";
 
 /// Builds the pane [`PROGRESS`].
 pub fn progress(world: &World<Raft>, names: &Names, query: &PaneQuery) -> Pane {
-    // A deposed leader may not know it yet, so there can be several. The newest comes first.
+    // A deposed leader may not have stepped down yet, so there can be several leaders. The highest term comes first.
     let by_term = |id: NodeId| {
         let server = world.node(id)?.server().filter(|server| server.is_leader())?;
         Some(((Reverse(server.current_term), id), server))

@@ -46,7 +46,7 @@ struct Subject {
     template: Template,
 }
 
-/// An event that keeps a callout for a while. Its title is in the past tense, so it stays true.
+/// An event whose callout stays on screen for a while. The title is in the past tense, so that it stays true.
 #[derive(Clone, Copy)]
 pub(super) struct Moment {
     rank: Rank,
@@ -64,7 +64,7 @@ enum Rank {
 }
 
 impl RaftScene {
-    /// Expires the current moment, and records the step's new one if it has any.
+    /// Clears the current moment if it is out of date, and records a new moment if this step deserves a callout.
     pub(super) fn observe_moments(&mut self, node: NodeId, record: &Record<Raft>, context: LabContext<'_, RaftLab>) {
         let LabContext { world, oracle, .. } = context;
         let crashed = matches!(record.event, Event::Command(Command::Crash(_)));
@@ -154,7 +154,7 @@ impl RaftScene {
         self.shows_logs.then(|| Callout::new(log, "A new write commits once a majority has it.", text))
     }
 
-    /// Picks the most important thing to explain.
+    /// Picks the most important subject for the callout.
     fn subject(&self, world: &World<Raft>) -> Option<Subject> {
         let moment = |min_rank: Rank| {
             let moment = self.moment?;
@@ -294,7 +294,7 @@ fn candidate(world: &World<Raft>) -> Option<Subject> {
     Some(Subject { node, number: server.current_term, template: ("@ asks for votes in term #.", text) })
 }
 
-/// Returns a leader's newest uncommitted write, or else one that a client is sending to it.
+/// Returns a leader's newest uncommitted write, or else a write that a client is sending to the leader.
 fn stuck_write(world: &World<Raft>, node: NodeId) -> Option<&KvOp> {
     let leader = server(world, node)?;
     if let Some((entry, op)) = writes(leader).next_back()

@@ -8,7 +8,7 @@ use super::{RaftScene, reaches, reaches_quorum, server};
 use crate::raft::common::role_name;
 use crate::raft::{Client, KvOp, Origin, Raft, Role, Server, Timer};
 
-/// The length of a client's longest row: "Write x=128".
+/// The number of characters reserved for a card's row. It fits a client's longest row: "Write x=128".
 const CLIENT_CHARS: usize = 12;
 
 impl RaftScene {
@@ -65,7 +65,8 @@ impl RaftScene {
         }
     }
 
-    /// Returns a follower's row: its vote while that candidate is still campaigning, or else its uncommitted write.
+    /// Returns a follower's row: its vote while the candidate that it voted for is still campaigning, or else its
+    /// uncommitted write.
     fn follower_row(&self, node: NodeId, own: &Server, world: &World<Raft>, names: &Names) -> Row {
         let plain = |text| Row { mark: Mark::Running, ..Row::new("", text) };
         let campaigns = |peer| {
@@ -83,7 +84,7 @@ impl RaftScene {
     }
 
     fn status(&self, node: NodeId, own: &Server, world: &World<Raft>) -> Option<Status> {
-        // A removed server is never told, so ask the leader.
+        // A server may never learn that it was removed, so use the leader's configuration.
         let members = self.leader.and_then(|leader| server(world, leader)).unwrap_or(own).members();
         if !members.contains(&node) {
             return Some(Status::new(StatusKind::Idle, "Non-member"));

@@ -36,11 +36,11 @@ pub struct RaftScene {
     leader: Option<NodeId>,
     /// The latest event that deserves a callout.
     moment: Option<Moment>,
-    /// The latest time by which the current election or write should have finished its round trip.
+    /// Playback is slowed until this time, by which the current election or write should have finished its round trip.
     slow_until_us: u64,
     /// The latest rounds that carried entries, by term and number.
     rounds: [(Term, u64); ROUNDS_KEPT],
-    /// The last entry that each server has applied, which a crashed server's log still shows as committed.
+    /// Each server's last applied index. A crashed server's log is shown as committed up to this index.
     applied: Vec<u64>,
     writes: WriteTracker,
     /// Whether a server has lost its disk, after which even a committed entry can be overwritten.
@@ -110,7 +110,7 @@ impl RaftScene {
         }
     }
 
-    /// Slows playback while a server waits for a majority, unless none can answer.
+    /// Slows playback while a server waits for a majority, unless it cannot reach a majority.
     fn slow_for_round_trip(&mut self, node: NodeId, world: &World<Raft>) {
         if reaches_quorum(world, node) {
             let cluster = world.cluster();
@@ -118,7 +118,7 @@ impl RaftScene {
         }
     }
 
-    /// Whether a server acts as the leader although a later term has had one.
+    /// Whether a server still acts as the leader, although a later term has elected a leader.
     const fn is_deposed(&self, server: &Server) -> bool {
         server.is_leader() && server.current_term < self.leader_term
     }
@@ -223,7 +223,7 @@ fn reaches(world: &World<Raft>, node: NodeId, peer: NodeId) -> bool {
     node == peer || (world.is_up(peer) && !world.is_paused(peer) && passes(node, peer) && passes(peer, node))
 }
 
-/// Whether a running server reaches a majority of the members that it knows.
+/// Whether a running server can reach a majority of the members in its own configuration.
 fn reaches_quorum(world: &World<Raft>, node: NodeId) -> bool {
     server(world, node).is_some_and(|server| server.log.members().quorum().is_met_by(|peer| reaches(world, node, peer)))
 }

@@ -42,7 +42,8 @@ impl WriteTracker {
         (time_us < at_us + PACE.callout_us).then(|| short_text(op))
     }
 
-    /// Whether a request has an entry from before `term`: overwritten, or still a server's newest write.
+    /// Whether this request was already appended before `term`, in an entry that was overwritten or is still a server's
+    /// newest write.
     fn is_retry(&self, origin: Origin, term: Term) -> bool {
         self.lost().chain(self.newest.values()).any(|entry| is_earlier_copy(entry, origin, term))
     }
@@ -62,13 +63,15 @@ impl WriteTracker {
         self.overwritten.values().map(|(_, entry)| entry)
     }
 
-    /// Names a write. A retry must not look as if the old leader's entry had survived.
+    /// Returns a write's display name. A retry is called "retry", so that it is not mistaken for the old leader's
+    /// entry.
     pub(super) fn name(&self, entry: &Entry, op: &KvOp) -> String {
         let is_retry = request(entry).is_some_and(|(origin, _)| self.is_retry(origin, entry.term));
         if is_retry { "retry".into() } else { short_text(op) }
     }
 
-    /// Describes the write that a server has just dropped, or else its pending one unless the logs show that.
+    /// Describes the write that a server has just dropped, or else its pending write. The pending write is omitted if
+    /// the scene shows the logs.
     pub(super) fn row(&self, node: NodeId, server: &Server, time_us: u64, shows_logs: bool) -> Option<Row> {
         if let Some(write) = self.overwritten(node, time_us) {
             return Some(Row { mark: Mark::Wrong, ..Row::new("", format!("{write} overwritten")) });
