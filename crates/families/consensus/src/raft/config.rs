@@ -2,8 +2,8 @@
 
 use sim::{Flags, NodeId, Param, Params};
 
-/// The cluster's settings. Only retries and the heartbeat and snapshot intervals can change during a run: leases and
-/// other outstanding promises depend on the timeouts and on how votes and reads work.
+/// The cluster's settings. Only `manual_retry` and the heartbeat and snapshot intervals can change during a run. The
+/// timeouts and the rules for votes and reads are fixed, because leases and other outstanding promises depend on them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Params)]
 pub struct Config {
     /// The number of initial servers. They have the lowest node ids, and form the initial configuration.
@@ -32,8 +32,8 @@ pub struct Config {
     /// The way in which a leader confirms its leadership before it answers a read.
     #[param("lease-reads", title = "Lease reads instead of read index", default = false)]
     pub reads: Reads,
-    /// The number of applied entries between snapshots, or 0 for no snapshots. The default only keeps the log of a
-    /// long run short.
+    /// The number of applied entries between snapshots, or 0 for no snapshots. The default is just low enough to bound
+    /// the log in a long run.
     #[param(title = "Entries between snapshots (0 = off)", default = 200, bounds = 0..=10_000, live)]
     pub snapshot_every: u64,
     /// The mean interval between a client's background requests, or 0 for none.
@@ -69,8 +69,8 @@ pub enum Reads {
     /// The leader exchanges heartbeats with a majority after the read arrives.
     #[default]
     ReadIndex,
-    /// The leader assumes that no other can be elected within an election timeout. This is correct only while clock
-    /// drift stays within [`LEASE_DRIFT_PERCENT`].
+    /// The leader assumes that no other leader can be elected within an election timeout. This is correct only while
+    /// clock drift stays within [`LEASE_DRIFT_PERCENT`].
     Lease,
 }
 
@@ -78,7 +78,7 @@ pub enum Reads {
 pub const LEASE_DRIFT_PERCENT: u64 = 10;
 
 /// Classic bugs, each of which an oracle catches, and variants that only perform worse. With every flag off, the
-/// algorithm is as published.
+/// algorithm is correct.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Flags)]
 pub struct Bugs {
     /// The vote is kept in memory only: a server that restarts votes again in the same term.

@@ -6,7 +6,7 @@
 
 use sim::{Map, NodeId, RequestId};
 
-/// The operations on the map, and their results.
+/// The operations on the key-value store, and their results.
 pub use check::models::{MapOp as KvOp, MapRet as KvRet};
 
 /// The maximum length of a key.
@@ -28,7 +28,7 @@ pub enum Origin {
     Direct(RequestId),
 }
 
-/// The map and the sessions.
+/// The key-value store and the client sessions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Kv {
     values: Map<String, i64>,

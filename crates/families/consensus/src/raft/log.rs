@@ -67,7 +67,7 @@ pub struct LogEnd {
 pub struct Conflict {
     /// The term of the conflicting entry, or `None` if the follower's log is too short.
     pub term: Option<Term>,
-    /// The first index of that term in the follower's log, or else the index after its last entry.
+    /// The first index of `term` in the follower's log. If `term` is `None`, the index after the follower's last entry.
     pub index: u64,
 }
 
@@ -134,7 +134,8 @@ impl Log {
         LogEnd { term: self.last_term(), index: self.last_index() }
     }
 
-    /// Returns the term at an index, or `None` before the snapshot's last index and past the end. Index 0 has term 0.
+    /// Returns the term at an index, or `None` if the index is below the snapshot's or past the end of the log. Index 0
+    /// has term 0.
     #[must_use]
     pub fn term_at(&self, index: u64) -> Option<Term> {
         if index == self.snapshot.index {
@@ -195,7 +196,7 @@ impl Log {
         self.config_indexes.last().copied().unwrap_or(self.snapshot.index)
     }
 
-    /// Returns the conflict, unless the log has an entry with this index and term.
+    /// Returns a hint for the leader, or `None` if the log has an entry with this index and term.
     #[must_use]
     pub fn conflict_at(&self, index: u64, term: Term) -> Option<Conflict> {
         match self.term_at(index) {

@@ -40,7 +40,7 @@ pub enum Msg {
     },
     /// The reply to [`Msg::RequestVote`].
     RequestVoteReply {
-        /// The voter's current term, from which a stale candidate learns the newer one.
+        /// The voter's current term, which tells a stale candidate that it is out of date.
         term: Term,
         /// Whether the candidate got the vote.
         vote_granted: bool,
@@ -49,7 +49,7 @@ pub enum Msg {
     AppendEntries(AppendEntries),
     /// The reply to [`Msg::AppendEntries`] or [`Msg::InstallSnapshot`].
     AppendEntriesReply {
-        /// The follower's current term, from which a stale leader learns the newer one.
+        /// The follower's current term, which tells a stale leader that it is out of date.
         term: Term,
         /// The `round` of the request.
         round: u64,
@@ -175,9 +175,9 @@ pub enum Op {
     /// it unless it is the leader.
     #[inner]
     Kv(KvOp),
-    /// Fires the election timer now. The election bypasses the vote guard, unless leases depend on the guard. With
-    /// pre-vote it starts with a pre-vote like any other, so a healthy leader stays; use [`Op::Transfer`] to replace
-    /// one.
+    /// Fires the election timer now. The election bypasses the vote guard, unless leases depend on the guard. If
+    /// pre-vote is enabled, the server still asks for pre-votes first, so a healthy leader stays. Use [`Op::Transfer`]
+    /// to replace a healthy leader.
     TimeOut,
     /// Transfers leadership to this server.
     Transfer(NodeId),
@@ -202,7 +202,8 @@ pub enum Ret {
     Changed,
     /// The operation was refused, and will never take effect.
     Refused(RefusalReason),
-    /// The operation may or may not take effect, for example because the leader stepped down before it committed.
+    /// The operation may or may not take effect, for example because the leader stepped down before the entry
+    /// committed.
     Unknown,
 }
 

@@ -21,26 +21,27 @@
 //! - Elections (§5.2, §5.4.1), with pre-vote (diss. §9.6), check-quorum (diss. §6.2) and leadership transfer
 //!   (diss. §3.10).
 //! - Log replication that backs up by whole terms (§5.3), and log compaction with snapshots (§7).
-//! - Membership changes, one server at a time (diss. §4.1) or by joint consensus (§6; diss. §4.3). A leader starts one
-//!   only after it has committed an entry in its own term.
+//! - Membership changes, one server at a time (diss. §4.1) or by joint consensus (§6; diss. §4.3). A leader starts a
+//!   change only after it has committed an entry in its own term.
 //! - Linearizable reads by read index or lease (diss. §6.4).
 //! - Client sessions with serial numbers, so that a retried command is applied once (§8).
 //!
 //! # Design decisions
 //!
 //! - Persistent state is on disk before any other node learns of it: votes and acknowledgments are sent with
-//!   `send_durable`. So are a leader's entries, which lets it count itself toward the majority.
+//!   `send_durable`. A leader sends its entries the same way, so it can count itself toward the majority.
 //! - Without a lease, a read is answered once a majority has confirmed a round of heartbeats sent after its arrival.
 //! - The oracle counts a vote when its message is sent. A vote that a crash loses on its way to the disk does not
 //!   count.
 //! - `raft-log` enables the vote guard against disruptive servers (diss. §4.2.3), even without check-quorum and leases:
 //!   a server that hears from a leader ignores vote requests and their terms. The variant `no-vote-guard` shows a
 //!   removed server forcing election after election. `raft-election` keeps the paper's basic algorithm.
-//! - A forced election (a leadership transfer or `time-out`) bypasses that guard. With leases, only a transfer does,
-//!   because the leader gives up its lease first. With pre-vote, `time-out` starts a pre-vote, so a healthy leader
-//!   stays.
+//! - A forced election (a leadership transfer or `time-out`) bypasses the vote guard. With leases, only a transfer
+//!   does, because the leader gives up its lease first. With pre-vote, `time-out` starts a pre-vote, so a healthy
+//!   leader stays.
 //! - Once its removal is committed, a server neither leads nor campaigns, even when told to (diss. §4.2.2).
-//! - A leader stops sending to a server as soon as it removes it, so that server never learns of its removal.
+//! - A leader stops replicating to a server as soon as it appends the entry that removes the server. The removed server
+//!   therefore never learns of its removal.
 //! - A cluster never shrinks below two servers.
 //!
 //! # Left out
@@ -50,9 +51,9 @@
 //! - Chunked snapshots, batching of client requests, and flow control.
 //! - Registering and expiring sessions (diss. §6.3). A client draws a session id at each boot, and its first command
 //!   opens the session. The state machine and its snapshots therefore grow with every client boot. The dissertation
-//!   refuses a command from an unknown session, because it may be a retry from an expired one; here it is executed,
-//!   which is safe because no session expires. If two boots of a client happened to draw the same id, the second would
-//!   get the first one's results.
+//!   refuses a command from an unknown session, because it may be a retry from an expired session. Here the command is
+//!   executed, which is safe because no session expires. If two boots of a client happened to draw the same id, the
+//!   second would get the first one's results.
 
 mod client;
 pub mod common;

@@ -110,7 +110,8 @@ impl<'a> Quorum<'a> {
         self.voter_sets().all(|(voters, needed)| voters.iter().filter(|node| agrees(**node)).count() as u32 >= needed)
     }
 
-    /// Returns the highest number that a quorum has reached, such as a match index, or 0 if too few servers have one.
+    /// Returns the highest value that a quorum of servers has reached. `number` gives each server's value, such as its
+    /// match index. The result is 0 if too few servers have a value.
     #[must_use]
     pub fn highest_reached(self, number: impl Fn(NodeId) -> Option<u64>) -> u64 {
         let reached = |(voters, needed): (&Set<NodeId>, u32)| {
@@ -157,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn reached_by_equals_counting() {
+    fn reached_by_matches_a_brute_force_count() {
         // A brute-force reference: try every candidate and count.
         let brute_force = |numbers: &[u64], needed: u32| {
             let reached = |n: u64| numbers.iter().filter(|&&m| m >= n).count() as u32 >= needed;
@@ -201,7 +202,7 @@ mod tests {
     /// Joint consensus is safe for any change (§6), because each joint quorum intersects every majority of the old
     /// members and every majority of the new ones. In a direct switch, the two majorities can be disjoint.
     #[test]
-    fn a_joint_quorum_meets_every_majority_of_old_and_new() {
+    fn a_joint_quorum_intersects_every_majority_of_old_and_new() {
         let set = |bits: u32| (0..5).filter(|bit| bits & (1 << bit) != 0).map(NodeId).collect::<Set<_>>();
         let agree = |members: &Members, group: u32| members.quorum().is_met_by(|node| group & (1 << node.0) != 0);
 

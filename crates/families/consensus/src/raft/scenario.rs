@@ -27,7 +27,7 @@ pub(super) fn stored(node: &Raft) -> Option<Values> {
     Some(server.kv.values().iter().map(|(key, value)| (key.clone(), value.to_string())).collect())
 }
 
-/// Returns the value that a step's reply has read, if any.
+/// Returns the value in a step's reply, if there is one.
 pub(super) fn access(record: &Record<Raft>) -> Option<Access> {
     let Ret::Kv(KvRet::Value(value)) = record.reply()? else { return None };
     Some(Access::Read(register(*value)))

@@ -25,11 +25,12 @@ pub struct Admin {
     pub acked_epochs: Map<NodeId, Epoch>,
     /// The old members that have finished their handoff.
     pub handed_off: Set<NodeId>,
-    /// The queued changes, each with the request to reply to, if any. The first may be waiting for a joining server.
+    /// The queued changes, each with the request to reply to, if any. The first change may be waiting for a joining
+    /// server to answer.
     pub queue: VecDeque<(Option<RequestId>, Change)>,
     /// The request to reply to when the current change completes.
     request: Option<RequestId>,
-    /// The number of retry timeouts since the latest view was announced, or the wait for a joining server began.
+    /// The number of retry timeouts since the latest view was announced, or since the wait for a joining server began.
     retries: u32,
     retry_timer_set: bool,
     detector: FailureDetector,
@@ -125,7 +126,7 @@ impl Actor<HashRing> for Admin {
 }
 
 impl Admin {
-    /// Pings the servers, and evicts or readmits one unless another change is in progress.
+    /// Pings the servers. Unless a change is in progress, also evicts a dead server or readmits one that has recovered.
     fn probe(&mut self, fx: &mut Fx<'_, HashRing>) {
         self.detector.probe(&self.view, fx);
         if self.view.next.is_none()
@@ -170,7 +171,7 @@ impl Admin {
         }
     }
 
-    /// Validates a change, and returns the view in which its keys move.
+    /// Validates a change, and returns the transitional view, which has both the current and the next members.
     fn view_after(&self, change: &Change, fx: &Fx<'_, HashRing>) -> Result<View, RefusalReason> {
         let mut next = self.view.current.clone();
         let is_member = |node: NodeId| self.view.current.weights.contains_key(&node);
@@ -217,7 +218,7 @@ impl Admin {
         Ok(View { epoch: self.view.epoch + 1, current: self.view.current.clone(), next: Some(next) })
     }
 
-    /// Starts the first valid change in the queue, unless one is in progress.
+    /// Starts the first valid change in the queue, unless a change is already in progress.
     fn start_next_change(&mut self, fx: &mut Fx<'_, HashRing>) {
         if self.view.next.is_some() {
             return;

@@ -1,4 +1,4 @@
-//! A client: it runs one operation at a time, through the key's owner, and tries the next replica after a timeout.
+//! A client. It sends one operation at a time to the key's owner, and tries the next replica after a timeout.
 //!
 //! A read takes one round. A write takes two: it reads the newest version, and then stores a higher one.
 
@@ -80,7 +80,7 @@ impl Actor<HashRing> for Client {
 }
 
 impl Client {
-    /// Starts the next queued operation at the key's owner, unless one is in progress.
+    /// Starts the next queued operation at the key's owner, unless an operation is already in progress.
     pub(super) fn start_next(&mut self, fx: &mut Fx<'_, HashRing>) {
         let Some(origin) = self.requests.start() else { return };
         let Some(Job { op, .. }) = &self.requests.current else { return };
@@ -168,7 +168,7 @@ mod tests {
 
     const CLIENT: NodeId = NodeId(4);
 
-    /// Boots a client of four servers. Also returns the preference list of key x.
+    /// Boots a client in a cluster of four servers. Also returns the preference list of key x.
     fn client() -> (Bench<HashRing>, Vec<NodeId>) {
         let config = Config { scheme: Scheme::Rendezvous, ..test_config() };
         let (bench, _) = Bench::<HashRing>::boot(CLIENT, 6, config);

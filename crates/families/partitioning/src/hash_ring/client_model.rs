@@ -1,4 +1,5 @@
-//! Reads and writes in the client ledger. Each has to succeed while its client reaches a replica that reaches a quorum.
+//! The client model. It records each read and write in the ledger. An operation has to succeed as long as its client
+//! can reach a replica, and that replica can reach a quorum.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -21,7 +22,7 @@ pub struct RingClients {
 impl ClientModel<HashRingLab> for RingClients {
     const STORES_DATA: bool = true;
 
-    /// Reads and writes are one kind of work, because they wait for each other at their client.
+    /// The ledger counts reads and writes as one kind of work, because they share their client's queue.
     fn observe(
         &mut self,
         record: &Record<HashRing>,
@@ -33,7 +34,8 @@ impl ClientModel<HashRingLab> for RingClients {
         if let Event::Deliver { msg: Msg::Membership(view), .. } = &record.event
             && view.epoch > self.epoch
         {
-            // Servers drop their pending operations in each new epoch, and a change may start long after its command.
+            // A new epoch restarts the deadlines, because servers drop their pending operations. Restarting them at the
+            // command is not enough: a queued change may start much later.
             self.epoch = view.epoch;
             ledger.disturb();
         }
@@ -61,7 +63,7 @@ impl ClientModel<HashRingLab> for RingClients {
 
     fn limits(&self, config: &Config, cluster: &ClusterConfig) -> ServiceLimits {
         let usual_us = 2 * config.retry_us + 5 * round_trip_us(cluster);
-        // Both rounds of a write may try every replica of two rings.
+        // Both rounds of a write may try every replica in the current ring and in the next ring.
         let deadline_us =
             4 * u64::from(config.replicas + 1) * usual_us + 4 * UNSYNCED_MAX as u64 * cluster.disk_sync_us.1;
         ServiceLimits::new(usual_us, deadline_us)

@@ -16,7 +16,7 @@ pub struct Config {
     /// The number of initial servers. They have the lowest node ids, and form the initial ring.
     #[param("nodes", title = "Servers", default = 5, bounds = 1..=100)]
     pub servers: u32,
-    /// The number of clients. Their ids follow the initial servers, and the administrator's follows theirs. Nodes added
+    /// The number of clients. Node ids go to the initial servers, then the clients, then the administrator. Nodes added
     /// later are servers, which start outside the ring.
     #[param(title = "Clients", default = 2, bounds = 1..=3)]
     pub clients: u32,
@@ -38,7 +38,8 @@ pub struct Config {
     /// The initial number of virtual nodes per unit of weight.
     #[param(title = "Virtual nodes per weight", default = 8, bounds = 1..=VNODES_MAX as u64)]
     pub vnodes: u32,
-    /// The workload uses the keys from k1 to this number. With 0, the ring shows only the keys that have been written.
+    /// The number of keys that the workload uses: k1, k2 and so on. With 0, the ring shows only the keys that have been
+    /// written.
     #[param(title = "Keys in use", default = 24, bounds = 0..=10_000)]
     pub keys: u32,
     /// Whether the first keys have names, and are already stored when the run starts.
@@ -50,7 +51,7 @@ pub struct Config {
     /// The time before an unanswered message is resent, in µs.
     #[param("retry-ms", title = "Retry timeout", default = 100, bounds = 10..=10_000)]
     pub retry_us: u64,
-    /// Whether a server that stops answering leaves the ring, without its values.
+    /// Whether the ring acts as a cache: a server that stops answering is evicted, and its values are not handed off.
     #[param(title = "Cache: evict dead servers", default = false)]
     pub cache: bool,
     /// Whether the picture looks up the key of the first client's latest request. It does not affect the run.

@@ -1,4 +1,5 @@
-//! The failure detector of a cache. The administrator uses it to evict dead servers, and to readmit those that recover.
+//! The failure detector, which runs only with the setting `cache`. The administrator uses it to evict dead servers, and
+//! to readmit those that recover.
 
 use std::hash::{Hash, Hasher};
 
@@ -13,7 +14,7 @@ const MISSED_MAX: u32 = 2;
 pub struct FailureDetector {
     /// The number of pings since each server's last answer.
     unanswered: Map<NodeId, u32>,
-    /// The servers that rejoin when they answer again.
+    /// The servers that were evicted as dead. They rejoin when they answer again.
     evicted: Set<NodeId>,
 }
 

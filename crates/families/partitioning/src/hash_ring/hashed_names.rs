@@ -1,4 +1,4 @@
-//! The names that place servers on the ring. Unlike display names, they are part of the run.
+//! The names that are hashed to place servers on the ring. Unlike display names, they affect the run.
 
 use std::hash::{Hash, Hasher};
 
@@ -6,7 +6,7 @@ use sim::{Map, NodeId, Set};
 
 use super::{Config, Members};
 
-/// The servers that are hashed by a name instead of their id.
+/// The custom names, by server. A server without a custom name is hashed by its default name.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HashedNames(Map<NodeId, String>);
 

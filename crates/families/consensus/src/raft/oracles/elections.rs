@@ -30,10 +30,10 @@ struct Election {
     leader: Option<(NodeId, u64)>,
 }
 
-/// The number of recent terms that are kept. No server goes back further, because its term survives a restart.
+/// The number of recent terms that are kept. A server's term survives a restart, so no server returns to an older term.
 const TERMS_KEPT: usize = 256;
 
-/// The election oracles. Their maps are bounded, and grow at or near their ends.
+/// The state of the election oracles. Its size is bounded by `TERMS_KEPT`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Elections {
     elections: Map<Term, Election>,
@@ -160,7 +160,8 @@ impl Elections {
                 self.leader_count += 1;
             }
             Some((other, step)) if other != node => {
-                // Only a server's first vote is recorded, so after a double vote the tallies prove nothing.
+                // Only a server's first vote is recorded, so after a double vote the tallies cannot show which leader
+                // lacks a majority.
                 let tallies_hold = board.evidence(&ONE_VOTE_PER_TERM).is_none();
 
                 board.violate_with(&ELECTION_SAFETY, at, |names| {
@@ -242,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn evidence_names_an_added_server_as_the_stage_does() {
+    fn evidence_calls_an_added_server_by_its_display_name() {
         let names = Names::servers_and_clients(5, 2);
         let mut elections = Elections::default();
         let mut board = Board::new(&[ELECTION_SAFETY, ONE_VOTE_PER_TERM], names);

@@ -9,16 +9,16 @@ use super::stability::Stability;
 use super::wipes_disk;
 use crate::raft::{Config, Note, Op, Raft};
 
-/// While a majority can communicate in time, it has a leader or soon elects one. While all members can, that leader
-/// stays, and entries commit (§5.6).
+/// While a majority can communicate in time, it has a leader or soon elects one. While all members can communicate in
+/// time, the leader stays, and entries commit (§5.6).
 pub const EVENTUALLY_A_LEADER: Property = Property::eventually(
     "eventually-a-leader",
     "Leader Liveness",
     "A connected majority has a leader; where everything works it stays, and commits",
 );
 
-/// The deadline, in maximum election timeouts. The chance of a split vote is well below one half, so twenty in a row
-/// practically never happen.
+/// The deadline, as a multiple of the maximum election timeout. The chance of a split vote is well below one half, so
+/// twenty in a row practically never happen.
 const DEADLINE_TIMEOUTS: u64 = 20;
 
 // The reasons for suspending the check.
@@ -28,7 +28,7 @@ pub const NO_MAJORITY: &str = "no majority of the servers is connected";
 pub const SLOW_MAJORITY: &str = "too many servers have a faulty disk, clock or link";
 pub const HALF_CONNECTED: &str = "a partly connected server can disrupt elections";
 
-/// The cluster's situation with respect to a leader.
+/// Whether the cluster should have a leader, and whether it has one.
 #[derive(Clone, Copy)]
 enum Leadership {
     /// No leader can be expected, for this reason.
@@ -46,8 +46,8 @@ pub(super) struct Liveness {
     /// Whether the timeout and heartbeat settings allow elections to succeed at all (§5.6, §9.3).
     has_viable_timing: bool,
     backlogs: Backlogs,
-    /// The servers that lost their disk and have stored nothing since. A leader never resends entries that it believes
-    /// them to have, so they count as having a faulty disk.
+    /// The servers that lost their disk and have stored nothing since. They count as having a faulty disk, because a
+    /// leader never resends entries that a follower has acknowledged.
     wiped: Set<NodeId>,
     stability: Stability,
 }
@@ -56,7 +56,8 @@ impl Liveness {
     pub(super) fn new(board: &mut Board, config: &Config) -> Self {
         let (min_timeout_us, max_timeout_us) = config.election_timeout_us;
         let deadline_us = DEADLINE_TIMEOUTS * max_timeout_us;
-        // A message carries several entries, and its round trip takes at most half of the minimum timeout.
+        // A message carries up to 16 entries, and a round trip takes at most half of the minimum timeout. This allows
+        // twice the time that a follower needs to catch up.
         let per_entry_us = min_timeout_us / 16;
 
         let liveness = Self {
@@ -201,8 +202,9 @@ fn writes_to_full_disk(record: &Record<Raft>, world: &World<Raft>) -> bool {
         && record.event.node().is_some_and(|node| is_blocked(world, node))
 }
 
-/// Whether elections can succeed and last: the timeouts vary enough, and two heartbeats fit into the shortest. The
-/// paper finds that a spread of a few broadcast times is enough, so a third of the timeout is safe.
+/// Whether elections can succeed and last: the timeouts vary enough, and two heartbeats fit into the minimum timeout.
+/// The paper finds that a spread of a few broadcast times is enough, so a spread of a third of the minimum timeout is
+/// safe.
 const fn has_viable_timing(config: &Config) -> bool {
     let (low, high) = config.election_timeout_us;
     high - low >= low / 3 && config.heartbeat_us * 2 <= low

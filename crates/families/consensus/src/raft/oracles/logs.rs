@@ -47,7 +47,7 @@ struct Committed {
     payload: u64,
     /// The hash of the state that a snapshot up to this entry must contain.
     state: u64,
-    /// The hash of the map and its sessions after this entry.
+    /// The hash of the key-value store and its sessions after this entry.
     kv: u64,
     /// The term in which the entry was committed, which may be later than its own.
     commit_term: Term,
@@ -66,7 +66,7 @@ struct ElectedLeader {
     terms: Vec<Term>,
 }
 
-/// A snapshot's contents, apart from its index and term: the map with its sessions, and the configuration.
+/// A snapshot's contents, apart from its index and term: the key-value store with its sessions, and the configuration.
 #[derive(Clone, Debug, Default, Hash)]
 struct ReplicatedState {
     kv: Kv,
@@ -83,22 +83,22 @@ impl ReplicatedState {
     }
 }
 
-/// The minimum number of recent committed entries that are kept; the maximum is twice as many. Older entries are no
-/// longer checked when a server that was away for a long time appends or applies them.
+/// The minimum number of recent committed entries that are kept; the maximum is twice as many. If a server lags so far
+/// behind that it appends or applies an older entry, the entry is not checked.
 const ENTRIES_KEPT: u64 = 1_024;
 
 /// The number of recent leaders whose logs are kept.
 const LEADERS_KEPT: usize = 256;
 
-/// The log oracles. Their maps are bounded, and grow at or near their ends.
+/// The state of the log oracles. Its size is bounded by `ENTRIES_KEPT` and `LEADERS_KEPT`.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Logs {
     /// Entries up to this index are forgotten.
     forgotten: u64,
     /// The number of distinct entries ever written.
     entry_count: u64,
-    /// The first write of each entry, by index and term. If each entry and its predecessor's term match, whole logs
-    /// match by induction.
+    /// The first write of each entry, by index and term. If all copies of an entry agree on its payload and on the
+    /// preceding term, whole logs match by induction.
     written: Map<(u64, Term), FirstWrite>,
     committed: Map<u64, Committed>,
     /// Each term's leader, with its uncommitted entries.
@@ -108,7 +108,7 @@ pub(super) struct Logs {
     reference: ReplicatedState,
     /// The servers that were leaders after their latest step.
     leading: Set<NodeId>,
-    /// The index at which each server's map was last compared.
+    /// The index at which each server's key-value store was last compared.
     compared: Map<NodeId, u64>,
 }
 
@@ -181,7 +181,7 @@ impl Logs {
         }
     }
 
-    /// Compares a server's map with the result of the committed entries, whenever it has applied more of them.
+    /// Compares a server's key-value store with the result of the committed entries, whenever `last_applied` changes.
     pub(super) fn check_state_machine(&mut self, board: &mut Board, at: At, node: NodeId, world: &World<Raft>) {
         let Some(server) = world.node(node).and_then(Raft::server) else { return };
         let index = server.last_applied;
@@ -477,7 +477,7 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_of_an_older_term_that_a_leader_lacks_is_rejected() {
+    fn a_late_commit_of_an_entry_that_a_newer_leader_lacks_is_rejected() {
         let commits_late = |log_of_n2: &[Term]| {
             let mut logs = Logs::default();
             let mut board = test_board();

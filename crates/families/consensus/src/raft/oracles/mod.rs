@@ -56,7 +56,7 @@ pub struct RaftMetrics {
     pub operations: u64,
     /// The time until the first leader was elected.
     pub first_leader_ms: u64,
-    /// The length of the latest period without a leader. A leader that is cut off or paused still counts as one.
+    /// The length of the latest period without a leader. A cut-off or paused leader still counts as a leader.
     pub downtime_ms: u64,
 }
 
@@ -128,8 +128,8 @@ impl RaftOracle {
         self.elections.candidate_count()
     }
 
-    /// Returns the lengths of the first and the latest period without a leader. A leader that is cut off or paused
-    /// still counts as one.
+    /// Returns the lengths of the first and the latest period without a leader. A cut-off or paused leader still counts
+    /// as a leader.
     #[must_use]
     pub const fn outages_us(&self) -> (u64, u64) {
         (self.outages.first_us, self.outages.latest_us)

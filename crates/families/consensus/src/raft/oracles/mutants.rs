@@ -1,4 +1,4 @@
-//! Checks that each safety oracle catches a whole run that violates its property.
+//! End-to-end tests of the safety oracles: each must catch a run that violates its property.
 
 use check::Oracle;
 use sim::{Command, NodeId, Outcome, Record, World, Write};

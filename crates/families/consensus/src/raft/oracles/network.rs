@@ -104,8 +104,8 @@ impl Network {
         all != 0 && self.timely.iter().all(|&reached| reached == all) && self.nodes().all(in_order)
     }
 
-    /// Whether a leader, counting itself, is linked to a majority of its configuration that has not moved on to a later
-    /// term. Followers stay in its term for as long as they hear from it in time.
+    /// Whether a leader and the servers linked to it form a majority of its configuration. Servers in a later term do
+    /// not count. Followers stay in the leader's term for as long as they hear from the leader in time.
     pub(super) fn is_followed(&self, leader: NodeId) -> bool {
         let Some(position) = self.servers.iter().position(|&node| node == leader) else { return false };
         let ahead = (0..self.servers.len()).filter(|&other| self.terms[other] > self.terms[position]);
@@ -113,8 +113,9 @@ impl Network {
         is_quorum(self.linked[position] & !ahead, self.configurations[position])
     }
 
-    /// Whether some majority is fully connected and safe from disruption. Without pre-vote and check-quorum, it must
-    /// have no other links, because one partly connected server can spoil every election.
+    /// Whether some majority is fully connected and safe from disruption. Without pre-vote and check-quorum, the
+    /// majority must have no links to other healthy servers, because one partly connected server can spoil every
+    /// election.
     pub(super) fn can_elect_leader(&self) -> bool {
         if self.tolerates_partial_links {
             return self.has_connected_majority();
@@ -162,14 +163,15 @@ pub(super) const fn broadcast_max_us(config: &Config) -> u64 {
     config.election_timeout_us.0 / 4
 }
 
-/// Whether a server's messages wait for a write that its full disk cannot finish. Until it has to write, a leader keeps
-/// sending heartbeats and a follower keeps answering them.
+/// Whether a server's messages wait for a write that its full disk cannot finish. A full disk alone blocks nothing:
+/// until the server has to write, it keeps sending or answering heartbeats.
 pub(super) fn is_blocked(world: &World<Raft>, node: NodeId) -> bool {
     world.disk_mode(node).0 == DiskMode::Full && world.unsynced_writes(node) > 0
 }
 
-/// Returns every server that has a configuration or is named in one. A blank machine neither votes nor campaigns, and a
-/// member without a machine counts as down. The set is empty if it would exceed [`SERVERS_MAX`].
+/// Returns every server that has a configuration or is named in one. A spare machine that has no configuration neither
+/// votes nor campaigns, so it is left out. A member without a machine counts as down. The set is empty if it would
+/// exceed [`SERVERS_MAX`].
 fn all_members(world: &World<Raft>) -> Set<NodeId> {
     let mut members = Set::new();
     for node in world.node_ids() {
@@ -270,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn a_majority_must_be_one_in_every_configuration() {
+    fn an_election_is_expected_only_with_a_majority_in_every_configuration() {
         let mut net = network(&[0b0111, 0b0111, 0b0111, 0b1000], false);
         assert!(net.can_elect_leader());
 
@@ -282,7 +284,7 @@ mod tests {
         net.configurations = vec![[0b0111, 0b1100]; 4];
         assert!(!net.can_elect_leader() && !net.is_followed(NodeId(0)));
 
-        // They are being replaced by n2 and n3.
+        // n1 to n3 are being replaced by n2 and n3.
         net.configurations = vec![[0b0111, 0b0110]; 4];
         assert!(net.can_elect_leader() && net.is_followed(NodeId(0)));
     }

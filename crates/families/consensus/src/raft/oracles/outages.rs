@@ -5,7 +5,7 @@
 pub(super) struct Outages {
     pub(super) first_us: u64,
     pub(super) latest_us: u64,
-    /// The time of the last step before which there was a leader, or `None` until the first election is won.
+    /// The latest time at which there was a leader, or `None` until the first election is won.
     led_until_us: Option<u64>,
 }
 

@@ -1,7 +1,7 @@
 //! Leader stability: in a healthy cluster, the leader stays and entries commit.
 //!
-//! Raft keeps a steady leader as long as messages are much faster than timeouts (§5.6). Having a leader is not enough:
-//! a cluster also has one if it elects one after another, or if its leader commits nothing.
+//! Raft keeps a steady leader as long as messages are much faster than timeouts (§5.6). It is not enough to check that
+//! a leader exists: that check also passes if leaders keep replacing each other, or if the leader commits nothing.
 
 use check::{At, Board, Reason};
 use sim::NodeId;
@@ -54,7 +54,7 @@ impl Stability {
         self.healthy_since = None;
     }
 
-    /// Checks a new leader: once the cluster has been healthy for long enough, the old one should have stayed.
+    /// Checks a new leader: once the cluster has been healthy for long enough, the previous leader should have stayed.
     pub(super) fn check_new_leader(&self, board: &mut Board, at: At, node: NodeId, term: Term) {
         let Some(since) = self.healthy_since else { return };
         if at.time_us <= since.time_us + self.deadline_us {
@@ -164,7 +164,7 @@ mod tests {
         disturbed.on_disturbance(at(7_400_000));
         assert_eq!(takeover_violation(&disturbed, 7_500_000, NodeId(1), 15), None);
 
-        // So may a fault.
+        // A fault may cause an election too.
         stability.on_unhealthy();
         assert_eq!(takeover_violation(&stability, 7_500_000, NodeId(1), 15), None);
     }

@@ -2,10 +2,10 @@
 //!
 //! The paper's setup (§9.3) has five servers and a broadcast time of roughly 15 ms. The leader crashes at a random
 //! point of its heartbeat interval, which is half of the minimum election timeout. The logs differ in length, so some
-//! servers cannot win. There are 1000 trials, or 100 for 150–150 ms. Its findings: without randomness "leader election
-//! consistently took longer than 10 seconds in our tests due to many split votes"; "adding just 5ms of randomness helps
-//! significantly, resulting in a median downtime of 287ms"; "with 50ms of randomness the worst-case completion time
-//! (over 1000 trials) was 513ms".
+//! servers cannot win. There are 1000 trials, or 100 for 150–150 ms. The paper's findings: without randomness "leader
+//! election consistently took longer than 10 seconds in our tests due to many split votes"; "adding just 5ms of
+//! randomness helps significantly, resulting in a median downtime of 287ms"; "with 50ms of randomness the worst-case
+//! completion time (over 1000 trials) was 513ms".
 //!
 //! The setup here has five servers, a one-way latency of 1–6 ms, drawn per message, and 1 ms per write. That gives a
 //! broadcast time of 10 ms on average and 15 ms at worst. Heartbeats and crashes are as in the paper. To make the logs
@@ -13,9 +13,9 @@
 //! runs from the crash until a new leader has its majority.
 //!
 //! The paper does not say how its broadcast time divides into network and disk. With little randomness the result
-//! depends on that, because two candidates split the vote unless one's request arrives before the other times out. The
-//! median for 150–155 ms is 1.8 s with a latency of 6–9 ms, 1.2 s with 4–10 ms, and 0.45 s with 1–3 ms and 2 ms per
-//! write. The other curves hardly change.
+//! depends on this division, because two servers split the vote unless the first one's request arrives before the
+//! second times out. The median for 150–155 ms is 1.8 s with a latency of 6–9 ms, 1.2 s with 4–10 ms, and 0.45 s with
+//! 1–3 ms and 2 ms per write. The other curves hardly change.
 //!
 //! `raft_election/experiments/figure-16.json` has all curves of both plots, on the same network.
 
@@ -92,7 +92,7 @@ fn median(sorted: &[u64]) -> u64 {
     sorted[sorted.len() / 2]
 }
 
-/// Figure 16, top. See above for the paper's findings.
+/// Figure 16, top. The module's documentation quotes the paper's findings.
 #[test]
 fn downtime_falls_with_randomness_until_the_timeout_itself_dominates() {
     let spread_0 = downtimes((150, 150), 60);

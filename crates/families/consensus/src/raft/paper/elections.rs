@@ -129,7 +129,7 @@ fn servers_begin_as_followers() {
 /// servers"; it wins with "votes from a majority" and "then sends heartbeat messages to all of the
 /// other servers".
 #[test]
-fn an_election_runs_as_described() {
+fn a_candidate_requests_votes_wins_with_a_majority_and_sends_heartbeats() {
     let run = run_safely(&manual_cluster(5), &[time_out(0, N2)], 5 * MS);
     assert_eq!((run.server(N2).current_term, run.server(N2).voted_for), (1, Some(N2)));
     assert_eq!(run.server(N2).role, Role::Candidate { votes: Set::from([N2]) });
@@ -342,10 +342,10 @@ fn only_a_leader_or_a_granted_vote_resets_the_timeout() {
     assert!(heartbeats.len() > 2 && heartbeats.iter().all(|&reset| reset));
 }
 
-/// §5.2: when "many followers become candidates at the same time, votes could be split so that no
-/// candidate obtains a majority"; then "each candidate will time out and start a new election", and
-/// random timeouts "ensure that split votes are rare and that they are resolved quickly". Tolerance:
-/// a leader within ten longest timeouts for each of 100 seeds, and within three for nine of ten.
+/// §5.2: when "many followers become candidates at the same time, votes could be split so that no candidate obtains a
+/// majority"; then "each candidate will time out and start a new election", and random timeouts "ensure that split
+/// votes are rare and that they are resolved quickly". Tolerance: each of 100 seeds has a leader within ten times the
+/// maximum timeout, and 90 of them within three times.
 #[test]
 fn a_split_vote_is_resolved() {
     let mut quick_runs = 0;
@@ -377,7 +377,7 @@ fn term_and_vote_survive_a_crash() {
         &hold(0, &[N2], &[N3]),
         &hold(0, &[N1], &[N2]),
         &[time_out(0, N1), time_out(0, N2)],
-        // n3's vote for n1 is on disk at 13 ms at the latest; n1's first entry does not reach it.
+        // n3's vote for n1 is on disk at 13 ms at the latest; n1's first entry does not reach n3.
         &[at(20, Command::Crash(N3))],
         &hold(20, &[N1], &[N3]),
         &[at(30, Command::Restart(N3))],
@@ -388,7 +388,7 @@ fn term_and_vote_survive_a_crash() {
     assert!(run.has_note(N3, &refused(1, N2, VoteRefusal::VotedFor(N1))));
     assert_eq!(run.server(N3).voted_for, Some(N1));
 
-    // With the bug, the same run violates safety, which shows that this test can detect it.
+    // With the bug, the same run violates safety, which shows that this test can detect a forgotten vote.
     let mut forgetful = manual_cluster(3);
     forgetful.config.bugs.forgets_vote = true;
     let run = run_unchecked(&forgetful, &commands, 200 * MS);
@@ -432,7 +432,7 @@ fn votes_and_vote_requests_wait_for_the_disk() {
 /// §5.2: "Leaders send periodic heartbeats … to all followers in order to maintain their
 /// authority."
 #[test]
-fn heartbeats_keep_followers_following() {
+fn heartbeats_keep_followers_from_campaigning() {
     for seed in 0..10 {
         let run = run_safely(&timed_cluster(seed), &[], 20_000 * MS);
         assert_eq!(run.leaders().len(), 1, "seed {seed}");

@@ -25,6 +25,7 @@ fn after_a_partition(pre_vote: bool) -> Rejoined {
     let [leader] = run.leaders()[..] else { panic!("expected one leader") };
     let isolated = if leader == N1 { N2 } else { N1 };
     let others: Vec<_> = [N1, N2, N3, N4, N5].into_iter().filter(|node| *node != isolated).collect();
+
     run.partition(&[&others, &[isolated]]);
     run.wait_ms(3_000);
     assert_eq!(run.leaders(), [leader]);
@@ -71,7 +72,7 @@ fn a_server_with_a_live_leader_or_a_longer_log_refuses_a_pre_vote() {
     run.wait_ms(100);
     assert_eq!(run.leaders(), [N1]);
 
-    // n3 is cut off from n1, but n2 still hears it.
+    // n3 is cut off from n1, but n2 still hears n1.
     run.apply(&Command::Cut { from: N1, to: N3, both: true });
     run.put(N1, 1);
     run.wait_ms(5_000);
@@ -99,6 +100,7 @@ fn with_check_quorum_a_leader_that_is_cut_off_steps_down() {
         run.wait_ms(2_000);
         let [leader] = run.leaders()[..] else { panic!("expected one leader") };
         let term = run.server(leader).current_term;
+
         let others: Vec<_> = [N1, N2, N3, N4, N5].into_iter().filter(|node| *node != leader).collect();
         run.partition(&[&[leader, others[0]], &others[1..]]);
         let lost = Note::SteppedDown { term, was_leader: true, reason: StepDownReason::QuorumLost };
@@ -136,7 +138,7 @@ fn with_the_vote_guard_a_server_with_a_live_leader_does_not_vote() {
         };
         let term = run.server(leader).current_term;
 
-        // One follower is cut off from the leader, but the other still hears it.
+        // One follower is cut off from the leader, but the other follower still hears the leader.
         run.apply(&Command::Cut { from: leader, to: isolated, both: true });
         run.wait_ms(5_000);
         assert!(run.server(isolated).current_term > term, "the isolated follower campaigned");
@@ -154,8 +156,8 @@ fn with_the_vote_guard_a_server_with_a_live_leader_does_not_vote() {
 }
 
 /// Diss. §4.2.3: vote requests "can include a special flag to indicate" that the election is intended. A leadership
-/// transfer sets the flag, and so does a forced timeout. But a lease depends on no server voting, and only the leader
-/// can give it up.
+/// transfer sets the flag, and so does a forced timeout. With leases, a forced timeout does not: a lease relies on the
+/// followers not voting, and only the leader can give up its lease.
 #[test]
 fn a_forced_election_bypasses_the_vote_guard_but_not_a_lease() {
     for reads in [Reads::ReadIndex, Reads::Lease] {
@@ -194,7 +196,7 @@ fn a_forced_election_bypasses_the_vote_guard_but_not_a_lease() {
 /// the target server's log to match its own … The prior leader sends a TimeoutNow request to the
 /// target server"; the target starts an election at once and most likely wins.
 #[test]
-fn leadership_goes_to_a_server_that_is_up_to_date() {
+fn a_transfer_brings_the_target_up_to_date_before_it_campaigns() {
     let mut run = manual_cluster(5).start();
     run.elect(N1);
 
@@ -260,6 +262,7 @@ fn a_transfer_succeeds_with_check_quorum_and_pre_vote() {
         .start();
     run.wait_ms(30_000);
     let [old] = run.leaders()[..] else { panic!("expected one leader") };
+
     let target = if old == N2 { N3 } else { N2 };
     run.request(old, Op::Transfer(target));
     run.wait_ms(100);

@@ -45,8 +45,8 @@ fn a_command_is_replicated_then_applied_then_answered() {
     run.assert_safe();
 }
 
-/// §5.3: an entry is committed "once the leader that created the entry has replicated it on a
-/// majority of the servers": on a minority it never is.
+/// §5.3: an entry is committed "once the leader that created the entry has replicated it on a majority of the servers".
+/// An entry that is only on a minority is not committed.
 #[test]
 fn an_entry_on_a_minority_is_not_committed() {
     let mut run = manual_cluster(5).start();
@@ -170,8 +170,8 @@ fn a_late_copy_of_older_entries_changes_nothing() {
     assert_eq!((run.log_terms(N2), run.x_at(N2)), (vec![1, 1, 1], Some(2)));
     run.assert_safe();
 
-    // With the bug, n2 lacks an entry that n1 has counted, from the late copy until the next heartbeat. n3 never had
-    // the entry, so it is lost when n1 crashes.
+    // With the bug, the late copy makes n2 delete an entry that n1 has counted. n3 never had the entry, so it is lost
+    // if n1 crashes before the next heartbeat.
     let mut run = late_copy(&manual_cluster(3).with(|config| config.bugs.truncates_always = true));
     assert_eq!(run.log_terms(N2), [1, 1]);
 
@@ -186,6 +186,7 @@ fn late_copy(cluster: &Cluster) -> Run {
     let mut run = cluster.start();
     run.elect(N1);
     run.wait_ms(60);
+
     run.put(N1, 1);
     run.wait_ms(2);
     let id = in_flight(&run, N1, N2)[0];
@@ -193,6 +194,7 @@ fn late_copy(cluster: &Cluster) -> Run {
     let copy = sim::MessageId { copy: 2, ..id };
     run.apply(&Command::Message { id: copy, act: MessageAct::Hold });
     run.wait_ms(25);
+
     run.apply(&Command::Cut { from: N1, to: N3, both: true });
     let id = run.put(N1, 2);
     run.wait_ms(23);
@@ -212,10 +214,12 @@ fn a_follower_commits_only_verified_entries() {
         let mut run = manual_cluster(3).with(|config| config.bugs = bugs).start();
         run.elect(N1);
         run.wait_ms(60);
+
         run.partition(&[&[N1], &[N2, N3]]);
         for value in 0..3 {
             run.put(N1, value);
         }
+
         run.elect(N2);
         for value in 10..14 {
             run.put(N2, value);
@@ -241,7 +245,7 @@ fn a_follower_commits_only_verified_entries() {
 /// Figure 2, RequestVote 2, and §5.4.1: "the voter denies its vote if its own log is more
 /// up-to-date than that of the candidate": the later last term wins, then the longer log.
 #[test]
-fn the_more_up_to_date_log_wins() {
+fn a_voter_refuses_a_candidate_whose_log_is_less_up_to_date() {
     // Same term, longer log.
     let mut run = manual_cluster(3).start();
     run.elect(N1);
@@ -318,6 +322,7 @@ fn logs_match_under_faults() {
             config.workload_us = 60 * MS;
         });
         let run = run_safely(&cluster, &faults(seed), 500 * MS + seed * 25_123);
+
         let logs: Vec<Vec<Entry>> = run
             .world()
             .node_ids()
@@ -329,6 +334,7 @@ fn logs_match_under_faults() {
                     .chain(run.world().node(node).and_then(Raft::server).map(|server| server.log.entries().to_vec()))
             })
             .collect();
+
         for (position, a) in logs.iter().enumerate() {
             for b in &logs[..position] {
                 let same = a.iter().zip(b).rposition(|(x, y)| (x.index, x.term) == (y.index, y.term));
@@ -379,7 +385,7 @@ fn figure_7() -> Run {
     put_many(&mut run, f, 4);
     run.wait_ms(10);
 
-    // Term 4: (e) replicates one entry to all but (f), a second to all but (b), two more to no follower.
+    // Term 4: (e) replicates one entry to all but (f), a second to all but (b) and (f), and two more to no follower.
     run.partition(&[&[f], &[N1, a, b, c, d, e]]);
     run.heal();
     run.partition(&[&[f], &[N1, a, b, c, d, e]]);
@@ -465,8 +471,9 @@ fn the_leader_of_figure_7_repairs_every_follower() {
     run.assert_safe();
 }
 
-/// Drives five servers through Figure 8, up to S1's election in (c). The figure's entry at index 2 is 16 entries here.
-/// That fills one message, so the no-op of the new term, which the figure lacks, does not travel with them.
+/// Drives five servers through Figure 8, up to S1's election in (c). S1 to S5 are n1 to n5. The figure's entry at index
+/// 2 is 16 entries here. They fill one message, so the no-op of the new term, which the figure lacks, is sent
+/// separately.
 fn figure_8(bugs: Bugs) -> Run {
     let mut run = manual_cluster(5).with(|config| config.bugs = bugs).start();
     run.elect(N1);
@@ -517,8 +524,8 @@ impl Run {
 }
 
 /// Figure 8 and §5.4.2: "a leader cannot determine commitment using log entries from older terms". In (d), S5 wins with
-/// the votes of S3 and S4, and overwrites entries that were on a majority. That is safe because they were not
-/// committed, unless the leader counted replicas of old entries.
+/// the votes of S3 and S4, and overwrites entries that were on a majority. That is safe, because the entries were not
+/// committed. With the bug, S1 has committed them by counting replicas.
 #[test]
 fn figure_8_an_entry_on_a_majority_can_still_be_overwritten() {
     for bug in [false, true] {
@@ -588,6 +595,7 @@ fn under_faults_a_leader_commits_only_entries_of_its_own_term() {
         });
         let mut run = cluster.start();
         let plan = faults(seed);
+
         let mut before = [0; 5];
         while run.driver.step(&plan, 4_000 * MS) {
             for node in [N1, N2, N3, N4, N5] {
@@ -633,6 +641,7 @@ fn entries_are_on_disk_before_they_are_acknowledged() {
         let mut run = manual_cluster(3).with(|config| config.bugs = bugs).start();
         run.elect(N1);
         run.wait_ms(60);
+
         run.partition(&[&[N1, N2], &[N3]]);
         for node in [N1, N2] {
             run.apply(&Command::Disk { node, mode: DiskMode::LoseUnsynced, sync_us: None });
@@ -644,6 +653,7 @@ fn entries_are_on_disk_before_they_are_acknowledged() {
         run.apply(&Command::Crash(N2));
         run.wait_ms(20);
         let answered = run.answer(id).is_some();
+
         run.apply(&Command::Crash(N1));
         run.apply(&Command::Restart(N2));
         run.heal();
@@ -694,10 +704,12 @@ fn without_the_consistency_check_logs_do_not_match() {
         for value in 0..3 {
             run.put(N1, value);
         }
+
         run.elect(N2);
         run.put(N2, 8);
         run.put(N2, 9);
         run.wait_ms(60);
+
         run.heal();
         run.wait_ms(60);
         run.put(N2, 10);

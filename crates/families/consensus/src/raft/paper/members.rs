@@ -116,7 +116,7 @@ fn a_leader_that_removes_itself_steps_down_once_that_is_committed() {
 /// elections, as it might still be needed until the C_new entry is committed. It does not count its
 /// own vote in elections unless it is part of its latest configuration."
 #[test]
-fn a_server_that_is_being_removed_may_still_be_needed() {
+fn a_server_whose_removal_is_uncommitted_can_still_be_elected() {
     let mut run = timed_cluster(1).with(|config| config.servers = 4).start();
     run.request(N1, Op::TimeOut);
     run.wait_ms(150);
@@ -149,10 +149,12 @@ fn the_vote_guard_keeps_a_removed_server_from_disrupting_the_cluster() {
     let run_with_guard = |guarded: bool| {
         let mut run = timed_cluster(4).with(|config| config.vote_guard = guarded).start();
         run.wait_ms(2_000);
+
         let [leader] = run.leaders()[..] else { panic!("expected one leader") };
         let removed = [N1, N2, N3, N4, N5].into_iter().find(|node| *node != leader).unwrap();
         let id = run.request(leader, Op::RemoveServer(removed));
         run.wait_ms(8_000);
+
         assert_eq!(run.answer(id), Some(&Ret::Changed));
         run.assert_safe();
         assert!(run.notes(removed).iter().any(|(_, note)| matches!(note, Note::BecameCandidate { term } if *term > 3)));
@@ -193,7 +195,7 @@ fn a_removed_leader_does_not_campaign() {
 }
 
 /// A server that does not know that its removal has committed may campaign (diss. §4.2.2) and win. It steps down as
-/// soon as it finds out.
+/// soon as it learns of the commit.
 #[test]
 fn a_removed_server_that_wins_steps_down_once_it_learns_of_the_commit() {
     let mut run = manual_cluster(3).start();
@@ -256,13 +258,13 @@ fn a_change_is_refused_before_the_first_commit_of_the_term() {
         run.elect(N1);
         run.wait_ms(60);
 
-        // S1 adds S5; the entry reaches only S5.
+        // n1 adds n5; the entry reaches only n5.
         run.partition(&[&[N1, N5], &[N2, N3, N4]]);
         run.request(N1, Op::AddServer(N5));
         run.wait_ms(150);
         assert_eq!(run.server(N5).members().len(), 5);
 
-        // S2 is elected for term 2 by S3 and S4, and removes S1; that reaches S3.
+        // n2 is elected for term 2 by n3 and n4, and removes n1; the entry reaches n3.
         run.request(N2, Op::TimeOut);
         run.wait_ms(15);
         run.apply(&Command::Cut { from: N2, to: N4, both: false });
@@ -274,7 +276,7 @@ fn a_change_is_refused_before_the_first_commit_of_the_term() {
         let expected = if bug { Ret::Changed } else { Ret::Refused(RefusalReason::NothingCommittedYet) };
         assert_eq!(run.answer(change), Some(&expected));
 
-        // S1 is elected for term 3 by S4 and S5, a majority of the five members in its configuration.
+        // n1 is elected for term 3 by n4 and n5, a majority of the five members in its configuration.
         run.partition(&[&[N2, N3], &[N1, N4, N5]]);
         run.apply(&Command::Heal { from: N1, to: N4, both: true });
         run.restart(N1);
@@ -338,7 +340,7 @@ fn five_and_two() -> Cluster {
     Cluster { spare: 2, ..manual_cluster(5) }
 }
 
-/// Returns the joint configuration for a change from n1 to n5 to these members.
+/// Returns the joint configuration whose old members are n1 to n5 and whose new members are `new`.
 fn joint(new: &[NodeId]) -> Members {
     Members::joint(&set(&[N1, N2, N3, N4, N5]), &set(new))
 }
@@ -346,7 +348,7 @@ fn joint(new: &[NodeId]) -> Members {
 /// §6: "the cluster first switches to a transitional configuration we call joint consensus; once the
 /// joint consensus has been committed, the system then transitions to the new configuration."
 #[test]
-fn two_servers_are_replaced_at_once() {
+fn joint_consensus_replaces_two_servers_at_once() {
     let mut run = five_and_two().start();
     run.elect(N1);
 
@@ -359,7 +361,7 @@ fn two_servers_are_replaced_at_once() {
     let refused = run.request(N1, Op::AddServer(N6));
     assert_eq!(run.answer(refused), Some(&Ret::Refused(RefusalReason::ChangeUnderWay)));
 
-    // The existing members acknowledge the joint entry after 22 ms. The second entry takes as long again.
+    // The existing members acknowledge the joint entry after 22 ms. The entry for C(new) takes another 22 ms.
     run.wait_ms(30);
     assert_eq!((run.server(N1).log.members(), run.answer(id)), (&set(&new).into(), None));
 
@@ -379,10 +381,10 @@ fn two_servers_are_replaced_at_once() {
     run.assert_safe();
 }
 
-/// §6: "Agreement (for elections and entry commitment) requires separate majorities from both the old
-/// and new configurations." So do reads.
+/// §6: "Agreement (for elections and entry commitment) requires separate majorities from both the old and new
+/// configurations." Reads need both majorities too.
 #[test]
-fn old_and_new_members_decide_together() {
+fn a_joint_configuration_needs_majorities_of_both_old_and_new_members() {
     let new = [N1, N6, N7];
     let old_members = [N2, N3, N4, N5];
     let new_members = [N6, N7];
@@ -459,7 +461,7 @@ fn a_leader_that_is_not_among_the_new_members_steps_down() {
     let new = [N2, N3, N6, N7];
     let id = run.request(N1, Op::ChangeMembers(new.into()));
 
-    // n6 and n7 have to catch up first: without one of them there is no majority of the new members.
+    // n6 or n7 has to catch up first: n2 and n3 alone are not a majority of the new members.
     while run.server(N1).log.members().is_joint() {
         run.wait_ms(1);
     }
@@ -478,9 +480,9 @@ fn a_leader_that_is_not_among_the_new_members_steps_down() {
     run.assert_safe();
 }
 
-/// §6: "If the leader crashes, a new leader may be chosen under either C_old or C_old,new, depending on
-/// whether the winning candidate has received C_old,new. In any case, C_new cannot make unilateral
-/// decisions during this period." Whenever the leader crashes, the change is either completed or rolled back.
+/// §6: "If the leader crashes, a new leader may be chosen under either C_old or C_old,new, depending on whether the
+/// winning candidate has received C_old,new. In any case, C_new cannot make unilateral decisions during this period."
+/// No matter when the leader crashes, the change is either completed or rolled back.
 #[test]
 fn a_change_is_completed_or_rolled_back_whenever_the_leader_crashes() {
     let new = [N1, N2, N3, N6, N7];
@@ -493,15 +495,18 @@ fn a_change_is_completed_or_rolled_back_whenever_the_leader_crashes() {
         if !reaches_n2 {
             run.partition(&[&[N1, N4, N6, N7], &[N2, N3, N5]]);
         }
+
         let id = run.request(N1, Op::ChangeMembers(new.into()));
         run.wait_ms(ms);
         let answered = run.answer(id).is_some();
+
         run.apply(&Command::Crash(N1));
         run.heal();
         run.wait_ms(60);
         run.elect(N2);
         run.apply(&Command::Restart(N1));
         run.wait_ms(400);
+
         let members = run.server(N2).log.members().clone();
         if members == set(&new).into() {
             completed += 1;
@@ -509,6 +514,7 @@ fn a_change_is_completed_or_rolled_back_whenever_the_leader_crashes() {
             assert_eq!((&members, answered), (&set(&[N1, N2, N3, N4, N5]).into(), false), "after {ms} ms");
             rolled_back += 1;
         }
+
         assert!(members.all().iter().all(|&node| *run.server(node).log.members() == members), "after {ms} ms");
         run.assert_safe();
     }

@@ -4,8 +4,8 @@
 //! figures are that paper's. Ongaro, "Consensus: Bridging Theory and Practice", 2014, is cited as "diss. §".
 //!
 //! Most tests trigger elections manually. Their timeouts are at least 10 s, every message takes 10 ms, and every write
-//! takes 1 ms. A server that is told to time out therefore leads 23 ms later, and its first entry arrives 11 ms after
-//! that.
+//! takes 1 ms. A server that is told to time out therefore leads 23 ms later, and its first entry reaches the followers
+//! after another 11 ms.
 
 mod downtime;
 mod elections;

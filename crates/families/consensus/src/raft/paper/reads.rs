@@ -18,7 +18,7 @@ fn value(run: &Run, id: RequestId) -> Option<Option<i64>> {
 /// check whether it has been deposed before processing a read-only request … by having the leader
 /// exchange heartbeat messages with a majority of the cluster before responding".
 #[test]
-fn a_read_takes_one_round_and_no_entry() {
+fn a_read_takes_one_round_trip_and_appends_no_entry() {
     let mut run = manual_cluster(5).start();
     run.elect(N1);
 
@@ -65,7 +65,7 @@ fn a_leader_that_is_cut_off_answers_no_read() {
 
 /// Diss. §6.4: a reply to a heartbeat that was sent before the read arrived does not confirm the read.
 #[test]
-fn answers_to_older_rounds_confirm_no_read() {
+fn a_reply_to_an_earlier_heartbeat_does_not_confirm_a_read() {
     let mut run = manual_cluster(3).start();
     run.elect(N1);
 
@@ -184,12 +184,14 @@ fn run_with_drift(seed: u64, drift_ppm: i32) -> Run {
     let leader = wait_for_leader(&mut run);
     run.put(leader, 1);
     run.wait_ms(60);
+
     let others: Vec<_> = [N1, N2, N3].into_iter().filter(|node| *node != leader).collect();
     run.apply(&Command::Clock { node: leader, offset_us: 0, drift_ppm: -drift_ppm });
     for &node in &others {
         run.apply(&Command::Clock { node, offset_us: 0, drift_ppm });
     }
     run.wait_ms(2_000);
+
     run.partition(&[&[leader], &others]);
     let mut wrote = false;
     for _ in 0..800 {
@@ -234,7 +236,8 @@ fn a_forced_timeout_cannot_break_a_lease() {
         run.put(leader, 1);
         run.wait_ms(60);
 
-        // `node` and one other follower renew the lease until the last moment. The other two have long been cut off.
+        // `node` and one other follower renew the lease until the last moment. The other two followers have been cut
+        // off for longer than the minimum election timeout.
         let rest: Vec<_> = [N1, N2, N3, N4, N5].into_iter().filter(|other| ![node, leader].contains(other)).collect();
         let loyal = rest[0];
         let isolated = &rest[1..];
@@ -245,17 +248,20 @@ fn a_forced_timeout_cannot_break_a_lease() {
             run.apply(&Command::Cut { from: node, to: far, both: true });
         }
         run.wait_ms(1_100);
+
         for &far in isolated {
             run.apply(&Command::Heal { from: node, to: far, both: true });
         }
         run.apply(&Command::Cut { from: node, to: leader, both: true });
         run.apply(&Command::Cut { from: node, to: loyal, both: true });
+
         run.request(node, Op::TimeOut);
         run.wait_ms(60);
         if run.server(node).is_leader() {
             run.put(node, 2);
             run.wait_ms(60);
         }
+
         run.get(leader);
         run.wait_ms(10);
         run.assert_safe();

@@ -104,7 +104,8 @@ fn a_client_finds_the_leader() {
     assert_eq!(first_choices.len(), 3, "the first choice is random");
 }
 
-/// §7: the snapshot holds the sessions too, or a retry after it would apply again.
+/// §7: a snapshot includes the sessions. Otherwise a server that installs the snapshot would apply a retried command a
+/// second time.
 #[test]
 fn sessions_are_part_of_the_snapshot() {
     let mut run = manual_cluster(3)
@@ -114,15 +115,18 @@ fn sessions_are_part_of_the_snapshot() {
         })
         .start();
     run.elect(N1);
+
     run.partition(&[&[N1, N2, C1], &[N3]]);
     run.apply(&Command::Cut { from: N1, to: C1, both: false });
     run.apply(&Command::Cut { from: N2, to: C1, both: false });
     let id = add(&mut run, 5);
     run.wait_ms(700);
+
     for value in 0..9 {
         run.request(N1, Op::Kv(KvOp::Put { key: "y".into(), value }));
     }
     run.wait_ms(100);
+
     run.heal();
     run.apply(&Command::Cut { from: N1, to: C1, both: false });
     run.wait_ms(100);

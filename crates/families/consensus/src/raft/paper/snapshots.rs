@@ -101,6 +101,7 @@ fn a_late_copy_of_a_snapshot_deletes_no_later_entries() {
     run.partition(&[&[N1, N2], &[N3]]);
     write_many(&mut run, N1, 0..6);
     run.heal();
+
     let snapshot = loop {
         run.wait_ms(1);
         let flights = run.world().flights();
@@ -111,6 +112,7 @@ fn a_late_copy_of_a_snapshot_deletes_no_later_entries() {
     run.apply(&Command::Message { id: snapshot, act: sim::MessageAct::Duplicate });
     let copy = sim::MessageId { copy: 2, ..snapshot };
     run.apply(&Command::Message { id: copy, act: sim::MessageAct::Hold });
+
     write_many(&mut run, N1, 6..8);
     run.wait_ms(100);
     let before = run.server(N3).log.clone();
@@ -150,8 +152,8 @@ fn a_crash_between_snapshot_and_discard_loses_nothing() {
     let mut between = 0;
     let mut snapshots = 0;
 
-    // The fifth entry arrives at about 250 ms. n3 crashes at every ms around its snapshot: once losing all unsynced
-    // writes, and once a random part of them.
+    // n3 takes a snapshot when it learns that the fifth entry is committed. Each millisecond around that moment gets
+    // two runs: in one, n3's crash loses all unsynced writes, and in the other, a random part of them.
     for crash_ms in 0..60 {
         for mode in [DiskMode::LoseUnsynced, DiskMode::Normal] {
             cluster.seed = crash_ms;
@@ -162,15 +164,18 @@ fn a_crash_between_snapshot_and_discard_loses_nothing() {
                 run.put(N1, value);
                 run.wait_ms(30);
             }
+
             run.wait_ms(crash_ms);
             run.apply(&Command::Crash(N3));
             let disk = run.world().disk(N3);
             let has_snapshot = cell!(disk, Cell::Snapshot).is_some();
             snapshots += u32::from(has_snapshot);
             between += u32::from(has_snapshot && disk.first() == 0);
+
             run.apply(&Command::Restart(N3));
             write_many(&mut run, N1, 4..9);
             run.wait_ms(300);
+
             assert_eq!(run.x_at(N3), Some(8), "crashed after {crash_ms} ms");
             let disk = run.world().disk(N3);
             let entries = disk.entries();

@@ -221,13 +221,14 @@ fn safety_holds_during_a_storm_and_writes_commit_after_it() {
         }
     }
 
-    // A typical storm has three leaders, thirty entries and two applied changes. Every second one installs a snapshot.
+    // A typical storm has three leaders, thirty entries and two applied changes. About half of the storms install a
+    // snapshot.
     assert!(leaders > 2 * count && committed > 15 * count, "{leaders} leaders, {committed} entries");
     assert!(installed > count / 4 && changed > count, "{installed} snapshots, {changed} changes");
 }
 
-/// Storms are harsh enough to expose bugs. Each bug gets fifteen times as many seeds as one hit takes on average; the
-/// comments give its hits in seeds 0 to 1999.
+/// Storms are harsh enough to expose bugs. The comment beside each bug says how many of the seeds 0 to 1999 expose it.
+/// Each bug gets fifteen times as many seeds as it takes on average to get one hit.
 ///
 /// Too rare for a test: `truncates_always` (28 hits), `overlapping_changes` (7) and `acks_before_fsync` (4). Never hit:
 /// `counts_late_votes`, `commits_old_terms` and `change_before_own_term`, which have tests of their own.

@@ -14,7 +14,7 @@ impl Server {
         fx.set_timer(Timer::Election, timeout_us);
     }
 
-    /// `votes_once_ever`: becomes a candidate, but leaves its vote with another server.
+    /// `votes_once_ever`: becomes a candidate without its own vote, which it has already given to another server.
     pub(super) fn become_candidate_without_votes(&mut self) {
         self.role = Role::Candidate { votes: Set::new() };
     }

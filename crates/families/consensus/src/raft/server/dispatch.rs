@@ -16,7 +16,7 @@ impl Actor<Raft> for Server {
             current_term,
             voted_for,
             role: Role::Follower { leader: None },
-            // Figure 2 starts both at 0, but a snapshot's entries are already committed and applied.
+            // Figure 2 starts both indexes at 0, but a snapshot's entries are already committed and applied.
             commit_index: log.snapshot().index,
             last_applied: log.snapshot().index,
             kv: log.snapshot().kv.clone(),
@@ -37,7 +37,7 @@ impl Actor<Raft> for Server {
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Raft>) {
         if bug!(fx, majority_of_reachable) && !fx.config().is_client(from) {
-            // Tracks which servers are reachable, to count only those.
+            // The bug counts only the servers that it has recently heard from.
             self.last_contact_us.insert(from, fx.monotonic_us());
         }
         // The vote guard: while there is a live leader, a disruptive server cannot force a new term (diss. §4.2.3).
@@ -85,7 +85,7 @@ impl Actor<Raft> for Server {
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Raft>) {
         match timer {
             Timer::Election if self.is_leader() => self.check_quorum(fx),
-            // A server outside a committed configuration does not campaign. It waits to be added.
+            // A server that is not a member of the committed configuration does not campaign. It waits to be added.
             Timer::Election if self.is_removed(fx) => self.reset_election_timer(fx),
             Timer::Election => self.campaign(Campaign::Normal, fx),
             Timer::Heartbeat => self.on_heartbeat_timeout(fx),

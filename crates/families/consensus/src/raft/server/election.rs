@@ -143,7 +143,7 @@ impl Server {
         }
     }
 
-    /// Candidates: a majority of the votes wins the election (§5.2). A majority of pre-votes starts one.
+    /// Candidates: a majority of the votes wins the election (§5.2). A majority of the pre-votes starts an election.
     pub(super) fn count_votes(&mut self, fx: &mut Fx<'_, Raft>) {
         let elected = |votes: &Set<NodeId>| self.quorum(fx).is_met_by(|node| votes.contains(&node));
         match &self.role {
@@ -174,8 +174,8 @@ impl Server {
             fx.cancel_timer(Timer::Election);
         }
 
-        // Entries from older terms commit only together with one from this term, so start with a no-op (§5.4.2, §8).
-        // `propose` also sends the first AppendEntries, which carries the no-op where Figure 2's is empty.
+        // Entries from older terms commit only together with an entry from this term, so start with a no-op (§5.4.2,
+        // §8). `propose` also sends the first AppendEntries, which is empty in Figure 2 but carries the no-op here.
         self.propose(Payload::Noop, fx);
         fx.set_timer(Timer::Heartbeat, fx.config().heartbeat_us);
         self.advance_commit_index(fx);

@@ -29,8 +29,8 @@ impl Server {
         self.log.members().quorum()
     }
 
-    /// Whether this server is outside its configuration, and knows that configuration to be committed. Until then it
-    /// still campaigns, because it may be the only server that can win (diss. §4.2.2).
+    /// Whether this server's latest configuration excludes it and is known to be committed. Until the configuration
+    /// commits, the server still campaigns, because it may be the only server that can win (diss. §4.2.2).
     pub(super) fn is_removed(&self, fx: &Fx<'_, Raft>) -> bool {
         !self.members().contains(&fx.me()) && self.log.members_index() <= self.commit_index
     }
@@ -160,7 +160,7 @@ impl Server {
         }
     }
 
-    /// Reports the configuration if an entry from `first_new_index` on has set it.
+    /// Notes `MembersChanged` if there is a configuration entry at or after `first_new_index`.
     pub(super) fn note_membership_change(&self, first_new_index: u64, fx: &mut Fx<'_, Raft>) {
         if self.log.members_index() >= first_new_index {
             fx.note(Note::MembersChanged { members: self.log.members().clone() });

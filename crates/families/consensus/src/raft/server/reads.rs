@@ -102,7 +102,7 @@ impl LeaderState {
         }
     }
 
-    /// Extends the lease from the time at which a confirmed round was sent (diss. §6.4.1).
+    /// Extends the lease, which counts from the time at which the confirmed round was sent (diss. §6.4.1).
     fn extend_lease(&mut self, confirmed_round: u64, fx: &Fx<'_, Raft>) {
         let Some(&(_, sent_us)) = self.recent_rounds.iter().rfind(|(round, _)| *round <= confirmed_round) else {
             return;

@@ -32,7 +32,7 @@ impl Server {
         if let Some(conflict) = self.check_consistency(prev_log_index, prev_log_term, fx) {
             fx.note(Note::RejectedEntries { conflict });
             if bug!(fx, commits_beyond_verified) {
-                // Commits its own entries although they have just failed the check.
+                // The follower commits its own entries, although its log has just failed the consistency check.
                 self.commit_up_to(leader_commit.min(self.log.last_index()), fx);
             }
             return self.reply_to_leader(leader, round, AppendOutcome::Rejected { prev_log_index, conflict }, fx);
@@ -153,7 +153,8 @@ impl Server {
         }
     }
 
-    /// Leaders: sends a follower the entries from its `nextIndex` on (§5.3). Without any, the message is a heartbeat.
+    /// Leaders: sends a follower the entries from its `nextIndex` on (§5.3). If there are none, the message is a
+    /// heartbeat.
     pub(super) fn send_append_entries(&mut self, follower: NodeId, fx: &mut Fx<'_, Raft>) {
         let Role::Leader(leader) = &mut self.role else { return };
         let Some(progress) = leader.progress.get_mut(&follower) else { return };
@@ -214,7 +215,7 @@ impl Server {
                 }
             }
             AppendOutcome::Rejected { prev_log_index, conflict } => {
-                // A rejection is stale if that index has matched since, or if the leader has already backed up.
+                // A rejection is stale if `prev_log_index` has matched since, or if the leader has already backed up.
                 if progress.match_index < prev_log_index && prev_log_index < progress.next_index {
                     progress.next_index = back_up(&self.log, prev_log_index, conflict).max(progress.match_index + 1);
                     self.send_append_entries(follower, fx);
@@ -228,7 +229,7 @@ impl Server {
     }
 
     /// Leaders: commits up to the highest index that a majority has, if that entry is from the current term. An entry
-    /// from an older term can be overwritten even on a majority (§5.4.2, Figure 8).
+    /// from an older term can be overwritten even if a majority has it (§5.4.2, Figure 8).
     pub(super) fn advance_commit_index(&mut self, fx: &mut Fx<'_, Raft>) {
         if !self.is_leader() {
             return;

@@ -17,7 +17,7 @@ impl Server {
         let Some(term) = self.log.term_at(index) else { return };
         let members = self.log.members_at(index).clone();
         if members.all().is_empty() {
-            // A new server knows no members before the entry that added it, and a snapshot must name them.
+            // A snapshot must name the members, and a new server may not have applied any configuration yet.
             return;
         }
 

@@ -25,7 +25,7 @@ pub struct Server {
     pub last_applied: u64,
     /// The state machine (volatile), which is rebuilt from the snapshot and the log.
     pub kv: Kv,
-    /// The time of the last message from a leader, or else of the boot, on this server's monotonic clock.
+    /// The time of the last message from a leader, on this server's monotonic clock. It starts as the boot time.
     pub(super) leader_contact_us: Option<u64>,
 
     /// The time of the last message from each server. Only the bug `majority_of_reachable` uses it.
@@ -76,7 +76,7 @@ pub struct LeaderState {
     /// The reads that wait for the first commit of this term.
     pub(super) early_reads: Vec<(Origin, KvOp)>,
 
-    /// The direct writes and membership changes that wait for their entry to be applied, by its index.
+    /// The direct writes and membership changes that wait for their entry to be applied, by log index.
     pub(super) pending_requests: Map<u64, RequestId>,
     /// The target of the leadership transfer in progress, if any.
     pub transfer_target: Option<NodeId>,

@@ -1,6 +1,6 @@
 //! Stable storage: writing the persistent state of Figure 2, and recovering it after a crash.
 //!
-//! Writes are asynchronous. A message that depends on one is sent with `send_durable`, which waits for the disk.
+//! Writes are asynchronous. A message that depends on a write is sent with `send_durable`, which waits for the disk.
 
 use sim::{Actor, Disk, Fx, NodeId, Set, bug};
 
@@ -43,7 +43,8 @@ impl PersistentState {
     }
 }
 
-/// Returns the empty snapshot of a new server. The initial servers know each other; one added later knows no members.
+/// Returns the empty snapshot of a new server. The initial servers know each other; a server added later knows no
+/// members.
 fn initial_snapshot(fx: &Fx<'_, Raft>) -> Snapshot {
     let config = fx.config();
     let is_initial = fx.me().0 < config.servers;

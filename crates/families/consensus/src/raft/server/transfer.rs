@@ -49,7 +49,7 @@ impl Server {
             leader.transfer_target = None;
         }
         if bug!(fx, wins_by_waiting) {
-            // A candidate takes silence for consent, and leads without a majority.
+            // A candidate that has waited long enough becomes the leader without a majority.
             self.lead_without_majority(fx);
         }
     }

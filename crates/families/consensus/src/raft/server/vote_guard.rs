@@ -9,7 +9,7 @@ use super::Server;
 use crate::raft::{Msg, Raft, Reads};
 
 impl Server {
-    /// Whether the guard is enabled, and this server is the leader or has a live one.
+    /// Whether the guard is enabled, and this server is the leader or has a live leader.
     pub(super) fn ignores_vote_requests(&self, fx: &Fx<'_, Raft>) -> bool {
         let config = fx.config();
         let is_enabled = config.vote_guard || config.check_quorum || config.reads == Reads::Lease;

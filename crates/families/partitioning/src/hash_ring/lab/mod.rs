@@ -147,8 +147,8 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// A ring that is easy to count: each server has one position, and each key one copy. Its links are slow enough to
-/// follow a key.
+/// The settings that the lab opens with. Each server has one position and each key has one copy, so keys are easy to
+/// count. The links are slow enough for the user to watch a key move.
 const OPENING: &[(&str, &str)] = &[
     ("nodes", "4"),
     ("clients", "1"),
@@ -163,7 +163,7 @@ const OPENING: &[(&str, &str)] = &[
 /// The server that the hints remove.
 const N2: NodeId = NodeId(1);
 
-/// The server that joins in the showcase. Its id follows those of the opening's client and administrator.
+/// The server that joins in the showcase. Under [`OPENING`], ids 4 and 5 are the client and the administrator.
 const N5: NodeId = NodeId(6);
 
 /// Starts a new machine and adds it to the ring.
@@ -179,8 +179,10 @@ fn change_ring(change: Change) -> cmd::LabCommand {
 /// The time from the lab's opening to its first operation, in µs.
 const OPENING_LEAD_US: u64 = 20_000;
 
-/// The durations of a sweep's fault phase and of the calm phase after it, in µs.
+/// The duration of a sweep's fault phase, in µs.
 const CHAOS_US: u64 = 4_000_000;
+
+/// The duration of the calm phase after the faults, in µs.
 const CALM_US: u64 = 6_000_000;
 
 /// Random membership changes, sent to the administrator, which is the last node.
@@ -331,9 +333,9 @@ fn server_detail(server: &Server, names: &Names) -> Value {
 
     let map: Map<String, Value> =
         server.state.keys.iter().map(|(key, stored)| (key.clone(), Value::from(stored.value))).collect();
-
     let hints: Vec<Value> =
         server.state.hints.keys().map(|(node, key)| json!({"for": names.of(*node), "key": key})).collect();
+
     json!({
         "epoch": server.view.epoch,
         "weight": server.view.current.weights.get(&server.id).copied().unwrap_or(0),

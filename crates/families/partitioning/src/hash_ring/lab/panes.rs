@@ -45,7 +45,8 @@ pub(super) fn shares(context: LabContext<'_, HashRingLab>, query: &PaneQuery) ->
 
     let row = |((id, weight), (&share, fair_share)): ((NodeId, u32), (&u32, u32))| {
         let running = world.node(id).and_then(HashRing::server);
-        // This counts copies, so the total can exceed the keys on the ring. It is lower while keys are unwritten.
+        // This counts copies, so the total can exceed the number of keys on the ring. Keys that have not been written
+        // yet are not counted.
         let stored = running.map_or_else(|| "down".to_owned(), |server| server.state.keys.len().to_string());
         let hue = Some(hue(config, id));
         let cell = |text: String| vec![Item::new(text)];
@@ -84,7 +85,8 @@ fn format_ratio(ppm: u32) -> String {
     format!("{}.{:02} ×", ppm / 1_000_000, ppm / 10_000 % 100)
 }
 
-/// Returns the ring that the arguments preview: with one virtual node moved, or with another number of them.
+/// Returns the ring that the arguments preview: with one virtual node moved, or with a different number of virtual
+/// nodes.
 fn preview(current: &Circle, query: &PaneQuery) -> Option<Arc<Circle>> {
     if current.tokens.is_empty() {
         return None;
