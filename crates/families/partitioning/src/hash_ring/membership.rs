@@ -28,7 +28,8 @@ impl Members {
         self.weights.get(&node).map_or(0, |weight| weight * self.vnodes)
     }
 
-    /// Returns the members in the order of their hashed names. Placement tables index them in this order.
+    /// Returns the members sorted by `hashed_name`, the input to the hash function. Placement tables index them in this
+    /// order.
     #[must_use]
     pub fn sorted_by_name(&self, config: &Config) -> Vec<NodeId> {
         let by_name: Map<String, NodeId> =

@@ -69,7 +69,7 @@ pub enum Msg {
     #[kind(Request)]
     ChangeRequest(Change),
 
-    // Failure detection, in a cache.
+    // Failure detection, with the `cache` setting.
     /// Checks whether a server is alive.
     #[kind(Request)]
     Ping,

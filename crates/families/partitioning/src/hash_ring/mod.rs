@@ -14,16 +14,17 @@
 //!
 //! An administrator numbers the membership views, and a change takes two epochs. In the first, both rings apply: reads
 //! and writes need a quorum of each, and the old replicas send the moving keys to the new ones in batches. The second
-//! starts once enough old members have confirmed to overlap every write quorum. Only then do servers delete keys.
-//! Servers cooperate only within an epoch, and one that is behind is sent the newer view.
+//! starts once all old members have finished their handoff or, after a timeout, enough of them to overlap every write
+//! quorum. Only then do servers delete keys. Servers cooperate only within an epoch, and a server that is behind is
+//! sent the newer view.
 //!
 //! The lab takes up to 100 servers, 200 virtual nodes each, and 10,000 keys. The page opens with four servers, one
 //! replica, Murmur3 and `sample-data`, which names the first 24 keys and stores them before the run starts. A server is
-//! drawn at its first virtual node, and dragging it moves that one. Dots, bars and arrows count owners, not copies.
-//! Above 72 keys, the dots become specks without names.
+//! drawn at its first virtual node, and dragging the server moves only that virtual node. Dots, bars and arrows count
+//! owners, not copies. Above 72 keys, the dots become specks without names.
 //!
-//! With `cache`, the administrator pings the servers. It evicts a silent one without a handoff, so that server's values
-//! are lost, and adds it again once it answers.
+//! With `cache`, the administrator pings the servers. A server that does not answer is evicted without a handoff, and
+//! its values are lost. The server is added again once it answers.
 //!
 //! The placement schemes are in `algorithms::hashing`. Tests compare them with published tables, and with a second
 //! implementation in `fixtures/hashing/generate.py`.

@@ -35,7 +35,7 @@ pub enum Note {
     HandOffDone,
     /// A new replica stored a batch of this many keys.
     BatchStored { keys: u32, from: NodeId },
-    /// A server deleted this many keys, of which it is no longer a replica.
+    /// A server deleted this many keys, because it is no longer one of their replicas.
     Dropped { keys: u32 },
     /// The administrator of a cache declared a server dead, and gave up on its values.
     DeclaredDead { server: NodeId },

@@ -53,7 +53,7 @@ impl Table {
             .collect();
         let ring = Ring::with_spots(servers, config.hash, members.vnodes, &moved_vnodes);
         if bug!(config, unsorted_ring) {
-            // The points are in an arbitrary order, as in a hash map, so a lookup finds the wrong one or none.
+            // The points are in an arbitrary order, as in a hash map, so a lookup finds the wrong point or none.
             return Self { nodes, lookup: Lookup::Unsorted(config.hash, scrambled_points(&ring)) };
         }
         Self { nodes, lookup: Lookup::Ring(ring) }
@@ -161,7 +161,7 @@ impl Replicas {
         self.next.iter().any(|node| !self.current.contains(node))
     }
 
-    /// Whether `quorum` servers of each list satisfy `counts`. A shorter list needs all its servers.
+    /// Whether `quorum` servers of each list satisfy `counts`. In a list shorter than `quorum`, all servers must.
     #[must_use]
     pub fn has_quorum(&self, quorum: u32, counts: impl Fn(NodeId) -> bool) -> bool {
         let enough =
@@ -179,8 +179,8 @@ fn scrambled_points(ring: &Ring) -> Vec<(u32, u32)> {
     points
 }
 
-/// For the `unsorted-ring` bug: walks the points from the first one at or after `token`. Finds no server if there is
-/// none.
+/// For the `unsorted-ring` bug: walks the points from the first one at or after `token`. If there is no such point, it
+/// finds no server instead of wrapping around.
 fn walk_unsorted(points: &[(u32, u32)], token: u32, count: usize) -> Vec<u32> {
     let mut found = Vec::new();
     if let Some(start) = points.iter().position(|&(_, point)| point >= token) {

@@ -4,7 +4,7 @@ use sim::NodeId;
 
 use super::{Config, DurableState, Origin, Rings, Version, Versioned, View};
 
-/// Short words, chosen so that their Murmur3 hashes leave room for a label each.
+/// Short words, chosen so that their Murmur3 hashes lie far enough apart on the ring for each to have a label.
 const NAMES: [&str; 24] = [
     "kiwi", "tart", "rye", "plum", "brie", "date", "fig", "lime", "taco", "ham", "egg", "apple", "corn", "nut",
     "mango", "pear", "kale", "rice", "oat", "mint", "gum", "herb", "cod", "pita",
@@ -39,7 +39,8 @@ impl Config {
 }
 
 impl DurableState {
-    /// A server's state before its first log entry: its replicas of the sample keys. Any write is newer.
+    /// A server's state before its first log entry: its copies of the sample keys. Their version is lower than that of
+    /// any write.
     pub(super) fn initial(config: &Config, server: NodeId) -> Self {
         if !config.sample_data {
             return Self::default();

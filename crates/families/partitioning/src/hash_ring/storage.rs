@@ -15,7 +15,7 @@ const HINTS_MAX: usize = 1_024;
 pub struct Version {
     /// One more than the highest counter that the writer read.
     pub counter: u64,
-    /// The write's operation, which breaks ties.
+    /// The id of the write operation, which breaks ties.
     pub origin: Origin,
 }
 

@@ -31,7 +31,7 @@ const fn workload(config: &Config) -> Workload {
 fn random_op(number: u64, fx: &mut Fx<'_, HashRing>) -> KeyOp {
     let key_number = fx.draw(draw::WORKLOAD, 1, u64::from(fx.config().keys.max(1))) as u32;
     let key = fx.config().key_name(key_number);
-    // Values differ between clients and operations, so that a read tells which write it saw.
+    // Values differ between clients and operations, so a read's result identifies the write that it saw.
     let value = number as i64 * 10 + i64::from(fx.me().0);
     if fx.draw(draw::WORKLOAD, 0, 1) == 0 { KeyOp::Put { key, value } } else { KeyOp::Get { key } }
 }

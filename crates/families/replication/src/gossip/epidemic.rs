@@ -78,7 +78,7 @@ impl Node {
             self.on_feedback(false, fx);
         }
         if bug!(fx, holds_lock_while_calling) {
-            // Two nodes that call each other now deadlock.
+            // The node holds its lock until the reply, so two nodes that call each other deadlock.
             self.callee = Some(peer);
         }
     }

@@ -14,10 +14,10 @@ use super::{Bugs, Config, GossipKind, Msg, Node, Op, StopRule, Timer, Topology, 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<GossipLab>(&INFO);
 
-/// The times for which the scene shows an event.
+/// How long callouts and key moments last in the scene.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
-/// The commands that keep every step of the guide true.
+/// The commands that the user may give at any step without leaving the guide.
 const RUMORS_AND_CUTS: &[&str] = &["write", "cut", "partition", "heal", "heal-all"];
 
 static INFO: LabInfo = LabInfo {
@@ -148,8 +148,9 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// The time for which a sweep injects faults, and the longest that it waits afterward.
+/// The duration of a sweep's fault phase, in µs.
 const CHAOS_US: u64 = 15_000_000;
+/// The maximum duration of the calm phase after the faults, in µs.
 const CALM_MAX_US: u64 = 1_000_000_000;
 
 /// The writes of a sweep, at random nodes.
@@ -163,9 +164,9 @@ const WRITES: PlannedOps<Op> = PlannedOps {
     },
 };
 
-/// The minimum number of nodes that are drawn as a crowd.
+/// The smallest cluster that is drawn as a crowd: small circles without labels.
 pub(super) const CROWD_MIN: u32 = 13;
-/// The maximum number of nodes of a full mesh that are placed on a circle.
+/// The largest full mesh that is laid out on a circle. A larger mesh is laid out as a grid.
 const CIRCLE_MAX: u32 = 32;
 
 /// The horizontal and vertical distance between nodes of the grid, in stage units.
@@ -203,7 +204,7 @@ pub(super) fn radius(config: &Config) -> u32 {
     (across.min(down) / 2 - 1).min(if is_circle(config) { 18 } else { 23 })
 }
 
-/// A value's hue. Values that circulate at the same time usually differ.
+/// A value's hue. Values that circulate at the same time usually get different hues.
 pub(super) fn version_hue(version: Version) -> Option<u32> {
     Some(((version.number % 7 * 3 + u64::from(version.by.0)) % u64::from(shapes::HUES)) as u32)
 }

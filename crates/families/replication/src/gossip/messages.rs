@@ -7,7 +7,7 @@ use super::swim::MemberList;
 /// Identifies a write, and stands in for its data. The larger version is the newer one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Version {
-    /// One more than the number of the writer's previous value.
+    /// One more than the `number` of the value that the writer had before.
     pub number: u64,
     /// The writer, which breaks ties.
     pub by: NodeId,
@@ -66,7 +66,7 @@ pub(super) enum Timer {
     Gossip,
     /// Starts a probe.
     Probe,
-    /// Asks other members to probe one that has not answered.
+    /// Asks other members to probe the member that has not answered.
     #[named("indirect")]
     IndirectProbe,
     /// Declares this suspect dead.

@@ -2,9 +2,10 @@
 //!
 //! Follows Demers et al., "Epidemic Algorithms for Replicated Database Maintenance" (PODC 1987). Nodes push their
 //! value, pull a peer's, or do both. By default they never stop (§1.3, anti-entropy). With *rumor mongering* (§1.4), a
-//! node loses interest, by a coin or a counter, once its peers already know the value. That saves messages but misses
-//! some nodes, which a slower anti-entropy exchange then reaches. In *synchronous* rounds all nodes gossip at the same
-//! instant, and a value that arrives in one round is passed on in the next, as in the paper's figures.
+//! node loses interest when its peers already know the value, as decided by a coin toss or a counter. That saves
+//! messages but misses some nodes, which a slower anti-entropy exchange then reaches. In *synchronous* rounds all nodes
+//! gossip at the same instant, and a value that arrives in one round is passed on in the next, as in the paper's
+//! figures.
 //!
 //! Gossip messages also carry a member list ([`swim`]).
 //!

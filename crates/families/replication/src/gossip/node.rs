@@ -64,7 +64,7 @@ impl Protocol for Node {
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
         match msg {
             Msg::Gossip { .. } if bug!(fx, holds_lock_while_calling) && self.callee.is_some() => {
-                // The caller waits until this node has its own answer.
+                // The caller waits until this node's own call is answered.
                 self.deferred.retain(|(caller, _)| *caller != from);
                 self.deferred.push((from, msg));
                 fx.note(Note::Defers(from));

@@ -16,8 +16,8 @@ pub(super) const NODES: PaneInfo = PaneInfo { id: "nodes", title: "Nodes", headi
 /// The maximum number of nodes in a table.
 const ROWS_MAX: usize = 12;
 
-/// The expected number of rounds to reach every node, in thousandths, and its formula. It holds for a large full mesh
-/// whose nodes never stop: see Pittel (1987) for push, and Karp et al. (2000) for push-pull.
+/// The expected number of rounds to reach every node, in thousandths, and its formula. The formula holds for a large
+/// full mesh whose nodes never stop spreading: see Pittel (1987) for push, and Karp et al. (2000) for push-pull.
 pub(super) fn expected_rounds(config: &Config) -> Option<(u64, &'static str)> {
     let formula_applies =
         config.topology == Topology::Complete && config.stop_rule == StopRule::Off && config.fanout == 1;

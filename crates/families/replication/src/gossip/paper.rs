@@ -30,7 +30,7 @@ fn gossip(mode: Mode, stop_rule: StopRule, k: u32, counting: Counting) -> Scenar
     })
 }
 
-/// Returns the metrics of this many seeds. Each runs until all nodes have the value, or no node spreads it anymore.
+/// Returns the metrics of one run per seed. A run lasts until all nodes have the value, or no node spreads it anymore.
 fn outcomes(scenario: &Scenario<GossipLab>, seeds: u64) -> Vec<GossipMetrics> {
     let mut outcomes = Vec::new();
     for seed in 1..=seeds {
@@ -89,7 +89,7 @@ fn rounds_to_reach_all_nodes_match_an_independent_model() {
     }
 }
 
-/// Returns the mean residue in ppm, and the traffic: the messages with the value per node, in thousandths.
+/// Returns the mean residue in ppm, and the traffic: the number of value-carrying messages per node, in thousandths.
 fn residue(mode: Mode, stop_rule: StopRule, k: u32, counting: Counting) -> (u64, u64) {
     let outcomes = outcomes(&gossip(mode, stop_rule, k, counting), 100);
     (mean(&outcomes, |run| run.residue_ppm), mean(&outcomes, |run| run.updates * 1_000) / u64::from(NODES))

@@ -3,7 +3,7 @@
 //! In each *protocol period*, a node probes one member. If there is no ack, it asks others to probe that member
 //! indirectly (§3.1). If that fails too, the member is suspected, and declared dead after a timeout (§4.2). A member
 //! that learns that it is suspected refutes this with a higher *incarnation* number, which no other node may raise. So
-//! the greater of two entries is the newer one, and tables are merged by taking the maximum.
+//! the greater of two entries for a member is the newer one, and member lists are merged by taking the maximum.
 //!
 //! Unlike in the paper, a member can also refute being declared dead, and does not have to rejoin. Left out: joining
 //! and leaving, and round-robin probing (§4.3).
@@ -14,7 +14,7 @@ use sim::{Fx, NodeId, bug};
 
 use super::{Msg, Node, Note, Timer, draw};
 
-/// The number of members that are asked to probe an unresponsive one (the paper's k).
+/// The number of members that are asked to probe an unresponsive member (the paper's k).
 const INDIRECT_PROBERS: usize = 2;
 /// The number of probe intervals after which a suspect is declared dead.
 pub(super) const SUSPICION_PERIODS: u64 = 6;
@@ -126,7 +126,7 @@ impl Members {
     pub fn start_protocol_period(&mut self, fx: &mut Fx<'_, Node>) {
         if let Some(target) = self.probe_target.take() {
             let report = if bug!(fx, no_suspicion) {
-                // No incarnation is higher, so the member can never refute it.
+                // No incarnation is higher, so the member can never refute this report.
                 Member { incarnation: u32::MAX, state: MemberState::Dead }
             } else {
                 Member { state: MemberState::Suspect, ..self.entry(target) }

@@ -58,7 +58,7 @@ fn only_a_newer_value_is_adopted_and_it_survives_a_reboot() {
     assert_eq!(bench.node().value, value(2, N3));
     assert_eq!(bench.reboot(Unsynced::Kept).notes(), [&Note::Started(value(2, N3))]);
 
-    // The version includes the boot count, so one that was lost in a crash is never reused.
+    // The version includes the boot count, so a version that was lost in a crash is never reused.
     let (_, effects) = bench.request(Op::Write);
     assert_eq!(effects.notes(), [&Note::Wrote(Version { number: 3, by: N2, boot: 1 })]);
 }

@@ -1,4 +1,4 @@
-//! The clients in the ledger. Each must be served while it can reach a quorum.
+//! The client model. It records each request in the ledger. A client must be served while it can reach a quorum.
 
 use lab::clients::request_queue;
 use lab::prelude::*;
@@ -26,7 +26,7 @@ impl ClientModel<QuorumLab> for QuorumClients {
     }
 
     fn limits(&self, config: &Config, cluster: &ClusterConfig) -> ServiceLimits {
-        // Two rounds, each with a retry and behind the other clients' writes.
+        // An operation takes two rounds. Each may need a retry, and may wait for the other clients' writes to sync.
         let queue_us = u64::from(config.clients) * cluster.disk_sync_us.1;
         let usual_us = 2 * (config.timeout_us + round_trip_us(cluster) + queue_us);
         ServiceLimits::new(usual_us, 4 * (usual_us + GRACE_US))

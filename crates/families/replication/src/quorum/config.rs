@@ -108,7 +108,7 @@ impl Config {
         if matches!(op, Op::Read(_)) { self.read_quorum() } else { self.write_quorum() }
     }
 
-    /// Whether a server's acknowledgment counts toward W. A spare's counts only in a sloppy quorum.
+    /// Whether a server's acknowledgment counts toward W. A spare server counts only in a sloppy quorum.
     pub const fn counts_for_quorum(&self, server: NodeId) -> bool {
         self.sloppy || server.0 < self.n
     }
@@ -118,7 +118,7 @@ impl Config {
         NodeId(self.servers())
     }
 
-    /// Whether a feature with this switch is in effect. Turning `spread` off disables all such features.
+    /// Whether a feature that needs `spread`, such as read repair, is in effect. `switch` is the feature's own setting.
     pub const fn is_enabled(&self, switch: bool) -> bool {
         self.spread && switch
     }

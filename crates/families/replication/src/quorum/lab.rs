@@ -14,7 +14,7 @@ use super::{Bugs, Config, KEYS_MAX, Msg, Node, Timer, Versioned, WorkloadMix, pa
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<QuorumLab>(&INFO);
 
-/// The times for which the scene shows an event.
+/// How long callouts and key moments last in the scene.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
 const ON: Setting = Setting::number(1);
@@ -80,7 +80,7 @@ static INFO: LabInfo = LabInfo {
             title: "W = 1, R = 1",
             summary: "One replica is enough for a read or a write. That is fast and highly available, but reads can be stale.",
         })
-        .with(&[("r", ON), ("w", ON)]),
+        .with(&[("r", Setting::number(1)), ("w", Setting::number(1))]),
         cost(Flag {
             name: "sloppy",
             title: "sloppy quorum",
@@ -145,8 +145,9 @@ static INFO: LabInfo = LabInfo {
 
 const KEY: ArgInfo = ops::number("Key", 1, (1, KEYS_MAX as i64));
 
-/// The durations of a sweep's fault phase and of the calm phase after it, in µs.
+/// The duration of a sweep's fault phase, in µs.
 const CHAOS_US: u64 = 4_000_000;
+/// The duration of the calm phase after the faults, in µs.
 const CALM_US: u64 = 6_000_000;
 
 /// The configuration of a run. Dynamo mode has no spares, and all its clients read and write.
@@ -180,7 +181,7 @@ impl Lab for QuorumLab {
     fn is_sound(run: RunConfig<'_>) -> bool {
         let config: Config = run.config();
         let overlap = config.read_quorum() + config.write_quorum() > config.n as usize;
-        config.anti_entropy && (config.dynamo || (overlap && !config.sloppy && config.is_enabled(config.write_back)))
+        config.anti_entropy && (config.dynamo || (overlap && !config.sloppy && config.spread && config.write_back))
     }
 
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {

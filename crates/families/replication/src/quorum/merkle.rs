@@ -7,9 +7,9 @@ use sim::hash::{StableHasher, mix};
 
 use super::{Table, Versioned};
 
-/// The number of the root node.
+/// The id of the root node.
 pub(super) const ROOT: u32 = 1;
-/// The number of buckets, which is also the number of the first leaf.
+/// The number of buckets, which is also the id of the first leaf.
 pub(super) const BUCKETS: u32 = 8;
 
 pub(super) const fn is_leaf(node: u32) -> bool {
@@ -36,7 +36,7 @@ pub(super) fn hash(table: &Table, node: u32) -> u64 {
     mix(hash(table, left) ^ mix(hash(table, right)))
 }
 
-/// Returns the nodes whose hash in this table differs from the given one.
+/// Returns the tree nodes whose hash in this table differs from their hash in `hashes`.
 pub(super) fn differing(table: &Table, hashes: &[(u32, u64)]) -> Vec<u32> {
     hashes.iter().filter(|(node, theirs)| hash(table, *node) != *theirs).map(|(node, _)| *node).collect()
 }

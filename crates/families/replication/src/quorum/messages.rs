@@ -27,8 +27,8 @@ pub(super) enum Msg {
     // Anti-entropy between replicas.
     /// Some nodes of the sender's Merkle tree, each with its hash.
     Compare(Vec<(u32, u64)>),
-    /// The sender's entries in the buckets that differ. The reply has no buckets, and only the entries that were
-    /// missing.
+    /// The sender's entries in the buckets that differ. The reply is also a `Keys` message, with empty `buckets` and
+    /// only the entries that the first sender lacks.
     Keys { buckets: Vec<u32>, keys: Vec<(u64, Versioned)> },
     /// Asks for a copy of the receiver's table, after a restart.
     Restore,

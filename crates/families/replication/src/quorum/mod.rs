@@ -1,14 +1,14 @@
 //! A replicated map without a leader: N replicas of each key, of which W store a write and R answer a read.
 //!
 //! A client contacts the replicas directly, in up to two phases. A *write* queries R replicas for their versions, takes
-//! the next one, and is done once W replicas have it on disk. A *read* takes the newest version among R replicas, and
-//! writes it back to W of them before it returns. With R + W > N every read quorum intersects every write quorum, and
-//! the map is linearizable. This is the ABD algorithm (Attiya, Bar-Noy, Dolev, "Sharing Memory Robustly in
-//! Message-Passing Systems", JACM 42(1), 1995; with multiple writers: Lynch, Shvartsman, FTCS 1997). Most products skip
-//! the write-back, and are not linearizable: a read may see a write that the next read misses.
+//! the next higher version, and is done once W replicas have the value on disk. A *read* takes the newest version among
+//! R replicas, and writes it back to W of them before it returns. With R + W > N every read quorum intersects every
+//! write quorum, and the map is linearizable. This is the ABD algorithm (Attiya, Bar-Noy, Dolev, "Sharing Memory
+//! Robustly in Message-Passing Systems", JACM 42(1), 1995; with multiple writers: Lynch, Shvartsman, FTCS 1997). Most
+//! products skip the write-back, and are not linearizable: a read may see a write that the next read misses.
 //!
-//! A client sends each request to all replicas. With `nearest-first` it contacts just one quorum, and the others after
-//! a timeout.
+//! A client sends each request to all replicas. With `nearest-first` it contacts just one quorum, and the other
+//! replicas after a timeout.
 //!
 //! Replicas catch up as in Dynamo (DeCandia et al., SOSP 2007, §§4.5–4.7): by *read repair*; by *hinted handoff*, where
 //! a spare server keeps a write for a replica that does not answer; and by *anti-entropy*, which compares Merkle trees.
@@ -18,8 +18,8 @@
 //! With `dynamo`, a write takes one round and carries a version vector, and concurrent writes stay as *siblings*
 //! (§4.4).
 //!
-//! The page opens with `nearest-first`: the writer starts from one end of the row and the reader from the other, so
-//! their quorums overlap as little as W + R − N allows.
+//! The page opens with `nearest-first`: the writer starts from one end of the row of replicas and the reader from the
+//! other, so their quorums overlap as little as W + R − N allows.
 //!
 //! Tolerates: any fault of machines, disks, clocks and links. Clients wait as long as there is no quorum. Dynamo mode
 //! keeps acknowledged writes but is not linearizable: a write does not first ask for the latest version. Left out:

@@ -26,7 +26,7 @@ pub(super) enum Note {
     /// A replica received a newer value through a repair, and not from the original write.
     #[named(if *reason == StoreReason::Handoff { "hint-delivered" } else { "caught-up" })]
     CaughtUp { reason: StoreReason, from: NodeId, key: u64 },
-    /// A replica overwrote its data with a copy from this one.
+    /// A replica overwrote its data with a copy from this peer.
     Restored(NodeId),
     /// Dynamo mode: an operation completed, with the versions that it read or wrote and the replicas that replied.
     Returned { origin: Origin, op: Op, siblings: Vec<Sibling>, by: Set<NodeId> },

@@ -92,6 +92,7 @@ fn cell(server: &Replica, key: u64, newest: &Table, names: &Names) -> Cell {
     let value_text = value.map_or_else(|| "deleted".to_owned(), |value| value.to_string());
     let counter = version.counter;
     let writer = names.of(version.writer.client);
+
     let (pattern, remark) = match newest.get(&key) {
         _ if hint.is_some() => (Pattern::Faint, format!(", kept for {}", names.list(&hinted_replicas))),
         Some(newest) if newest.version > version => (Pattern::Tentative, ", out of date".to_owned()),
@@ -143,8 +144,8 @@ fn quorum_facts(config: &Config, metrics: &QuorumMetrics) -> Facts {
     Facts { groups: vec![Group { title: String::new(), facts }] }
 }
 
-/// The share of reads that find the newest write if it is on only W replicas, in parts per million: 1 − C(N−W, R) /
-/// C(N, R) (Bailis et al., "Probabilistically Bounded Staleness", VLDB 2012, §3.1).
+/// The share of reads that find the newest write if only W replicas have it, in parts per million. The formula is 1 −
+/// C(N−W, R) / C(N, R) (Bailis et al., "Probabilistically Bounded Staleness", VLDB 2012, §3.1).
 pub(super) fn fresh_ppm(n: u64, r: u64, w: u64) -> u64 {
     let permutations = |count: u64| (0..r).map(|drawn| count.saturating_sub(drawn)).product::<u64>();
     1_000_000 - permutations(n - w) * 1_000_000 / permutations(n).max(1)

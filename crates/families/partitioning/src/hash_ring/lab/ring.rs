@@ -24,16 +24,16 @@ const KEYS_MAX: usize = 12_000;
 /// The number of sample keys from which shares are estimated in schemes without arcs.
 const SAMPLE_KEYS: u32 = 2_000;
 
-/// Builds the picture's data for the current moment.
+/// Builds the data from which the ring is drawn, for the current moment.
 pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask: &Query) -> Ring {
     let config = world.config();
     let view = newest_view(world);
     let rings = rings_of(world, &view).unwrap_or_else(|| Rings::new(config, &view));
     let newest = view.next.as_ref().unwrap_or(&view.current);
 
-    // A crash can undo the start of a change before it reaches the disk.
+    // A crash can undo a change whose start was not yet on disk. Such a change is not shown.
     let last_change = oracle.last_change().filter(|(_, after, _)| *after == newest);
-    // New names give an unrelated ring, which is not compared with the old one.
+    // Renaming the servers moves all their tokens, so the new ring is not compared with the old one.
     let last_change = last_change.filter(|(.., change)| !matches!(change, MembershipChange::HashNames(_)));
     let before = last_change.map_or(newest, |(before, ..)| before);
     let previous = Rings::new(config, &View { epoch: 0, current: before.clone(), next: None });
@@ -69,7 +69,7 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
     let others = other_keys(world, oracle);
     let example = key(&example_key(world));
 
-    // The list of keys is expensive, so the caller's previous one is reused if nothing that it depends on has changed.
+    // The list of keys is expensive, so the caller's previous list is reused if its inputs are unchanged.
     let has_same_keys = |known: &&Ring| {
         let same_servers =
             known.servers.iter().map(|server| &server.name).eq(server_views.iter().map(|server| &server.name));
@@ -136,7 +136,7 @@ pub(super) fn other_keys<'a>(world: &'a World<HashRing>, oracle: &'a HashRingOra
     written.map(String::as_str).filter(|key| !world.config().uses_key(key)).collect()
 }
 
-/// The key that is looked up until the user types one.
+/// The key whose lookup is shown until the user types a key.
 fn example_key(world: &World<HashRing>) -> String {
     let config = world.config();
     if config.follow_requests
@@ -149,7 +149,7 @@ fn example_key(world: &World<HashRing>) -> String {
     config.key_name(1)
 }
 
-/// Previews the queued changes to virtual nodes. Returns `None` if they make no difference.
+/// Returns the members with the queued changes to virtual nodes applied, or `None` if those change nothing.
 fn queued_members(world: &World<HashRing>, newest: &Members) -> Option<Members> {
     let admin = world.node(world.config().admin())?.admin()?;
     let mut members = newest.clone();
@@ -165,7 +165,7 @@ fn queued_members(world: &World<HashRing>, newest: &Members) -> Option<Members> 
     (members != *newest).then_some(members)
 }
 
-/// The newest view of any running node. That is the administrator's, unless it is down.
+/// The newest view of any running node. While the administrator is up, this is the administrator's view.
 pub(super) fn newest_view(world: &World<HashRing>) -> View {
     let views = world.node_ids().filter_map(|id| world.node(id)).map(|node| match node {
         HashRing::Server(server) => &server.view,
@@ -175,7 +175,7 @@ pub(super) fn newest_view(world: &World<HashRing>) -> View {
     views.max_by_key(|view| view.epoch).cloned().unwrap_or_else(|| View::initial(world.config()))
 }
 
-/// Reuses the tables of a node that has this view, if there is one.
+/// Returns the placement tables of any node that has this view, to avoid rebuilding them.
 fn rings_of(world: &World<HashRing>, view: &View) -> Option<Rings> {
     world.node_ids().filter_map(|id| world.node(id)).find_map(|node| match node {
         HashRing::Server(server) if server.view == *view => Some(server.rings.clone()),
@@ -193,7 +193,7 @@ const fn scheme(config: &Config) -> Scheme {
     }
 }
 
-/// Converts the members to the form that the picture uses.
+/// Converts the members to the form that the ring lens uses.
 pub(super) fn membership(config: &Config, members: &Members) -> Membership {
     let nodes = members.sorted_by_name(config);
     let index_of = |node: &NodeId| nodes.iter().position(|known| known == node);

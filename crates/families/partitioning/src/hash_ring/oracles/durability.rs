@@ -20,7 +20,7 @@ struct AckedWrite {
     value: i64,
     /// The step in which the client got the acknowledgment.
     step: u64,
-    /// The last server that has deleted the key since, and the step.
+    /// The last server to delete the key after the acknowledgment, and the step of the deletion.
     deletion: Option<(NodeId, u64)>,
 }
 
@@ -32,14 +32,15 @@ pub(super) struct DurabilityCheck {
     has_evicted: bool,
     /// The newest acknowledged write of each key.
     acked: BTreeMap<String, AckedWrite>,
-    /// For each open operation, the newest write of its key that was acknowledged before it began.
+    /// For each open operation, the newest write of its key that was acknowledged before the operation began.
     open: Map<Origin, Option<AckedWrite>>,
     /// The sender of the message that the current step delivers.
     sender: Option<NodeId>,
     /// The step in which the latest change of the ring started.
     change_step: Option<u64>,
-    /// The number of operations that have started, and that have completed.
+    /// The number of operations that have started.
     pub(super) invoked: u64,
+    /// The number of operations that have completed.
     pub(super) answered: u64,
     /// The number of operations that missed an acknowledged write.
     pub(super) stale_results: u64,
@@ -228,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn without_overlap_nothing_is_promised() {
+    fn a_stale_read_suspends_the_check_if_quorums_do_not_overlap() {
         let mut check = DurabilityCheck::new(&Config { read_quorum: 1, ..test_config() });
         let notes =
             [invoked(1, put(1)), answered(1, put(1), stored(5, 1, 1)), invoked(2, get()), answered(2, get(), None)];

@@ -10,8 +10,8 @@ use sim::{Command, Event, NodeId, Record, World};
 use super::{HashRing, Note};
 use crate::hash_ring::Rings;
 
-/// While all machines and links that a change needs are working, it completes in bounded time. The new replicas then
-/// have every key that a write quorum of the old ones had.
+/// While all machines and links that a change needs are working, the change completes in bounded time. The new replicas
+/// then have every key that a write quorum of the old replicas had.
 pub const HAND_OFF_COMPLETES: Property =
     Property::eventually("hand-off-completes", "Handoff completes", "Moving keys reach their new replicas");
 
@@ -26,9 +26,8 @@ pub const HINTED_WRITE: Property = Property::sometimes("hinted-write", "Hinted h
 pub const HAND_OFF_RESUMED: Property =
     Property::sometimes("hand-off-resumed", "Resumed handoff", "A handoff survives a crash");
 
-/// The minimum deadline, in µs. With the default settings, it is twenty times the time for a view to spread and for
-/// every batch to be acknowledged.
-const BOUND_US: u64 = 5_000_000;
+/// The minimum deadline, in µs: twenty times as long as a handoff takes with the default settings.
+const BOUND_MIN_US: u64 = 5_000_000;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct HandOffCheck {
@@ -41,7 +40,8 @@ pub(super) struct HandOffCheck {
     in_progress: bool,
     /// The keys that the latest change must deliver, each with its new replica. Shared between keyframes.
     expected_copies: Rc<Vec<(String, NodeId)>>,
-    /// Whether a fault has affected the change, so that it may complete without some servers' handoffs.
+    /// Whether a fault occurred during the change. If so, the change may complete without some servers' handoffs, and
+    /// missing copies are not a violation.
     had_fault: bool,
     backlogs: Backlogs,
 }
@@ -110,15 +110,15 @@ impl HandOffCheck {
         let awaits_copies = !self.in_progress && !self.expected_copies.is_empty();
 
         if premise_changed {
-            let premise = fault(world, &self.backlogs).map_or_else(|| Ok(bound_us(world)), Err);
-            self.had_fault |= premise.is_err();
+            let bound = fault(world, &self.backlogs).map_or_else(|| Ok(bound_us(world)), Err);
+            self.had_fault |= bound.is_err();
             self.check_arrivals(world);
 
             if matches!(record.event, Event::Command(Command::Set { .. })) {
                 // The deadline starts over under the new settings.
                 board.meet(&HAND_OFF_COMPLETES);
             }
-            self.update_deadline(board, at, premise, participants(world));
+            self.update_deadline(board, at, bound, participants(world));
         } else if awaits_copies {
             self.check_arrivals(world);
             if self.expected_copies.is_empty() {
@@ -127,7 +127,7 @@ impl HandOffCheck {
         }
     }
 
-    /// After a change has completed, removes the copies that have arrived from the expected ones.
+    /// After a change has completed, stops expecting the copies that have arrived.
     fn check_arrivals(&mut self, world: &World<HashRing>) {
         let server = |node: NodeId| world.node(node).and_then(HashRing::server);
         self.retain_missing(|key, node| server(node).is_some_and(|server| server.state.keys.contains_key(key)));
@@ -141,13 +141,13 @@ impl HandOffCheck {
         }
     }
 
-    /// Sets or clears the deadline. `premise` is its bound in µs, or the reason why none applies. A missed deadline
-    /// involves `senders` and the new replicas.
+    /// Sets or clears the deadline. `bound` is the time allowed in µs, or the reason why the check is suspended. A
+    /// violation names `senders` and the new replicas.
     fn update_deadline(
         &self,
         board: &mut Board,
         at: At,
-        premise: Result<u64, &'static str>,
+        bound: Result<u64, &'static str>,
         senders: impl IntoIterator<Item = NodeId>,
     ) {
         if !self.in_progress && self.expected_copies.is_empty() {
@@ -155,7 +155,7 @@ impl HandOffCheck {
         }
 
         let missing = if self.in_progress { "keys are still on the move" } else { "keys have not arrived" };
-        match premise {
+        match bound {
             Ok(bound_us) => {
                 let nodes = senders.into_iter().chain(self.expected_copies.iter().map(|&(_, node)| node));
                 board.wait_for(&HAND_OFF_COMPLETES, at, bound_us, "everything has been working", missing, nodes);
@@ -179,7 +179,7 @@ fn bound_us(world: &World<HashRing>) -> u64 {
     let cluster = world.cluster();
     let keys = world.node_ids().filter_map(|node| Some(world.node(node)?.server()?.state.keys.len())).max();
     let batch_us = 2 * max_latency_us(world) + 5 * u64::from(config.replicas + config.clients) * cluster.disk_sync_us.1;
-    BOUND_US.max(12 * config.retry_us + (keys.unwrap_or(0) as u64 / 4 + 4) * batch_us)
+    BOUND_MIN_US.max(12 * config.retry_us + (keys.unwrap_or(0) as u64 / 4 + 4) * batch_us)
 }
 
 /// The longest one-way latency that the settings allow. No two nodes are more than 700 units of distance apart.
@@ -198,7 +198,7 @@ fn fault(world: &World<HashRing>, backlogs: &Backlogs) -> Option<&'static str> {
     needed.push(admin);
 
     if world.config().retry_us < 2 * world.cluster().disk_sync_us.1 {
-        // If messages are resent before the disks have synced them, the backlog grows without bound.
+        // If messages are resent faster than the disks can sync, the backlog grows without bound.
         Some("retries come faster than disks can sync")
     } else if needed.iter().any(|&node| backlogs.contains(node)) {
         Some("a disk that it depends on is catching up")
@@ -225,22 +225,22 @@ mod tests {
 
         let started = Note::ChangeStarted { epoch: 1, change: Change::Vnodes(9) };
         check.on_note(&mut board, at(1_000), NodeId(5), &started);
-        check.update_deadline(&mut board, at(1_000), Ok(BOUND_US), []);
-        assert_eq!(status(&board, BOUND_US + 1_000), Status::Pending);
-        assert_eq!(status(&board, BOUND_US + 1_001), Status::Violated);
+        check.update_deadline(&mut board, at(1_000), Ok(BOUND_MIN_US), []);
+        assert_eq!(status(&board, BOUND_MIN_US + 1_000), Status::Pending);
+        assert_eq!(status(&board, BOUND_MIN_US + 1_001), Status::Violated);
 
         let mut late = board.clone();
-        late.observe(at(BOUND_US + 1_001));
+        late.observe(at(BOUND_MIN_US + 1_001));
         assert!(late.evidence(&HAND_OFF_COMPLETES).unwrap().reason.contains("since 1 ms"));
 
-        // A change that completes in time is accepted, and one that is blocked by a fault is excused.
+        // A change that completes in time is accepted, and a fault suspends the check.
         let mut ended = check.clone();
         let mut in_time = board.clone();
         ended.on_note(&mut in_time, at(2_000), NodeId(5), &Note::ChangeEnded { epoch: 2 });
-        assert_eq!(status(&in_time, 2 * BOUND_US), Status::Met);
+        assert_eq!(status(&in_time, 2 * BOUND_MIN_US), Status::Met);
 
         check.update_deadline(&mut board, at(3_000), Err("a link is cut"), []);
-        assert_eq!(status(&board, 2 * BOUND_US), Status::Pending);
+        assert_eq!(status(&board, 2 * BOUND_MIN_US), Status::Pending);
     }
 
     #[test]
@@ -254,18 +254,18 @@ mod tests {
                 check.on_note(&mut board, at(1_000), NodeId(5), &note);
             }
             check.retain_missing(|key, _| key == "k1" || arrived);
-            check.update_deadline(&mut board, at(1_000), Ok(BOUND_US), []);
+            check.update_deadline(&mut board, at(1_000), Ok(BOUND_MIN_US), []);
             board
         };
 
         let lost = ended(false, false);
-        assert_eq!(lost.status(&HAND_OFF_COMPLETES, BOUND_US + 1_000), Status::Pending);
-        assert_eq!(lost.status(&HAND_OFF_COMPLETES, BOUND_US + 1_001), Status::Violated);
-        assert_eq!(lost.citations(&HAND_OFF_COMPLETES, BOUND_US + 1_001).unwrap().involved, [NodeId(3)]);
+        assert_eq!(lost.status(&HAND_OFF_COMPLETES, BOUND_MIN_US + 1_000), Status::Pending);
+        assert_eq!(lost.status(&HAND_OFF_COMPLETES, BOUND_MIN_US + 1_001), Status::Violated);
+        assert_eq!(lost.citations(&HAND_OFF_COMPLETES, BOUND_MIN_US + 1_001).unwrap().involved, [NodeId(3)]);
 
         // The check is met if the keys have arrived, or if a server that had them was down.
         for (had_fault, arrived) in [(false, true), (true, false)] {
-            assert_eq!(ended(had_fault, arrived).status(&HAND_OFF_COMPLETES, 2 * BOUND_US), Status::Met);
+            assert_eq!(ended(had_fault, arrived).status(&HAND_OFF_COMPLETES, 2 * BOUND_MIN_US), Status::Met);
         }
     }
 

@@ -52,7 +52,7 @@ pub struct HashRingOracle {
     handoff: HandOffCheck,
     /// The members of the latest stable ring.
     stable_members: Members,
-    /// The members before and after the change that started last, and that change.
+    /// The members before and after the latest change to start, and the change itself.
     last_change: Option<(Members, Members, Change)>,
 }
 
@@ -92,13 +92,13 @@ impl HashRingOracle {
         self.durability.stale_results
     }
 
-    /// The members before and after the change that was started last.
+    /// The members before and after the latest change to start, and the change itself.
     #[must_use]
     pub fn last_change(&self) -> Option<(&Members, &Members, &Change)> {
         self.last_change.as_ref().map(|(before, after, change)| (before, after, change))
     }
 
-    /// Tracks membership changes. The administrator may start and complete one in the same step.
+    /// Tracks membership changes. The administrator may start and complete a change in the same step.
     fn track_membership(&mut self, at: At, node: NodeId, note: &Note, world: &World<HashRing>) {
         let Some(admin) = world.node(node).and_then(HashRing::admin) else { return };
         match note {

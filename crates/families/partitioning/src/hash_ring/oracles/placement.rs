@@ -21,8 +21,8 @@ pub const DISTINCT_REPLICAS: Property = Property::always(
     "Each key has N distinct replicas, and an acknowledged write is on W servers",
 );
 
-/// A key moves only from a server that loses virtual nodes or weight, or to one that gains some, and not while its own
-/// virtual node stays (Karger et al., "monotonicity").
+/// A key moves only from a server that loses virtual nodes or weight, or to a server that gains some. It keeps its
+/// owner while it maps to the same virtual node (Karger et al., "monotonicity").
 pub const MINIMAL_MOVEMENT: Property =
     Property::always("minimal-movement", "Minimal movement", "A change moves only the keys on the affected arcs");
 
@@ -35,7 +35,8 @@ pub(super) struct PlacementCheck {
     changes_checked: u64,
     /// The step in which the latest change of the ring started.
     change_step: Option<u64>,
-    /// The servers that a cache has evicted. One may have discarded a value while its acknowledgment was in flight.
+    /// The servers that a cache has evicted. Such a server may have acknowledged a write and then discarded it, before
+    /// the client got its reply.
     evicted: Set<NodeId>,
 }
 
@@ -96,7 +97,7 @@ impl PlacementCheck {
         }
     }
 
-    /// Checks that enough servers have an acknowledged write, or a newer one.
+    /// Checks that a write quorum of servers has the write that was just acknowledged, or a newer version.
     fn on_write_acked(
         &self,
         board: &mut Board,
@@ -186,9 +187,9 @@ impl PlacementCheck {
 /// The servers that a change affects.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct AffectedServers {
-    /// The servers that join, gain virtual nodes, or have one moved.
+    /// The servers that join, gain virtual nodes, or have a virtual node moved.
     gaining: Set<NodeId>,
-    /// The servers that leave, lose virtual nodes, or have one moved.
+    /// The servers that leave, lose virtual nodes, or have a virtual node moved.
     losing: Set<NodeId>,
 }
 
@@ -360,15 +361,17 @@ mod tests {
         assert_eq!(needless_move(&[0], &[3], &lighter, MayDiffer), None);
         assert!(needless_move(&[3], &[0], &lighter, MayDiffer).is_some());
 
-        // When all servers gain virtual nodes, a key moves only if a new one lands between it and its old one.
+        // When all servers gain virtual nodes, a key moves only if a new virtual node lands between the key and its old
+        // virtual node.
         let all = AffectedServers { gaining: (0..4).map(NodeId).collect(), losing: Set::new() };
         assert_eq!(needless_move(&[0], &[3], &all, MayDiffer), None);
         assert!(needless_move(&[0], &[3], &all, Same).is_some());
     }
 
-    /// A virtual node's position depends on its index, not on their number. Otherwise adding some would move most keys.
+    /// A virtual node's position depends on its index, not on how many there are. Otherwise adding virtual nodes would
+    /// move most keys.
     #[test]
-    fn adding_virtual_nodes_leaves_most_keys_on_their_old_one() {
+    fn most_keys_keep_their_virtual_node_when_more_are_added() {
         let config = test_config();
         let old = View::initial(&config).current;
         let more = Members { vnodes: 9, ..old.clone() };

@@ -93,7 +93,7 @@ impl Server {
         for to in round.missing() {
             let key = round.key.clone();
             match round.write {
-                // A write leaves only once it is on the local disk, so the coordinator can count itself toward W.
+                // A write is sent only once it is on the local disk, so the coordinator can count itself toward W.
                 Some(stored) => fx.send_durable(to, Msg::Store { epoch, origin, key, stored }),
                 None => fx.send(to, Msg::Fetch { epoch, origin, key }),
             }
@@ -152,7 +152,7 @@ impl Server {
     pub(super) fn retry_round(&mut self, id: RoundId, fx: &mut Fx<'_, HashRing>) {
         let Some(round) = self.rounds.get_mut(&id) else { return };
         round.timeouts += 1;
-        // All rounds share one timer, so it may first fire just after this round began.
+        // All rounds share one timer, so the first timeout may come just after this round began, and is ignored.
         if round.timeouts < 2 {
             return;
         }

@@ -6,7 +6,7 @@ use super::Server;
 use crate::hash_ring::{Entry, HashRing, Msg, Note, Version, Versioned};
 
 impl Server {
-    /// Stores a hint for each of these replicas, unless it already has one that is at least as new.
+    /// Stores a hint for each of these replicas, unless the current hint for that replica and key is at least as new.
     pub(super) fn store_hint(
         &mut self,
         mut replicas: Vec<NodeId>,
@@ -24,7 +24,8 @@ impl Server {
         for &replica in &replicas {
             fx.note(Note::HintKept { replica, key: key.to_owned() });
         }
-        // One log entry covers all replicas: a backlog on the local disk may be the reason that they seem unresponsive.
+        // One log entry covers all replicas: a backlog on the local disk may be why the replicas seem unresponsive, and
+        // an entry for each would add to it.
         self.log(Entry::Hint(replicas, key.to_owned(), stored), fx);
     }
 

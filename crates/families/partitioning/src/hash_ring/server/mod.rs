@@ -160,7 +160,8 @@ impl Server {
         self.schedule_retry(fx);
     }
 
-    /// Returns whether a message is from this server's epoch. If not, gets the newer view to the side that is behind.
+    /// Returns whether a message is from this server's epoch. If the sender is behind, sends it this server's view. If
+    /// the sender is ahead, asks for its view.
     fn check_epoch(&self, from: NodeId, epoch: Epoch, fx: &mut Fx<'_, HashRing>) -> bool {
         if epoch < self.view.epoch {
             fx.send_durable(from, Msg::Membership(self.view.clone()));
@@ -198,7 +199,7 @@ impl Server {
         }
     }
 
-    /// Counts the stored keys that this server owns, as the first in their preference list.
+    /// Counts the stored keys that this server owns: those whose preference list starts with this server.
     #[must_use]
     pub fn keys_owned(&self) -> u32 {
         self.state.keys.keys().filter(|key| self.rings.replicas(key).current.first() == Some(&self.id)).count() as u32

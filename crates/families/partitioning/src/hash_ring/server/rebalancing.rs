@@ -1,4 +1,4 @@
-//! Rebalancing: during a membership change, the old replicas hand off the moving keys to the new ones.
+//! Rebalancing: during a membership change, the old replicas hand off the moving keys to the new replicas.
 //!
 //! Keys are sent in order, one batch at a time per receiver. Progress is logged, so a handoff resumes after a crash.
 
@@ -42,7 +42,7 @@ impl Server {
         self.view.next.is_some() && self.view.current.weights.contains_key(&self.id)
     }
 
-    /// Starts a transfer to each member of the next ring, from where its logged progress ends.
+    /// Starts a transfer to each member of the next ring, and skips the keys that the log shows as acknowledged.
     pub(super) fn start_handoff(&mut self, start: HandOffStart, fx: &mut Fx<'_, HashRing>) {
         let Some(next) = &self.view.next else { return };
         if !self.is_handing_off() {
@@ -112,7 +112,8 @@ impl Server {
             }
             return;
         }
-        // The keys need not be on the local disk yet: the receiver acknowledges them once they are on its own.
+        // The keys need not be on the local disk yet: the receiver acknowledges them only once they are on its own
+        // disk.
         fx.send(to, Msg::Batch { epoch: self.view.epoch, number, keys });
     }
 
@@ -164,7 +165,7 @@ impl Server {
         self.report_if_handed_off(fx);
     }
 
-    /// Tells the administrator if all transfers are done.
+    /// Sends `Msg::HandedOver` to the administrator if all transfers are done.
     pub(super) fn report_if_handed_off(&self, fx: &mut Fx<'_, HashRing>) {
         if self.is_handing_off() && self.transfers.values().all(|transfer| transfer.done) {
             fx.send_durable(fx.config().admin(), Msg::HandedOver { epoch: self.view.epoch });

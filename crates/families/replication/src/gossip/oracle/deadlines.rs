@@ -15,9 +15,9 @@ const BOUNDS: Bounds = Bounds { way_us: u64::MAX, ..Bounds::GENEROUS };
 /// The time limits of the two liveness checks.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::gossip) struct Limits {
-    /// The time for every node to have the newest value.
+    /// The time within which every node must have the newest value.
     pub convergence_us: u64,
-    /// The time for no running node to be listed as dead.
+    /// The time after which no running node may still be listed as dead.
     pub accuracy_us: u64,
 }
 
@@ -36,7 +36,7 @@ impl Config {
     }
 
     /// Returns the limits for two neighbors in a cluster of this many nodes. A round misses a given neighbor with
-    /// probability 1 − 1/degree, so 20 × degree rounds miss it with less than e^-20.
+    /// probability 1 − 1/degree, so 20 × degree rounds all miss it with a probability below e^-20.
     fn pair_limits(&self, nodes: u64, latency_us: u64) -> Limits {
         let degree = if self.topology == Topology::Square { 4 } else { nodes };
         self.limits_for_rounds(20 * degree.min(nodes - 1), latency_us)
@@ -63,7 +63,7 @@ pub(super) struct Deadline {
     pub pair: Option<(NodeId, NodeId)>,
 }
 
-/// Whether a node gossips on time. No message waits for a disk.
+/// Whether a node gossips on time. Its disk does not matter, because no message waits for a sync.
 fn is_healthy(world: &World<Node>, node: NodeId) -> bool {
     world.is_up(node) && !world.is_paused(node) && world.clock(node).drift_ppm().unsigned_abs() <= BOUNDS.drift_ppm
 }
@@ -105,8 +105,8 @@ impl Deadline {
         Self { until_us: start_us.saturating_add(limit_us), pair }
     }
 
-    /// The deadline for the newest value to spread from the running nodes that have it to the others, or the reason why
-    /// none applies.
+    /// The deadline for the newest value to spread from the `informed` running nodes to the `others`, or the reason why
+    /// no deadline applies.
     pub fn to_spread(world: &World<Node>, informed: &[NodeId], others: &[NodeId]) -> Result<Self, &'static str> {
         let config = world.config();
         if config.stop_rule != StopRule::Off && config.anti_entropy_us == 0 {
@@ -130,14 +130,14 @@ impl Deadline {
         Err("no working link joins a running node that has the newest value to one that lacks it")
     }
 
-    /// The deadline for running nodes to refute being dead, or the reason why none applies. `false_listings` are pairs
-    /// of a node and a running member that it lists as dead.
+    /// The deadline for running nodes to refute being dead, or the reason why no deadline applies. `false_listings` are
+    /// pairs of a node and a running member that it lists as dead.
     pub fn to_refute(
         world: &World<Node>,
         mut false_listings: impl Iterator<Item = (NodeId, NodeId)>,
     ) -> Result<Self, &'static str> {
         let config = world.config();
-        // Any running node can raise a new suspicion, so all of them count.
+        // Any running node can raise a new suspicion, so all running nodes and their links must work.
         let latency_us =
             cluster_latency_us(world).ok_or("a node is paused or a link is faulty, so probes keep failing")?;
         if config.probe_us < latency_us.saturating_mul(6) {

@@ -69,11 +69,11 @@ pub(super) struct Spread {
 pub(super) struct GossipOracle {
     board: Board,
     round_us: u64,
-    /// Each node's value; `None` while it is down.
+    /// Each node's value: `None` while the node is down, and `Some(None)` while it is up without a value.
     values: Vec<Option<Value>>,
     /// The highest version that was written, unless a crash has destroyed it.
     pub newest: Value,
-    /// The step in which that version became the newest.
+    /// The step in which `newest` last changed.
     newest_step: u64,
     /// The step in which each node got its current value.
     value_steps: Map<NodeId, u64>,
@@ -82,15 +82,15 @@ pub(super) struct GossipOracle {
     /// The number of running nodes that have the newest value.
     pub informed: u32,
     pub spread: Spread,
-    /// The number of informed nodes over time, in µs.
+    /// The chart's points: a time in µs, and the number of informed nodes at that time.
     pub curve: LastN<(u64, u32), CURVE_POINTS_MAX>,
-    /// The deadlines of Eventual Consistency and Eventual Accuracy, or why they are suspended; `None` while they are
-    /// met.
+    /// The deadline of Eventual Consistency, or why the check is suspended; `None` while it is met.
     convergence_deadline: Option<Result<Deadline, &'static str>>,
+    /// The deadline of Eventual Accuracy, or why the check is suspended; `None` while it is met.
     accuracy_deadline: Option<Result<Deadline, &'static str>>,
     /// The node that each caller waits for, and the step in which its call was deferred.
     waits: Map<NodeId, (NodeId, u64)>,
-    /// For each node, the members that it lists as dead, each with the step in which it began to.
+    /// For each node, the members that it lists as dead, with the step in which each was listed.
     dead: Map<NodeId, Map<NodeId, u64>>,
     /// The member list of each node, as last read.
     tables: Map<NodeId, MemberList>,
@@ -121,7 +121,7 @@ impl GossipOracle {
         }
     }
 
-    /// Returns the round at a time, counted from the write of the newest value.
+    /// Returns the number of the round at `at_us`, counted from the write of the newest value.
     fn round(&self, at_us: u64) -> u64 {
         at_us / self.round_us - self.spread.since_us / self.round_us
     }
@@ -223,7 +223,8 @@ impl GossipOracle {
         self.values.get(node.index()) == Some(&Some(self.newest))
     }
 
-    /// Forgets a crashed or removed node, and finds the next newest value if the node took the last copy with it.
+    /// Forgets a crashed or removed node, and falls back to the newest surviving value if the node had the last copy of
+    /// `newest`.
     fn on_node_down(&mut self, at: At, node: NodeId, world: &World<Node>) {
         self.waits.remove(&node);
         self.dead.remove(&node);
@@ -233,6 +234,7 @@ impl GossipOracle {
         // A value that was overwritten everywhere stays the newest. Only a crash or a removal can destroy it.
         let may_have_last_copy = self.is_informed(node) || self.informed == 0 && !world.node_ids().any(|id| id == node);
         self.set_value(at.time_us, node, None);
+
         if may_have_last_copy && self.informed == 0 {
             let surviving = world.node_ids().map(|id| world.node(id).map_or_else(|| stored(id), |node| node.value));
             self.newest = surviving.max().flatten();
@@ -300,11 +302,11 @@ impl GossipOracle {
             self.spread.rounds = Some(self.round(at.time_us));
         }
 
-        let pair = |deadline: Option<Result<Deadline, _>>| deadline?.ok()?.pair;
+        let waiter_and_neighbor = |deadline: Option<Result<Deadline, _>>| deadline?.ok()?.pair;
         if self.informed == self.up {
             self.convergence_deadline = None;
         } else if self.convergence_deadline.is_none()
-            || pair(self.convergence_deadline).is_some_and(|(node, _)| self.is_informed(node))
+            || waiter_and_neighbor(self.convergence_deadline).is_some_and(|(node, _)| self.is_informed(node))
         {
             let running = world.node_ids().filter(|&node| self.is_up(node));
             let (informed, others): (Vec<_>, Vec<_>) = running.partition(|&node| self.is_informed(node));
@@ -316,7 +318,8 @@ impl GossipOracle {
         } else if self.false_listings().next().is_none() {
             self.accuracy_deadline = None;
         } else if self.accuracy_deadline.is_none()
-            || pair(self.accuracy_deadline).is_some_and(|pair| self.false_listings().all(|other| other != pair))
+            || waiter_and_neighbor(self.accuracy_deadline)
+                .is_some_and(|pair| self.false_listings().all(|other| other != pair))
         {
             self.accuracy_deadline = Some(Deadline::to_refute(world, self.false_listings()));
         }

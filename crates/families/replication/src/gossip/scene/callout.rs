@@ -1,4 +1,4 @@
-//! Callouts: faults of the protocol first, then the fate of the rumor.
+//! Callouts: protocol failures first, and otherwise the rumor's outcome.
 
 use lab::scene::{Callout, Target};
 use sim::{NodeId, World, cell};

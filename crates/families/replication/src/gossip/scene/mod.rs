@@ -18,8 +18,8 @@ use super::{Config, GossipKind, Msg, Node, StopRule, Timer, Topology, Value, Ver
 const HISTORY_ROUNDS: usize = 32;
 /// The maximum size of a full mesh whose links are drawn.
 const WIRED_MAX: u32 = 6;
-/// In a crowd, messages are traced until this many nodes have the rumor.
-const TRACED_MAX: u32 = 12;
+/// In a crowd, messages are labeled only while at most this many nodes have the rumor.
+const LABELED_MAX: u32 = 12;
 
 type Context<'a> = LabContext<'a, GossipLab>;
 
@@ -53,11 +53,11 @@ pub(super) struct GossipScene {
     rounds: RoundCounter,
     /// Whether the rumor has died out. Rounds do not count until something revives it.
     is_dormant: bool,
-    /// The next time to check that, in µs. A check visits every node.
+    /// The next time to recompute `is_dormant`, in µs. That visits every node, so it is not done in every step.
     next_check_us: u64,
     /// The round in which each node first had the rumor.
     heard_in: Map<NodeId, u64>,
-    /// Each round in which a node heard the rumor, with the number of nodes that had it by then.
+    /// Each round in which a node heard the rumor, with the number of nodes that had the rumor by then.
     history: LastN<(u64, u32), HISTORY_ROUNDS>,
     /// The value that each node had after its latest step.
     values: Map<NodeId, Value>,
@@ -161,10 +161,13 @@ impl GossipScene {
     fn headlines(&self, context: Context<'_>, can_spread: bool) -> Vec<Headline> {
         let informed = if self.rumor.is_some() { context.oracle.informed } else { 0 };
         let up = context.oracle.up;
-        let is_spreading = can_spread && informed < up;
-        let rounds = if is_spreading { self.rounds.at(context.world.time_us()) } else { self.last_round() };
+
         let history = self.history.iter().map(|&(_, count)| count).chain([informed]).map(u64::from).collect();
         let warning = self.rumor.is_some() && !can_spread && informed < up;
+
+        let is_spreading = can_spread && informed < up;
+        let rounds = if is_spreading { self.rounds.at(context.world.time_us()) } else { self.last_round() };
+
         vec![
             Headline::formatted("Nodes with the rumor", history, |informed| format!("{informed}/{up}"))
                 .warn_if(warning),
@@ -184,7 +187,8 @@ impl SceneModel<GossipLab> for GossipScene {
             self.rounds = RoundCounter { rounds_before: 0, since_us: now_us, round_us };
             self.notice = None;
             self.history.clear();
-            // If a crash destroyed the newest value, the count starts again from the holders of the next newest.
+            // If a crash destroyed the newest value, the count starts again from the holders of the newest surviving
+            // value.
             self.heard_in = Map::new();
             for (id, _) in running(world).filter(|(_, node)| node.value.is_some() && node.value == oracle.newest) {
                 self.heard_in.insert(id, 0);
@@ -236,6 +240,7 @@ impl SceneModel<GossipLab> for GossipScene {
         let can_spread = self.can_spread(world);
         let highest = running(world).filter_map(|(_, node)| node.value).max();
         let has_died_out = !can_spread && self.rumor.is_some() && context.oracle.informed > 0;
+
         Scene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|id| self.card(id, context, has_died_out, highest)).collect(),
@@ -253,8 +258,8 @@ impl SceneModel<GossipLab> for GossipScene {
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
-        let is_young = self.history.back().is_some_and(|&(_, informed)| informed <= TRACED_MAX);
-        if self.is_crowd && !(is_young && carried(msg) == self.rumor) {
+        let few_informed = self.history.back().is_some_and(|&(_, informed)| informed <= LABELED_MAX);
+        if self.is_crowd && !(few_informed && carried(msg) == self.rumor) {
             return None;
         }
 
@@ -286,7 +291,7 @@ fn blocked_by(world: &World<Node>, id: NodeId) -> Option<NodeId> {
     world.node(callee)?.deferred.iter().any(|(caller, _)| *caller == id).then_some(callee)
 }
 
-/// The links of a grid or of a small mesh. Those of a large mesh would hide everything else.
+/// The links of a grid or of a small mesh. The links of a large mesh would hide everything else.
 fn wires(world: &World<Node>) -> Vec<Wire> {
     let config = world.config();
     let mut wires = Vec::new();

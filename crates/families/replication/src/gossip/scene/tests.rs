@@ -97,7 +97,7 @@ fn an_added_node_is_counted_and_hears_the_rumor() {
 }
 
 #[test]
-fn any_cluster_fits() {
+fn clusters_of_9_to_200_nodes_fit_the_stage() {
     for settings in ["nodes=9 topology=square", "nodes=12 mode=pull swim=on", "nodes=13", "nodes=32", "nodes=200"] {
         let mut session = small(settings).at_ms(1_500, cmd::crash("n2")).session_at_ms(0);
         assert_eq!(problems(&mut session, 2_200_000, 1), [""; 0], "{settings}");

@@ -1,7 +1,7 @@
 //! A client: its state, its event handlers, and the start and end of an operation.
 //!
-//! The client coordinates its own operations. Each runs a [`query`] phase, and then a [`propagate`] phase unless it is
-//! a read that needs no write-back.
+//! The client coordinates its own operations. Each operation runs a [`query`] phase, and then a [`propagate`] phase
+//! unless it is a read that needs no write-back.
 
 mod propagate;
 mod query;
@@ -36,7 +36,7 @@ pub(super) struct Client {
     queried: Vec<NodeId>,
     /// The answers to the latest query.
     answers: Answers,
-    /// The values that some replicas have yet to acknowledge, by operation number. They can outlive their operations.
+    /// The values that some replicas have yet to acknowledge, by operation number. An entry can outlive its operation.
     propagations: Map<u64, Propagation>,
     /// The latest read that needed no write-back, kept to repair replicas that answer late.
     last_read: Option<ReadResult>,

@@ -1,6 +1,6 @@
 //! Phase 2 of ABD, propagation: the client stores a value on a write quorum.
 //!
-//! A write propagates a new version, and a read writes back the newest that it found. Replicas that have not
+//! A write propagates a new version, and a read writes back the newest version that it found. Replicas that have not
 //! acknowledged by the timeout get the value through hinted handoff.
 
 use algorithms::bounded::keep_last;
@@ -131,7 +131,7 @@ impl Client {
         self.requests.retry();
         fx.note(Note::Retried(missing.len() as u32));
         if config.spread {
-            // If only the nearest quorum was tried, any replica will do now.
+            // The first attempt may have gone only to the nearest quorum. The retry goes to all replicas.
             propagation.targets = config.replicas().collect();
         }
         self.send_stores(number, fx);

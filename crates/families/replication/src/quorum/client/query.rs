@@ -67,8 +67,8 @@ impl Client {
         }
     }
 
-    /// Continues a read. Unless W replicas already have its value, a later read could miss it, so it is written back
-    /// first.
+    /// Continues a read. If fewer than W replicas have the value, a later read could miss it, so the client writes the
+    /// value back before the read returns.
     fn write_back_or_return(&mut self, key: u64, newest: Versioned, fx: &mut Fx<'_, Node>) {
         let config = fx.config();
         let is_newest = |answer: &Option<Versioned>| answer.is_some_and(|stored| stored.version == newest.version);

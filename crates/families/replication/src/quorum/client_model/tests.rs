@@ -7,7 +7,7 @@ use super::QuorumLab;
 use crate::quorum::ENTRY;
 
 #[test]
-fn two_of_five_replicas_are_no_quorum() {
+fn clients_wait_without_a_violation_while_three_of_five_replicas_are_down() {
     let scenario =
         Scenario::<QuorumLab>::new(&ENTRY).commands(["n1", "n2", "n3"].map(|node| cmd::crash(node).at_ms(1_000)));
     let trial = scenario.run_until_ms(4_000);

@@ -38,7 +38,7 @@ impl DynamoClient {
             context.tick(fx.me());
             let value = if let Op::Write(_, value) = op { Some(value) } else { None };
             self.siblings = vec![Sibling { vector: context.clone(), writer: origin, value, written_us: fx.wall_us() }];
-            // A counter that was reused after a crash would make a new write look like an old one.
+            // The contexts are saved because a counter reused after a crash would make a new write look old.
             fx.save(Cell::Contexts(self.contexts.clone()));
         }
 

@@ -29,8 +29,8 @@ pub(super) struct Sibling {
 /// The siblings of each key, ordered by writer.
 pub(super) type SiblingTable = Map<u64, Vec<Sibling>>;
 
-/// Adds versions to a key's siblings. A version replaces those that its vector covers; concurrent ones stay side by
-/// side.
+/// Adds versions to a key's siblings. A new version replaces the siblings that its vector covers, and concurrent
+/// versions are all kept.
 pub(super) fn merge(siblings: &mut Vec<Sibling>, incoming: &[Sibling]) {
     for new in incoming {
         if !siblings.iter().any(|known| new.vector.at_most(&known.vector)) {

@@ -12,7 +12,7 @@ fn dynamo(settings: &str) -> Scenario<QuorumLab> {
     Scenario::new(&ENTRY).set("dynamo=on n=3 r=2 w=2 clients=2 request-every-ms=0 latency-ms=20").set(settings)
 }
 
-/// Two clients write without having read. Then the first one reads, at 100 ms.
+/// Two clients write without having read. Then c1 reads, at 100 ms.
 fn conflict(settings: &str) -> Scenario<QuorumLab> {
     dynamo(settings)
         .at_ms(10, cmd::request("c1", Op::Write(1, 7)))

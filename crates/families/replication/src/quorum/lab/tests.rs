@@ -29,7 +29,7 @@ fn without_spreading_the_share_of_fresh_reads_matches_the_formula() {
     }
 }
 
-/// c1 writes 7, and then 8, which reaches only n1. Then c2 reads, and after it c3, which cannot reach n1.
+/// c1 writes 7, and then 8, which reaches only n1. Then c2 reads. Finally c3 reads, but cannot reach n1.
 fn partial_write(settings: &str) -> Scenario<QuorumLab> {
     let cuts = [("c1", "n2"), ("c1", "n3"), ("c1", "n4"), ("c1", "n5"), ("c3", "n1")];
     quorum("request-every-ms=0 latency-ms=10 timeout-ms=1000 read-repair=off anti-entropy=off")

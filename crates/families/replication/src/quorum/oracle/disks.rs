@@ -10,7 +10,7 @@ pub(super) fn version_on_disk(world: &World<Node>, replica: NodeId, key: u64) ->
     cell!(world.disk(replica), Cell::Table)?.get(&key).map(|stored| stored.version)
 }
 
-/// Returns the replicas for which a server's disk has a hint with this version of a key, or a newer one.
+/// Returns the target replicas of the hints on a server's disk that hold this version of a key, or a newer one.
 pub(super) fn hinted_for(world: &World<Node>, server: NodeId, key: u64, version: Version) -> Vec<NodeId> {
     let Some(hints) = cell!(world.disk(server), Cell::Hints) else { return Vec::new() };
     let covering = hints.iter().filter(|((_, hinted), stored)| *hinted == key && stored.version >= version);

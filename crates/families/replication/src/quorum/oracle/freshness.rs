@@ -1,8 +1,8 @@
 //! Detects stale reads from the order in which clients were answered. Versions are not used, because they may come from
 //! skewed clocks.
 //!
-//! A write is *superseded* once another write of its key has begun after its acknowledgment and has been acknowledged
-//! too. A read is stale if it returns a write that was superseded before the read began.
+//! A write A is *superseded* once a write B of the same key is acknowledged, if B began after A was acknowledged. A
+//! read is stale if it returns a write that was superseded before the read began.
 
 use algorithms::bounded::LastN;
 use algorithms::client::Origin;
@@ -21,7 +21,8 @@ struct Write {
 #[derive(Clone, Debug, Default)]
 pub(super) struct RecentWrites {
     recent: LastN<Write, WRITES_MAX>,
-    /// Writes that were acknowledged before this step are superseded. `None` until a write is acknowledged.
+    /// The latest step in which an acknowledged write began. Writes that were acknowledged before this step are
+    /// superseded. `None` until a write is acknowledged.
     pub barrier: Option<u64>,
 }
 
@@ -37,11 +38,12 @@ impl RecentWrites {
         self.barrier = self.barrier.max(Some(began_step));
     }
 
-    /// Whether a read that began at this barrier is stale if it returns the write of `writer`, or nothing.
+    /// Whether a read is stale. `barrier` is the barrier when the read began, and `writer` identifies the write that
+    /// the read returned, if any.
     pub fn is_stale(&self, barrier: u64, writer: Option<Origin>) -> bool {
         let Some(writer) = writer else { return true };
         match self.recent.iter().rfind(|write| write.origin == writer) {
-            // A client may start its next write in the step that acknowledges its last one.
+            // A client may start its next write in the step that acknowledges its previous write.
             Some(write) => write.began_step < barrier && write.acked_step.is_some_and(|step| step <= barrier),
             // A forgotten write is older than all that are remembered.
             None => self.recent.front().is_some_and(|oldest| oldest.began_step <= barrier),

@@ -119,7 +119,8 @@ struct OpenOperation {
 pub(super) struct QuorumOracle {
     board: Board,
     pub clients: ClientHistory<Registers, Origin>,
-    /// The versions that the first operations returned, by step. Only a short history is checked as a whole.
+    /// The version that each operation read or wrote, by the step of its answer. Only the first `OPERATIONS_MAX` are
+    /// kept, because a longer history is not checked as a whole.
     pub versions: Map<u64, Option<Version>>,
     open: Map<Origin, OpenOperation>,
     /// The newest acknowledged write of each key.
@@ -138,7 +139,7 @@ pub(super) struct QuorumOracle {
     causality: Causality,
     /// The client of the latest lost write, and the time of the loss.
     pub lost: Option<(NodeId, u64)>,
-    /// The acknowledged writes that an older or concurrent one has displaced.
+    /// The number of acknowledged writes that an older or concurrent write has displaced.
     displaced: u64,
     watch: Watch,
     now_us: u64,
@@ -190,7 +191,7 @@ impl QuorumOracle {
         self.open.values().find(|open| open.client == client).map(|open| open.needed)
     }
 
-    /// Counts the acknowledged writes that were displaced, and the latest ones that are on no disk.
+    /// Counts the acknowledged writes that were displaced, plus the latest acknowledged writes that are on no disk.
     pub fn lost_writes(&self, world: &World<Node>) -> u64 {
         let servers = || (0..world.config().servers()).map(NodeId);
         let is_stored = |key, version| {
@@ -429,7 +430,7 @@ mod tests {
         trace
     }
 
-    /// A trace in which n1 has acknowledged that write.
+    /// A trace in which n1 has acknowledged c1's write of 7.
     fn written() -> Trace<QuorumLab> {
         let mut trace = writing();
         let by = [NodeId(0)].into_iter().collect();

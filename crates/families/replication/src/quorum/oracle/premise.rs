@@ -1,5 +1,5 @@
-//! The premises of Termination and Convergence: the nodes and links that each wait depends on, and the time that it may
-//! take.
+//! The premises of Termination and Convergence: the nodes and links that an operation or a repair depends on, and the
+//! time that it may take.
 
 use sim::{NodeId, Presence, Set};
 
@@ -11,7 +11,7 @@ use crate::quorum::{Config, Node, Op, Timer, Version};
 pub(super) fn replicas_needed(config: &Config, op: Op) -> usize {
     match op {
         _ if config.dynamo => config.quorum_for(op),
-        // The client draws exactly one quorum, which may hold any replica.
+        // The client draws one random quorum and never widens it, so any replica may be needed.
         _ if !config.spread => config.n as usize,
         Op::Read(_) if !config.write_back => config.read_quorum(),
         _ => config.read_quorum().max(config.write_quorum()),

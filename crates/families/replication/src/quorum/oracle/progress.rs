@@ -41,8 +41,8 @@ impl QuorumOracle {
                 version_on_disk(world, server, key) >= Some(version)
             }
         };
-        let concurrent = self.causality.acked.iter().map(|((key, _), acked)| (key, acked));
-        update_lags(&mut self.lags, self.acked.iter().chain(concurrent), at, world, has_write);
+        let dynamo_acked = self.causality.acked.iter().map(|((key, _), acked)| (key, acked));
+        update_lags(&mut self.lags, self.acked.iter().chain(dynamo_acked), at, world, has_write);
         check_convergence(&mut self.board, &mut self.lags, at, &health, has_write);
     }
 }
@@ -62,7 +62,7 @@ fn check_termination(board: &mut Board, open: &mut Map<Origin, OpenOperation>, a
     });
 }
 
-/// Removes the lags of replicas that have caught up, and adds one for each replica that lacks an acknowledged write.
+/// Removes the lags of replicas that have caught up, and adds a lag for each replica that lacks an acknowledged write.
 fn update_lags<'a>(
     lags: &mut Lags,
     acked: impl Iterator<Item = (&'a u64, &'a AckedWrite)>,

@@ -1,4 +1,4 @@
-//! The checks of Dynamo mode. A write is *superseded* by a later one whose client had seen it, directly or through
+//! The checks of Dynamo mode. A write is *superseded* by a later write whose client had seen it, directly or through
 //! other writes.
 //!
 //! That relation is rebuilt from the operations and results of clients. The protocol's version vectors play no part.
@@ -32,7 +32,7 @@ pub(super) const PROPERTIES: [Property; 7] =
 /// The reason why Dynamo mode does not promise linearizability.
 pub(super) const ONE_ROUND: &str = "a one-round write is not ordered after writes that its client has not read";
 
-/// One client's history with one key. Its clocks hold, for each client, the step at which that client's latest known
+/// One client's history with one key. Its vector clocks map each writer to the step in which that writer's latest known
 /// write began.
 #[derive(Clone, Debug, Default)]
 struct ClientState {
@@ -47,7 +47,7 @@ struct ClientState {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Causality {
     clients: Map<(u64, NodeId), ClientState>,
-    /// By key and client, the last acknowledged write. The counter of its version is the step at which it began.
+    /// By key and client, the last acknowledged write. Its version's counter is the step in which the write began.
     pub acked: Map<(u64, NodeId), AckedWrite>,
 }
 
@@ -76,14 +76,14 @@ impl Causality {
         std::mem::take(&mut state.preceding_writes)
     }
 
-    /// Returns the causal past of a write, including itself. For a forgotten write, the client's oldest remembered one
-    /// is an upper bound.
+    /// Returns the causal past of a write, including itself. For a forgotten write, returns an upper bound: the past of
+    /// the same client's oldest remembered write.
     fn past(&self, key: u64, writer: Origin) -> Option<&VectorClock> {
         let writes = &self.clients.get(&(key, writer.client))?.writes;
         writes.iter().rfind(|(origin, _)| *origin == writer).or(writes.front()).map(|(_, past)| past)
     }
 
-    /// Whether one of these siblings is the write, or supersedes it.
+    /// Whether one of these siblings is `write`, or supersedes it.
     pub fn covers(&self, key: u64, siblings: &[Sibling], write: Version) -> bool {
         let mut pasts = siblings.iter().filter_map(|sibling| self.past(key, sibling.writer));
         pasts.any(|past| past.get(write.writer.client) >= write.counter)

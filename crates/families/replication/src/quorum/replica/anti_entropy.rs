@@ -14,7 +14,8 @@ impl Replica {
         }
     }
 
-    /// Picks the other replicas in turn. Returns `None` if anti-entropy is off, on a spare, or on the only replica.
+    /// Picks the other replicas in turn. Returns `None` if anti-entropy is off, or if this server is a spare or the
+    /// only replica.
     pub(super) fn next_peer(&mut self, fx: &Fx<'_, Node>) -> Option<NodeId> {
         let config = fx.config();
         let me = fx.me().0;

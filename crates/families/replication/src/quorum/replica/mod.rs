@@ -86,7 +86,8 @@ impl Replica {
         hints.chain(self.table.get(&key).copied()).max()
     }
 
-    /// Stores the entries that are newer than the local ones, and reports those that are repairs.
+    /// Stores the entries that are newer than the local ones, and reports each as a repair unless `reason` is a
+    /// client's write.
     fn store_newer(&mut self, entries: &[(u64, Versioned)], reason: StoreReason, from: NodeId, fx: &mut Fx<'_, Node>) {
         let mut changed = false;
         for &(key, stored) in entries {

@@ -101,7 +101,7 @@ impl QuorumScene {
             Some(Callout::new(Target::Node(node.index()), title, text))
         });
 
-        // A wait that a bug causes comes first.
+        // A wait caused by a bug takes priority over a missing quorum.
         blocked.min_by_key(|callout| callout.title == NO_QUORUM)
     }
 
@@ -135,7 +135,7 @@ impl QuorumScene {
     }
 }
 
-/// Whether a read can find no R reachable replicas with the same value.
+/// Whether `op` is a read, and no value of its key is shared by R reachable replicas.
 fn lacks_equal_values(world: &World<Node>, client: NodeId, op: Op) -> bool {
     let Op::Read(key) = op else { return false };
     let values: Vec<Option<i64>> =

@@ -25,7 +25,7 @@ pub(super) const READ_HUE: Option<u32> = Some(1);
 /// The longest value that fits a compact card.
 const VALUE_CHARS: usize = 7;
 
-/// The hue of a version. Consecutive versions differ.
+/// The hue of a version. Consecutive versions get different hues.
 pub(super) const fn version_hue(version: Version) -> Option<u32> {
     Some([0, 2, 3][(version.counter % 3) as usize])
 }
@@ -46,11 +46,11 @@ struct Read {
     quorum: Set<NodeId>,
     /// The last write that was acknowledged before the read began.
     last_write: Option<Write>,
-    /// The newest value that an earlier read had returned by then.
+    /// The newest value that any read had returned before this read began.
     last_read: Option<Versioned>,
 }
 
-/// A result that a single copy of the data could not have given, or a failure that can lead to one.
+/// A result that a single copy of the data could not have given, or a failed write, which can lead to such a result.
 #[derive(Clone, Debug)]
 enum Anomaly {
     /// The read missed an acknowledged write.
@@ -87,9 +87,9 @@ pub(super) struct QuorumScene {
     writes: Map<u64, Write>,
     /// The newest value of each key that a read has returned.
     returned: Map<u64, Versioned>,
-    /// The latest read whose quorum is known: its client and that quorum.
+    /// The client and the quorum of the latest read whose quorum is known.
     read_quorum: Option<(NodeId, Set<NodeId>)>,
-    /// The latest writes and deletes. Their first round asks only for versions.
+    /// The ids of the latest writes and deletes, so that their queries are labeled as asking only for versions.
     write_origins: LastN<Origin, 16>,
     failed_writes: LastN<Version, 16>,
     /// The oracle's count of stale reads after the last step.
@@ -142,8 +142,8 @@ impl QuorumScene {
                     by.iter().copied().filter(|&server| config.counts_for_quorum(server)).collect();
                 self.log(client).last_quorum = quorum.len();
 
-                // Versions order only concurrent writes. A skewed clock or a small quorum can give a later write a
-                // lower one.
+                // A write that began after the last one was acknowledged replaces it, even with a lower version from a
+                // skewed clock or a small quorum. Versions decide only between concurrent writes.
                 let last = self.writes.get(&op.key()).map(|last| last.stored.version);
                 if last == self.log(client).overwrites || last < Some(stored.version) {
                     self.writes.insert(op.key(), Write { stored: *stored, quorum });
@@ -214,7 +214,8 @@ impl QuorumScene {
         log.anomaly = anomaly;
     }
 
-    /// A stale read that the callout explains, and its client. The stage keeps its quorums for as long.
+    /// A stale read that the callout explains, and its client. The stage shows that read's quorums while the callout
+    /// lasts.
     fn stale_read(&self) -> Option<(NodeId, &Read)> {
         self.clients.iter().find_map(|(&client, log)| match &log.anomaly {
             Some(Anomaly::Stale(read)) if read.key == self.key => Some((client, read)),
@@ -238,7 +239,7 @@ impl QuorumScene {
         Some(self.write()?.quorum.intersection(self.read()?.1).copied())
     }
 
-    /// Formats a version: `v3`, or the time in seconds where clocks give the versions.
+    /// Formats a version: `v3`, or a time in seconds if versions come from wall clocks.
     fn version_text(&self, version: Version) -> String {
         let counter = version.counter;
         if self.initial.bugs.wall_clock_versions {
@@ -449,7 +450,7 @@ fn quorum_sliders(config: &Config) -> Vec<Control> {
     vec![Control::slider("w", "Write quorum W", sizes, 1), Control::slider("r", "Read quorum R", sizes, 1)]
 }
 
-/// A server's newest value of a key, including hints. While the server is down, it comes from its disk.
+/// A server's newest value of a key, including hints. While the server is down, the value is read from its disk.
 fn stored_at(world: &World<Node>, server: NodeId, key: u64) -> Option<Versioned> {
     if let Some(replica) = world.node(server).and_then(Node::replica) {
         return replica.newest(key);

@@ -169,13 +169,14 @@ impl SceneModel<QuorumLab> for SiblingScene {
 
     fn scene(&self, context: LabContext<'_, QuorumLab>) -> Scene {
         let world = context.world;
-        // The first conflict is about to happen: a write is on its way to a replica with a concurrent one.
+        // The first conflict is about to happen: a write is on its way to a replica that holds a concurrent write.
         let conflicts = |to: NodeId, msg: &Msg| {
             let Msg::Put { key, siblings, .. } = msg else { return false };
             let mut merged = siblings_on_disk(world, to, *key).to_vec();
             merge(&mut merged, siblings);
             world.is_up(to) && merged.len() > 1
         };
+
         Scene {
             cards: world.node_ids().map(|node| self.card(world, node)).collect(),
             shelves: world.config().replicas().map(|replica| self.shelf(world, replica)).collect(),

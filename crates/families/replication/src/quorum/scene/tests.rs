@@ -69,7 +69,7 @@ fn small_quorums_give_a_stale_read_in_slow_motion() {
 }
 
 #[test]
-fn the_first_button_makes_the_quorums_disjoint_within_ten_seconds() {
+fn setting_w_and_r_to_2_makes_the_quorums_disjoint_within_ten_seconds() {
     let limit_ms = (10_000.0 * ENTRY.info.speed) as u64;
     let mut late = 0;
     for time_ms in (398..4_000).step_by(37) {
@@ -150,7 +150,7 @@ fn the_layout_holds_for_every_cluster() {
 }
 
 #[test]
-fn a_write_needs_no_more_acks_than_it_asked_for() {
+fn a_write_sent_to_one_replica_awaits_one_ack_even_after_w_is_raised() {
     let write = Scenario::<QuorumLab>::new(&ENTRY)
         .set("request-every-ms=0 latency-ms=10 spread=off w=1")
         .at_ms(100, cmd::request("c1", Op::Write(1, 7)));

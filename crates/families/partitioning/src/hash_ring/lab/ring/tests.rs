@@ -80,7 +80,7 @@ impl Drawing {
         self.layer(layer).iter().filter_map(text).collect()
     }
 
-    /// Counts the shapes in a layer by their fill and the width of their outline.
+    /// Counts the shapes in a layer whose fill and outline width satisfy `counts`.
     fn dots(&self, layer: &str, counts: impl Fn(Color, f64) -> bool) -> usize {
         let dots = |figure: &Figure| match figure {
             Figure::Path { d, fill, width, .. } if counts(*fill, *width) => d.matches('M').count(),
@@ -89,7 +89,7 @@ impl Drawing {
         self.layer(layer).iter().map(dots).sum()
     }
 
-    /// The number at a server's bar, or 0 if it has no bar.
+    /// The number of keys shown at a server's load bar, or 0 if the server has no bar.
     fn load(&self, server: &str) -> usize {
         self.texts("ring-loads")
             .iter()
@@ -98,7 +98,7 @@ impl Drawing {
             .map_or(0, |load| load.parse().unwrap())
     }
 
-    /// The numbers of moved keys, by scheme.
+    /// The numbers of moved keys that are shown: for the scheme in use, and then for modulo hashing.
     fn moved(&self) -> Vec<usize> {
         self.texts("ring-moves").iter().filter_map(|text| text.strip_suffix(" of 24")?.parse().ok()).collect()
     }
@@ -216,7 +216,7 @@ fn a_server_dropped_during_a_handoff_stays_in_place() {
 }
 
 #[test]
-fn a_drag_on_a_thousand_virtual_nodes_reuses_the_band() {
+fn a_drag_on_a_thousand_virtual_nodes_reuses_the_base_layer() {
     let session = open("correct", "nodes=5 vnodes=200");
     let mut arranger = RingArranger::default();
     let [before, after] = [Input::default(), dragging("n1", 77)].map(|input| {

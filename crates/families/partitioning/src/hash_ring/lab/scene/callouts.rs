@@ -9,9 +9,9 @@ use crate::hash_ring::{
     ACKNOWLEDGED_WRITES, Change, Config, DISTINCT_REPLICAS, EVERY_KEY_HAS_AN_OWNER, HashRing, Scheme,
 };
 
-/// The time for which a finished or refused change stays on screen.
+/// How long the callout about a finished or refused change lasts, in µs.
 const HOLD_US: u64 = 600_000;
-/// A request or a handoff that takes longer than this is called out.
+/// A request or a handoff that takes longer than this, in µs, gets a callout.
 const SLOW_US: u64 = 500_000;
 
 /// The title and text for each violation that clients notice.
@@ -69,7 +69,7 @@ impl RingScene {
                 let text = format!("The owner changes for {}.", moved_fraction(rebalance));
                 return Some(callout_at(subject, change_title(&rebalance.change, names), text));
             }
-            // A crash can undo the start of a change before it reaches the disk.
+            // The epochs are compared because a crash can undo a change whose start was not yet on disk.
             if is_recent && self.epoch > self.change_epoch {
                 return Some(finished_callout(subject, rebalance, names));
             }

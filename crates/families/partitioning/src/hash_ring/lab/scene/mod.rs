@@ -15,7 +15,7 @@ use crate::hash_ring::{Change, Config, HashRing, HashRingOracle, Members, Msg, N
 /// The longest label of a message, in characters.
 const LABEL_MAX: usize = 18;
 
-/// The member that owns the most, relative to its weight.
+/// The member with the largest share of the keys, relative to its weight.
 #[derive(Clone, Copy)]
 struct Busiest {
     node: NodeId,
@@ -42,7 +42,7 @@ impl Busiest {
         })
     }
 
-    /// Whether the server owns over 1.5 times its fair share, with a point to spare for rounding.
+    /// Whether the server owns over 1.5 times its fair share, plus one percentage point to allow for rounding.
     const fn is_overloaded(self) -> bool {
         2 * self.percent > 3 * self.fair_percent + 2
     }
@@ -56,11 +56,11 @@ struct Rebalance {
     keys: u32,
     /// The number of keys that get a new owner.
     moved: u32,
-    /// The number of those that move between two servers that the change does not name.
+    /// The number of keys that move although neither their old nor their new owner is joining or leaving.
     needless: u32,
     /// The number of servers that gain keys.
     receivers: usize,
-    /// One of those servers.
+    /// The first server found that gains keys.
     receiver: Option<NodeId>,
 }
 
@@ -103,14 +103,16 @@ const fn percent(part: u64, whole: u64) -> u64 {
 #[derive(Clone)]
 pub(super) struct RingScene {
     config: Config,
-    /// The administrator's latest epoch, and the time at which it began.
+    /// The administrator's latest epoch.
     epoch: u64,
+    /// The time at which `epoch` began, in µs.
     epoch_us: u64,
-    /// The members of the ring that is in effect in that epoch.
+    /// The members of the ring that is in effect in `epoch`.
     members: Vec<NodeId>,
     busiest: Option<Busiest>,
-    /// The latest change, and the epoch of its handoff.
+    /// The effect of the latest change.
     rebalance: Option<Rebalance>,
+    /// The epoch of the latest change's handoff.
     change_epoch: u64,
     /// The latest refusal of a change, and its time.
     refusal: Option<(RefusalReason, u64)>,

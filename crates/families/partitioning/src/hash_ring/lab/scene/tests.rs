@@ -37,7 +37,7 @@ fn opens_with_an_overloaded_server() {
 }
 
 #[test]
-fn one_neighbor_takes_over_until_there_are_virtual_nodes() {
+fn a_leaving_servers_keys_go_to_one_neighbor_or_with_virtual_nodes_to_several() {
     let mut session = opening();
     change(&mut session, json!({"remove-server": "n2"}));
     play_ms(&mut session, 1);
@@ -94,7 +94,7 @@ fn a_stalled_or_refused_change_gets_a_callout() {
 }
 
 #[test]
-fn each_bug_shows_its_damage() {
+fn each_bug_gets_a_callout_that_names_its_effect() {
     for (variant, title) in [
         ("unsorted-ring", "A key had no owner."),
         ("modulo-called-consistent", "Keys moved that could have stayed."),
@@ -109,7 +109,7 @@ fn each_bug_shows_its_damage() {
 }
 
 #[test]
-fn fits_with_few_and_many_servers() {
+fn the_scene_fits_with_one_server_and_with_nine() {
     for nodes in [1, 9] {
         let run = json!({"lab": "hash-ring", "set": {"nodes": nodes, "clients": 3}});
         let mut session = testkit::read_run(&ENTRY, &run).unwrap().open().unwrap();
