@@ -68,8 +68,8 @@ fn a_replica_keeps_the_higher_version_and_replies_once_it_is_on_disk() {
     assert_eq!(table(&replica).get(&1), Some(&stored(2, Some(7))));
 }
 
-/// Relays messages between two replicas, starting with the effects of the first, until neither replies. Returns their
-/// number.
+/// Relays messages between two replicas until neither replies, and returns the number of messages. The exchange starts
+/// with `first`, the effects of a step at `sender`.
 fn exchange<'a>(
     mut sender: (NodeId, &'a mut Bench<Node>),
     mut receiver: (NodeId, &'a mut Bench<Node>),
@@ -101,7 +101,7 @@ fn anti_entropy_repairs_both_replicas_and_stops_at_equal_roots() {
     one.message(C2, store(6, stored(2, None)));
 
     let first = one.fire(Timer::Sync);
-    // Four levels of hashes, the entries of the buckets that differ, and the reply with the missing ones.
+    // Six messages: four levels of hashes, the entries of the buckets that differ, and the missing entries in reply.
     assert_eq!(exchange((N1, &mut one), (N2, &mut other), first), 6);
     assert_eq!(table(&one), table(&other));
     assert_eq!((table(&one)[&3], table(&one)[&6]), (stored(3, Some(31)), stored(2, None)));
@@ -135,7 +135,7 @@ fn a_spare_server_keeps_a_hint_until_its_replica_has_it() {
     assert!(spare.fire(Timer::Sync).sent().is_empty());
 }
 
-/// Boots a client and starts an operation. Also returns the ids of the operation and of its request.
+/// Boots a client and starts an operation. Returns the client, the operation's origin and the request's id.
 fn client_running(config: Config, op: Op) -> (Bench<Node>, Origin, RequestId) {
     let mut client = bench(C1, config);
     let (id, effects) = client.request(op);
@@ -151,6 +151,7 @@ fn answer(client: &mut Bench<Node>, origin: Origin, from: NodeId, stored: Option
 #[test]
 fn a_write_takes_the_next_version_and_is_done_once_three_replicas_have_it() {
     let (mut client, origin, id) = client_running(config(), Op::Write(1, 8));
+
     answer(&mut client, origin, N1, Some(stored(4, Some(7))));
     assert!(answer(&mut client, origin, N2, None).sent().is_empty());
     let sent = answer(&mut client, origin, N3, Some(stored(3, Some(6)))).sent();

@@ -5,7 +5,7 @@ use lab::prelude::*;
 use super::dynamo::Sibling;
 use super::{Msg, Node, Note, Op, Ret, StoreReason, Timer, Versioned};
 
-/// Formats a value. A missing or deleted one is "nothing".
+/// Formats a value, or "nothing" for a missing or deleted key.
 pub(super) fn value(value: Option<i64>) -> String {
     value.map_or_else(|| "nothing".to_owned(), |value| value.to_string())
 }
@@ -26,7 +26,7 @@ pub(super) fn key_name(key: u64) -> String {
     }
 }
 
-/// An operation's key, with its value if it writes one: `x=12`.
+/// Formats an operation's key, and for a write also its value: `x=12`.
 pub(super) fn operand(op: Op) -> String {
     match op {
         Op::Write(key, value) => format!("{}={value}", key_name(key)),

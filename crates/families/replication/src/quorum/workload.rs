@@ -9,7 +9,7 @@ const fn workload(config: &Config) -> Workload {
     Workload::Closed { every_us: config.request_us }
 }
 
-/// Whether a node generates operations. Added nodes do not, and with `spread` off only the first client does.
+/// Whether a node generates operations. Only the initial clients do, and with `spread` off only the first of them.
 pub(super) fn makes_load(me: NodeId, config: &Config) -> bool {
     let active_clients = if config.spread { config.clients } else { 1 };
     (config.servers()..config.servers() + active_clients).contains(&me.0)
@@ -41,8 +41,10 @@ pub(super) fn on_request_timer(requests: &mut Client<Op>, fx: &mut Fx<'_, Node>)
     }
 }
 
-/// With `spread` off, a single client runs operations back to back. No read then overlaps a write, so the share of
-/// fresh reads depends on the quorums alone.
+/// With `spread` off, queues the next operation as soon as the previous one ends.
+///
+/// A single client then runs operations back to back. No read overlaps a write, so the share of fresh reads depends on
+/// the quorums alone.
 pub(super) fn refill_queue(requests: &mut Client<Op>, fx: &mut Fx<'_, Node>) {
     let config = fx.config();
     let is_only_client = !config.spread && config.request_us > 0 && fx.me().0 == config.servers();
@@ -54,7 +56,7 @@ pub(super) fn refill_queue(requests: &mut Client<Op>, fx: &mut Fx<'_, Node>) {
 /// Queues a random operation.
 fn submit_random_op(requests: &mut Client<Op>, fx: &mut Fx<'_, Node>) {
     let key = fx.draw(draw::WORKLOAD, 1, fx.config().keys.max(1));
-    // Values differ between clients and operations, so that a read tells which write it saw.
+    // Values differ between clients and operations, so that a read's result identifies the write that it saw.
     let value = (requests.number() + 1) as i64 * 10 + i64::from(fx.me().0 - fx.config().servers()) + 1;
     // With `spread` off there is only one active client, which has to read as well.
     let takes_turns = fx.config().workload == WorkloadMix::Turns && fx.config().spread;
@@ -65,7 +67,7 @@ fn submit_random_op(requests: &mut Client<Op>, fx: &mut Fx<'_, Node>) {
             Op::Write(key, (requests.number() as i64 + 2) % 9 + 1)
         }
         _ if takes_turns => Op::Read(key),
-        // There has to be something to delete.
+        // A client's first operations are never deletes, because there may be nothing to delete yet.
         0 if requests.number() > 2 => Op::Delete(key),
         0..=6 => Op::Write(key, value),
         _ => Op::Read(key),

@@ -16,7 +16,7 @@ pub const SMALL_TALK: [(&str, &str); 5] = [
     ("Movie?", "Tonight"),
     ("Pizza?", "Always"),
 ];
-/// The start of the opening chat. It is late enough that a slow clock does not read less than zero.
+/// The start time of the opening chat, in µs. It is late enough that a slow clock does not read less than zero.
 pub const START_US: u64 = 300_000;
 /// The time that it takes to type a reply.
 const TYPING_US: u64 = 30_000;
@@ -63,7 +63,7 @@ impl Process {
         }
     }
 
-    /// Sends a chat line. A reply passes the timestamps of its `question`.
+    /// Sends a chat line. If the line is a reply, `question` holds the timestamps of the question's send event.
     pub(super) fn say(
         &mut self,
         peer: NodeId,

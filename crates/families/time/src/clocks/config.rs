@@ -28,8 +28,8 @@ pub struct Config {
 }
 
 impl Config {
-    /// Returns the configured error of a machine's wall clock: n1 is ahead, n2 is behind by as much, and each later
-    /// pair is off by less.
+    /// Returns the configured error of a machine's wall clock: n1 is ahead, n2 is behind by as much plus `lag_us`, and
+    /// each later pair of machines is off by less.
     pub const fn offset_us(&self, node: NodeId) -> i64 {
         if node.0 == 1 && self.synchronized {
             return 0;

@@ -15,7 +15,7 @@ use words::{event_name, process_name, vector_json};
 
 const N2: NodeId = NodeId(1);
 
-/// The longest name of an event.
+/// The maximum length of an event's name, in characters.
 const NAME_CHARS_MAX: usize = 120;
 
 const NODES: ParamInfo = params::number("nodes", "Processes", 3, (2, 8), "");
@@ -127,11 +127,13 @@ pub(super) static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// The opening time with a chat or background load, in µs. By then the wall clocks have misordered a message.
+/// The time at which a run with a chat or background load opens, in µs. By then the wall clocks have misordered a
+/// message.
 const OPENING_US: u64 = 450_000;
 
-/// The length of a sweep's fault phase and of the calm after it, in µs.
+/// The duration of a sweep's fault phase, in µs.
 const CHAOS_US: u64 = 4_000_000;
+/// The duration of the calm phase after the faults, in µs.
 const CALM_US: u64 = 1_000_000;
 
 /// The random requests of a sweep.

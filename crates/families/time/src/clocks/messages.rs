@@ -48,7 +48,7 @@ pub enum Timer {
     Reply,
 }
 
-/// `Workload` adds nothing to a digest. The digests of released runs depend on that.
+/// `Workload` is not hashed, because hashing it would change the digests of released runs.
 impl Hash for Timer {
     fn hash<H: Hasher>(&self, state: &mut H) {
         if *self != Self::Workload {

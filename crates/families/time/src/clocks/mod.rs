@@ -1,10 +1,11 @@
 //! Logical clocks: processes stamp each event with a wall clock, a Lamport clock (Lamport 1978), a vector clock (Fidge
 //! 1988; Mattern 1989) and a hybrid logical clock (Kulkarni et al. 2014).
 //!
-//! A process has local events, or sends a question to a peer, which answers. The receiver of a message compares its
-//! timestamp with the newest one that it has seen, and an answer with its question. The oracle checks each comparison
-//! against the true happened-before relation. It keeps its own vector for each event, and is tested against a search of
-//! the event graph.
+//! A process has local events, or sends a question to a peer, which answers. A receiver compares each message's
+//! timestamp with the newest timestamp that it has received. It also compares each answer with its question.
+//!
+//! The oracle checks each comparison against the true happened-before relation. The oracle keeps its own vector for
+//! each event, and a test checks those vectors against a search of the event graph.
 //!
 //! A crash wipes a process's clocks. The restarted process has a new id and an empty history, so nothing needs to be on
 //! disk.

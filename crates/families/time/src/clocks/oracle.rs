@@ -69,7 +69,7 @@ const PROPERTIES: [Property; 8] = [
     HYBRID_CARRIED,
 ];
 
-/// The number of events kept, besides those whose messages are in flight.
+/// The number of recent events that the oracle always keeps. Older events may be forgotten once they are out of use.
 const KEPT_MAX: usize = 256;
 
 /// The ground truth about an event.
@@ -161,7 +161,7 @@ impl ClocksOracle {
         Some(self.events.get(&first)?.history.compare(&self.events.get(&second)?.history))
     }
 
-    /// Works out an event's true causal history, and checks its timestamps against that.
+    /// Computes an event's true causal history, and checks the event's timestamps against it.
     fn on_event(&mut self, at: At, stamp: &Stamp, kind: EventKind) {
         self.counts.events += 1;
         let process = stamp.event.process;
@@ -187,7 +187,7 @@ impl ClocksOracle {
         history.tick(process);
         if is_send_forgotten {
             self.unchecked += 1;
-            // The forgotten send may have had a later wall clock.
+            // The forgotten send may have had a later wall clock, so trust the event's own hybrid timestamp.
             wall_max_us = wall_max_us.max(stamp.hybrid.wall_us);
         }
 
@@ -238,7 +238,7 @@ impl ClocksOracle {
         }
     }
 
-    /// Looks for an earlier event whose order with this one the vector clocks get wrong.
+    /// Reports a violation if the vector clocks misorder this event and any earlier event.
     fn check_vector(&mut self, at: At, stamp: &Stamp, history: &VectorClock) {
         for other in self.events.values() {
             let order = other.history.compare(history);

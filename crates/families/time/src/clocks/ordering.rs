@@ -16,7 +16,7 @@ pub enum Pair {
 }
 
 impl Process {
-    /// Tracks the newest of the events that other processes have sent.
+    /// Compares an incoming message's send event with `self.newest`, and keeps the newer of the two.
     pub(super) fn track_newest(&mut self, incoming: &Stamp, fx: &mut Fx<'_, Self>) {
         let Some(newest) = &self.newest else {
             self.newest = Some(incoming.clone());

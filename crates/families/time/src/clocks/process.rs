@@ -19,7 +19,7 @@ pub struct Process {
     pub hybrid: HybridClock,
     /// The wall-clock time of the latest event, in µs.
     pub wall_us: u64,
-    /// The newest send event that has been received, according to this process's comparisons.
+    /// The newest send event among the received messages, according to this process's comparisons.
     pub newest: Option<Stamp>,
     /// The number of messages that were concurrent with `newest`.
     pub conflicts: u64,

@@ -4,7 +4,7 @@ use sim::{Fx, NodeId};
 
 use super::{EventKind, Process, Timer};
 
-/// RNG stream ids.
+// RNG stream ids.
 const DRAW_INTERVAL: u32 = 1;
 const DRAW_KIND: u32 = 2;
 const DRAW_PEER: u32 = 3;

@@ -38,7 +38,8 @@ pub struct LastPoll {
 
 /// The coordinator's side.
 impl Node {
-    /// Asks every client for its time. If the previous round is still open, it ends with the readings that it has.
+    /// Asks every client for its time, if a new poll may start. A round that is still open ends first, with the
+    /// readings collected so far.
     pub(super) fn start_round(&mut self, trigger: PollTrigger, hardware: HardwareClock, fx: &mut Fx<'_, Self>) {
         if !self.may_poll(trigger, hardware) {
             return;
@@ -78,7 +79,7 @@ impl Node {
         }
     }
 
-    /// Ends a round: averages the clocks, corrects the coordinator's own, and sends each responder its correction.
+    /// Ends a round: averages the clocks, corrects the coordinator's clock, and sends each responder its correction.
     fn finish_round(&mut self, hardware: HardwareClock, fx: &mut Fx<'_, Self>) {
         let readings = self.round.take().unwrap_or_default();
         if readings.is_empty() {

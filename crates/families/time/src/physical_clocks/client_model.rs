@@ -8,19 +8,19 @@ use super::oracle::PhysicalOracle;
 use super::{Config, Node, Note, SERVER, Scheme, TIMEOUT_US, Timer};
 
 const SYNC: &str = "clock sync";
-/// The id of every request in the ledger, because a client waits for one sync at a time.
+/// The request id in the ledger. One id is enough, because a client waits for one sync at a time.
 const SYNC_ID: u64 = 0;
 
-/// The number of polls after which a client counts as unserved.
+/// The number of polls without a result after which a client counts as unserved.
 const ROUNDS: u64 = 3;
-/// Berkeley needs more: while a node is silent, corrections leave together with the next requests, and about half are
-/// overtaken.
+/// Berkeley's value of `ROUNDS`. While a node is silent, a round's corrections leave together with the next round's
+/// requests. About half of the corrections are then overtaken by a request, and ignored.
 const BERKELEY_ROUNDS: u64 = 24;
 
 /// The client model of the clock synchronization lab.
 #[derive(Clone, Default)]
 pub struct SyncClients {
-    /// The longest poll interval so far. A timer that was set with it may still be running.
+    /// The longest poll interval so far, in µs. After the interval is shortened, an older timer may still be running.
     poll_max_us: u64,
 }
 

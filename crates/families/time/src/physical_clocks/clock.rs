@@ -10,7 +10,7 @@ use sim::{Fx, NodeId};
 use super::ptp::PtpExchange;
 use super::{Config, Node, Note};
 
-/// The time at the start of a run, large enough that no clock reads below zero.
+/// A perfect clock's reading at the start of a run, in µs. It is large enough that no clock reads below zero.
 pub const WALL_AT_START_US: u64 = 100_000_000;
 
 /// A hardware clock at one moment.
@@ -18,7 +18,7 @@ pub const WALL_AT_START_US: u64 = 100_000_000;
 pub struct HardwareClock {
     /// The monotonic counter, in µs.
     pub counter_us: u64,
-    /// The counter's offset, which changes only when the clock is set, in µs.
+    /// The clock's reading minus the counter, in µs. It changes only when the clock is set.
     pub base_us: i64,
 }
 

@@ -94,7 +94,7 @@ impl Config {
 }
 
 /// Returns a node's share of the largest offset or drift. The server's clock is exact. n2 is ahead and fast, n3 is
-/// behind and slow by as much, and each later pair is off by less.
+/// behind and slow by as much, and each later pair of clients is off by less.
 fn share_of(max: u64, node: NodeId) -> i64 {
     let Some(client) = node.0.checked_sub(1) else { return 0 };
     let magnitude = i64::try_from(max / (1 + u64::from(client) / 2)).unwrap_or(i64::MAX);

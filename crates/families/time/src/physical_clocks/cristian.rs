@@ -1,7 +1,7 @@
 //! Cristian's algorithm (Cristian 1989): a client asks the server for the time, and adds half the round trip.
 //!
-//! The client corrects its clock by every reply. It uses only one timestamp from the server, so the server's processing
-//! time counts as network delay, and the result is off by half of that time.
+//! The client corrects its clock after every reply. It uses only one timestamp from the server, so the server's
+//! processing time counts as network delay, and the result is off by half the processing time.
 
 use algorithms::physical_clocks::{Measured, cristian};
 

@@ -1,8 +1,9 @@
 //! The clock discipline: correcting the software clock by a sample, and bounding the error that remains.
 //!
 //! Corrections are slewed, so a software clock never goes back. RFC 5905 (§11.3) steps in either direction once an
-//! offset above 128 ms has persisted. This lab steps only forward, and at once, as Cristian and Gusella and Zatti
-//! require. Kernels slew by 500 ppm; the default here is a hundred times that, so that it can be watched.
+//! offset above 128 ms has persisted. This lab steps without waiting, but only forward, as both Cristian's paper and
+//! Gusella and Zatti's require. Kernels slew at 500 ppm; the default here is a hundred times faster, so that slewing is
+//! visible.
 
 use algorithms::physical_clocks::Measured;
 use sim::clock::scale;
@@ -49,7 +50,7 @@ pub struct ErrorEstimate {
 }
 
 impl Node {
-    /// Corrects a client's clock by a new sample, or in NTP by the best recent one.
+    /// Corrects a client's clock with a new sample. NTP uses the best of the recent samples instead.
     pub(super) fn apply_sample(&mut self, sample: Sample, hardware: HardwareClock, fx: &mut Fx<'_, Self>) {
         let Sample { measured, server_correction, started_us, sync_nonce } = sample;
         // The offset to the server's software clock, once the server has finished slewing.
@@ -112,7 +113,7 @@ impl Node {
     pub fn error_estimate(&self, hardware: HardwareClock, phi_ppm: u64) -> Option<ErrorEstimate> {
         let selected = self.selected?;
         let age_us = hardware.counter_us.saturating_sub(selected.started_us);
-        // A slow clock also underestimates the age, hence the division by its rate.
+        // A slow clock also underestimates the sample's age, so divide by the slowest assumed clock rate.
         let phi_ppm = phi_ppm.min(900_000);
         let drift_us = scale(age_us, phi_ppm, 1_000_000 - phi_ppm);
 

@@ -20,10 +20,10 @@ use super::{HardwareClock, Msg, Node, Note, SERVER, Scheme, Timer};
 /// The timeout of a time request, in µs.
 pub const TIMEOUT_US: u64 = 1_000_000;
 
-/// The limit on requests that are being processed. Further ones are dropped.
+/// The maximum number of requests that a node processes at once. Further requests are dropped.
 const SERVING_MAX: usize = 64;
 
-/// The four timestamps of an exchange, by the two hardware clocks.
+/// The four timestamps of an exchange, read from the requester's and the responder's hardware clocks.
 #[derive(Clone, Copy, Debug)]
 pub struct Timestamps {
     /// The request leaves the requester.
@@ -69,7 +69,7 @@ pub struct ServedRequest {
 
 /// The requester's side.
 impl Node {
-    /// Cristian and NTP: asks the server for the time, unless an earlier request is still pending.
+    /// Cristian and NTP: if a new poll may start, abandons any pending request and asks the server for the time.
     pub(super) fn poll_server(&mut self, trigger: PollTrigger, hardware: HardwareClock, fx: &mut Fx<'_, Self>) {
         if self.may_poll(trigger, hardware) {
             self.abandon_requests(fx);
@@ -77,7 +77,8 @@ impl Node {
         }
     }
 
-    /// Whether a new poll may start. A periodic one waits until the pending requests have timed out.
+    /// Whether a new poll may start. A user's poll always may. A periodic poll is skipped while the oldest pending
+    /// request has not timed out.
     pub(super) fn may_poll(&self, trigger: PollTrigger, hardware: HardwareClock) -> bool {
         let oldest_us = self.pending.iter().map(|request| request.started_us).min();
         trigger == PollTrigger::User

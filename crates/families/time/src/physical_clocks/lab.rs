@@ -69,7 +69,7 @@ static INFO: LabInfo = LabInfo {
         param(Config::GAMMA_MS),
         DISTANCE,
     ],
-    // Without NTP's filter the next poll shows an asymmetry, and at this latency a message can be read.
+    // Cristian has no sample filter, so an asymmetry shows at the next poll. The latency leaves time to read a message.
     opens_with: &[("scheme", "cristian"), ("latency-ms", "100")],
     ops: &[op(
         "poll",
@@ -113,8 +113,9 @@ static INFO: LabInfo = LabInfo {
 /// The time between the opening and the first request, in µs.
 const OPENING_LEAD_US: u64 = 5_000;
 
-/// The time for which a sweep injects faults, and the quiet time after it, in µs.
+/// The duration of a sweep's fault phase, in µs.
 const CHAOS_US: u64 = 6_000_000;
+/// The minimum duration of the calm phase after the faults, in µs.
 const CALM_US: u64 = 12_000_000;
 
 /// Extra polls at random nodes.
@@ -203,8 +204,12 @@ impl Lab for PhysicalClocksLab {
         }
     }
 
-    /// `added_us` is the total correction once slewing ends, `delay_us` the round trip of the measurement in use, and
-    /// `unanswered` the number of timeouts. A node does not know its true error.
+    /// Returns a node's state as JSON. The true error is absent, because a node does not know it.
+    ///
+    /// - `added_us`: the total correction once slewing ends.
+    /// - `delay_us`: the round trip of the measurement in use.
+    /// - `waits`: whether a time request is pending.
+    /// - `unanswered`: the number of requests that timed out or were abandoned.
     fn detail(node: &Node, _: &Names) -> Value {
         // The target of the correction is the same at every moment, so any clock reading will do.
         let correction = node.correction(HardwareClock { counter_us: u64::MAX, base_us: 0 });

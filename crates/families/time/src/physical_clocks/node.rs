@@ -1,6 +1,6 @@
 //! A node: its state, and its handlers for messages, timers and requests.
 //!
-//! The scheme can change during a run, so every node has the state of all four.
+//! The scheme can change during a run, so every node has the state of all four schemes.
 
 use algorithms::physical_clocks::{Filter, Slewed};
 use sim::{Disk, Fx, LinkProfile, NodeId, ParamKey, Params, Protocol, RequestId};
@@ -13,7 +13,7 @@ use super::outbox::QueuedMessage;
 use super::ptp::PtpExchange;
 use super::{Cell, Config, Msg, Note, Op, Ret, Scheme, Timer};
 
-/// RNG stream ids.
+// RNG stream ids.
 const DRAW_PHASE: u32 = 1;
 const DRAW_NONCE: u32 = 2;
 pub const DRAW_QUEUEING: u32 = 3;

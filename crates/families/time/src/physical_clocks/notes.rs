@@ -12,7 +12,7 @@ pub enum Note {
         measured: Measured,
         /// The duration of the exchange by the local clock, in µs.
         elapsed_us: u64,
-        /// PTP: the nonce of the sync. The sync was sent before `elapsed_us` began.
+        /// PTP: the nonce of the sync. `elapsed_us` counts from the sync's arrival, not from its departure.
         sync_nonce: Option<u64>,
         /// The software clock's lag behind the peer's, according to this sample alone, in µs.
         behind_us: i64,
@@ -23,7 +23,7 @@ pub enum Note {
     Slewing(i64),
     /// The node stepped its clock by this many µs.
     Stepped(i64),
-    /// A request to this peer timed out.
+    /// A request to this peer timed out or was abandoned.
     Unanswered(NodeId),
     /// The hardware clock was set by this many µs, which invalidates all samples.
     ClockSet(i64),

@@ -18,7 +18,7 @@ pub fn measure_ntp(times: Timestamps) -> Measured {
 impl Node {
     /// The clock filter (§10): adds a sample, and returns the best of the last eight with its start time.
     ///
-    /// The best sample is the one with the smallest delay, because that leaves the least room for asymmetry.
+    /// The best sample has the smallest delay, because a short round trip leaves the least room for asymmetry.
     pub(super) fn filter_sample(&mut self, measured: Measured, started_us: u64) -> (Measured, u64) {
         self.filter.add_at(measured, started_us)
     }

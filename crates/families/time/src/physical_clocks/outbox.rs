@@ -8,7 +8,7 @@ use sim::{Fx, NodeId};
 use super::node::DRAW_QUEUEING;
 use super::{Msg, Node, Timer};
 
-/// The limit on queued messages. Further ones are dropped.
+/// The maximum number of queued messages. Further messages are dropped.
 const OUTBOX_MAX: usize = 64;
 
 /// A message that waits in the operating system.

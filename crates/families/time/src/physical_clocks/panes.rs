@@ -14,7 +14,7 @@ use super::{ErrorEstimate, SERVER};
 /// The pane of true errors and each clock's own estimate.
 pub(crate) const CLOCK_ERROR: PaneInfo = PaneInfo { id: "clock-error", title: "Error", heading: "Clock error" };
 
-/// The chart's time windows in µs, with their labels. The choice after the last one is the whole run.
+/// The chart's time windows in µs, with their labels. The index `WINDOWS.len()` selects the whole run.
 const WINDOWS: [(u64, &str); 4] = [
     (1_000_000, "the last second"),
     (3_000_000, "the last 3 s"),
@@ -50,7 +50,7 @@ fn clock_item(context: LabContext<'_, PhysicalClocksLab>, id: NodeId) -> Item {
     Item::node(context.names.of(id)).hue(Some(id.0 % shapes::HUES)).pattern(pattern)
 }
 
-/// Returns the interval in which a clock estimates its error to be.
+/// Returns the lower and upper bounds of an error estimate, in µs.
 fn band(estimate: ErrorEstimate) -> (i64, i64) {
     let bound_us = i64::try_from(estimate.bound_us).unwrap_or(i64::MAX);
     (estimate.error_us.saturating_sub(bound_us), estimate.error_us.saturating_add(bound_us))
@@ -68,6 +68,7 @@ fn series(context: LabContext<'_, PhysicalClocksLab>, id: NodeId) -> Series {
         line.push((snapshot.at_us, point.map(|point| point.error_us.into())));
         bands.push((snapshot.at_us, point.and_then(|point| point.estimate()).map(band)));
     }
+
     let current = error_and_estimate(world, id);
     line.push((now_us, current.map(|(error_us, _)| error_us)));
     bands.push((now_us, current.and_then(|(_, estimate)| estimate).map(band)));

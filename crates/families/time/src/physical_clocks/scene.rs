@@ -86,7 +86,7 @@ pub(super) struct ClockScene {
     true_error: Level,
     estimated_error: Level,
     step_back: Option<StepBack>,
-    /// The latest timeout, until that peer answers again.
+    /// The latest timeout. It is cleared when the same peer answers the same node again.
     timeout: Option<Timeout>,
     /// The first node that measured an offset.
     first_to_measure: Option<NodeId>,
@@ -166,6 +166,7 @@ fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
         let offset_us = client.hidden_us.saturating_add(client.estimate.map_or(0, |estimate| estimate.error_us));
         let name = name(client.node);
         let offset = relative(offset_us);
+
         // Unequal delays put a clock ahead by half their difference.
         let bias_us = world.cluster().link.towards.map(|(_, extra_us)| i64::from(extra_us / 2));
         let text = if bias_us.is_some_and(|us| us.abs_diff(client.hidden_us) < WRONG_US) {
@@ -305,7 +306,7 @@ fn headline(label: &'static str, value_us: Option<u64>, level: &Level, now_us: u
         .warn_if(value_us.is_some_and(|us| us >= WRONG_US))
 }
 
-/// Formats the software clock's time at a reading of the hardware clock.
+/// Applies a correction to a hardware clock's reading, and formats the result as a time of day.
 fn corrected(hardware_us: u64, correction: Correction) -> String {
     time_of_day(hardware_us.saturating_add_signed(correction.target_us.saturating_sub(correction.remaining_us)))
 }

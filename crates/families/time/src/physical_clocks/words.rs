@@ -63,7 +63,7 @@ fn describe_note(note: &Note, names: &Names) -> String {
     }
 }
 
-/// Describes a measured offset. A client speaks of its own clock, and Berkeley's coordinator of the client's.
+/// Describes a measured offset. The text is always about the client's clock, even if Berkeley's coordinator measured.
 fn describe_offset(peer: NodeId, behind_us: i64, names: &Names) -> String {
     let amount = plain_ms(behind_us.unsigned_abs());
     if peer == SERVER {
@@ -106,7 +106,7 @@ pub fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
     }
 }
 
-/// Narrates a user's request to poll, which a stopped node does not answer.
+/// Narrates a user's request to poll. A node that is down does not reply.
 fn narrate_request(record: &Record<Node>) -> Narration {
     let ret = record.outcomes.iter().find_map(|outcome| match outcome {
         Outcome::Replied { ret, .. } => Some(*ret),

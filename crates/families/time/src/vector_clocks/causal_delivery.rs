@@ -51,7 +51,7 @@ impl Process {
         Self::note_deliveries(previous, deliveries, fx);
     }
 
-    /// Reports each delivery, with the post's causal relation to the `previous` one in the feed.
+    /// Reports each delivery, with the post's causal relation to the `previous` post in the feed.
     fn note_deliveries(mut previous: Option<Rc<Post>>, deliveries: Vec<Delivery>, fx: &mut Fx<'_, Self>) {
         for Delivery { post, missing, was_held_back } in deliveries {
             let compared = previous.replace(post.clone()).map(|previous| {

@@ -1,4 +1,4 @@
-//! The client model, which enters posts, writes and reads in the ledger.
+//! The client model. It records each post, write and read in the ledger.
 //!
 //! Local operations need no other node. Remote ones are sent once, without retries.
 
@@ -32,27 +32,27 @@ pub struct FeedClients {
 }
 
 impl FeedClients {
-    /// Remembers a write at a process, and returns its result.
+    /// Counts a write that `process` has accepted, and returns `Service::Served`.
     fn on_write(&mut self, flow: FlowKey, key: &str, process: &Process) -> Service {
         self.refused.remove(&flow);
         *self.writes.entry(key.to_owned()).or_default().entry(process.me).or_default() += 1;
         Service::Served
     }
 
-    /// Remembers a refusal, and returns its result.
+    /// Marks a flow as refused, and returns `Service::Failed`.
     fn on_refusal(&mut self, flow: FlowKey) -> Service {
         self.refused.insert(flow);
         Service::Failed
     }
 
-    /// Opens a remote request in the ledger. The number of its send event is its id.
+    /// Opens a remote request in the ledger. The request's id is `event`, the number of its send event.
     fn on_sent(&mut self, flow: FlowKey, server: NodeId, event: u64, ledger: &mut ClientLedger) {
         let (client, kind) = flow;
         self.servers.insert(flow, server);
         ledger.begin(client, event, kind);
     }
 
-    /// Enters the operations that a user's request or the workload starts in this step.
+    /// Records the operations that a user's request or the workload starts in this step.
     fn on_action(&mut self, node: NodeId, record: &Record<Process>, world: &World<Process>, ledger: &mut ClientLedger) {
         for outcome in &record.outcomes {
             match (outcome, world.node(node)) {
@@ -126,7 +126,8 @@ impl ClientModel<VectorClocksLab> for FeedClients {
     }
 
     fn lost_writes(&self, world: &World<Process>, _: &FeedOracle) -> u64 {
-        // Nothing is on disk, so data lasts only while a running process or a message from its author has it.
+        // Nothing is on disk. Data survives only in a running process, or in a message in flight from the data's
+        // author.
         let flights = world.flights();
         let processes = || world.node_ids().filter_map(|node| world.node(node));
         let is_gone = |author| {

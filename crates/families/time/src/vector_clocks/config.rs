@@ -44,7 +44,8 @@ pub struct Config {
 }
 
 impl Config {
-    /// Returns a machine's initial clock offset: n1 is ahead, n2 is behind by as much, and later pairs are off by less.
+    /// Returns a machine's initial clock offset: n1 is ahead, n2 is behind by as much, and each later pair of machines
+    /// is off by less.
     pub const fn offset_us(&self, node: NodeId) -> i64 {
         let magnitude = (self.skew_us / (1 + node.0 as u64 / 2)) as i64;
         if node.0.is_multiple_of(2) { magnitude } else { -magnitude }

@@ -4,8 +4,8 @@
 //! Multicast", TOCS 9(3), 1991: a post is delivered once it is the next one from its author, and every post that its
 //! author had delivered has been delivered here. The vectors count posts, not events.
 //!
-//! [`algorithms::clocks::CausalBuffer`] is the plain rule. A feed differs in two ways: the rule can be switched off and
-//! on again, which may leave gaps, and old posts expire.
+//! [`algorithms::clocks::CausalBuffer`] implements only this rule. A feed differs in two ways. The rule can be switched
+//! off and on again, which may leave gaps. And old posts expire.
 
 use std::rc::Rc;
 
@@ -93,14 +93,14 @@ pub struct Feed {
 }
 
 impl Feed {
-    /// Returns the dependency vector for the next post by `me`. It counts that post too.
+    /// Returns the dependency vector for the next post by `me`. The vector counts the new post too.
     pub fn next_dependencies(&self, me: NodeId) -> VectorClock {
         let mut depends_on = self.causal_past.clone();
         depends_on.tick(me);
         depends_on
     }
 
-    /// Delivers an incoming post, or holds it back if causal order requires that.
+    /// Delivers an incoming post. In causal order, a post with a missing dependency is held back instead.
     pub fn receive(&mut self, post: Rc<Post>, order: DeliveryOrder) -> ReceiveOutcome {
         if self.has_delivered(post.id) || self.held_back.iter().any(|held| held.id == post.id) {
             return ReceiveOutcome::Duplicate;
@@ -123,7 +123,7 @@ impl Feed {
         ReceiveOutcome::Delivered(deliveries)
     }
 
-    /// Delivers the held-back posts whose dependencies are met. In arrival order, it delivers all of them.
+    /// Delivers the held-back posts whose dependencies are met, or all of them if `order` is `Arrival`.
     pub fn release(&mut self, order: DeliveryOrder) -> Vec<Delivery> {
         let mut deliveries = Vec::new();
         while let Some(index) = self.held_back.iter().position(|post| self.is_deliverable(post, order)) {
@@ -180,7 +180,7 @@ impl Feed {
         }
     }
 
-    /// Counts the posts that have expired at a peer as delivered. Returns whether that changed anything.
+    /// Skips the posts that have expired at a peer, so that they count as delivered. Returns whether any were skipped.
     pub fn skip_expired(&mut self, expired: &VectorClock) -> bool {
         let undelivered =
             VectorClock::of(expired.entries().filter(|&(author, upto)| upto > self.delivered.get(author)));
@@ -372,7 +372,7 @@ mod tests {
     }
 
     #[test]
-    fn random_broadcasts_are_delivered_as_by_the_plain_causal_buffer() {
+    fn random_broadcasts_are_delivered_in_the_same_order_as_by_causal_buffer() {
         for seed in 0..60 {
             let mut stream = Stream::new(seed, Domain::Faults, 3);
             let mut feeds = vec![Feed::default(); 4];

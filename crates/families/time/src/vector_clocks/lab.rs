@@ -169,10 +169,10 @@ static INFO: LabInfo = LabInfo {
 /// The time from the opening to the first event, in µs.
 const OPENING_LEAD_US: u64 = 10_000;
 
-/// The opening time of a run that starts with a chat, in µs.
+/// The time at which a run with a chat opens, in µs.
 const AFTER_CHAT_US: u64 = 600_000;
 
-/// The time in which sweeps inject faults, in µs.
+/// The duration of a sweep's fault phase, in µs.
 const CHAOS_US: u64 = 4_000_000;
 
 /// Random operations for sweeps.
@@ -199,7 +199,7 @@ const SWEEP_REQUESTS: PlannedOps<Op> = PlannedOps {
     },
 };
 
-/// Random switches of causal delivery for sweeps.
+/// Switches causal delivery on and off at random during a sweep.
 const SWEEP_SWITCHES: PlannedOps<Op> = PlannedOps {
     interval_us: 400_000,
     until_us: CHAOS_US,

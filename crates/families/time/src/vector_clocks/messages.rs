@@ -33,12 +33,12 @@ pub enum Msg {
     CatchUp { stamp: Stamp, missed: MissedUpdates },
 }
 
-/// A summary of a process's state, from which a peer can tell which updates it has missed.
+/// A summary of a process's state. A peer uses it to find the updates that the process has missed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Summary {
     /// The number of the newest delivered post of each author.
     pub delivered: VectorClock,
-    /// Older posts that have not been delivered.
+    /// The undelivered posts that are older than their author's newest delivered post.
     pub gaps: Vec<PostId>,
     /// The causal context of each register.
     pub contexts: Map<String, VectorClock>,

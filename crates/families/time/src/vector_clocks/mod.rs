@@ -10,10 +10,12 @@
 //! - No clock with fewer than N entries can characterize happened-before among N processes: Bernadette Charron-Bost,
 //!   "Concerning the Size of Logical Clocks in Distributed Systems", IPL 39(1), 1991.
 //!
-//! There are three separate vectors. The *event vector* counts events and captures happened-before; it counts a receive
-//! even if the post is held back. A post's *dependency vector* counts the posts that its author had delivered, and
-//! decides whether the post must wait. A register's *version vector* counts its writes, because hearing from a process
-//! does not mean having seen its writes.
+//! There are three separate vectors:
+//! - The *event vector* counts events and captures happened-before. It counts a receive even if the post is held back.
+//! - A post's *dependency vector* counts the posts that its author had delivered, and decides whether the post must
+//!   wait.
+//! - A register's *version vector* counts the writes to that register. The event vector cannot replace it, because
+//!   hearing from a process does not mean having seen that process's writes.
 //!
 //! | File | Contents |
 //! | --- | --- |

@@ -39,7 +39,7 @@ pub enum Note {
     /// A post was dropped, because the hold-back queue is full.
     #[named("no-room")]
     QueueFull(PostId),
-    /// Expired posts count as delivered, up to these numbers.
+    /// The process skipped posts that had expired at a peer. Each author's posts up to this number count as delivered.
     Skipped(VectorClock),
     /// New versions were applied to a register.
     #[named(match update {

@@ -24,9 +24,9 @@ pub struct Process {
     pub feed: Feed,
     /// The local replicas, by key.
     pub registers: Map<String, Register>,
-    /// The context of the last remote read of each register. It is empty until the first reply.
+    /// The context of the last remote read of each register. A context is empty until the first reply arrives.
     pub contexts: Map<String, VectorClock>,
-    /// For pruning: the last growth of each entry of the event vector.
+    /// For pruning: when each entry of the event vector last grew.
     pub last_growth: Map<NodeId, EntryGrowth>,
     pub is_workload_scheduled: bool,
     /// The number of periodic anti-entropy requests so far. It selects the next peer.

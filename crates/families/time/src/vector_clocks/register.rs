@@ -3,8 +3,8 @@
 //!
 //! A client reads the values and a causal *context*, which identifies the writes behind them. It passes that context
 //! back when it writes. The write gets a *dot*, a unique id, and replaces exactly the values that its context covers.
-//! So if two clients write with the same context, even at one replica, both values are kept as *siblings* until a
-//! client that has read both writes again.
+//! So if two clients write with the same context, even at one replica, both values are kept as *siblings*. They stay
+//! until a client reads both and then writes a new value.
 //!
 //! Replicas always send each other all their siblings together. This guarantees that a context which covers the n-th
 //! write of a replica also covers all earlier ones, so a context can be a plain version vector.
@@ -138,7 +138,7 @@ impl Register {
 /// Whether a version stays in a register that has these candidates.
 fn survives(version: &Version, candidates: &[Version], config: &Config) -> bool {
     if bug!(config, last_writer_wins) {
-        // Only the latest wall clock survives, whether or not its writer had seen the others.
+        // Only the version with the latest wall-clock time survives, whether or not its writer had seen the others.
         return candidates.iter().all(|other| (other.wall_us, other.clock.dot) <= (version.wall_us, version.clock.dot));
     }
     !is_superseded(version, candidates)
@@ -255,7 +255,7 @@ mod tests {
             let mut stream = Stream::new(seed, Domain::Faults, 4);
             let mut registers = vec![Register::default(); 3];
             let mut models: Vec<Vec<Dotted>> = vec![Vec::new(); 3];
-            // The contexts of past reads. A client may write with one at any time, and at any replica.
+            // The contexts of past reads. A client may write with any of them, at any time and at any replica.
             let mut contexts = vec![VectorClock::EMPTY];
 
             for value in 0..60 {

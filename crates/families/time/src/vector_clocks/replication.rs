@@ -1,7 +1,7 @@
 //! Reads and writes of replicated registers. Every process has a replica of each register.
 //!
-//! A local write replaces every value in the local replica. A process can also act as a client of another one: it reads
-//! a register there, keeps the causal context, and later writes with that context, however stale it has become.
+//! A local write replaces every value in the local replica. A process can also act as a client of another process. The
+//! client reads a register, keeps the causal context, and later writes with that context, however stale it has become.
 
 use algorithms::clocks::VectorClock;
 use sim::{Fx, NodeId, bug};
@@ -13,7 +13,7 @@ use crate::stamp::{EventId, Stamp};
 
 /// The replica's side.
 impl Process {
-    /// Writes to the local replica. The writer has seen all its values, so the write replaces them.
+    /// Writes to the local replica. The writer has seen all the replica's values, so the write replaces them.
     pub(super) fn write_locally(&mut self, key: &str, value: u64, fx: &mut Fx<'_, Self>) -> EventId {
         let stamp = self.record_event(EventKind::Wrote { key: key.to_owned(), value }, fx);
         let context = self.registers.get(key).map_or(VectorClock::EMPTY, Register::context);
@@ -31,7 +31,7 @@ impl Process {
         fx.send(client, Msg::GetReply { stamp, key, values, context });
     }
 
-    /// Applies a client's write, which replaces the values that its context covers. `stamp` is that of the receive.
+    /// Applies a client's write, which replaces the values that its context covers. `stamp` is the receive event's.
     pub(super) fn on_put(
         &mut self,
         stamp: &Stamp,
@@ -102,7 +102,8 @@ impl Process {
         Ret::Done(event)
     }
 
-    /// Stores the context of a read for the next write. A reply to a read from before a restart is ignored.
+    /// Stores the context of a read for the next write. The reply is ignored if this process has never sent a read of
+    /// the key, which happens when the read was sent before a restart.
     pub(super) fn on_get_reply(&mut self, key: &str, values: Vec<u64>, context: VectorClock, fx: &mut Fx<'_, Self>) {
         if let Some(stored) = self.contexts.get_mut(key) {
             stored.clone_from(&context);

@@ -1,4 +1,5 @@
-//! A wrapper lab that replaces every reason and sentence with a misleading one, to show that Explain reads only data.
+//! Tests that Explain uses structured data and never parses text. A wrapper lab replaces every violation's reason and
+//! every narrated sentence with misleading text.
 
 use check::{Board, Oracle, Verdict};
 use lab::prelude::*;

@@ -50,7 +50,7 @@ fn quiet() -> Scenario<ClocksLab> {
 fn exported_timestamps(session: &session::Session) -> sim::Map<String, f64> {
     let sheet = session::diagram_sheet::whole_run(session, session.time_us() as f64, None);
     let mut timestamps = sim::Map::new();
-    // The lists below the diagram repeat some of them.
+    // The lists below the diagram repeat some timestamps, so only the first occurrence counts.
     for (text, rect) in sheet.texts().filter(|(text, _)| text.starts_with('[')) {
         timestamps.entry(text.replace('\u{a0}', "")).or_insert(rect.x);
     }

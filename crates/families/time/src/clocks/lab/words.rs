@@ -54,8 +54,10 @@ pub fn events(record: &Record<Process>) -> impl Iterator<Item = (&Stamp, EventKi
     })
 }
 
-/// Returns a step's stamp in the story and in traces. For a receive with an immediate answer, it is the answer's.
-/// The exception is a receive that failed to advance the Lamport clock, because the answer's tick would hide that.
+/// Returns the stamp that represents a step in the story and in traces.
+///
+/// A step that receives a question and answers it uses the answer's stamp. But if the receive failed to advance the
+/// Lamport clock, the step uses the receive's stamp, because the answer's tick would hide the bug.
 fn step_stamp(record: &Record<Process>) -> Option<&Stamp> {
     let (first, _) = first_event(record)?;
     match &record.event {
@@ -118,7 +120,7 @@ fn diagram_stamp(stamp: &Stamp, names: &Names) -> space_time::Stamp {
     }
 }
 
-/// Returns a process's name: that of its machine, with a prime after a restart.
+/// Returns a process's name: its machine's name, with a prime after a restart, as in `n1′`.
 pub fn process_name(process: NodeId, names: &Names) -> String {
     let node = machine_of(process);
     let name = if node.index() < names.len() { names.of(node) } else { "?" };

@@ -136,7 +136,7 @@ fn a_hybrid_clock_that_differs_from_the_largest_known_wall_clock_is_rejected() {
 
 #[test]
 fn a_hybrid_clock_that_leads_by_more_than_the_maximum_offset_is_rejected() {
-    // The hybrid clock shows the largest known wall clock, which is `ahead_us` ahead of the local one.
+    // The hybrid clock shows the largest known wall clock, which is `ahead_us` ahead of the local wall clock.
     let observe = |ahead_us: u64, wall_us: u64| {
         let mut oracle = oracle();
         let mut stamped = stamp(A, 1, 5_000, 1, &[(A, 1)]);

@@ -15,7 +15,7 @@ const A: NodeId = NodeId(1);
 const CLIENTS: [NodeId; 3] = [A, NodeId(2), NodeId(3)];
 const MS: u64 = 1_000;
 
-/// A server and three clients with perfect clocks, 10 ms apart. The clients assume no minimum latency.
+/// A server and three clients with perfect clocks, and a latency of 10 ms. The clients assume no minimum latency.
 fn cluster(scheme: Scheme) -> Scenario<PhysicalClocksLab> {
     Scenario::<PhysicalClocksLab>::new(&ENTRY).set("skew-ms=0 drift-ppm=0 wait-us=0 serve-us=0 latency-ms=10").adjust(
         move |setup| {
@@ -25,7 +25,7 @@ fn cluster(scheme: Scheme) -> Scenario<PhysicalClocksLab> {
     )
 }
 
-/// Calls `each` with the world after every step up to a time.
+/// Calls `each` with the world after every step until `until_ms`.
 fn watch(scenario: &Scenario<PhysicalClocksLab>, until_ms: u64, each: impl FnMut(&World<Node>)) {
     let each = RefCell::new(each);
     scenario.start().run_until(2 * until_ms, |run| {
@@ -37,7 +37,7 @@ fn watch(scenario: &Scenario<PhysicalClocksLab>, until_ms: u64, each: impl FnMut
     });
 }
 
-/// Sets the clients' clocks off by these amounts, right after boot.
+/// Returns the commands that offset the clients' clocks by these amounts, right after boot.
 fn offsets(offsets_us: &[i64]) -> impl Iterator<Item = TimedCommand> {
     CLIENTS.into_iter().zip(offsets_us).map(|(node, &offset_us)| cmd::clock(node, offset_us, 0).at_us(1))
 }
@@ -48,7 +48,7 @@ fn true_error_us(world: &World<Node>, node: NodeId) -> i64 {
         - reference_us(world.time_us()) as i64
 }
 
-/// Returns the lead of a client's software clock over the server's, and the client's own estimate of it.
+/// Returns the lead of a client's software clock over the server's, and the client's own estimate of that lead.
 fn lead_and_estimate(world: &World<Node>, node: NodeId) -> (i64, Option<ErrorEstimate>) {
     let time_us = |node: NodeId| world.node(node).unwrap().software_time_us(hardware_clock(world, node)) as i64;
     let estimate = world.node(node).unwrap().error_estimate(hardware_clock(world, node), world.config().phi_ppm());
@@ -222,6 +222,7 @@ fn processing_time_biases_only_cristian_and_by_half_its_length() {
         let (error_us, estimate) = lead_and_estimate(run.world(), A);
         let ErrorEstimate { error_us: estimated_us, bound_us } = estimate.expect("the client has a measurement");
         assert_eq!((error_us, estimated_us), (expected_us, 0), "{scheme:?}");
+
         // Cristian's clients know that a message takes at least 10 ms, so their bound is 26 / 2 − 10 = 3 ms.
         let expected_bound_us = if scheme == Scheme::Cristian { 3_000 } else { 10_000 };
         assert!((expected_bound_us..expected_bound_us + 100).contains(&bound_us), "{scheme:?}: {bound_us}");
@@ -231,7 +232,7 @@ fn processing_time_biases_only_cristian_and_by_half_its_length() {
 
 #[test]
 fn a_clock_far_behind_is_stepped_forward_and_one_far_ahead_is_slewed() {
-    // Returns the client's error and the number of steps at the end of a run.
+    // Returns the client's error at the end of a run, and the number of times that a clock was stepped.
     let after = |offset_us: i64, slew_ppm: u64, until_ms: u64| {
         let scenario = cluster(Scheme::Ntp).set(&format!("slew-ppm={slew_ppm}"));
         let run = scenario.at_ms(1, cmd::clock(A, offset_us, 0)).run_until_ms(until_ms);

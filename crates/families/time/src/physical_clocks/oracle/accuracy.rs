@@ -12,10 +12,10 @@ use super::{
 use crate::physical_clocks::clock::difference_us;
 use crate::physical_clocks::{ErrorEstimate, Node, SERVER};
 
-/// A measured offset up to this size counts as none, in µs.
+/// The largest measured offset that counts as no offset, in µs.
 const NEGLIGIBLE_OFFSET_US: u64 = 1_000;
 
-/// A true error from this size on counts as large, in µs.
+/// The smallest true error that counts as large, in µs.
 const LARGE_ERROR_US: u64 = 10_000;
 
 /// The tolerance for rounding in integer divisions, in µs.
@@ -36,7 +36,7 @@ pub(super) struct Measurement {
 pub(super) struct SentSync {
     pub client: NodeId,
     pub nonce: u64,
-    /// The simulated time at which it left, in µs.
+    /// The simulated time at which the sync left, in µs.
     pub sent_us: u64,
 }
 
@@ -55,9 +55,9 @@ impl PhysicalOracle {
 
         // The earliest time at which the exchange may have started, if it is known.
         let start_us = match sync_nonce {
-            // A sync may have waited at a paused client, so `elapsed_us` does not tell when it left.
+            // A sync may have waited at a paused client, so `elapsed_us` does not tell when the sync was sent.
             Some(nonce) => self.sync_sent_us(node, nonce),
-            // A clock runs at half speed or faster.
+            // A clock runs at half speed or faster, so the exchange took at most twice `elapsed_us`.
             None => Some(at.time_us.saturating_sub(elapsed_us.saturating_mul(2).saturating_add(1_000))),
         };
         if sync_nonce.is_some() {
@@ -73,7 +73,8 @@ impl PhysicalOracle {
             self.check_measurement(at, measurement, true_offset_us, drift_ppm);
         }
 
-        // A measurement that an earlier fault delayed may throw the clock further off, so its deadline restarts.
+        // A measurement that was delayed by an earlier fault may throw the clock further off, so the node's convergence
+        // deadline restarts.
         let usual_delay_us =
             2 * (world.cluster().link.latency_us.1 + 2 * config.queueing_us) + config.processing_us + MARGIN_US;
         if measured.delay_us > usual_delay_us {
@@ -140,7 +141,7 @@ impl PhysicalOracle {
         }
     }
 
-    /// Records the case that a node measures a negligible lag behind its peer, although its true error is large.
+    /// Reports `CONFIDENTLY_WRONG` if a node measures a negligible offset from its peer, but its true error is large.
     pub(super) fn detect_hidden_error(
         &mut self,
         at: At,
@@ -186,8 +187,10 @@ impl PhysicalOracle {
     }
 }
 
-/// Returns the lead of a node's software clock over its peer's, in µs. It includes the unfinished slews that a
-/// measurement includes: the peer's, and in a Berkeley round also the coordinator's own.
+/// Returns the lead of a node's software clock over its peer's, in µs.
+///
+/// As in a measurement, the peer's remaining slew counts as already applied. If the node is Berkeley's coordinator, so
+/// does its own.
 fn error_after_slewing(world: &World<Node>, id: NodeId, peer_id: NodeId) -> Option<i64> {
     let node = world.node(id)?;
     let peer = world.node(peer_id)?;

@@ -19,7 +19,8 @@ pub(super) struct Divergence {
 }
 
 impl PhysicalOracle {
-    /// Works out a client's error limit and obstacle, and checks its lead over the server.
+    /// Computes a client's error limit, looks for a reason why it need not converge, and checks its lead over the
+    /// server.
     pub(super) fn observe_convergence(&mut self, at: At, client: NodeId, lead_us: i64, world: &World<Node>) {
         let config = world.config();
         // Berkeley's coordinator follows the drift of all clients.
@@ -34,7 +35,7 @@ impl PhysicalOracle {
 
     /// Checks that a client without an obstacle does not stay beyond the error limit for too long.
     ///
-    /// `allowed_us` computes the time that it may take. It is called once, when the client exceeds the limit.
+    /// `allowed_us` computes the time allowed for converging. It is called only when a [`Divergence`] begins.
     pub(super) fn check_convergence(
         &mut self,
         at: At,
@@ -120,7 +121,7 @@ fn convergence_time_us(config: &Config, spread_us: u64) -> u64 {
     slewing_us.saturating_mul(2).saturating_add(polling_us)
 }
 
-/// Returns the largest sum of a clock's distance from the server's and its remaining slew, in µs.
+/// Adds each running clock's remaining slew to its distance from the server's clock, and returns the maximum, in µs.
 fn spread_us(world: &World<Node>) -> u64 {
     let server_us = software_time_us(world, SERVER).unwrap_or(0);
     let distance_us = |id: NodeId| {

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use crate::physical_clocks::ErrorEstimate;
 
-/// The number of nodes that are charted, from the first.
+/// The maximum number of nodes in the chart. Nodes with higher ids are left out.
 pub const CHARTED_MAX: usize = 8;
 
 /// The maximum number of snapshots.
@@ -24,7 +24,7 @@ const INITIAL_SPACING_US: u64 = 10_000;
 pub struct Point {
     /// The software clock's lead over true time, in µs.
     pub error_us: i32,
-    /// The node's estimate of its error and the bound on that, in µs, once it has a measurement.
+    /// The node's estimate of its error and the estimate's bound, in µs; `None` before the first measurement.
     estimate_us: Option<(i32, u32)>,
 }
 
@@ -48,14 +48,14 @@ impl Point {
 pub struct Snapshot {
     /// The simulated time, in µs.
     pub at_us: u64,
-    /// The point of each node, or `None` while it is down.
+    /// Each node's point; `None` while the node is down.
     pub points: [Option<Point>; CHARTED_MAX],
 }
 
 /// The reason for taking a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SnapshotKind {
-    /// An ordinary step, which is recorded only at the current spacing.
+    /// An ordinary step. It gets a new snapshot only once `spacing_us` has passed since the previous snapshot.
     Routine,
     /// A clock was set or stepped. This is always recorded, so that the chart shows the jump.
     ClockJump,
@@ -97,7 +97,7 @@ impl History {
         kind == SnapshotKind::ClockJump || at_us == newest_us || at_us >= newest_us.saturating_add(self.spacing_us)
     }
 
-    /// Adds a snapshot. A routine one replaces an earlier one of the same instant.
+    /// Adds a snapshot. A routine snapshot replaces the previous snapshot if both have the same time.
     pub(super) fn push(&mut self, snapshot: Snapshot, kind: SnapshotKind) {
         if kind == SnapshotKind::Routine && self.tail.last().is_some_and(|newest| newest.at_us == snapshot.at_us) {
             self.tail.pop();

@@ -55,8 +55,8 @@ pub const STEPS_FORWARD: Property =
 /// The properties, in display order.
 const PROPERTIES: [Property; 6] = [NEVER_BACK, WITHIN_HALF, TRUTH_IN_BAND, CONVERGES, CONFIDENTLY_WRONG, STEPS_FORWARD];
 
-/// The oracle remembers at least this many syncs, and at most twice as many. A measurement by an older one is not
-/// checked.
+/// The oracle remembers at least this many PTP syncs, and at most twice as many. A measurement whose sync has been
+/// forgotten is not checked.
 const SYNCS_KEPT: usize = 64;
 
 /// A margin for rounding, and for slewing while a correction is in flight, in µs.
@@ -72,7 +72,7 @@ struct Reading {
 /// The oracle's record of one node.
 #[derive(Clone, Debug, Default)]
 struct NodeRecord {
-    /// The software clock after the previous step, unless it cannot be compared with the next reading.
+    /// The software clock after the previous step. `None` if the node is down, or its clock was set or reads zero.
     last_reading: Option<Reading>,
     /// The time at which a command last set the clock, in µs.
     set_us: Option<u64>,
@@ -154,7 +154,7 @@ fn client_of(one: NodeId, other: NodeId) -> NodeId {
 }
 
 impl PhysicalOracle {
-    /// Creates the oracle. Its reasons use these node names.
+    /// Creates the oracle. The text of a violation refers to nodes by these names.
     pub fn new(names: Names) -> Self {
         Self {
             board: Board::new(&PROPERTIES, names),

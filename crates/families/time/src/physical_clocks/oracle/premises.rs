@@ -1,5 +1,5 @@
-//! The premises of the checks: the conditions under which a client must converge, and those behind its stated error
-//! bound.
+//! The premises of the checks: the conditions under which a client must converge, and the assumptions behind its stated
+//! error bound.
 
 use check::works::Bounds;
 use sim::{Command, Event, LinkProfile, Map, MessageAct, NodeId, ParamKey, Record, World};
@@ -11,7 +11,7 @@ use crate::physical_clocks::{Config, Msg, Node, SERVER, Scheme, TIMEOUT_US};
 /// Clocks that drift by more than this do not have to converge, in parts per million.
 const DRIFT_PPM_MAX: u64 = 1_000;
 
-/// Reasons why a stated error bound may be too small.
+// Reasons why a stated error bound may be too small.
 const SERVER_MOVED: &str = "the server's clock was set or corrected after the client measured it";
 const DRIFTED: &str = "the client's or the server's clock drifted by more than the client assumes";
 const FAST_MESSAGE: &str = "a message may have been faster than the client assumes";
@@ -66,8 +66,8 @@ fn find_pair_obstacle(world: &World<Node>, client: NodeId) -> Option<&'static st
     })
 }
 
-/// The last times at which a client's assumptions were broken, by its own counter. Each invalidates the measurements
-/// that started before it.
+/// The last times at which a client's assumptions were broken, as readings of the client's counter. A breach
+/// invalidates the measurements that started before it.
 #[derive(Clone, Copy, Debug, Default)]
 struct Breaches {
     /// The last time that a clock moved or drifted unexpectedly, with the reason.
@@ -117,7 +117,8 @@ impl Assumptions {
 
     /// Records a breach if the server's clock may have moved since a sync left at `sync_sent_us`.
     ///
-    /// The client dates its measurement by the sync's arrival, so an earlier breach would otherwise be missed.
+    /// The client's measurement starts when the sync arrives, so a breach while the sync was in flight would otherwise
+    /// be missed.
     pub(super) fn on_ptp_measurement(&mut self, client: NodeId, sync_sent_us: Option<u64>, counter_us: u64) {
         let Some(moved_us) = self.server_moved_us else { return };
         if sync_sent_us.is_none_or(|sent_us| sent_us <= moved_us) {
@@ -142,7 +143,8 @@ pub(super) const fn is_fast(link: &LinkProfile, config: &Config) -> bool {
     link.distance_us > 0 || link.latency_us.0 < config.latency_min_us
 }
 
-/// Whether a message between a client and the server may be faster than Cristian's clients assume, up to this event.
+/// Whether, as of this event, a message between a client and the server may beat the minimum latency that Cristian's
+/// clients assume.
 fn may_have_fast_message(event: &Event<Node>, world: &World<Node>, client: NodeId) -> bool {
     let is_fast_link = |from, to| is_fast(&world.link_profile(from, to), world.config());
     match event {

@@ -1,5 +1,5 @@
-//! A ruler with the true errors of all clocks. Each client has a bar for the interval that it expects to hold the
-//! server's time.
+//! A ruler with the true errors of all clocks. A bar marks the interval in which each client believes the server's time
+//! lies.
 
 use lab::prelude::*;
 use lab::scene::*;
@@ -9,8 +9,8 @@ use super::super::lab::error_and_estimate;
 use super::super::words::{plain_ms, short_ms};
 use super::{WRONG_US, name};
 
-/// Returns the distance from the middle of the ruler to its ends. It grows in large steps, so that the scale rarely
-/// changes.
+/// Returns the distance from the middle of the ruler to either end. The distance grows in large steps, so that the
+/// scale rarely changes.
 fn reach_ms(world: &World<Node>) -> u64 {
     let mut needed_us = world.config().skew_us;
     for (error_us, estimate) in world.node_ids().filter_map(|node| error_and_estimate(world, node)) {

@@ -9,7 +9,7 @@ use testkit::scene::{
 use super::super::ENTRY;
 use super::*;
 
-/// Clocks without drift, 10 ms from the server.
+/// A scenario without drift or queueing, and with a latency of 10 ms.
 fn exact() -> Scenario<PhysicalClocksLab> {
     Scenario::<PhysicalClocksLab>::new(&ENTRY).set("drift-ppm=0 wait-us=0 latency-ms=10")
 }
@@ -33,7 +33,7 @@ fn the_opening_shows_errors_that_the_clients_cannot_see() {
 }
 
 #[test]
-fn the_first_button_misleads_a_client_whenever_it_is_pressed() {
+fn slowing_one_direction_at_any_time_misleads_a_client() {
     for wait_us in [0, 300_000, 900_000, 2_000_000, 5_250_000] {
         let mut session = opening();
         session.seek(session.time_us() + wait_us);
@@ -76,7 +76,7 @@ fn berkeley_moves_the_server_away_from_true_time() {
 }
 
 #[test]
-fn faults_are_explained() {
+fn a_crashed_server_and_a_cut_link_each_get_a_callout() {
     let crashed = exact().at_ms(2_000, cmd::crash("n1")).session_at_ms(2_100);
     assert_eq!(callout_title(&crashed), "The time server is down.");
 
@@ -100,7 +100,7 @@ fn each_bug_is_explained() {
 }
 
 #[test]
-fn the_smallest_and_largest_settings_fit() {
+fn the_layout_stays_valid_with_the_smallest_and_largest_settings() {
     for settings in ["nodes=2 scheme=berkeley", "nodes=7 scheme=ptp-like skew-ms=10000 towards-ms=200"] {
         check(&mut Scenario::<PhysicalClocksLab>::new(&ENTRY).set(settings).session_at_ms(0), 1_000_000);
     }
@@ -114,7 +114,7 @@ fn ruler_of(session: &Session) -> Ruler {
 }
 
 #[test]
-fn a_misled_clock_is_off_true_time_but_its_bound_covers_it() {
+fn a_misled_clock_is_marked_wrong_but_its_bound_covers_true_time() {
     let row = ruler_of(&exact().at_ms(2_500, cmd::set(TOWARDS.id(), 50)).session_at_ms(8_000)).rows.remove(1);
     assert_eq!((row.error_us, row.is_wrong), (Some(25_000), true));
     assert_eq!(row.bounds_us.map(|(low_us, high_us)| (low_us / 1_000, high_us / 1_000)), Some((-10, 60)));

@@ -20,7 +20,7 @@ pub const CONVERGENCE: Property = Property::eventually(
     "Running processes show the same posts, and their registers the same values",
 );
 
-/// Reasons for suspending the check.
+// Reasons for suspending the check.
 const ANTI_ENTROPY_OFF: &str = "anti-entropy is off";
 const DELIVERED_EARLY: &str = "a post was shown early, so what it depends on may be lost";
 
@@ -60,7 +60,7 @@ pub(super) struct ConvergenceCheck {
     round: Option<Round>,
     /// The highest machine id so far, which bounds the number of peers.
     machine_max: u32,
-    /// Whether a round with at least one update has succeeded since the last disturbance.
+    /// Whether a round with at least one update has succeeded since the last command other than a request.
     has_converged: bool,
 }
 
@@ -89,8 +89,8 @@ impl ConvergenceCheck {
         if let Some(obstacle) = self.obstacle {
             return board.excuse(&CONVERGENCE, obstacle);
         }
-        // A post that was delivered early may depend on a lost one. With causal delivery, the others then never deliver
-        // it.
+        // A post that was delivered early may depend on a lost post. With causal delivery on, the other processes then
+        // hold the early post back forever.
         if delivery.was_out_of_order && world.config().causal_delivery {
             return board.excuse(&CONVERGENCE, DELIVERED_EARLY);
         }
@@ -99,7 +99,7 @@ impl ConvergenceCheck {
         }
 
         if let Some(round) = &mut self.round {
-            // This comes before the check, because a change in the round's last step has had no time to spread.
+            // Record the changes before checking, because a change in the round's last step has had no time to spread.
             round.changed_keys.extend(record.notes().filter_map(|note| match note {
                 Note::Updated { key, .. } => Some(key.clone()),
                 _ => None,
@@ -107,6 +107,7 @@ impl ConvergenceCheck {
             if at.time_us < round.deadline_us {
                 return;
             }
+
             match find_divergence(round, &running_processes(world), registers, delivery) {
                 Some(reason) => board.miss_with(&CONVERGENCE, at, |_| reason),
                 None => self.has_converged |= !round.posts.is_empty() || !round.writes.is_empty(),
@@ -132,7 +133,8 @@ impl ConvergenceCheck {
         }
     }
 
-    /// Checks the opening chat. It has no anti-entropy, and needs none until a message is lost.
+    /// Checks convergence in the opening chat. The chat runs without anti-entropy, and needs none unless a message is
+    /// lost.
     fn check_chat(
         &self,
         board: &mut Board,
@@ -228,7 +230,7 @@ fn running_processes(world: &World<Process>) -> Vec<&Process> {
 
 /// Returns the reason why updates may not reach every running process, if any.
 ///
-/// Slow links and disks are no obstacle: a round grows with the latency, and nothing is on disk.
+/// Slow links and disks are no obstacle: a round's duration grows with the latency, and nothing is on disk.
 fn find_obstacle(world: &World<Process>) -> Option<&'static str> {
     if world.config().sync_interval_us == 0 {
         return Some(ANTI_ENTROPY_OFF);

@@ -105,7 +105,7 @@ pub(super) struct DeliveryCheck {
     pub(super) delivered: u64,
     /// The number of deliveries of posts that had been held back.
     pub(super) held_back: u64,
-    /// The number of deliveries of posts that the oracle had forgotten.
+    /// The number of deliveries that went unchecked, because the oracle had forgotten the post.
     pub(super) unchecked: u64,
     /// Whether a post was delivered too early while causal delivery was off.
     pub(super) was_out_of_order: bool,
@@ -165,7 +165,7 @@ impl DeliveryCheck {
         }
     }
 
-    /// Counts the posts that a process skips as delivered, but only those that have really expired.
+    /// Marks a process's skipped posts as delivered, but only the posts that have really expired.
     pub(super) fn on_skip(&mut self, process: NodeId, skipped: &VectorClock) {
         let feed = Rc::make_mut(self.feeds.entry(process).or_default());
         for (author, number) in skipped.entries() {
@@ -283,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn an_early_delivery_is_tolerated_without_the_guarantee_but_passes_on_its_dependencies() {
+    fn an_early_delivery_is_tolerated_without_the_guarantee_but_later_posts_inherit_its_dependencies() {
         let mut oracle = photo_and_comment();
         oracle.delivery.on_deliver(&mut oracle.board, at(4), C, COMMENT, Guarantee::None);
         assert!(!oracle.violated() && oracle.delivery.was_out_of_order);

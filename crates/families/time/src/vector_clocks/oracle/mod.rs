@@ -38,7 +38,8 @@ const PROPERTIES: [Property; 8] = [
     CAUGHT_UP,
 ];
 
-/// The number of recent events for which the oracle keeps everything. Of older ones it keeps only those still in use.
+/// The number of recent events that the oracle always keeps, with their posts and writes. Anything older may be
+/// forgotten once it is out of use.
 const KEPT_MAX: usize = 256;
 
 /// Formats a process id as `n1`, or as `n1′` after a restart.
@@ -69,7 +70,7 @@ pub struct FeedMetrics {
 #[derive(Clone, Debug)]
 pub struct FeedOracle {
     board: Board,
-    /// The number of events so far. It is also the serial number of the latest one.
+    /// The number of events so far, which is also the latest event's serial number.
     events: u64,
     fetched: u64,
     vectors: VectorCheck,
@@ -81,7 +82,7 @@ pub struct FeedOracle {
 impl FeedOracle {
     /// Creates the oracle for the start of a run.
     pub fn new() -> Self {
-        // The board needs no node names, because reasons use `process_name`.
+        // The board needs no node names, because the checks format names with `process_name`.
         let mut board = Board::new(&PROPERTIES, Names::servers(0));
         Self {
             events: 0,
@@ -248,7 +249,7 @@ impl Observer<Process> for FeedOracle {
         self.board.observe(at);
 
         if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = record.event {
-            // The process has lost its memory. After a restart, the machine runs a new one.
+            // The process has lost its memory. After a restart, the machine runs a new process.
             self.vectors.remove_machine(node);
             self.delivery.remove_machine(node);
             self.registers.remove_machine(node);

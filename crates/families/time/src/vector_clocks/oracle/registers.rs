@@ -1,7 +1,7 @@
-//! Checks the registers: a value is replaced exactly when the writer of a newer one had seen it.
+//! Checks the registers: a write replaces a value exactly when the writer had seen that value.
 //!
-//! The oracle works out which writes a process or client has seen from the values that reached it. It does not use the
-//! contexts in the messages.
+//! The oracle tracks the values that reach each process or client, and derives from them which writes it has seen. The
+//! contexts in the messages are not used.
 
 use std::rc::Rc;
 
@@ -13,11 +13,11 @@ use super::process_name;
 use crate::stamp::{EventId, machine_of};
 use crate::vector_clocks::{Process, Register, Version};
 
-/// A value is only replaced by one whose writer had seen it.
+/// A write replaces only values that its writer had seen.
 pub const NO_LOST_WRITE: Property =
     Property::always("no-lost-write", "No Lost Updates", "A value is overwritten only by a write that had seen it");
 
-/// A replica never keeps a value beside one whose writer had seen it.
+/// A replica never keeps two values as siblings if the writer of one had seen the other.
 pub const NO_FALSE_SIBLING: Property =
     Property::always("no-false-sibling", "No False Siblings", "A write replaces every value that it had seen");
 
@@ -125,7 +125,7 @@ impl RegisterCheck {
         self.sent_contexts.insert(event, Rc::new(context));
     }
 
-    /// Records that a client accepts the read reply that the event `reply` sent.
+    /// Records that a client accepts the reply to its read. `reply` is the reply's send event.
     pub(super) fn on_read_reply(&mut self, client: NodeId, key: &str, reply: EventId) {
         if let Some(context) = self.sent_contexts.get(&reply) {
             self.last_reads.insert((client, key.to_owned()), context.clone());
@@ -202,10 +202,11 @@ impl RegisterCheck {
 
     /// Checks that a process's register holds exactly the expected siblings.
     pub(super) fn check(&self, board: &mut Board, at: At, process: &Process, key: &str) {
-        // One wrong value causes further violations of both kinds, so only the first is reported.
+        // One wrong value causes further lost writes and false siblings, so only the first violation is reported.
         if [NO_LOST_WRITE, NO_FALSE_SIBLING].iter().any(|property| board.evidence(property).is_some()) {
             return;
         }
+
         let Some(replica) = self.replicas.get(&(process.me, key.to_owned())) else { return };
         let expected = &replica.siblings;
         let actual = process.registers.get(key).map_or(&[][..], Register::siblings);
@@ -217,7 +218,7 @@ impl RegisterCheck {
         }
     }
 
-    /// Explains that a replica lacks the write `lost`. `survivor` is a version that it has instead.
+    /// Explains that a replica lacks the write `lost`. `survivor` is a version that the replica has instead.
     fn lost_write_reason(&self, replica: NodeId, key: &str, lost: EventId, survivor: Option<&Version>) -> Reason {
         let subject = subject(replica, lost, key, self.value_of(lost));
         let text = match survivor {
@@ -253,8 +254,7 @@ impl RegisterCheck {
         self.writes.get(&id).map_or(0, |write| write.value)
     }
 
-    /// Builds a reason that blames a replica for mishandling a write, and cites that write and the `other` one
-    /// involved.
+    /// Builds a reason that blames a replica for mishandling `write`. It cites `write`, and the `other` write if any.
     fn blame(&self, replica: NodeId, write: EventId, other: Option<EventId>, text: String) -> Reason {
         let writes = || [write].into_iter().chain(other);
         Reason::new(text)
@@ -391,7 +391,7 @@ mod tests {
         );
     }
 
-    /// B and C both read 100 at A. Then B writes 90 there, and C writes 80.
+    /// B and C both read 100 at A. Then B writes 90 and C writes 80, both at A.
     fn two_clients() -> (RegisterCheck, Board) {
         let mut registers = RegisterCheck::default();
         let mut board = new_board();

@@ -47,7 +47,7 @@ impl VectorCheck {
         self.events.len()
     }
 
-    /// Works out an event's true causal history, and checks its vector against that.
+    /// Computes an event's true causal history, and checks the event's vector against it.
     pub(super) fn on_event(&mut self, board: &mut Board, at: At, serial: u64, stamp: &Stamp, kind: &EventKind) {
         self.entries_max = self.entries_max.max(stamp.vector.len() as u64);
 
@@ -70,7 +70,7 @@ impl VectorCheck {
         self.events.insert(stamp.event, event);
     }
 
-    /// Looks for an earlier event whose order with this one the vector clocks get wrong.
+    /// Reports a violation if the vector clocks misorder this event and any earlier event.
     fn check(&self, board: &mut Board, at: At, stamp: &Stamp, history: &VectorClock) {
         for other in self.events.values() {
             let order = other.history.compare(history);

@@ -40,7 +40,7 @@ pub(super) struct Notices {
     latest: Option<Notice>,
     /// The time of the last event at any process. A notice does not expire while nothing happens.
     active_us: u64,
-    /// The first violation. It comes back whenever there is nothing newer to report.
+    /// The first violation. The callout shows it again whenever there is nothing newer to report.
     violation: Option<Notice>,
 }
 
@@ -152,7 +152,8 @@ impl Notices {
             let wording = match note {
                 Note::Delivered { post, missing: Some(_), .. } => Some(describe_early_delivery(post)),
                 Note::Delivered { post, was_held_back: true, .. } => Some(describe_delayed_delivery(post)),
-                // Every replica keeps the same siblings. The callout stays with the first, which the guide names too.
+                // Every replica ends up with the same siblings. The callout stays at the first replica to report them,
+                // because the guide names that replica too.
                 Note::Updated { update, .. } if update.values.len() > 1 => {
                     let is_new =
                         |wording: &Wording| self.recent().is_none_or(|recent| recent.wording.action != wording.action);

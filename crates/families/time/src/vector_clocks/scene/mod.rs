@@ -22,12 +22,13 @@ use super::{Msg, Note, Op, Process, RegisterUpdate, Version};
 use crate::common::People;
 use crate::stamp::EventId;
 
-/// Playback slows this long before an out-of-order post arrives.
+/// Playback slows down this long before a reply arrives ahead of its parent, in µs.
 const APPROACH_US: u64 = 20_000;
-/// The number of lost writes that are remembered, so that each counts once and not at every replica.
+/// The number of lost writes to remember, so that a write is counted once and not once per replica.
 const LOST_KEPT: usize = 64;
-/// The widths of a card's row and of a message's label, in characters.
+/// The width of a card's row, in characters.
 const ROW_CHARS: usize = 20;
+/// The width of a message's label, in characters.
 const LABEL_CHARS: usize = 18;
 
 /// The scene model of the vector clocks lab.
@@ -61,7 +62,7 @@ fn lost_versions(update: &RegisterUpdate) -> impl Iterator<Item = &Version> {
     update.incoming.iter().chain(&update.replaced).filter(is_lost)
 }
 
-/// Whether a post is about to reach a process that has not shown the post that it replies to.
+/// Whether a reply is about to reach a process that has not shown the reply's parent.
 fn is_reply_overtaking(world: &World<Process>) -> bool {
     world.flights().iter().any(|flight| {
         let Msg::Post { post, .. } = flight.msg else { return false };

@@ -44,14 +44,14 @@ pub enum Finding {
     EffectFirst { node: NodeId, cause: Reading, effect: Reading },
     /// A process ordered an event before itself.
     Duplicate(NodeId),
-    /// A process called two events concurrent that are not.
+    /// A process wrongly reported two events as concurrent.
     FalseConflict(NodeId),
 }
 
 impl Finding {
     const BUG_RANK: u8 = 3;
 
-    /// Returns the finding's priority. A higher one replaces another callout sooner.
+    /// Returns the finding's priority. A callout gives way sooner to a finding of higher priority.
     pub const fn rank(&self) -> u8 {
         match self {
             Self::InOrder { .. } => 0,

@@ -12,7 +12,7 @@ use crate::stamp::Stamp;
 /// The number of recent events in the sorted lists below the diagram.
 const LISTED: usize = 4;
 
-/// The recent events, and the number that the wall clock and the Lamport clock misorder.
+/// The recent events, and how many of them the wall clock and the Lamport clock each misorder.
 #[derive(Clone)]
 pub struct Misordered {
     listed: VecDeque<Stamp>,

@@ -19,9 +19,9 @@ use crate::stamp::{EventId, Stamp};
 use callouts::{Finding, Reading};
 use misordered::Misordered;
 
-/// After this time, any finding replaces a callout.
+/// A callout of this age gives way to any finding, in µs.
 const STALE_US: u64 = 400_000;
-/// A callout disappears when a message arrives this long after it.
+/// A callout of this age disappears when the next message arrives, in µs.
 const EXPIRY_US: u64 = 1_000_000;
 
 /// The clocks in the order in which the steps of the guide name them.
@@ -55,7 +55,7 @@ pub struct ClocksScene {
     question: Option<EventId>,
     shown: Option<Shown>,
     people: People,
-    /// The number of chat lines that were not replies. It selects the next question.
+    /// The number of chat lines that were not replies. It selects the next question from `SMALL_TALK`.
     chats: usize,
     /// The time of the latest receive. A callout does not expire while no messages arrive.
     received_us: u64,
@@ -92,8 +92,8 @@ impl ClocksScene {
         let cause = previous.map_or(sent.lamport, |previous| previous.lamport.max(sent.lamport));
         let forgot = previous.is_some_and(|previous| {
             let me = received.event.process;
-            // If the overwrite lost exactly one of the process's own events, the tick hides the loss. It then shows as
-            // a Lamport clock that has advanced while the process's own vector entry has not.
+            // If an overwrite of the vector lost exactly one of the process's own events, the tick hides the loss. The
+            // sign is then that the Lamport clock has advanced, but the process's own vector entry has not.
             let reuses_count = received.lamport != cause && received.vector.get(me) == previous.vector.get(me);
             reuses_count || !previous.vector.at_most(&received.vector)
         });
@@ -126,7 +126,7 @@ impl ClocksScene {
         concurrent.then(|| Finding::Concurrent(Reading::of(other), Reading::of(stamp)))
     }
 
-    /// Shows a finding, unless the current one is more important or too recent to have been read.
+    /// Shows a finding, unless the current callout is more important or too new for the user to have read it.
     fn offer(&mut self, finding: Finding, now_us: u64, origin: Origin) {
         let requested = origin == Origin::UserRequest;
         let replaces = self.shown.as_ref().is_none_or(|shown| {
@@ -197,7 +197,7 @@ impl SceneModel<ClocksLab> for ClocksScene {
             let finding = self.on_receive(now_us, sent, stamp);
             let is_requested = self.question.take_if(|question| *question == sent.event).is_some();
             let origin = if is_requested { Origin::UserRequest } else { Origin::Background };
-            // In a chat, the callout is about the replies.
+            // In a chat, only replies and bugs get a callout.
             if finding.is_bug() || !matches!(msg, Msg::Chat { .. }) {
                 self.offer(finding, now_us, origin);
             }

@@ -88,7 +88,7 @@ fn each_bug_has_its_callout() {
 }
 
 #[test]
-fn the_scene_fits_every_cluster_size_and_a_restart() {
+fn the_layout_stays_valid_in_small_and_large_clusters_across_a_restart() {
     for settings in ["nodes=2 skew-ms=0", "nodes=3", "nodes=8 skew-ms=10000"] {
         let scenario = Scenario::<ClocksLab>::new(&ENTRY).set(settings);
         let scenario = scenario.at_ms(400, cmd::crash("n2")).at_ms(700, cmd::restart("n2"));
