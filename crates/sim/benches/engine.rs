@@ -1,8 +1,9 @@
 //! Measures the engine's message throughput against a bare heap-and-RNG loop in the same run.
 //!
 //! Every node keeps a few typed messages in flight: a ping gets a pong, and a pong triggers a ping to the next peer.
-//! Each message costs one delivery and one send. The floor does only what every simulator must: it pops a time from a
-//! heap of the same size, draws a latency and pushes a new entry. Compare ratios to the floor, not absolute times.
+//! Each message costs one delivery and one send. The bare loop, called the floor, does only what every simulator must:
+//! it pops a time from a heap of the same size, draws a latency and pushes a new entry. Compare ratios to the floor,
+//! not absolute times.
 //!
 //! `cargo xtask bench engine` prints the results as a table; `docs/BENCHMARKS.md` explains the rows.
 
@@ -171,7 +172,7 @@ fn main() {
         bench("with trace", "engine", &|| engine(nodes, trace()));
         bench("with oracle", "engine", &|| engine(nodes, oracle()));
         bench("with trace and oracle", "engine", &|| engine(nodes, (trace(), oracle())));
-        // Each keyframe copies every link in use, which takes too much memory in a cluster of 500.
+        // Each keyframe copies all n² links, which takes too much memory in a cluster of 500.
         if nodes <= 50 {
             bench("with keyframes", "engine", &|| timeline(nodes));
         }

@@ -3,8 +3,8 @@
 /// Tests whether a bug is enabled, by reading a field of the configuration's `bugs`, which derives
 /// [`Flags`](macro@crate::Flags).
 ///
-/// The first argument is the handler's [`Fx`](crate::Fx), which must be named `fx`, or else the configuration. The macro is
-/// a plain field access, so it also works in a `const fn`.
+/// The first argument is the handler's [`Fx`](crate::Fx), which must be named `fx`, or the configuration itself. The
+/// macro is a plain field access, so it also works in a `const fn`.
 ///
 /// ```
 /// # extern crate netsplit_sim as sim;
@@ -23,9 +23,9 @@
 /// assert_eq!(quorum(&Config { acceptors: 5, bugs: Bugs { minority_quorum: true } }), 2);
 /// ```
 ///
-/// The Code lens shows the correct algorithm by taking each `bug!` as `false` and hiding the code that this makes dead. So
-/// use it only as the condition of an `if` or of a match guard, or as an operand of `&&` or `||` beside a real condition.
-/// Do not store it in a variable or pass it on. An `if` statement of its own reads best.
+/// The Code lens shows the correct algorithm by taking each `bug!` as `false` and hiding the resulting dead code. So
+/// use the macro only as the condition of an `if` or of a match guard, or as an operand of `&&` or `||` beside a real
+/// condition. Do not store its result in a variable or pass it to a function. An `if` statement of its own reads best.
 #[macro_export]
 macro_rules! bug {
     // The name is passed twice: once to compare it with `fx`, and once to refer to the caller's variable.

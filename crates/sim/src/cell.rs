@@ -1,9 +1,10 @@
 //! Typed reads of a disk's cells.
 
-/// Reads a cell of a [`Disk`](crate::Disk) by its enum variant, so that a misspelled cell does not compile. The result is
-/// `None` if the cell has never been saved.
+/// Reads a cell of a [`Disk`](crate::Disk) by its enum variant, so that a misspelled cell does not compile. The result
+/// is `None` if the cell has never been saved.
 ///
-/// A variant with one field yields a reference to that field. For any other, give a pattern and a result expression.
+/// A variant with one field yields a reference to that field. For any other variant, give a pattern and a result
+/// expression.
 ///
 /// ```text
 /// let acceptor = cell!(disk, Cell::Acceptor).cloned().unwrap_or_default();

@@ -26,7 +26,7 @@ pub struct Clock {
     drift_ppm: i32,
     /// The true time of the last change of drift, in µs.
     anchor_us: u64,
-    /// The monotonic reading at that time, in µs.
+    /// The monotonic reading at `anchor_us`, in µs.
     anchor_monotonic_us: u64,
 }
 

@@ -30,7 +30,7 @@ use crate::params::ParamKey;
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Command<Op> {
-    /// Submits a client operation to a node. The request is lost if the node is down or paused.
+    /// Submits a client operation to a node. The request is refused if the node is down or paused.
     Request {
         /// The node that receives the request.
         node: NodeId,
@@ -186,8 +186,8 @@ impl<Op> Stamped<Op> {
 impl<Op> Command<Op> {
     /// Restricts the command to the nodes for which `keep` returns `true`.
     ///
-    /// A partition drops the other nodes from its groups. For any other command, returns `false` if it refers to one of
-    /// them.
+    /// A partition drops the other nodes from its groups. For any other command, returns `false` if the command refers
+    /// to a node that `keep` rejects.
     pub fn keep_nodes(&mut self, keep: &dyn Fn(NodeId) -> bool) -> bool {
         match self {
             Self::Partition(groups) => {
@@ -268,7 +268,8 @@ impl<Op> Command<Op> {
     }
 }
 
-/// Removes the nodes that `keep` rejects from a group. It is neither generic nor inlined, so all labs share one copy.
+/// Removes from `group` the nodes that `keep` rejects. This function is neither generic nor inlined, so all labs share
+/// one copy.
 #[inline(never)]
 fn keep_nodes(group: &mut Vec<NodeId>, keep: &dyn Fn(NodeId) -> bool) {
     group.retain(|&node| keep(node));

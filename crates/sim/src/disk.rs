@@ -77,7 +77,7 @@ pub struct Disk<P: Protocol> {
     files: Map<u64, P::Cell>,
     first: u64,
     entries: Vec<P::Entry>,
-    /// If the log has a torn record, the entries appended after it, which cannot be read.
+    /// The unreadable entries that were appended after a torn record, or `None` if the log has no torn record.
     unreadable: Option<Vec<P::Entry>>,
 }
 
@@ -217,7 +217,7 @@ pub(crate) struct NewWrite<P: Protocol> {
     pub(crate) write: Write<P>,
     /// The extra time for the write's size, in µs.
     pub(crate) transfer_us: u64,
-    /// The sequence number for the queue entry of its sync.
+    /// The sequence number to give the queue entry for the write's sync.
     pub(crate) sequence: u64,
     /// The step that issues the write.
     pub(crate) cause: u64,

@@ -30,7 +30,7 @@ pub trait Message {
     fn hue(&self) -> Option<u64>;
 }
 
-/// A snapshot of some state. Nodes stay ids, so that the viewer can show their names.
+/// A snapshot of some state. Nodes are stored as ids, not as text, so that the viewer can show their names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Detail {
     /// No value.

@@ -1,8 +1,8 @@
 //! A deterministic simulator for distributed protocols, with network, disk and clock faults and exact replay.
 //!
 //! A [`Protocol`] is a sans-IO state machine: it gets time, randomness and I/O only through [`Fx`]. A [`World`] runs a
-//! cluster of them one event at a time, a [`Driver`] adds scheduled [`Command`]s, and a [`Timeline`] adds seeking and
-//! branching. To unit-test a single node, use [`testing::Bench`].
+//! cluster of such nodes one event at a time, a [`Driver`] adds scheduled [`Command`]s, and a [`Timeline`] adds seeking
+//! and branching. To unit-test a single node, use [`testing::Bench`].
 //!
 //! Start with the example on [`Protocol`]. The derive macros expect this crate to be imported under the name `sim`.
 //!

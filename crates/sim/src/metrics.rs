@@ -2,7 +2,7 @@
 
 /// A set of metrics, with their ids and order declared once. See [`macro@crate::Metrics`].
 pub trait Metrics {
-    /// The stable ids of the metrics. An id ends in its unit, if it has one.
+    /// The stable ids of the metrics. If a metric has a unit, its id ends in that unit.
     const IDS: &'static [&'static str];
 
     /// Returns the values, in the order of [`Metrics::IDS`].

@@ -6,8 +6,8 @@
 //! freezes messages until the link is released.
 //!
 //! Latency can also be proportional to the distance between nodes, plus the link's jitter. Messages to one node can be
-//! given an extra delay, which makes round trips asymmetric. Neither applies to a link whose latency was set by a
-//! command.
+//! given an extra delay, which makes round trips asymmetric. Neither the distance nor the extra delay applies to a link
+//! whose latency was set by a command.
 //!
 //! Send queues are unbounded: if a sender exceeds a link's bandwidth, the delay keeps growing.
 
@@ -45,7 +45,7 @@ impl MessageId {
     /// An id that matches no message, because sequence numbers start at 1.
     pub const NONE: Self = Self { from: NodeId(0), to: NodeId(0), number: 0, copy: 0 };
 
-    /// Creates a placeholder for a random message that is in flight when a planned command applies.
+    /// Creates a placeholder id that stands for a random one of the messages in flight when a planned command applies.
     ///
     /// A sweep replaces it with a real id, using `draw` as the random key. In a world, an unresolved placeholder
     /// matches no message.
@@ -146,7 +146,7 @@ pub(crate) const NO_SLOT: u32 = u32::MAX;
 /// One direction of a link.
 #[derive(Clone, Debug)]
 pub(crate) struct Link {
-    /// Whether the link carries messages. A cut clears it.
+    /// Whether the link carries messages. False while the link is cut.
     pub(crate) up: bool,
     pub(crate) held: bool,
     /// The link's own profile, if a command has changed it. Otherwise the cluster's default applies.
@@ -204,7 +204,7 @@ pub struct Flight {
     pub latency_us: u64,
     /// The arrival time, in µs. For a held message, the time at which it would have arrived.
     pub due_us: u64,
-    /// Whether the message is held because its link is.
+    /// Whether the message is held because its link is held.
     pub(crate) held_by_link: bool,
     /// Whether a command holds this particular message.
     pub(crate) held_individually: bool,
@@ -266,11 +266,12 @@ impl<M> std::ops::Deref for InFlight<'_, M> {
 pub enum LossReason {
     /// The link was cut before or during transit, or one of its nodes was removed.
     Cut,
-    /// The link lost it at random.
+    /// The link lost the message at random.
     Random,
-    /// The receiver was down when it arrived.
+    /// The message was waiting for a paused receiver, which crashed. A message that arrives at a node that is already
+    /// down is an [`Event::Vanish`](crate::Event::Vanish) instead.
     ReceiverDown,
-    /// A command dropped it.
+    /// A command dropped the message.
     Dropped,
 }
 

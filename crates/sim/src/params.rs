@@ -41,13 +41,14 @@ pub enum ParamKind {
     Number,
     /// An inclusive range of whole numbers, written `a..b`; a single number stands for `n..n`.
     Range,
-    /// `on` or `off`; 1 and 0 are read as well.
+    /// `on` or `off`; 1 and 0 are also accepted.
     Switch,
-    /// One of these choices, each an id and a title; its index is read as well.
+    /// One of these choices, each an id and a title. A choice's index is accepted in place of its id.
     Choice(&'static [(&'static str, &'static str)]),
 }
 
-/// The declaration of a parameter, generated from `#[param(…)]` on its field. Numbers are in the unit of the key.
+/// The declaration of a parameter, generated from `#[param(…)]` on its field. Numbers are in the unit that the key
+/// names, such as ms for `latency-ms`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ParamSpec {
     /// The stable kebab-case key.
@@ -62,7 +63,7 @@ pub struct ParamSpec {
     pub bounds: (u64, u64),
     /// The unit, such as `ms`; empty for counts.
     pub unit: &'static str,
-    /// Whether it can be changed during a run.
+    /// Whether the parameter can be changed during a run.
     pub live: bool,
 }
 
@@ -77,7 +78,7 @@ pub trait Params: Default {
     /// The keys of its parameters.
     const KEYS: &'static [&'static str];
 
-    /// The declarations of the parameters that have one.
+    /// The declarations of its parameters. A parameter that has only a key is not listed.
     const SPECS: &'static [ParamSpec] = &[];
 
     /// Sets a parameter, or returns `false` if the key is unknown. A single number is a range with equal ends.

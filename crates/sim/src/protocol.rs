@@ -14,7 +14,7 @@ impl<T: Clone + Hash + Debug + 'static> Data for T {}
 
 /// A value whose kind has a stable kebab-case name, such as `request-vote`. See [`macro@crate::Named`].
 pub trait Named {
-    /// Returns the name. Links and tours refer to names, so they are part of the public contract.
+    /// Returns the name. URLs and tours refer to names, so they are part of the public contract.
     fn name(&self) -> &'static str;
 }
 
@@ -107,10 +107,11 @@ pub trait Protocol: Clone + Hash + Debug + 'static {
         ""
     }
 
-    /// Returns the timer that generates this node's load and its delay in µs, if it should be running under `config`.
+    /// Returns this node's load-generating timer and the timer's delay in µs, if the timer should be running under
+    /// `config`.
     ///
-    /// An interval of 0 lets such a timer lapse. The simulator restarts it when a parameter changes, so that the load
-    /// resumes.
+    /// A node stops setting this timer while its load interval is 0. The simulator restarts the timer when a parameter
+    /// changes, so that the load resumes.
     fn load_timer(&self, me: NodeId, config: &Self::Config) -> Option<(Self::Timer, u64)> {
         let _ = (me, config);
         None
@@ -271,13 +272,14 @@ impl<'a, P: Protocol> Fx<'a, P> {
         self.monotonic_us
     }
 
-    /// Returns this node's wall clock, in µs. It drifts, is offset, and may be set. It reads 0 while it is set back past zero.
+    /// Returns this node's wall clock, in µs. It drifts, and a command can set its offset. A negative reading is
+    /// clamped to 0.
     #[must_use]
     pub const fn wall_us(&self) -> u64 {
         if self.wall_us < 0 { 0 } else { self.wall_us.unsigned_abs() }
     }
 
-    /// Like [`wall_us`](Self::wall_us), but it keeps running below zero.
+    /// Like [`wall_us`](Self::wall_us), but a negative reading is not clamped.
     #[must_use]
     pub const fn signed_wall_us(&self) -> i64 {
         self.wall_us
@@ -307,7 +309,7 @@ impl<'a, P: Protocol> Fx<'a, P> {
         self.effects.push(Effect::Send { to, msg, durable: false });
     }
 
-    /// Sends a message once everything written so far is synced. A crash before that drops it.
+    /// Sends a message once everything written so far is synced. A crash before the sync drops the message.
     pub fn send_durable(&mut self, to: NodeId, msg: P::Msg) {
         self.effects.push(Effect::Send { to, msg, durable: true });
     }

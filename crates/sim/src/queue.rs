@@ -6,8 +6,8 @@
 //! The queue is a tournament tree (Knuth: The Art of Computer Programming, vol. 3, §5.4.1). Entries stay in their
 //! leaves, and each inner node stores the index of the earliest leaf below it. An update replays the matches from one
 //! leaf to the root. Unlike in a heap, that path is known in advance, so there is no branch to mispredict. Unlike in a
-//! calendar queue, the cost does not depend on the distribution of times. Most events schedule another, which reuses
-//! their leaf, so that a pop and a push share one replay.
+//! calendar queue, the cost does not depend on the distribution of times. Most events schedule another event, which
+//! reuses the popped event's leaf, so a pop and a push share one replay.
 
 use std::hint::select_unpredictable;
 
@@ -38,8 +38,8 @@ impl Entry {
 
     /// Returns whether this entry sorts before `other`, without a branch.
     ///
-    /// Comparing `u128` keys instead would make the compiler turn the selections that depend on the result into
-    /// branches.
+    /// Comparing `u128` keys instead would make the compiler emit branches for the `select_unpredictable` calls that
+    /// use the result.
     #[inline]
     fn precedes(&self, other: &Self) -> bool {
         let tied = self.time_us == other.time_us;
@@ -59,7 +59,8 @@ const SHRINK_FLOOR: usize = 32;
 /// A priority queue of events.
 #[derive(Clone, Debug)]
 pub(crate) struct Queue {
-    /// The earliest entry. It is kept out of the tree, so that the next event need not wait for the last replay.
+    /// The earliest entry. It is kept out of the tree, so that the next event can start before the latest replay of
+    /// matches has finished.
     first: Entry,
     leaves: Vec<Entry>,
     /// The earliest leaf below each node. The root is node 1, the children of node `n` are `2n` and `2n + 1`, and the

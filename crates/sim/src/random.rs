@@ -82,9 +82,8 @@ impl Source {
 
 /// Maps 64 random bits to the inclusive range `low..=high`.
 ///
-/// Uses the high half of a 64-bit product (Lemire: "Fast random integer generation in an
-/// interval", 2019, without the rejection step: the bias is below span / 2³² and a draw always
-/// costs exactly one key).
+/// Uses the high half of a 64-bit product (Lemire: "Fast random integer generation in an interval", 2019, without the
+/// rejection step: the bias is below span / 2³² and a draw always consumes exactly one random word).
 ///
 /// # Panics
 ///

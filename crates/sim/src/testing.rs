@@ -15,7 +15,7 @@ use crate::random::{Domain, Source};
 /// The seed for a bench's random draws.
 const SEED: u64 = 1;
 
-/// The fate of unsynced writes in [`Bench::reboot`].
+/// What happens to unsynced writes in [`Bench::reboot`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unsynced {
     /// All of them survive.
@@ -201,7 +201,8 @@ impl<P: Protocol> Bench<P> {
         self.handle(|node, fx| node.on_message(from, msg, fx))
     }
 
-    /// Advances the clock to a timer's deadline and fires it. Syncs the disk first if the timer waits for it.
+    /// Advances the clock to a timer's deadline and fires the timer. Syncs the disk first if
+    /// [`Protocol::waits_for_disk`] is true for the timer.
     ///
     /// # Panics
     ///

@@ -1,9 +1,9 @@
 //! Seeking and branching within a run, by deterministic replay.
 //!
 //! A branch keeps at most [`KEYFRAMES_MAX`] evenly spaced snapshots, called keyframes, and reaches any moment exactly
-//! by replaying from the previous one. Records are also recomputed on demand, with a small cache for neighboring steps
-//! ([`Timeline::record`]). Recording therefore costs nothing until it is read, and memory does not grow with the length
-//! of a run, except for the oracles' state.
+//! by replaying from the preceding keyframe. Records are also recomputed on demand, with a small cache for neighboring
+//! steps ([`Timeline::record`]). Recording therefore costs nothing until it is read, and memory does not grow with the
+//! length of a run, except for the oracles' state.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -27,13 +27,13 @@ const KEYFRAME_BYTES_MAX: usize = 64 << 20;
 const SPACING_STEPS: u64 = 256;
 
 /// The amount of [extra work](Observer::extra_work) that counts as one step toward the next keyframe. It is large,
-/// because the keyframes of such runs are expensive too.
+/// because a run with much extra work also has expensive keyframes.
 const WORK_PER_SPACING_STEP: u64 = 32;
 
 /// The capacity of a [`RecordCache`].
 const RECORDS_MAX: usize = 4_096;
 
-/// After a seek, reading the records of this many steps before the present does not repeat a long replay.
+/// The number of steps before the current position whose records can be read after a seek without a second long replay.
 pub const RECENT_STEPS: u64 = 768;
 
 /// Identifies a branch within its timeline, counted from 0.
@@ -53,7 +53,7 @@ struct Branch<P: Protocol, O> {
     explored_us: u64,
     /// The last step that has been simulated.
     explored_step: u64,
-    /// The number of commands applied by that step. The rest are still scheduled.
+    /// The number of commands applied up to `explored_step`. The rest are still scheduled.
     explored_commands: usize,
 }
 
@@ -378,8 +378,8 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         true
     }
 
-    /// Returns the [placeholder id](crate::MessageId::any) for the caller to resolve, if the next step is a command
-    /// that has one and is due at or before `horizon_us`.
+    /// Returns a [placeholder id](crate::MessageId::any) for the caller to resolve, if the next step is a command that
+    /// contains a placeholder and is due at or before `horizon_us`.
     pub fn next_pick(&mut self, horizon_us: u64) -> Option<&mut crate::MessageId> {
         let commands = &mut self.branches[self.current.0 as usize].commands;
         let next = self.driver.applied();
@@ -422,8 +422,9 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         let restore = if time_us < self.world().time_us() { Restore::Always } else { Restore::IfAhead };
         self.restore_keyframe(restore, |world| world.time_us() <= time_us);
 
-        // The records just before the target are usually read next, so during a long replay the reader follows, one to
-        // two times `RECENT_STEPS` behind. After a short replay, the existing reader is at least as useful.
+        // The records just before the target are usually read next, so during a long replay, keep a reader between
+        // `RECENT_STEPS` and `2 * RECENT_STEPS` steps behind the driver. After a short replay, the existing reader is
+        // at least as useful.
         let mut steps = 0u64;
         let mut next_reader = None;
         while self.step_until(time_us) {
@@ -467,8 +468,8 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         debug_assert!(stepped, "the inserted command is due immediately");
     }
 
-    /// Pauses a node and schedules it to resume after `length_us` (at least 1). Until it resumes, [`Timeline::undo`]
-    /// removes both commands.
+    /// Pauses a node and schedules it to resume after `length_us` (at least 1). Until the node resumes,
+    /// [`Timeline::undo`] removes both commands.
     pub fn pause_for(&mut self, node: NodeId, length_us: u64) {
         self.apply(Command::Pause(node));
         let start_us = self.world().time_us();
@@ -514,8 +515,8 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         self.current = BranchId((self.branches.len() - 1) as u32);
     }
 
-    /// Starts a branch with a new command list and seeks to the latest keyframe that it shares with the current branch,
-    /// which is kept.
+    /// Starts a branch with a new command list, and seeks to the latest keyframe that the new branch shares with the
+    /// old one. The old branch is kept.
     ///
     /// `commands` must match the current list before `diverges_at_us`.
     pub fn revise(&mut self, commands: Vec<Stamped<P::Op>>, diverges_at_us: u64) {
@@ -608,9 +609,10 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         &self.branches[self.current.0 as usize]
     }
 
-    /// If the command at `position` started a timed pause, removes its resume, unless that has been simulated.
+    /// If the command at `position` started a timed pause, removes the scheduled resume, unless the resume has already
+    /// been simulated.
     ///
-    /// Otherwise the resume would end a later pause of the same node.
+    /// A leftover resume would end a later pause of the same node.
     fn cancel_timed_resume(&mut self, position: usize) {
         let branch = &mut self.branches[self.current.0 as usize];
         let Stamped { at_us: start_us, command: Command::Pause(node), .. } = branch.commands[position] else { return };
@@ -645,8 +647,8 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
 
 /// Drops the commands from index `from` on that refer to a node that will now never be added.
 ///
-/// Such a node is not among the `initial_nodes`, and only the `removed` commands added it. A run that refers to it
-/// could not be parsed again.
+/// Such a node is not among the `initial_nodes`, and only the `removed` commands added it. A saved run that refers to
+/// such a node would fail to parse.
 fn drop_orphans<Op>(commands: &mut Vec<Stamped<Op>>, from: usize, removed: &[Stamped<Op>], initial_nodes: u32) {
     let adds =
         |node: NodeId, stamped: &Stamped<Op>| matches!(stamped.command, Command::AddNode(added) if added == node);

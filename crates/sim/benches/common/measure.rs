@@ -4,7 +4,7 @@ use std::hint::black_box;
 
 use cpu_time::ThreadTime;
 
-/// Returns the CPU time that `work` takes, in ms. Other processes affect it less than wall time.
+/// Returns the CPU time that `work` takes, in ms. CPU time is less sensitive to other processes than wall time is.
 pub fn cpu_ms<T>(work: impl FnOnce() -> T) -> f64 {
     let start = ThreadTime::now();
     black_box(work());
@@ -16,7 +16,7 @@ pub fn best_of(rounds: usize, measure: impl FnMut() -> f64) -> f64 {
     std::iter::repeat_with(measure).take(rounds).fold(f64::INFINITY, f64::min)
 }
 
-/// Prints a result. `baseline` names the row of the same case to compare it with, or is empty.
+/// Prints a result. `baseline` is the name of another row of the same case to compare with, or is empty.
 pub fn row(case: &str, name: &str, value: f64, unit: &str, baseline: &str) {
     println!("row\t{case}\t{name}\t{value}\t{unit}\t{baseline}");
 }

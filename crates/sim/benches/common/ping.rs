@@ -4,7 +4,9 @@
 pub const NODES: [u32; 3] = [5, 50, 500];
 /// Messages that each node keeps in flight.
 pub const WINDOW: u64 = 4;
+/// Messages that each run delivers.
 pub const MESSAGES: u64 = 200_000;
+/// The range of one-way latencies, in µs.
 pub const LATENCY_US: (u64, u64) = (5_000, 15_000);
 
 /// Prints the throughput of a simulator that delivered all messages in `ms`.

@@ -97,7 +97,7 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Restarts each [`Protocol::load_timer`] that has lapsed.
+    /// Restarts each [`Protocol::load_timer`] that is no longer running.
     fn resume_load(&mut self) {
         for index in 0..self.nodes.len() {
             let id = NodeId(index as u32);
@@ -110,7 +110,7 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Returns whether the command would have any effect now. The playground disables those that would not.
+    /// Returns whether the command would have any effect now. The playground disables commands that would have none.
     #[must_use]
     pub fn would_change(&self, command: &Command<P::Op>) -> bool {
         self.net.would_change(command, |node| self.disk_mode(node), |key, value| self.would_set(key, value))

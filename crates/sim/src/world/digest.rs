@@ -64,9 +64,10 @@ impl<P: Protocol> World<P> {
         hasher.finish()
     }
 
-    /// Hashes a node's run state, durable disk contents, clock, draw counters and timers in firing order.
+    /// Hashes a node's status (up, down or paused), durable disk contents, clock, draw counters, and timers with their
+    /// firing order.
     ///
-    /// Excludes the process's memory. Unlike the digest, it does not depend on how the state was reached.
+    /// Excludes the process's memory. Unlike the digest, the fingerprint does not depend on how the state was reached.
     #[cfg(not(target_family = "wasm"))]
     #[must_use]
     pub fn machine_fingerprint(&self, id: NodeId) -> u64 {

@@ -100,7 +100,7 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Applies the deferred effects whose writes are now synced. For a paused process, this waits until it resumes.
+    /// Applies the deferred effects whose writes are now synced. Callers skip a paused process until it resumes.
     pub(super) fn release_deferred(&mut self, node: NodeId) {
         let synced = self.nodes[node.index()].drive.last_synced();
         while let Some(deferred) =
@@ -116,7 +116,7 @@ impl<P: Protocol> World<P> {
         match effect {
             DurableEffect::Message { to, msg } => self.transmit(node, to, msg, cause),
             DurableEffect::Reply { id, ret } => self.outcomes.push(Outcome::Replied { id, ret }),
-            // The guard removes this arm from protocols that have no such timer.
+            // The guard lets the compiler drop this arm for protocols whose timers never wait for the disk.
             DurableEffect::Timer { timer, after_us } if P::waits_for_disk(timer) => {
                 self.start_timer(node, timer, after_us)
             }
@@ -146,7 +146,8 @@ impl<P: Protocol> World<P> {
 
         let timers = &mut self.nodes[node.index()].timers;
         match timers.iter_mut().find(|slot| slot.timer == timer) {
-            // The existing queue entry is due no later than the new deadline, so it can stay and be requeued then.
+            // The existing queue entry is due no later than the new deadline, so it can stay. It is requeued when it
+            // reaches the front.
             Some(slot) if slot.queued_us <= due_us => {
                 *slot = TimerSlot { queued_sequence: slot.queued_sequence, queued_us: slot.queued_us, ..new_slot };
                 return due_us;
@@ -167,7 +168,7 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Sends a message over any kind of link.
+    /// Sends a message over a link that the fast path, `Net::fast_arrival_us`, does not handle.
     #[cold]
     fn transmit_slow(&mut self, id: MessageId, msg: P::Msg, cause: u64) {
         let size_bytes = if self.net.has_bandwidth_limit(id) { P::size_bytes(&msg) } else { 0 };

@@ -1,4 +1,4 @@
-//! Messages in flight. Each occupies a reusable slot: [`Net`] stores its metadata, and the world its payload.
+//! Messages in flight. Each occupies a reusable slot: [`Net`] stores its metadata, and the world stores its payload.
 
 use crate::network::{Flight, MessageId, NodeId};
 use crate::queue::EntryKind;

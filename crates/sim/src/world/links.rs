@@ -11,7 +11,7 @@ pub(super) struct Transmission {
     pub(super) departure_us: u64,
     /// Whether the link sends a second copy.
     pub(super) duplicated: bool,
-    /// The reason, if the original is lost.
+    /// Why the original is lost, or `None` if it is not.
     pub(super) loss: Option<LossReason>,
 }
 
@@ -53,7 +53,8 @@ impl Net {
 
     /// Returns a link's delay per unit of distance, in µs.
     ///
-    /// This is a cluster-wide setting. A link opts out only if a command has set its latency, and no other setting.
+    /// This is a cluster-wide setting. A link ignores it once a command has set the link's latency. Changes to the
+    /// link's other settings do not affect it.
     #[inline]
     pub(super) const fn distance_us_on(&self, link: &Link) -> u32 {
         if link.latency_overridden { 0 } else { self.cluster.link.distance_us }
@@ -99,7 +100,7 @@ impl Net {
     pub(super) fn fast_arrival_us(&self, id: MessageId) -> Option<u64> {
         let link = &self.links[self.link_index(id.from, id.to)];
 
-        // Every field is named, so that a new one cannot be overlooked here.
+        // Every field is named, so that a new field cannot be overlooked here.
         let ClusterConfig { link: profile, bell, in_order, nodes: _, disk_sync_us: _, positions: _ } = &self.cluster;
         let LinkProfile {
             latency_us: (low, high),

@@ -1,7 +1,7 @@
 //! The messages on each link, as doubly linked lists of slots. Each link stores the head of its list.
 //!
-//! The processor cannot predict whether a message has neighbors. So [`NO_SLOT`] maps to a sentinel element, and the
-//! ends of a list are updated like its middle, without a branch.
+//! A branch on whether a message has neighbors would be unpredictable. So [`NO_SLOT`] maps to a sentinel element, and
+//! the ends of a list are updated like its middle, without a branch.
 
 use std::hint::select_unpredictable;
 
@@ -13,7 +13,7 @@ pub(super) struct Neighbors {
     next: u32,
 }
 
-/// The neighbors of the sentinel, followed by those of each slot.
+/// The neighbors of the sentinel, followed by the neighbors of each slot.
 #[derive(Clone, Debug)]
 pub(super) struct SlotLists(Vec<Neighbors>);
 

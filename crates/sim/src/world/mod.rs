@@ -1,7 +1,7 @@
 //! A simulated cluster that executes one event at a time.
 //!
-//! [`World`] holds the whole cluster, and [`Net`] the part that is independent of the protocol. Each step produces a
-//! [`record`].
+//! [`World`] holds the whole cluster, and [`Net`] holds the part that is independent of the protocol. Each step
+//! produces a [`record`].
 
 mod commands;
 mod digest;
@@ -108,7 +108,7 @@ struct TimerSlot<T> {
     /// It differs from `sequence` if the timer was postponed. The old entry then stays, and is requeued when it reaches
     /// the front. A timeout that is reset again and again therefore does not add an entry each time.
     queued_sequence: u64,
-    /// The time of that entry, in µs.
+    /// The time of the timer's entry in the event queue, in µs.
     queued_us: u64,
     /// The deadline on the node's monotonic clock, in µs.
     due_monotonic_us: u64,

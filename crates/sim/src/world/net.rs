@@ -67,7 +67,7 @@ impl Net {
         self.seed
     }
 
-    /// Returns the cluster's configuration, with its initial nodes and its current network defaults.
+    /// Returns the cluster's configuration, with its initial node count and its current network defaults.
     #[must_use]
     pub const fn cluster(&self) -> &ClusterConfig {
         &self.cluster
@@ -91,7 +91,7 @@ impl Net {
         self.step
     }
 
-    /// Returns the number of events executed at `at_us`, or 0 if that is not the latest instant with a step.
+    /// Returns the number of events executed at `at_us`, or 0 if `at_us` is not the time of the latest step.
     #[must_use]
     pub const fn events_at(&self, at_us: u64) -> u32 {
         if self.instant_us == at_us { self.instant_events } else { 0 }
@@ -162,8 +162,8 @@ impl Net {
         self.machines[node.index()].incarnation
     }
 
-    /// Returns the id of the latest request command to a node, even a refused one. An observer of that command uses it to
-    /// match the reply. It is `None` if the node has had no request or does not exist.
+    /// Returns the id of the latest request command to a node, even a refused one. An observer of that command uses the
+    /// id to match the reply. Returns `None` if the node has had no request or does not exist.
     #[must_use]
     pub fn last_request(&self, node: NodeId) -> Option<RequestId> {
         self.machines.get(node.index())?.last_request
@@ -212,8 +212,8 @@ impl Net {
 
     /// Returns whether the command would have any effect now.
     ///
-    /// The callbacks supply disk modes and parameter comparisons. [`World::would_change`](super::World::would_change)
-    /// provides both.
+    /// `disk_mode` returns a node's disk settings, and `would_set` returns whether a value would change a parameter.
+    /// [`World::would_change`](super::World::would_change) provides both.
     #[must_use]
     pub fn would_change<Op>(
         &self,

@@ -103,7 +103,7 @@ pub enum Outcome<P: Protocol> {
         id: MessageId,
         /// The payload.
         msg: P::Msg,
-        /// The reason that a message was lost.
+        /// The reason that the message was lost.
         why: LossReason,
         /// The fraction of the trip completed in parts per million, or `None` if the message was lost on sending. It is
         /// derived from earlier steps, so it is excluded from the digest.
@@ -179,7 +179,8 @@ impl<P: Protocol> Hash for Outcome<P> {
     }
 }
 
-/// A value that stays out of the digest, such as a note's details or a node's bookkeeping. It must follow from earlier steps.
+/// A value that stays out of the digest, such as a note's details or a node's bookkeeping. The value must be fully
+/// determined by earlier steps.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Aside<T>(pub T);
 
@@ -296,7 +297,8 @@ pub trait Observer<P: Protocol>: Clone {
 
     /// Returns the total extra cost of the steps so far, in units of an ordinary step.
     ///
-    /// It is used to space keyframes and slice playback, and does not affect the run.
+    /// The cost determines the spacing of keyframes and limits the work in each slice of playback. It does not affect
+    /// the run.
     fn extra_work(&self) -> u64 {
         0
     }

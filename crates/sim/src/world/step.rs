@@ -1,7 +1,8 @@
 //! The event loop: takes the next event from the queue, runs its handler and records the step.
 //!
-//! Native builds force the send and delivery paths inline. Across calls, a value is written field by field and then
-//! copied whole, which stalls the processor. In wasm every lab has its own copy of this code, so size comes first.
+//! Native builds force the send and delivery paths inline. Otherwise a value that is passed to a call is written field
+//! by field and then read whole, which causes a store-forwarding stall. Wasm builds do not force inlining: every lab
+//! has its own copy of this code, so size comes first.
 
 use std::hash::Hash;
 
@@ -70,7 +71,7 @@ impl<P: Protocol> World<P> {
         self.net.time_us = time_us;
     }
 
-    /// Calls [`Self::record_step`] out of line, so that all steps except deliveries share one copy of it.
+    /// Calls [`Self::record_step`] out of line, so that all steps except deliveries share one copy of its code.
     #[cfg_attr(not(target_family = "wasm"), inline(never))]
     pub(super) fn record_step_outlined(
         &mut self,

@@ -37,7 +37,7 @@ fn a_change_of_drift_moves_running_timers() {
 fn an_offset_moves_no_timer() {
     assert_eq!(fire_times(&[alarm(0, 10_000), clock(5_000, 1_000_000, 0)]), [10_000]);
 
-    // Nor does setting the offset repeatedly, even with a drift that causes rounding.
+    // Setting the offset repeatedly moves no timer either, even with a drift that causes rounding.
     let drifting = [clock(0, 0, 333), alarm(10, 10_000)];
     let mut with_offsets = drifting.to_vec();
     with_offsets.extend((1..50).map(|n| clock(n * 97, n as i64, 333)));

@@ -1,4 +1,5 @@
-//! Determinism: a run repeats exactly, and other faults or a missing message or command do not shift its random draws.
+//! Determinism: a run repeats exactly, and adding a fault or removing a message or command does not shift other random
+//! draws.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +18,7 @@ proptest! {
     #![proptest_config(proptest_cases(60))]
 
     #[test]
-    fn the_same_run_twice_is_the_same_at_every_step(seed: u64, plan in plan()) {
+    fn runs_with_the_same_seed_and_plan_match_at_every_step(seed: u64, plan in plan()) {
         let first = busy(seed).run(&plan, 2 * SPAN_US);
         let second = busy(seed).run(&plan, 2 * SPAN_US);
         prop_assert_eq!(&first.digests, &second.digests);
@@ -111,7 +112,7 @@ fn dropping_a_message_changes_no_other_draw() {
     assert_eq!(differing.count(), 0, "a latency has shifted");
     assert!(shared > 50, "only {shared} messages are in both runs");
 
-    // Nor do the nodes' draws shift: a ping carries its sender's n-th draw in both runs.
+    // The nodes' draws do not shift either: a ping carries its sender's n-th draw in both runs.
     let before = ping_draws(&baseline);
     let after = ping_draws(&dropped);
     assert!(after.len() > 20);

@@ -74,7 +74,7 @@ fn distance_can_be_enabled_and_disabled_during_a_run() {
 }
 
 #[test]
-fn a_message_in_flight_keeps_its_arrival_time() {
+fn a_move_or_distance_change_does_not_affect_a_message_in_flight() {
     let plan = [send(0, N1, N2, 1), move_node(1, N2, 0, 0), set_distance(2, 0)];
     assert_eq!(received(&with_distance(quiet(), 7), &plan)[0], (3_500, N2));
 }
@@ -93,7 +93,7 @@ fn an_explicit_link_latency_overrides_distance() {
 
     assert_eq!(arrival_us(&[change(fixed)]), 51);
 
-    // Changes to other settings do not affect this, and a reset restores the distance delay.
+    // Changing other settings neither disables nor restores the distance delay. A reset restores it.
     assert_eq!(arrival_us(&[change(lossless)]), 3_501);
     assert_eq!(arrival_us(&[change(fixed), change(lossless)]), 51);
     assert_eq!(arrival_us(&[change(fixed), change(LinkChange::default())]), 3_501);
@@ -117,7 +117,6 @@ fn enabling_distance_changes_no_draw() {
     let far = with_distance(busy(5), 3).run(&[], 60_000).latencies();
 
     let mut common = 0;
-
     for (id, latency_us) in &far {
         let distance_us = if id.from == N2 || id.to == N2 { 1_500 } else { 0 };
         if let Some(plain_us) = near.get(id) {

@@ -110,7 +110,7 @@ fn a_held_message_arrives_its_remaining_latency_after_the_release() {
         "a second hold has no effect"
     );
 
-    // The link is released before the original arrival time, whose queue entry must then be ignored.
+    // The link is released before the original arrival time, so the message's old queue entry must be ignored.
     assert_eq!(arrival(&[hold(400, false), release(900)]), Some(1_500));
     assert_eq!(arrival(&[hold(400, false), release(400)]), Some(1_000));
 }
@@ -203,7 +203,7 @@ fn link(at_us: u64, change: LinkChange) -> Stamped<Op> {
 
 #[test]
 fn a_bandwidth_limit_queues_messages() {
-    // 8 Mbit/s is one byte per µs, and a ping's size in bytes equals its number.
+    // 8 Mbit/s is one byte per µs, and a ping's size in bytes equals its payload `n`.
     let slow = link(0, LinkChange { bandwidth_bps: Some(8_000_000), ..LinkChange::default() });
     let received = |plan: &[Stamped<Op>]| -> Vec<(u64, u64)> {
         let run = quiet().run(plan, 100_000);
@@ -220,7 +220,7 @@ fn a_bandwidth_limit_queues_messages() {
     let reverse = quiet().run(&[slow.clone(), send(10, N2, N1, 100)], 10_000).received();
     assert_eq!(reverse[0].0, 1_010, "the other direction has no such limit");
 
-    // A cut empties the send queue, and a message sent after the limit is lifted bypasses it.
+    // A cut empties the send queue, and a message that is sent after the limit is lifted bypasses the queue.
     let heal = at(20, Command::Heal { from: N1, to: N2, both: false });
     assert_eq!(
         received(&[slow.clone(), send(10, N1, N2, 5_000), cut(20, N1, N2, false), heal, send(30, N1, N2, 1)]),

@@ -17,7 +17,7 @@ fn a_new_node_has_an_empty_disk_and_links_to_all_others() {
 }
 
 #[test]
-fn a_new_node_keeps_its_id_and_changes_no_other_draw() {
+fn adding_a_node_changes_no_other_draw_and_its_id_does_not_depend_on_other_nodes() {
     let without = busy(6).run(&[], 8_000);
     let with = busy(6).run(&[at(8_000, Command::AddNode(N6))], 8_000);
     assert_eq!(without.latencies(), with.latencies());

@@ -109,8 +109,8 @@ fn a_command_on_a_message_that_is_not_in_flight_is_recorded_as_missed() {
 
 #[test]
 fn a_duplicate_is_not_sent_over_a_cut_link() {
-    // The message has already reached the paused node when the link is cut. It survives, but a copy would have to cross
-    // the link.
+    // The message survives the cut, because it has already reached the paused node. A copy would have to cross the
+    // link.
     let plan = [
         at(0, Command::Pause(N2)),
         at(2_000, Command::Cut { from: N1, to: N2, both: true }),

@@ -275,7 +275,8 @@ fn scheduled_commands_survive_new_commands_and_forks() {
     let times = |timeline: &ToyTimeline| timeline.commands().iter().map(|stamped| stamped.at_us).collect::<Vec<_>>();
     assert_eq!(times(&timeline), [10_000, 20_000, 30_000, 50_000]);
 
-    // A new branch keeps the commands that are still scheduled. Those already applied stay on the old branch.
+    // A new branch keeps the commands that are still scheduled. Later commands that were already applied stay on the
+    // old branch only.
     timeline.run_until(40_000);
     timeline.seek(25_000);
     timeline.apply(Command::Resume(N2));
@@ -377,7 +378,7 @@ fn a_long_run_limits_its_keyframes_and_still_seeks_exactly() {
 }
 
 #[test]
-fn seeking_a_step_ends_right_after_it() {
+fn seeking_to_a_step_excludes_later_idle_time_and_stops_at_the_last_step() {
     let mut timeline = open(&quiet(), &[send(0, N1, N2, 1)]);
     timeline.run_until(90_000);
     let last = timeline.world().step_count();
@@ -530,7 +531,7 @@ fn facts_count_the_queue_keyframes_and_records() {
     assert_eq!(later.keyframes, timeline.keyframe_count());
     assert!(later.keyframe_bytes > first.keyframe_bytes * 2);
 
-    // A branch shares the keyframes before it.
+    // A new branch shares its parent's keyframes from before the fork.
     timeline.seek(500_000);
     timeline.apply(Command::Crash(N1));
     assert_eq!(timeline.facts().keyframes, later.keyframes);

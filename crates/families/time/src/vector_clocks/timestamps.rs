@@ -11,12 +11,12 @@ use crate::stamp::{EventId, INCARNATION_STRIDE, Stamp, WALL_AT_START_US};
 /// The vector entry that all processes share in the single-counter bug.
 pub const SHARED_ENTRY: NodeId = NodeId(INCARNATION_STRIDE - 1);
 
-/// The last time that a vector entry grew.
+/// The last increase of a vector entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct EntryGrowth {
     /// The entry's highest count so far.
     count: u64,
-    /// The number of the local event at which it reached that count.
+    /// The number of the local event at which the entry reached `count`.
     at_event: u64,
 }
 

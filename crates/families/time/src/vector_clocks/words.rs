@@ -8,7 +8,7 @@ use super::timestamps::SHARED_ENTRY;
 use super::{EventKind, Msg, Note, Post, PostId, Process, RegisterUpdate, Ret, Timer, Version};
 use crate::stamp::{Stamp, machine_of, restart_suffix, since_start_us};
 
-/// Returns the topic under which the story counts a step.
+/// Returns the noun, singular and plural, under which the Story lens counts a step.
 pub(super) fn topic(record: &Record<Process>) -> Topic {
     match record.event {
         Event::Boot(_) => ("boot", "boots"),
@@ -31,7 +31,7 @@ pub(super) fn label(record: &Record<Process>, names: &Names) -> Option<String> {
             format!("{value} is lost")
         }
         EventKind::Wrote { key, value } => format!("{key} = {value}"),
-        // The arrow shows where these two go.
+        // The diagram's arrow shows which server a get or a put goes to.
         EventKind::Get(_, key) => format!("read {key}"),
         EventKind::Put { key, value, .. } => format!("{key} = {value}"),
         EventKind::RequestedSync(Some(peer)) => format!("sync with {}", names.of(*peer)),
@@ -51,7 +51,7 @@ pub(super) fn diagram_stamp(record: &Record<Process>, names: &Names) -> Option<s
     })
 }
 
-/// Returns a process's name: that of its machine, with a prime after a restart.
+/// Returns a process's name: its machine's name, with a prime (′) after a restart.
 pub(super) fn process_name(process: NodeId, names: &Names) -> String {
     if process == SHARED_ENTRY {
         return "all".to_owned();
@@ -204,7 +204,8 @@ fn update_label(update: &RegisterUpdate) -> String {
     }
 }
 
-/// A sentence that grows clause by clause. Everything from the first explanation on is its reason.
+/// A sentence that grows clause by clause. Text goes to `action` until the first call of `explain`, and to `reason`
+/// from then on.
 struct Clauses {
     action: String,
     reason: Option<String>,
@@ -235,7 +236,8 @@ impl Clauses {
     }
 }
 
-/// Narrates a step's event and its effects. Each sentence ends in its own vector clock, so none needs a plural.
+/// Narrates a step's event and its effects. Each sentence ends in its event's vector clock, so the Story lens never
+/// groups sentences, and they need no plural form.
 pub(super) fn describe(record: &Record<Process>, names: &Names) -> Narration {
     let Some((stamp, kind)) = step_event(record) else { return describe_idle(record) };
     let clause = |action: String| Clauses::new(Weight::Event, action);
@@ -327,7 +329,7 @@ fn describe_receive(record: &Record<Process>, from: &str) -> Clauses {
     }
 }
 
-/// Appends one effect of the event. A surprising one makes the step a milestone.
+/// Appends one effect of the event. A surprising effect makes the step a milestone.
 fn add_effect(clauses: &mut Clauses, note: &Note, record: &Record<Process>, names: &Names) {
     match note {
         Note::Happened { .. } => {}
@@ -394,7 +396,7 @@ fn missing_parent(post: &Post, missing: PostId) -> Option<String> {
     Some(format!("“{}”, which it answers", parent.text))
 }
 
-/// Appends the fate of incoming versions: dropped, kept as siblings, or kept in place of older ones.
+/// Appends what happened to incoming versions: they were dropped, kept as siblings, or replaced older versions.
 fn add_register_change(clauses: &mut Clauses, update: &RegisterUpdate, names: &Names) {
     if !update.is_kept {
         let later = wall_times_text(&update.incoming, &update.siblings.0);

@@ -4,22 +4,24 @@ use sim::{Fx, NodeId};
 
 use super::{EventKind, Parent, Process, Timer};
 
-/// RNG stream ids. Anti-entropy has one more.
+// RNG stream ids. The module `anti_entropy` defines another.
 const DRAW_INTERVAL: u32 = 1;
 const DRAW_KIND: u32 = 2;
 const DRAW_WORD: u32 = 3;
 const DRAW_PEER: u32 = 4;
 
-/// The texts of posts and replies, and the keys of registers.
+/// The texts of posts.
 const TEXTS: [&str; 6] = ["photo", "news", "hello", "lunch?", "rain", "a song"];
+/// The texts of replies.
 const REPLIES: [&str; 4] = ["nice", "yes", "why?", "thanks"];
+/// The keys of registers.
 const KEYS: [&str; 2] = ["account", "plan"];
 
 /// The times at which the first three processes speak in the opening chat, in µs.
 const CHAT_US: [u64; 3] = [300_000, 480_000, 330_000];
 
 impl Process {
-    /// Schedules this process's line, if the run starts with a chat.
+    /// Schedules this process's chat message, if the run starts with a chat.
     pub(super) fn schedule_chat(fx: &mut Fx<'_, Self>) {
         if let Some(&at_us) = CHAT_US.get(fx.me().index())
             && fx.config().chat
@@ -28,8 +30,8 @@ impl Process {
         }
     }
 
-    /// Posts this process's line. Alice asks a question, Carol posts before it reaches her, and Bob replies if he has
-    /// it.
+    /// Posts this process's chat message. Alice asks a question, Carol posts before the question reaches her, and Bob
+    /// replies if he has received the question.
     pub(super) fn chat(&mut self, fx: &mut Fx<'_, Self>) {
         let question = self.feed.posts().iter().find(|post| post.id.author == NodeId(0));
         let question = question.map(|post| Parent { id: post.id, text: post.text.clone() });
@@ -43,7 +45,7 @@ impl Process {
         self.broadcast_post(text.to_owned(), parent, fx);
     }
 
-    /// Sets the timer for the next event, unless it is running or the load is off.
+    /// Sets the timer for the next event, unless the timer is already running or the load is off.
     pub(super) fn schedule_random_event(&mut self, fx: &mut Fx<'_, Self>) {
         let interval_us = fx.config().event_interval_us;
         if !self.is_workload_scheduled && interval_us > 0 {

@@ -45,7 +45,7 @@ fn without_causal_delivery_the_reply_is_shown_too_early() {
 }
 
 #[test]
-fn the_switch_is_hidden_in_the_bug_that_ignores_it() {
+fn the_no_causal_delivery_variant_hides_the_causal_delivery_switch() {
     assert_eq!(scene(&quiet().session_at_ms(0)).controls.len(), 2);
     assert_eq!(scene(&quiet().variant("no-causal-delivery").session_at_ms(0)).controls.len(), 1);
 }
