@@ -11,7 +11,7 @@ const TOUR: &str = "clocks-explained";
 const PHONE: (f64, f64) = (390.0, 452.0);
 const LAPTOP: (f64, f64) = (1_100.0, 454.0);
 
-/// The session at the end of a step, counted from 1.
+/// Returns the session at the end of a tour step, counted from 1.
 fn after_step(number: usize) -> Session {
     follow(&mut player(TOUR), number - 1)
 }
@@ -26,10 +26,12 @@ fn texts(sheet: &Sheet) -> Vec<&str> {
 
 #[test]
 fn every_quoted_timestamp_is_in_the_picture() {
-    let (mut player, mut count) = (player(TOUR), 0);
+    let mut player = player(TOUR);
+    let mut count = 0;
     for index in 0..player.tour().steps.len() {
         let sheet = sheet(&follow(&mut player, index));
-        let (drawn, spoken) = (format!(" {} ", texts(&sheet).join(" ")), sheet.description().replace(" ms)", ")"));
+        let drawn = format!(" {} ", texts(&sheet).join(" "));
+        let spoken = sheet.description().replace(" ms)", ")");
         for span in player.step().words.iter().flatten() {
             if let Span::Code(stamp) = span {
                 assert!(
@@ -62,7 +64,7 @@ fn orders_and_comparisons_agree_with_the_captions() {
 }
 
 #[test]
-fn names_and_bubbles_keep_their_places() {
+fn names_and_bubbles_stay_in_place_across_steps() {
     let mut player = player(TOUR);
     let sessions: Vec<Session> = (0..player.tour().steps.len()).map(|index| follow(&mut player, index)).collect();
     for size in [PHONE, LAPTOP] {
@@ -89,7 +91,7 @@ fn hidden_nodes_and_parts_are_neither_drawn_nor_spoken() {
 }
 
 #[test]
-fn a_hybrid_clock_takes_the_place_of_the_wall_clock() {
+fn revealing_hybrid_clocks_replaces_the_wall_clock_timestamps() {
     let mut session = after_step(5);
     let mut reveal = session.reveal().clone();
     reveal.set_part(Part::HybridClocks, true);
@@ -98,7 +100,7 @@ fn a_hybrid_clock_takes_the_place_of_the_wall_clock() {
 }
 
 #[test]
-fn the_audit_reports_a_timestamp_without_room() {
+fn the_audit_reports_a_timestamp_that_does_not_fit() {
     let problems = diagram_sheet::audit(&after_step(22), (390.0, 150.0));
     assert!(problems.iter().any(|it| it.starts_with("the timestamp of")), "{problems:?}");
 }

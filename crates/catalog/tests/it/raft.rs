@@ -1,4 +1,4 @@
-//! What the labs about Raft say of themselves, held against what happens.
+//! Checks the Raft labs' claims about their own behavior against real runs.
 
 use serde_json::{Value, json};
 use session::{Run, Session};
@@ -8,8 +8,8 @@ fn open(run: Value) -> Session {
     run.open().unwrap()
 }
 
-/// Where members change, a removed server does not disturb the others; the variant shows what the guard
-/// against that is good for.
+/// A removed server keeps starting elections. The vote guard stops it from deposing the leader, and the
+/// `no-vote-guard` variant shows what happens without the guard.
 #[test]
 fn a_removed_server_deposes_nobody_unless_the_guard_is_missing() {
     let leaders = |variant: &str| {
@@ -22,19 +22,22 @@ fn a_removed_server_deposes_nobody_unless_the_guard_is_missing() {
         let terms: Vec<u64> = session.state().nodes.iter().filter_map(|node| node.detail["term"].as_u64()).collect();
         (session.metrics()["leaders"].as_u64().unwrap(), terms[0], terms[1])
     };
+
     let (count, term, n2) = leaders("correct");
     assert_eq!((count, term), (1, 1));
     assert!(n2 > 50, "it goes on standing for election: {n2} terms");
+
     let (count, term, _) = leaders("no-vote-guard");
     assert!(count > 30 && term > 60, "{count} leaders in {term} terms");
 }
 
-/// A long run keeps no long log, also where the lab is not about snapshots and does not offer them.
+/// Logs are compacted even in the labs that are not about snapshots and have no settings for them.
 #[test]
-fn no_log_grows_for_ever() {
+fn logs_stay_short_in_a_long_run() {
     for lab in ["raft-election", "raft-log"] {
         let mut session = open(json!({"lab": lab, "seed": 3, "set": {"write-every-ms": 30}}));
         session.seek(120_000_000);
+
         let state = session.state();
         let servers: Vec<_> = state.nodes.iter().filter(|node| node.detail["commit"].is_u64()).collect();
         assert_eq!(servers.len(), 5);
@@ -47,9 +50,9 @@ fn no_log_grows_for_ever() {
     }
 }
 
-/// A leader whose disk or clock is out of the ordinary leads all the same, as long as it is heard.
+/// A leader stays in office as long as its heartbeats reach the followers in time.
 #[test]
-fn a_slow_leader_is_a_leader() {
+fn a_leader_with_a_slow_disk_or_a_drifting_clock_stays_leader() {
     for command in [
         json!({"at_us": 1_000_000, "do": "disk", "node": "n3", "mode": "slow"}),
         json!({"at_us": 1_000_000, "do": "disk", "node": "n3", "mode": "normal", "sync_us": 40_000}),
@@ -58,6 +61,7 @@ fn a_slow_leader_is_a_leader() {
     ] {
         let mut session = open(json!({"lab": "raft-election", "commands": [command]}));
         session.seek(20_000_000);
+
         assert_eq!(session.metrics()["leaders"], 1, "{command}: n3 leads all the time");
         let verdicts = session.verdicts();
         let leader = verdicts.iter().find(|verdict| verdict.property == "eventually-a-leader").unwrap();
@@ -65,10 +69,10 @@ fn a_slow_leader_is_a_leader() {
     }
 }
 
-/// What was written while a disk was slow is slow still when the disk works again; until it is on disk,
-/// nobody can be elected, and nobody promises it.
+/// Writes that were issued to a slow disk stay slow after the disk recovers. No leader can be elected until they are
+/// durable, so the liveness check stays pending.
 #[test]
-fn nothing_is_promised_until_slow_writes_have_landed() {
+fn the_leader_check_stays_pending_until_slow_writes_are_durable() {
     let disks = |at_us: u64, mode: &str| -> Vec<Value> {
         (1..=5)
             .map(|number| json!({"at_us": at_us, "do": "disk", "node": format!("n{number}"), "mode": mode}))
@@ -86,15 +90,17 @@ fn nothing_is_promised_until_slow_writes_have_landed() {
         },
         "commands": commands,
     }));
+
     let status = |session: &Session| {
         session.verdicts().iter().find(|verdict| verdict.property == "eventually-a-leader").unwrap().status
     };
+
     session.seek(4_700_000);
-    assert_eq!((leading(&session), status(&session)), (0, "pending"));
+    assert_eq!((leader_count(&session), status(&session)), (0, "pending"));
     session.seek(8_000_000);
-    assert_eq!((leading(&session), status(&session)), (1, "met"));
+    assert_eq!((leader_count(&session), status(&session)), (1, "met"));
 }
 
-fn leading(session: &Session) -> usize {
+fn leader_count(session: &Session) -> usize {
     session.state().nodes.iter().filter(|node| node.role == "leader").count()
 }

@@ -40,14 +40,18 @@ fn the_lost_write_commits_only_after_the_retry_button() {
                 let label = session.goal().actions[0].0;
                 press(&mut session, label);
             }
+
             press(&mut session, "Write to both");
             press(&mut session, "Heal");
+
             session.advance(session.time_us() + 30_000_000, u32::MAX);
             assert_eq!(values_of_x(&session), [9; 5], "{lab}, seed {seed}");
             assert_eq!(client_statuses(&session), ["Committed", "Lost"], "{lab}, seed {seed}");
+
             press(&mut session, "Write x=7 now");
             assert_eq!(values_of_x(&session), [7; 5], "{lab}, seed {seed}");
             assert_eq!(client_statuses(&session), ["Committed"; 2], "{lab}, seed {seed}");
+
             assert!(session.violation().is_none() && !session.is_free_play(), "{lab}, seed {seed}");
         }
     }
@@ -58,9 +62,11 @@ fn the_retry_also_works_if_the_old_leader_had_no_client() {
     let mut session = opened("raft-election", 1);
     session.apply(&json!({"do": "partition", "groups": [["n3"], ["n1", "n2", "n4", "n5", "c1", "c2"]]})).unwrap();
     play(&mut session);
+
     press(&mut session, "Write to both");
     press(&mut session, "Heal");
     assert_eq!(values_of_x(&session), [9; 5]);
+
     press(&mut session, "Write x=7 now");
     assert_eq!(values_of_x(&session), [7; 5]);
 }

@@ -1,4 +1,4 @@
-//! The pictures of `hashing-explained` against its runs, and the claims that the tour format cannot assert.
+//! Checks the pictures of `hashing-explained` against its runs, and the claims that the tour format cannot assert.
 
 use std::rc::Rc;
 
@@ -20,7 +20,8 @@ fn end_of_step(number: usize) -> Session {
 }
 
 fn lay_out(session: &Session) -> (Stage, Rc<Layout>) {
-    let (mut stage, ring) = (session.revealed_stage(), session.ask(&Query::default()).unwrap());
+    let mut stage = session.revealed_stage();
+    let ring = session.ask(&Query::default()).unwrap();
     let layout = RingArranger::default().arrange(&mut stage, ring, &Input::default(), session.reveal(), PHONE);
     (stage, layout)
 }
@@ -38,9 +39,11 @@ fn description(session: &Session) -> String {
 fn each_key_lies_on_the_server_of_its_remainder_and_is_marked_if_it_moved() {
     for (step, servers) in [(4, 3), (7, 4)] {
         let session = end_of_step(step);
-        let ((stage, layout), ring) = (lay_out(&session), session.ask(&Query::default()).unwrap());
+        let (stage, layout) = lay_out(&session);
+        let ring = session.ask(&Query::default()).unwrap();
         let sprites = &layout.custom.as_ref().unwrap().sprites;
         assert_eq!(sprites.len(), 24);
+
         for (key, sprite) in ring.keys.iter().zip(sprites) {
             let owner = format!("n{}", key.position % servers + 1);
             let node = stage.nodes.iter().find(|node| node.id == owner).unwrap();
@@ -52,7 +55,7 @@ fn each_key_lies_on_the_server_of_its_remainder_and_is_marked_if_it_moved() {
 }
 
 #[test]
-fn the_description_has_only_what_is_shown() {
+fn the_description_mentions_only_revealed_parts() {
     for (step, ending) in [
         (1, "A row of servers. 24 items of data."),
         (3, "data. kiwi, hash 2,545,215,683, ÷ 3 leaves remainder 2."),
@@ -69,11 +72,14 @@ fn the_description_has_only_what_is_shown() {
 
 #[test]
 fn each_part_changes_the_picture_and_leaves_a_large_ring_in_place() {
-    let (mut session, mut reveal) = (end_of_step(14), Reveal::nothing());
+    let mut session = end_of_step(14);
+    let mut reveal = Reveal::nothing();
     let frame = Frame::new(PHONE, &reveal);
     assert!(2.0 * frame.radius + frame.band >= 0.8 * PHONE.width);
+
     session.set_reveal(reveal.clone());
     assert!(figures(&session).is_empty());
+
     for part in [Part::Ring, Part::Hash, Part::Keys, Part::Servers, Part::Lookup, Part::Owners, Part::Bars, Part::Moves]
     {
         let before = figures(&session);
@@ -85,7 +91,7 @@ fn each_part_changes_the_picture_and_leaves_a_large_ring_in_place() {
 }
 
 #[test]
-fn a_hidden_server_leaves_neither_its_name_nor_its_color() {
+fn a_hidden_server_appears_neither_by_name_nor_by_color() {
     for step in [7, 14, 19, 24] {
         let mut session = end_of_step(step);
         let hue = session.ask(&Query::default()).unwrap().server("n2").unwrap().hue;
@@ -96,7 +102,9 @@ fn a_hidden_server_leaves_neither_its_name_nor_its_color() {
             }
             _ => false,
         };
+
         assert!(figures(&session).iter().any(is_trace));
+
         let mut reveal = session.reveal().clone();
         reveal.set_node("n2", false);
         session.set_reveal(reveal);
@@ -116,7 +124,7 @@ fn with_replicas_every_key_can_be_read_after_the_crash() {
 }
 
 #[test]
-fn a_tap_on_another_server_gets_its_own_answer() {
+fn tapping_an_unexpected_server_gets_an_answer_for_that_server() {
     let mut player = player(TOUR);
     for (step, node, answer) in [
         (5, "n2", "No key moved."),

@@ -1,11 +1,11 @@
-//! The lab of vector clocks as people use it: the example of the book, causal delivery off and on, concurrent writes, and
-//! vectors that forget.
+//! The vector clocks lab from a user's point of view: the textbook example, causal delivery off and on, concurrent
+//! writes, and pruned vectors.
 
 use serde_json::{Value, json};
 use session::{Run, Session};
 use view::lens::space_time::{Relation, SpaceTime, Window};
 
-/// A run in which nobody does anything of his own accord, and messages take ten milliseconds.
+/// Opens a run in which nodes act only on request, and each message takes 10 ms.
 fn quiet(variant: &str, set: &[(&str, &str)], commands: &Value) -> Session {
     let mut run = Run::of_lab(catalog::catalog(), "vector-clocks").unwrap();
     run.variant = run.entry.info.variant(variant).unwrap();
@@ -16,10 +16,11 @@ fn quiet(variant: &str, set: &[(&str, &str)], commands: &Value) -> Session {
     run.open().unwrap()
 }
 
-fn ask(at_ms: u64, node: &str, op: Value) -> Value {
+fn request(at_ms: u64, node: &str, op: Value) -> Value {
     json!({"at_us": at_ms * 1_000, "do": "request", "node": node, "op": op})
 }
 
+/// Returns a command that sets the latency of one direction of a link.
 fn slow(at_ms: u64, from: &str, to: &str, latency_ms: u64) -> Value {
     json!({"at_us": at_ms * 1_000, "do": "link", "from": from, "to": to, "both": false, "latency_us": latency_ms * 1_000})
 }
@@ -32,13 +33,13 @@ fn status(session: &Session, property: &str) -> &'static str {
     session.verdicts().into_iter().find(|verdict| verdict.property == property).unwrap().status
 }
 
-fn told(session: &Session) -> Vec<String> {
+fn sentences(session: &Session) -> Vec<String> {
     (1..=session.step_count()).filter_map(|step| session.sentence(step)).map(|sentence| sentence.text).collect()
 }
 
 const ALL: Window = Window { from_us: 0, until_us: u64::MAX };
 
-/// The events with a vector, in the order of the run: label, and the vector's counts at n1, n2, n3.
+/// Returns each event that has a vector timestamp, in run order: its label, and its entries for n1, n2 and n3.
 fn stamps(diagram: &SpaceTime) -> Vec<(String, [u64; 3])> {
     let stamped = diagram.events.iter().filter(|event| !event.stamp.vector.is_empty());
     let of =
@@ -47,18 +48,19 @@ fn stamps(diagram: &SpaceTime) -> Vec<(String, [u64; 3])> {
 }
 
 #[test]
-fn three_processes_have_the_clocks_of_the_book() {
+fn three_processes_get_the_textbook_vector_timestamps() {
     let mut session = quiet(
         "correct",
         &[],
         &json!([
             slow(0, "n2", "n3", 30),
-            ask(100, "n1", json!({"tell": ["n2", "n3"]})),
-            ask(120, "n1", json!("local")),
-            ask(125, "n3", json!("local")),
+            request(100, "n1", json!({"tell": ["n2", "n3"]})),
+            request(120, "n1", json!("local")),
+            request(125, "n3", json!("local")),
         ]),
     );
     session.seek(500_000);
+
     let diagram = session.space_time(ALL);
     let stamp = |label: &str, counts: [u64; 3]| (label.to_owned(), counts);
     assert_eq!(
@@ -71,6 +73,7 @@ fn three_processes_have_the_clocks_of_the_book() {
             stamp("receive", [1, 1, 2]),
         ]
     );
+
     let number = |place: usize| {
         (0u32..).zip(&diagram.events).filter(|(_, event)| !event.stamp.vector.is_empty()).nth(place).unwrap().0
     };
@@ -85,8 +88,9 @@ fn three_processes_have_the_clocks_of_the_book() {
     ] {
         assert_eq!(diagram.relation(first, second), relation);
     }
+
     assert_eq!(
-        told(&session).iter().filter(|text| text.contains('{')).cloned().collect::<Vec<_>>(),
+        sentences(&session).iter().filter(|text| text.contains('{')).cloned().collect::<Vec<_>>(),
         [
             "n1 sends a message to n2: {n1:1}",
             "n2 receives n1’s message and forwards it to n3: {n1:1, n2:1}",
@@ -97,7 +101,7 @@ fn three_processes_have_the_clocks_of_the_book() {
     );
 }
 
-/// Each step is one event of the clocks at most, so that the diagram and the vectors say the same of any two of them.
+/// A step is at most one clock event, so the diagram and the vectors give the same relation for any two events.
 #[test]
 fn the_diagram_and_the_vectors_agree_on_every_pair() {
     let mut pairs = 0;
@@ -113,12 +117,14 @@ fn the_diagram_and_the_vectors_agree_on_every_pair() {
         .unwrap();
         let mut session = run.open().unwrap();
         session.seek(3_000_000);
+
         let diagram = session.space_time(ALL);
         let stamped: Vec<u32> =
             (0u32..).zip(&diagram.events).filter(|(_, event)| !event.stamp.vector.is_empty()).map(|(n, _)| n).collect();
+
         for &first in &stamped {
             for &second in &stamped {
-                let comparison = compared(&diagram, first, second);
+                let comparison = vector_relation(&diagram, first, second);
                 assert_eq!(comparison, diagram.relation(first, second), "seed {seed}: {first} and {second}");
                 pairs += 1;
             }
@@ -127,7 +133,8 @@ fn the_diagram_and_the_vectors_agree_on_every_pair() {
     assert!(pairs > 10_000, "only {pairs} pairs");
 }
 
-fn compared(diagram: &SpaceTime, first: u32, second: u32) -> Relation {
+/// Returns the relation of two events according to their vector timestamps alone.
+fn vector_relation(diagram: &SpaceTime, first: u32, second: u32) -> Relation {
     let of = |event: u32| &diagram.events[event as usize].stamp.vector;
     let at_most = |a: &[(String, u64)], b: &[(String, u64)]| {
         a.iter().all(|(name, count)| b.iter().any(|(other, known)| other == name && known >= count))
@@ -140,26 +147,29 @@ fn compared(diagram: &SpaceTime, first: u32, second: u32) -> Relation {
     }
 }
 
+/// n1 posts a photo and n2 comments on it. A slow link makes the comment reach n3 before the photo.
 fn photo_and_comment() -> Value {
     json!([
         slow(0, "n1", "n3", 100),
-        ask(100, "n1", json!({"post": "photo"})),
-        ask(150, "n2", json!({"reply": "nice"})),
+        request(100, "n1", json!({"post": "photo"})),
+        request(150, "n2", json!({"reply": "nice"})),
     ])
 }
 
 #[test]
-fn the_comment_waits_for_its_photo() {
+fn a_comment_that_arrives_early_is_held_back_until_its_photo_arrives() {
     let mut session = quiet("correct", &[], &photo_and_comment());
     session.seek(165_000);
     let n3 = detail(&session, "n3");
     assert_eq!((&n3["feed"], &n3["waiting"]), (&json!([]), &json!(["n2: “nice” on “photo”"])));
-    // It has been received, so it counts in the event vector, and not among what is shown.
+    // n3 has received the comment, so the comment counts in n3's event vector, but not in its vector of shown posts.
     assert_eq!((&n3["vector"], &n3["shown"]), (&json!({"n1": 1, "n2": 2, "n3": 1}), &json!({})));
+
     session.seek(500_000);
     assert_eq!(detail(&session, "n3")["feed"], json!(["n1: “photo”", "n2: “nice” on “photo”"]));
     assert_eq!((status(&session, "post-waited"), status(&session, "causal-delivery")), ("met", "holds"));
-    let told = told(&session);
+
+    let told = sentences(&session);
     assert!(
         told.iter()
             .any(|text| text == "n3 receives “nice”; it waits for “photo”, which it answers (it depends on the posts {n1:1, n2:1}; shown here: {}): \
@@ -172,57 +182,62 @@ fn the_comment_waits_for_its_photo() {
 
 #[test]
 fn without_causal_delivery_the_comment_comes_first() {
-    // Switched off it promises nothing; a bug promises and does not keep it.
-    for (variant, set, wanted) in [
+    // With the setting off, the check is suspended. The buggy variant claims causal delivery, and violates it.
+    for (variant, set, expected) in [
         ("correct", &[("causal-delivery", "0")][..], "pending"),
         ("no-causal-delivery", &[], "violated"),
         ("correct", &[], "holds"),
     ] {
         let mut session = quiet(variant, set, &photo_and_comment());
         session.seek(500_000);
-        assert_eq!(status(&session, "causal-delivery"), wanted, "{variant} {set:?}");
-        let early = told(&session).iter().any(|text| text.contains("shows it before “photo”, which it answers"));
+        assert_eq!(status(&session, "causal-delivery"), expected, "{variant} {set:?}");
+        let early = sentences(&session).iter().any(|text| text.contains("shows it before “photo”, which it answers"));
         assert_eq!(early, variant != "correct" || !set.is_empty());
     }
 }
 
 #[test]
-fn switching_it_off_lets_go_what_waits() {
+fn switching_causal_delivery_off_releases_held_back_posts() {
     let mut commands = photo_and_comment();
     commands.as_array_mut().unwrap().extend([
         json!({"at_us": 170_000, "do": "set", "key": "causal-delivery", "value": 0}),
-        ask(180, "n3", json!("local")),
+        request(180, "n3", json!("local")),
     ]);
+
     let mut session = quiet("correct", &[], &commands);
     session.seek(185_000);
     assert_eq!(detail(&session, "n3")["feed"], json!(["n2: “nice” on “photo”"]));
+
     session.seek(500_000);
     assert_eq!(detail(&session, "n3")["feed"], json!(["n2: “nice” on “photo”", "n1: “photo”"]));
     assert!(session.verdicts().iter().all(|verdict| verdict.status != "violated"));
 }
 
 #[test]
-fn two_branches_keep_both_or_lose_one() {
-    // n1's clock is 60 ms ahead, and n2's as much behind. n2 writes 50 ms later.
+fn concurrent_writes_are_both_kept_unless_the_last_writer_wins() {
+    // n1's clock is 60 ms ahead, and n2's is 60 ms behind. n2 writes 50 ms after n1.
     let commands = json!([
-        ask(100, "n1", json!({"write": ["account", 120]})),
+        request(100, "n1", json!({"write": ["account", 120]})),
         {"at_us": 100_000, "do": "hold", "from": "n1", "to": "n2"},
-        ask(150, "n2", json!({"write": ["account", 80]})),
+        request(150, "n2", json!({"write": ["account", 80]})),
         {"at_us": 200_000, "do": "release", "from": "n1", "to": "n2"},
     ]);
+
     let mut session = quiet("correct", &[], &commands);
     session.seek(400_000);
     for node in ["n1", "n2", "n3"] {
         assert_eq!(detail(&session, node)["registers"], json!({"account": [120, 80]}), "{node}");
     }
     assert_eq!((status(&session, "no-lost-write"), status(&session, "concurrent-writes")), ("holds", "met"));
+
     let mut session = quiet("last-writer-wins", &[], &commands);
     session.seek(400_000);
     for node in ["n1", "n2", "n3"] {
         assert_eq!(detail(&session, node)["registers"], json!({"account": [120]}), "{node}");
     }
     assert_eq!(status(&session, "no-lost-write"), "violated");
-    // Whoever has seen both replaces both.
+
+    // A write by a node that has seen both siblings replaces both.
     let mut session = quiet(
         "correct",
         &[],
@@ -231,7 +246,7 @@ fn two_branches_keep_both_or_lose_one() {
             commands[1],
             commands[2],
             commands[3],
-            ask(300, "n3", json!({"write": ["account", 200]}))
+            request(300, "n3", json!({"write": ["account", 200]}))
         ]),
     );
     session.seek(400_000);
@@ -240,9 +255,11 @@ fn two_branches_keep_both_or_lose_one() {
 }
 
 #[test]
-fn a_write_is_lost_even_though_it_had_seen_the_other() {
-    let commands =
-        json!([ask(100, "n1", json!({"write": ["account", 120]})), ask(150, "n2", json!({"write": ["account", 80]})),]);
+fn last_writer_wins_loses_a_causally_later_write_from_a_slow_clock() {
+    let commands = json!([
+        request(100, "n1", json!({"write": ["account", 120]})),
+        request(150, "n2", json!({"write": ["account", 80]})),
+    ]);
     let mut session = quiet("last-writer-wins", &[], &commands);
     session.seek(150_000);
     assert_eq!(detail(&session, "n2")["registers"], json!({"account": [120]}), "its own write is gone at once");
@@ -251,21 +268,23 @@ fn a_write_is_lost_even_though_it_had_seen_the_other() {
         verdict.reason.as_deref(),
         Some("at n2, n2’s account = 80 is overwritten by n1’s 120, which had not seen it")
     );
+
     let mut session = quiet("correct", &[], &commands);
     session.seek(400_000);
     assert_eq!(detail(&session, "n1")["registers"], json!({"account": [80]}));
 }
 
 #[test]
-fn of_two_clients_at_one_server_neither_loses_its_write() {
-    // n2 and n3 read 100 at n1. n2's 90 comes back first, then n3's 80: it has the context that n2 had.
+fn concurrent_clients_of_one_server_lose_a_write_only_without_dots() {
+    // n2 and n3 both read 100 at n1, and so get the same context. Then n2 writes 90, and n3 writes 80.
     let commands = json!([
-        ask(100, "n1", json!({"write": ["account", 100]})),
-        ask(200, "n2", json!({"get": ["n1", "account"]})),
-        ask(200, "n3", json!({"get": ["n1", "account"]})),
-        ask(300, "n2", json!({"put": ["n1", "account", 90]})),
-        ask(350, "n3", json!({"put": ["n1", "account", 80]})),
+        request(100, "n1", json!({"write": ["account", 100]})),
+        request(200, "n2", json!({"get": ["n1", "account"]})),
+        request(200, "n3", json!({"get": ["n1", "account"]})),
+        request(300, "n2", json!({"put": ["n1", "account", 90]})),
+        request(350, "n3", json!({"put": ["n1", "account", 80]})),
     ]);
+
     for (variant, values, lost) in
         [("correct", json!([90, 80]), "holds"), ("version-vectors-without-dots", json!([80]), "violated")]
     {
@@ -278,12 +297,14 @@ fn of_two_clients_at_one_server_neither_loses_its_write() {
         }
         assert_eq!(status(&session, "no-lost-write"), lost, "{variant}");
     }
+
     let mut session = quiet("version-vectors-without-dots", &[], &commands);
     session.seek(400_000);
     let verdict = session.verdicts().into_iter().find(|verdict| verdict.property == "no-lost-write").unwrap();
     let reason = "at n1, n1’s account = 90 is overwritten by n1’s 80, which had not seen it";
     assert_eq!((verdict.reason.as_deref(), verdict.time_us), (Some(reason), Some(360_000)));
-    let told = told(&session);
+
+    let told = sentences(&session);
     for sentence in [
         "n2 reads account at n1, as its client: {n1:1, n2:2}",
         "n1 answers n2’s read of account: 100, with the context {n1:1}: {n1:2, n2:2}",
@@ -295,21 +316,23 @@ fn of_two_clients_at_one_server_neither_loses_its_write() {
 }
 
 #[test]
-fn a_client_that_reads_again_replaces_all_that_it_has_read() {
+fn a_put_replaces_exactly_the_siblings_that_its_client_has_read() {
     let mut commands = vec![
-        ask(100, "n1", json!({"write": ["account", 100]})),
-        // Who has read nothing replaces nothing.
-        ask(200, "n2", json!({"put": ["n1", "account", 90]})),
-        ask(300, "n2", json!({"get": ["n1", "account"]})),
-        ask(400, "n2", json!({"put": ["n1", "account", 80]})),
+        request(100, "n1", json!({"write": ["account", 100]})),
+        // A client that has read nothing replaces nothing.
+        request(200, "n2", json!({"put": ["n1", "account", 90]})),
+        request(300, "n2", json!({"get": ["n1", "account"]})),
+        request(400, "n2", json!({"put": ["n1", "account", 80]})),
     ];
+
     let mut session = quiet("correct", &[], &Value::from(commands.clone()));
     session.seek(250_000);
     assert_eq!(detail(&session, "n3")["registers"], json!({"account": [100, 90]}));
     session.seek(450_000);
     assert_eq!(detail(&session, "n3")["registers"], json!({"account": [80]}));
-    // Who ignores what clients have read keeps everything, and refuses what is too much.
-    commands.extend((0..9).map(|turn| ask(500 + turn * 50, "n2", json!({"put": ["n1", "account", turn]}))));
+
+    // A server that ignores contexts keeps every value, and refuses writes once a register has eight siblings.
+    commands.extend((0..9).map(|turn| request(500 + turn * 50, "n2", json!({"put": ["n1", "account", turn]}))));
     let mut session = quiet("ignores-contexts", &[], &Value::from(commands.clone()));
     session.seek(450_000);
     let verdict = session.verdicts().into_iter().find(|verdict| verdict.property == "no-false-sibling").unwrap();
@@ -317,41 +340,45 @@ fn a_client_that_reads_again_replaces_all_that_it_has_read() {
     assert_eq!(verdict.reason.as_deref(), Some(reason));
     session.seek(1_200_000);
     assert_eq!(detail(&session, "n3")["registers"]["account"].as_array().unwrap().len(), 8);
-    assert!(told(&session).iter().any(|text| text.contains("it refuses")));
-    // As it should be, one write and those of the client since stay: it has not read those.
+    assert!(sentences(&session).iter().any(|text| text.contains("it refuses")));
+
+    // The correct variant also reaches the limit: the client never reads again, so its later writes are all siblings.
     let mut session = quiet("correct", &[], &Value::from(commands));
     session.seek(1_200_000);
     assert_eq!(detail(&session, "n3")["registers"]["account"].as_array().unwrap().len(), 8);
 }
 
-/// The question of the tour: the clerk at n1 has seen 120 and 70 and writes 90; n2 writes 80 meanwhile.
+/// The tour's question: the clerk at n1 has seen 120 and 70 and writes 90, while n2 writes 80.
 #[test]
-fn what_is_written_beside_the_clerk_stays_beside_what_he_writes() {
+fn a_write_concurrent_with_the_clerks_merge_survives_as_a_sibling() {
     let branches = [
-        ask(100, "n1", json!({"write": ["account", 100]})),
-        ask(200, "n1", json!({"write": ["account", 120]})),
-        ask(205, "n2", json!({"write": ["account", 70]})),
+        request(100, "n1", json!({"write": ["account", 100]})),
+        request(200, "n1", json!({"write": ["account", 120]})),
+        request(205, "n2", json!({"write": ["account", 70]})),
     ];
     let after = |more: &[Value]| Value::from([&branches[..], more].concat());
-    // n2 has heard of 120, and replaces both as the clerk does: neither has seen what the other writes.
-    let clerk = ask(300, "n1", json!({"write": ["account", 90]}));
+
+    // n2 has also seen 120 and 70, so both writes replace those values. Neither write has seen the other.
+    let clerk = request(300, "n1", json!({"write": ["account", 90]}));
     for at_ms in [300, 306] {
-        let commands = after(&[clerk.clone(), ask(at_ms, "n2", json!({"write": ["account", 80]}))]);
+        let commands = after(&[clerk.clone(), request(at_ms, "n2", json!({"write": ["account", 80]}))]);
         let mut session = quiet("correct", &[], &commands);
         session.seek(400_000);
         for node in ["n1", "n2", "n3"] {
             assert_eq!(detail(&session, node)["registers"], json!({"account": [90, 80]}), "{node}");
         }
     }
-    // Ten milliseconds later n2 has heard of the 90, and its 80 replaces it.
-    let mut session = quiet("correct", &[], &after(&[clerk, ask(311, "n2", json!({"write": ["account", 80]}))]));
+
+    // The clerk's 90 takes 10 ms to reach n2. After that, n2's 80 replaces it.
+    let mut session = quiet("correct", &[], &after(&[clerk, request(311, "n2", json!({"write": ["account", 80]}))]));
     session.seek(400_000);
     assert_eq!(detail(&session, "n1")["registers"], json!({"account": [80]}));
-    // The same at one server: the clerk is a client of n2, and n2 writes while his 90 is on its way.
+
+    // The same race at one server: the clerk is a client of n2, and n2 writes before the clerk's 90 arrives.
     let at_one_server = after(&[
-        ask(300, "n1", json!({"get": ["n2", "account"]})),
-        ask(325, "n2", json!({"write": ["account", 80]})),
-        ask(330, "n1", json!({"put": ["n2", "account", 90]})),
+        request(300, "n1", json!({"get": ["n2", "account"]})),
+        request(325, "n2", json!({"write": ["account", 80]})),
+        request(330, "n1", json!({"put": ["n2", "account", 90]})),
     ]);
     for (variant, values) in [("correct", json!([80, 90])), ("version-vectors-without-dots", json!([90]))] {
         let mut session = quiet(variant, &[], &at_one_server);
@@ -363,10 +390,11 @@ fn what_is_written_beside_the_clerk_stays_beside_what_he_writes() {
 }
 
 #[test]
-fn what_was_pruned_looks_concurrent() {
-    let mut commands = vec![ask(100, "n1", json!({"tell": ["n2"]}))];
-    commands.extend((0..5).map(|n| ask(200 + n * 10, "n2", json!("local"))));
+fn pruning_a_vector_makes_ordered_events_look_concurrent() {
+    let mut commands = vec![request(100, "n1", json!({"tell": ["n2"]}))];
+    commands.extend((0..5).map(|n| request(200 + n * 10, "n2", json!("local"))));
     let commands = Value::from(commands);
+
     let mut session = quiet("prunes-silent", &[], &commands);
     session.seek(500_000);
     assert_eq!(detail(&session, "n2")["vector"], json!({"n2": 6}));
@@ -375,7 +403,8 @@ fn what_was_pruned_looks_concurrent() {
         verdict.reason.as_deref(),
         Some("event 1 of n1 is before event 5 of n2, and the vector clocks say concurrent")
     );
-    // The same with the parameter alone.
+
+    // Setting `prune-after` in the correct variant has the same effect.
     let mut session = quiet("correct", &[("prune-after", "4")], &commands);
     session.seek(500_000);
     assert_eq!(
@@ -385,32 +414,35 @@ fn what_was_pruned_looks_concurrent() {
 }
 
 #[test]
-fn what_is_lost_is_fetched_and_all_show_the_same() {
+fn missed_updates_are_fetched_by_anti_entropy_or_after_a_restart() {
     let commands = json!([
         {"at_us": 50_000, "do": "cut", "from": "n1", "to": "n3"},
-        ask(100, "n1", json!({"post": "photo"})),
-        ask(120, "n1", json!({"write": ["account", 1]})),
+        request(100, "n1", json!({"post": "photo"})),
+        request(120, "n1", json!({"write": ["account", 1]})),
         {"at_us": 200_000, "do": "heal-all"},
     ]);
-    for (set, wanted, feed) in
+
+    for (set, expected, feed) in
         [(&[("ask-every-ms", "100")][..], "met", json!(["n1: “photo”"])), (&[], "pending", json!([]))]
     {
         let mut session = quiet("correct", set, &commands);
         session.seek(6_000_000);
-        assert_eq!(status(&session, "convergence"), wanted);
+        assert_eq!(status(&session, "convergence"), expected);
         assert_eq!(detail(&session, "n3")["feed"], feed);
     }
-    // A process that starts again has another name, and fetches everything at once.
+
+    // A restarted process has a new name, and fetches everything immediately.
     let mut session = quiet(
         "correct",
         &[],
         &json!([
-            ask(100, "n1", json!({"post": "photo"})),
-            ask(100, "n1", json!({"write": ["account", 1]})),
+            request(100, "n1", json!({"post": "photo"})),
+            request(100, "n1", json!({"write": ["account", 1]})),
             {"at_us": 200_000, "do": "crash", "node": "n2"},
             {"at_us": 300_000, "do": "restart", "node": "n2"},
         ]),
     );
+
     session.seek(400_000);
     let n2 = detail(&session, "n2");
     assert_eq!(
@@ -421,25 +453,28 @@ fn what_is_lost_is_fetched_and_all_show_the_same() {
 }
 
 #[test]
-fn a_register_needs_a_vector_of_its_own() {
-    // n3 hears of n1 by way of n2, but never of its value: to have heard of somebody is not to have seen what it wrote.
+fn writes_stay_concurrent_if_only_the_event_vector_knows_of_the_first() {
+    // n3 learns of n1's write event through n2, but has not received the value when it writes its own. So a register
+    // needs a version vector that is separate from the event vector.
     let mut session = quiet(
         "correct",
         &[],
         &json!([
             {"at_us": 50_000, "do": "hold", "from": "n1", "to": "n3", "both": false},
-            ask(100, "n1", json!({"write": ["account", 1]})),
-            ask(150, "n2", json!({"tell": ["n3"]})),
-            ask(200, "n3", json!({"write": ["account", 2]})),
+            request(100, "n1", json!({"write": ["account", 1]})),
+            request(150, "n2", json!({"tell": ["n3"]})),
+            request(200, "n3", json!({"write": ["account", 2]})),
             {"at_us": 300_000, "do": "release", "from": "n1", "to": "n3", "both": false},
         ]),
     );
+
     session.seek(250_000);
     assert_eq!(
         detail(&session, "n3")["vector"],
         json!({"n1": 1, "n2": 2, "n3": 2}),
         "the event vector knows of the write"
     );
+
     session.seek(500_000);
     for node in ["n1", "n2", "n3"] {
         assert_eq!(detail(&session, node)["registers"], json!({"account": [1, 2]}), "{node}: and both stay");
@@ -448,7 +483,7 @@ fn a_register_needs_a_vector_of_its_own() {
 }
 
 #[test]
-fn long_runs_with_messages_under_way_for_ever_are_still_judged() {
+fn checks_still_reach_a_verdict_when_messages_are_held_for_most_of_a_long_run() {
     let mut run = Run::of_lab(catalog::catalog(), "vector-clocks").unwrap();
     run.set_commands(&json!([
         {"at_us": 100_000, "do": "hold", "from": "n1", "to": "n2"},
@@ -457,10 +492,12 @@ fn long_runs_with_messages_under_way_for_ever_are_still_judged() {
     .unwrap();
     let mut session = run.open().unwrap();
     session.seek(70_000_000);
+
     for verdict in session.verdicts() {
         assert_ne!(verdict.status, "violated", "{verdict:?}");
         assert!(!verdict.basis.contains("not known"), "{}", verdict.basis);
     }
+
     assert!(session.metrics()["posts-shown"].as_u64().unwrap() > 500);
     assert_eq!(status(&session, "convergence"), "met");
     let feed = detail(&session, "n1")["feed"].as_array().unwrap().len();
@@ -468,8 +505,8 @@ fn long_runs_with_messages_under_way_for_ever_are_still_judged() {
 }
 
 #[test]
-fn operations_are_read_strictly_and_written_as_they_are_read() {
-    for (op, wanted) in [
+fn malformed_operations_are_rejected_and_valid_ones_round_trip() {
+    for (op, expected) in [
         (json!("post"), "post: takes a string of 1 to 24 characters, as in {\"post\": \"photo\"}, not null"),
         (json!("jump"), "unknown operation \"jump\"; expected one of {\"post\": \"photo\"}, "),
         (json!({"jump": 1}), "unknown operation \"jump\""),
@@ -499,24 +536,26 @@ fn operations_are_read_strictly_and_written_as_they_are_read() {
         (json!(7), "expected a string or an object, found a number"),
     ] {
         let mut run = Run::of_lab(catalog::catalog(), "vector-clocks").unwrap();
-        let error = run.set_commands(&json!([ask(1, "n1", op.clone())])).expect_err("it is wrong").to_string();
-        assert!(error.contains(wanted), "{op}: {error}");
+        let error = run.set_commands(&json!([request(1, "n1", op.clone())])).expect_err("it is wrong").to_string();
+        assert!(error.contains(expected), "{op}: {error}");
     }
+
     let commands = json!([
-        ask(1, "n1", json!("local")),
-        ask(2, "n1", json!({"post": "photo"})),
-        ask(3, "n1", json!({"reply": "nice"})),
-        ask(4, "n1", json!({"tell": ["n1"]})),
-        ask(5, "n1", json!({"tell": ["n2", "n1", "n3"]})),
-        ask(6, "n1", json!({"write": ["account", 5]})),
-        ask(6, "n2", json!({"get": ["n1", "account"]})),
-        ask(6, "n2", json!({"put": ["n1", "account", 6]})),
-        ask(6, "n1", json!({"get": ["n1", "account"]})),
+        request(1, "n1", json!("local")),
+        request(2, "n1", json!({"post": "photo"})),
+        request(3, "n1", json!({"reply": "nice"})),
+        request(4, "n1", json!({"tell": ["n1"]})),
+        request(5, "n1", json!({"tell": ["n2", "n1", "n3"]})),
+        request(6, "n1", json!({"write": ["account", 5]})),
+        request(6, "n2", json!({"get": ["n1", "account"]})),
+        request(6, "n2", json!({"put": ["n1", "account", 6]})),
+        request(6, "n1", json!({"get": ["n1", "account"]})),
     ]);
+
     let mut session = quiet("correct", &[], &commands);
     session.seek(6_000);
     assert_eq!(session.run().to_json()["commands"], commands);
     assert_eq!(detail(&session, "n1")["events"], 4, "nobody answers himself, or tells himself");
-    assert!(told(&session).iter().any(|text| text == "n1 has nothing to reply to"));
-    assert!(told(&session).iter().any(|text| text == "n1 does not send to itself"));
+    assert!(sentences(&session).iter().any(|text| text == "n1 has nothing to reply to"));
+    assert!(sentences(&session).iter().any(|text| text == "n1 does not send to itself"));
 }
