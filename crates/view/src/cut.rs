@@ -64,8 +64,8 @@ fn cuttable_links(stage: &Stage) -> impl Iterator<Item = &Link> {
     stage.links.iter().filter(move |link| link.up() && (stage.shows_link(link) || carries_label(link)))
 }
 
-/// Returns the smaller of two groups of nodes, if the stroke passes between every node of one and every node of the
-/// other. The stroke need not reach between two clients.
+/// Returns the smaller of two groups of nodes, if the stroke passes between every node of one group and every node of
+/// the other. Pairs of clients are exempt: the stroke need not pass between them.
 fn smaller_side(stage: &Stage, stroke: &[Spot]) -> Option<Vec<usize>> {
     let center = |node: usize| (stage.nodes[node].position.x.into(), stage.nodes[node].position.y.into());
     let is_client = |node: usize| stage.nodes[node].identity.kind == NodeKind::Client;

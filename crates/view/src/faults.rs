@@ -28,7 +28,7 @@ fn describe_network(stage: &Stage) -> Option<String> {
     let split = match stage.sides.count() {
         0 => return describe_links(stage),
         2 if stage.sides.bridges().next().is_none() => {
-            // A side with a quorum is "the rest", however many clients the other one has.
+            // A side with a quorum is "the rest", however many clients the other side has.
             let weight = |&side: &usize| (has_quorum(stage, side), stage.sides.members(side).count());
             describe_nodes(stage, stage.sides.members((0..2).min_by_key(weight)?), "cut off from the rest")?
         }

@@ -9,16 +9,16 @@ pub struct Cut {
     pub points: Vec<Option<CutPoint>>,
     /// Each process's balance at the start of the run, in dollars.
     pub opening_balance: i64,
-    /// The state that the algorithm recorded. A cut made by hand has none, and is added up from the diagram.
+    /// The state that the algorithm recorded. `None` for a cut made by hand, whose state is computed from the diagram.
     pub recorded: Option<RecordedState>,
 }
 
-/// The last moment of a process that is before a cut.
+/// The point at which a cut crosses a process's line: the last moment that is before the cut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct CutPoint {
     /// The time, in µs.
     pub time_us: u64,
-    /// The last step of that instant that is before the cut.
+    /// The last step at `time_us` that is before the cut.
     #[serde(skip)]
     pub step: u64,
 }

@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fan_of_four_is_a_circle_and_fans_never_overlap() {
+    fn a_fan_of_four_is_a_circle_and_fanned_nodes_never_overlap() {
         assert_eq!(fan(4), circle(4));
         assert_eq!((fan(0), fan(1).len(), fan(2)[1]), (Vec::new(), 1, Point { x: 320, y: 515 }));
 

@@ -139,7 +139,7 @@ impl Line {
 
 /// The number of recent lines that are searched for a group that a sentence can join.
 const LOOKBACK_LINES: usize = 16;
-/// The most nodes that a list names. A longer list ends in "and 3 more".
+/// The maximum number of nodes that a list names. A longer list ends in a count, such as "and 3 more".
 const NAMED_MAX: usize = 4;
 
 /// Folds a story into lines, oldest first. `names` are the names of the nodes. A story without a turning point is shown
@@ -169,7 +169,8 @@ pub fn lines(story: &[Sentence], names: &[String], detail: Detail) -> Vec<Line> 
     lines
 }
 
-/// Folds the lines between two turning points into the one that the most nodes share, with the time of that line.
+/// Folds the lines between two turning points into one summary. The summary quotes the line that the most nodes share,
+/// and has that line's time.
 fn summarize(mut parts: Vec<Line>) -> Option<Line> {
     if parts.len() < 2 {
         return parts.pop();
@@ -184,7 +185,7 @@ fn summarize(mut parts: Vec<Line>) -> Option<Line> {
 
 /// Sentences that differ only in the node that is their subject.
 struct Group<'a> {
-    /// The subjects, as indices into the names. Empty for a sentence that stands alone.
+    /// The subjects, as indices into the names. Empty for a sentence that cannot be grouped.
     nodes: Vec<usize>,
     sentences: Vec<&'a Sentence>,
 }

@@ -8,11 +8,11 @@ use crate::layout::{HEIGHT, Point, WIDTH};
 pub enum Outline {
     /// A circle with this radius.
     Round(f64),
-    /// A rectangle with half this width and height.
+    /// A rectangle, given as half of its width and half of its height.
     Card(f64, f64),
 }
 
-/// The size of a laid-out stage, the routes of its links, and the mapping between it and the run's positions.
+/// The size of a laid-out stage, the routes of its links, and the mapping between stage points and run positions.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Placement {
     /// The width and height, in stage units.
@@ -21,8 +21,8 @@ pub struct Placement {
     pub origin: Spot,
     /// The stage units per unit of run position, horizontally and vertically.
     pub stretch: (f64, f64),
-    /// Evenly spaced points along links, from the lower node index to the higher, sorted by that pair. A link without a
-    /// route is straight.
+    /// The route of each link: its pair of node indices, and evenly spaced points from the lower index to the higher.
+    /// Sorted by pair. A link without a route is straight.
     pub routes: Vec<((usize, usize), Vec<Spot>)>,
     /// For each node, the node whose card and routes it uses. Empty unless the picture stacks replicas.
     pub stack_tops: Vec<usize>,

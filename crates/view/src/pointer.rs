@@ -1,4 +1,4 @@
-//! Hit testing for moving messages, and the slowdown of playback near one.
+//! Hit testing for moving messages, and the slowdown of playback while the pointer is near a message.
 //!
 //! A click lags by the user's reaction time, so a message is searched for along its recent path.
 
@@ -10,7 +10,7 @@ use crate::stage::{Message, Stage};
 pub const HOVER_SPEED_MAX: f64 = 1.0 / 200.0;
 /// The time that playback takes to slow down or to recover, in ms.
 pub const EASE_MS: f64 = 150.0;
-/// The radius around a link's midpoint that belongs to the link, in stage units.
+/// The radius around a link's midpoint within which a click hits the link, in stage units.
 const MIDPOINT_REACH: f64 = 7.0;
 
 /// A message that passed near the pointer.
@@ -23,7 +23,7 @@ pub struct MessageHit<'a> {
 }
 
 /// Finds the messages that come within `radius` of a spot between two times, in simulated µs, and returns the one that
-/// is nearest to the spot at the end.
+/// is nearest to the spot at `until_us`.
 #[must_use]
 pub fn find_message(stage: &Stage, spot: Spot, [from_us, until_us]: [f64; 2], radius: f64) -> Option<MessageHit<'_>> {
     let distance = |x: f64, y: f64| (x - spot.0).hypot(y - spot.1);
@@ -63,7 +63,8 @@ pub fn on_node(stage: &Stage, spot: Spot) -> bool {
     stage.nodes.iter().any(|node| hits(node, spot))
 }
 
-/// Whether a spot is at the midpoint of a link. While the run is paused, a click there means the link and not a message on it.
+/// Whether a spot is at the midpoint of a link. While the run is paused, a click there hits the link, not a message on
+/// the link.
 #[must_use]
 pub fn on_link_midpoint(stage: &Stage, (x, y): Spot) -> bool {
     stage.links.iter().any(|link| {

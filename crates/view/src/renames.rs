@@ -1,6 +1,7 @@
 //! Custom node names: "Frankfurt" in place of "n2", or of the lab's own name for that node.
 //!
-//! Labs never see custom names. Finished text is renamed exactly once, on its way to the screen, so two names may be swapped.
+//! Labs never see custom names. Finished text is renamed exactly once, on its way to the screen, so two nodes can swap
+//! names.
 
 use std::sync::Arc;
 
@@ -9,7 +10,8 @@ use std::sync::Arc;
 pub struct Renames(Arc<Vec<(String, String)>>);
 
 impl Renames {
-    /// Creates a table. A name that maps to itself protects the shorter ones inside it.
+    /// Creates a table. Mapping a name to itself, such as "Bob’s bank", keeps a shorter name inside it, such as "Bob",
+    /// from being replaced.
     #[must_use]
     pub fn new(pairs: Vec<(String, String)>) -> Self {
         Self(Arc::new(pairs))
@@ -27,7 +29,8 @@ impl Renames {
         self.0.iter().find(|(old, _)| old == id).map_or(id, |(_, new)| new)
     }
 
-    /// Returns a text with its names replaced. Quoted text, keys (`n1=5`) and compound ids (`n1:3`) are data, and stay.
+    /// Returns a text with its names replaced. Quoted text, keys (`n1=5`) and compound ids (`n1:3`) are data, and are
+    /// left unchanged.
     #[must_use]
     pub fn text(&self, text: &str) -> String {
         if self.is_empty() || self.name(text) != text {
@@ -38,7 +41,7 @@ impl Renames {
             let ends_word = |after: &str| {
                 !after.starts_with(|next: char| next.is_ascii_alphanumeric()) && !starts_with_joiner(after)
             };
-            // Ids without a number, such as `registry`, are ordinary words too.
+            // An id such as `registry` is also an ordinary word, so it is not replaced inside a longer text.
             let is_name = |old: &str| !old.bytes().all(|byte| byte.is_ascii_lowercase());
             let matches =
                 self.0.iter().filter(|(old, _)| rest.strip_prefix(&**old).is_some_and(ends_word) && is_name(old));

@@ -11,9 +11,9 @@ pub const NODE_RADIUS: f64 = 38.0;
 pub const SMALL_RADIUS: f64 = 24.0;
 /// The number of ordinary hues, after which they repeat: the Okabe–Ito palette without black and gray.
 pub const HUES: u32 = 7;
-/// The number of further colors, which only [`distinct_hue`] gives out.
+/// The number of extra hues, which only [`distinct_hue`] returns.
 pub const EXTRA_HUES: u32 = 6;
-/// The first extra hue. Labs use counters as hues, and no counter gets this far.
+/// The first extra hue. Labs use counters as hues, and no counter reaches this value.
 const FIRST_EXTRA_HUE: u32 = u32::MAX - EXTRA_HUES + 1;
 
 /// Returns the hue for one of up to twelve things that are shown side by side. Skips the last ordinary hue, which is a

@@ -2,8 +2,9 @@
 
 /// The groups of nodes that cannot exchange messages with each other. There are none, or at least two.
 ///
-/// Servers are on the same side if a message can pass between them in either direction, directly or through other servers. So a
-/// one-way cut or a partial partition makes no sides. Clients relay nothing: one that reaches several sides is on none.
+/// Servers are on the same side if a message can pass between them in either direction, directly or through other
+/// servers. So a one-way cut or a partial partition creates no sides. Clients relay nothing: a client that reaches
+/// several sides belongs to none of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sides {
     /// Each node's side, by its position in the stage.
@@ -12,7 +13,8 @@ pub struct Sides {
 }
 
 impl Sides {
-    /// Finds the sides. `is_client` has an entry for each node, and `link_up` tells whether messages pass in one direction.
+    /// Finds the sides. `is_client` has an entry for each node, and `link_up(from, to)` returns whether messages pass
+    /// in that direction.
     #[must_use]
     pub fn new(is_client: &[bool], link_up: &dyn Fn(usize, usize) -> bool) -> Self {
         let linked = |a, b| link_up(a, b) || link_up(b, a);

@@ -76,7 +76,8 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// Adds a lab's scene, and completes each node from its card. `ids` are the nodes' ids in the run, in ascending order.
+    /// Adds a lab's scene, and completes each node from its card. `ids` are the nodes' ids in the run, in ascending
+    /// order.
     pub fn set_scene(&mut self, mut scene: Scene, ids: &[usize]) {
         scene.renumber(ids);
         for card in &mut scene.cards {
@@ -98,7 +99,7 @@ impl Stage {
         self.placement.as_ref().map_or((WIDTH.into(), HEIGHT.into()), |placement| placement.size)
     }
 
-    /// The scene's overlay network, if it has one. Its nodes cannot be moved.
+    /// The scene's overlay network, if it has one. The user cannot move an overlay's nodes.
     #[must_use]
     pub fn overlay(&self) -> Option<&crate::scene::overlay::Overlay> {
         self.scene.as_ref()?.overlay.as_ref()
@@ -141,7 +142,8 @@ impl Stage {
         (0..self.sides.count()).map(ids).collect()
     }
 
-    /// Returns the name that a node has in both the picture and sentences. This is its id if it has no name of its own.
+    /// Returns the name that a node has in both the picture and sentences. This is its id if it has no name, or if the
+    /// lab gives several nodes the same name.
     #[must_use]
     pub fn name(&self, index: usize) -> &str {
         let node = &self.nodes[index];
@@ -150,8 +152,8 @@ impl Stage {
         if name.is_empty() || !node.is_renamed && is_shared() { &node.id } else { name }
     }
 
-    /// Whether a link is drawn, which it is while in use, held or cut. Across a partition, only links with a gate are
-    /// drawn. An architecture has all of its links drawn.
+    /// Whether a link is drawn. A link is drawn while it is in use, held or cut. Across a partition, only links with a
+    /// gate are drawn. In an architecture diagram, all links are drawn.
     #[must_use]
     pub fn shows_link(&self, link: &Link) -> bool {
         let Some(scene) = self.scene.as_ref().filter(|scene| scene.architecture.is_none()) else { return true };
@@ -270,7 +272,8 @@ impl Node {
         !self.is_hidden && !self.is_stacked
     }
 
-    /// Moves the description out of the card, so that a restarted timer or a longer queue does not count as a changed scene.
+    /// Moves the description out of the card, so that a restarted timer or a longer queue does not count as a change of
+    /// the scene.
     fn take_from(&mut self, card: &mut Card) {
         self.title = card.title;
         self.role = take(&mut card.role).into();

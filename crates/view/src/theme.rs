@@ -1,7 +1,7 @@
 //! The light and dark themes, for exported pictures.
 //!
 //! The page takes its colors from `style/netsplit.css`, so that it follows the system's preference without a redraw. A
-//! standalone picture has to embed them. A test keeps the two in sync.
+//! standalone picture has to embed the colors. A test keeps this module and the stylesheet in sync.
 
 /// Light or dark.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -100,7 +100,7 @@ mod tests {
             }
         }
 
-        // The page's stack also has a fallback with the same metrics, for use while its font loads.
+        // The page's font stack also has a fallback with Inter's metrics, for use while Inter loads.
         let sans = variable(light, "sans").map(|fonts| fonts.replace("\"Inter until then\", ", ""));
         assert_eq!(sans.as_deref(), Some(FONTS));
     }

@@ -170,7 +170,8 @@ impl Strip {
         bands.chain(marks.map(|mark| Target { at_us: mark.at_us, step: mark.step }))
     }
 
-    /// Whether a band starts a change of roles. Holding a role does so only if it does not directly follow seeking one.
+    /// Whether a band starts a change of roles. A contender's band always does. A holder's band does unless it starts
+    /// exactly where a contender's band ends.
     fn starts_role_change(&self, band: &Band) -> bool {
         match band.kind {
             BandKind::Contender => true,
@@ -183,8 +184,8 @@ impl Strip {
     }
 }
 
-/// Gives each band the lowest lane that is free at its start. Bands that seek a role have separate lanes from the
-/// others. `bands` must be ordered by start. Appending a band never moves an earlier one to another lane.
+/// Gives each band the lowest lane that is free at its start. Contenders' bands have separate lanes from the other
+/// bands. `bands` must be ordered by start. Appending a band never moves an earlier band to another lane.
 pub fn assign_lanes(bands: &mut [Band]) {
     for seeking in [false, true] {
         // The current cluster of overlapping bands, and the end step of each lane's last band (`None` while open).

@@ -5,7 +5,7 @@
 pub struct Zoom {
     /// The magnification, at least 1.
     pub scale: f64,
-    /// The offset of the stage's top left corner, as fractions of the layers' width and height. Never positive.
+    /// The offset of the stage's top left corner, as fractions of the viewport's width and height. Never positive.
     pub corner: (f64, f64),
 }
 
@@ -29,14 +29,14 @@ impl Zoom {
     }
 
     /// Centers an area and enlarges it as far as it fits, up to a factor of 2.5. `center` and `size` are fractions of
-    /// the layers' size.
+    /// the viewport's size.
     #[must_use]
     pub fn framing(center: (f64, f64), size: (f64, f64)) -> Self {
         let scale = (1.0 / size.0.max(size.1)).clamp(1.0, 2.5);
         Self { scale, corner: (0.5 - center.0 * scale, 0.5 - center.1 * scale) }.moved(0.0, 0.0)
     }
 
-    /// Pans by fractions of the layers' size, as far as the stage's edges allow.
+    /// Pans by fractions of the viewport's size, as far as the stage's edges allow.
     pub fn moved(self, right: f64, down: f64) -> Self {
         let fit = |corner: f64| corner.clamp(1.0 - self.scale, 0.0);
         Self { corner: (fit(self.corner.0 + right), fit(self.corner.1 + down)), ..self }

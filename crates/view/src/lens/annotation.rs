@@ -25,7 +25,7 @@ pub enum Dot {
     Minor,
     /// A dot in its process's color, with the label in a speech bubble.
     Bubble,
-    /// A dot in the color of this process.
+    /// A dot in the color of the process with this index.
     From(u32),
     /// A check mark.
     Done,

@@ -44,7 +44,7 @@ pub struct ClockVerdict {
     pub verdict: String,
     /// The accuracy of the verdict.
     pub accuracy: Accuracy,
-    /// A short reason for that rating.
+    /// A short reason for the accuracy rating.
     pub why: String,
 }
 
@@ -66,6 +66,6 @@ pub struct Component {
     pub process: String,
     /// The number of this process's events that the first event knows of.
     pub first: u64,
-    /// The number that the second event knows of.
+    /// The number of this process's events that the second event knows of.
     pub second: u64,
 }

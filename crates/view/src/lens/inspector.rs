@@ -23,7 +23,7 @@ pub struct Group {
 pub struct Field {
     /// The display name.
     pub name: String,
-    /// The value in one line. For a field with parts, this is their number.
+    /// The value in one line. For a field with parts, this is the number of parts.
     pub value: String,
     /// Whether the last step changed the field or any of its parts.
     pub changed: bool,

@@ -49,7 +49,7 @@ pub enum LensKind {
 }
 
 impl LensKind {
-    /// The built-in lenses.
+    /// The built-in lenses, except [`Self::System`].
     pub const BUILT_IN: [Self; 9] = [
         Self::Checks,
         Self::Metrics,

@@ -116,7 +116,7 @@ pub struct Ring {
     pub held: BTreeMap<String, Vec<usize>>,
     /// The key that the query looked up.
     pub asked: Option<Key>,
-    /// The key whose lookup is shown until the user asks for one.
+    /// The key whose lookup is shown until the user looks up another key.
     pub example: Key,
     /// The last change that was started.
     pub change: Option<Change>,
@@ -129,7 +129,7 @@ pub struct Ring {
 }
 
 impl Ring {
-    /// Returns the server with a name.
+    /// Returns the server with this name.
     #[must_use]
     pub fn server(&self, name: &str) -> Option<&Server> {
         self.servers.iter().find(|server| server.name == name)
@@ -152,13 +152,13 @@ impl Ring {
         self.asked.as_ref().unwrap_or(&self.example)
     }
 
-    /// The ring that the user's next change applies to.
+    /// The ring to which the user's next change will apply.
     #[must_use]
     pub fn planned(&self) -> &Arc<Circle> {
         self.queued.as_ref().unwrap_or(self.newest())
     }
 
-    /// The guide's prompt for a scheme without arcs.
+    /// The guide's prompt for rendezvous hashing, which has no arcs. `None` for the other schemes.
     #[must_use]
     pub fn prompt(&self) -> Option<(&'static str, &'static str)> {
         let prompt = ("Add a server.", "Each server scores each key by hash, and the highest scores hold it.");

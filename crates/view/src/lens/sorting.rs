@@ -23,6 +23,6 @@ pub struct Sorting {
 pub struct SortedEvent {
     /// The event's index in the diagram.
     pub event: u32,
-    /// The number of directly preceding events in the list that the clock calls concurrent with this one.
+    /// The number of events directly before this one in the list that are concurrent with it according to the clock.
     pub concurrent_with: usize,
 }

@@ -87,7 +87,7 @@ impl Event {
     }
 }
 
-/// Identifies an event while the diagram grows and drops its oldest events.
+/// An event's id, which stays valid while the diagram grows and drops its oldest events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DotId {
     /// The step of the run.
@@ -110,7 +110,7 @@ pub enum ProcessChange {
     Replaced,
 }
 
-/// An event's timestamps. Those of clocks that the lab does not keep are absent.
+/// An event's timestamps. A timestamp is absent if the lab does not keep that kind of clock.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stamp {
     /// The wall clock of the process, in µs since the start of the run. A slow clock starts below zero.
@@ -189,7 +189,7 @@ impl SpaceTime {
         Some(DotId { step, part: event - self.events_of(step).start })
     }
 
-    /// Returns the event with an id.
+    /// Returns the index of the event with this id.
     #[must_use]
     pub fn find(&self, dot: DotId) -> Option<u32> {
         self.events_of(dot.step).nth(dot.part as usize)

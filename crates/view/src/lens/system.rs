@@ -8,7 +8,7 @@ use serde::Serialize;
 #[derive(Clone, Copy, Debug)]
 pub struct Query;
 
-/// A system, and its figures so far.
+/// A system, and its statistics so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct System {
     /// The text of the system's file.
@@ -27,7 +27,7 @@ pub struct System {
     pub warnings: Vec<String>,
     /// The scheduled events and the open requests that the verdicts do not cover yet.
     pub unjudged: Vec<String>,
-    /// A clause on the simulator's limit of requests in flight, if that has rejected any.
+    /// A clause that describes the simulator's limit on requests in flight, if the limit has rejected a request.
     pub limit_reached: Option<String>,
 }
 
@@ -53,7 +53,7 @@ pub struct Objective {
     pub component: usize,
     /// The length of the sliding window.
     pub window_us: u64,
-    /// The time after which a request that hangs is judged.
+    /// The time after which a request that is still open counts as bad.
     pub patience_us: u64,
     /// The allowed share of bad results.
     pub allowed_ppm: u64,
@@ -76,7 +76,7 @@ pub struct Component {
     pub machines: Vec<Machine>,
     /// The indices of the components that this one calls.
     pub callees: Vec<usize>,
-    /// The figures since the start of the run.
+    /// The request statistics since the start of the run.
     pub figures: Figures,
     /// The typical service time, excluding calls to other components.
     pub takes_us: u64,
@@ -97,7 +97,7 @@ pub struct Machine {
     pub name: String,
 }
 
-/// The requests of a component. `received` is the sum of the next three counts.
+/// A component's request statistics. `received` is the sum of `succeeded`, `failed` and `waiting`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Figures {
     /// The attempts that reached the component, or the requests that a client started.
@@ -114,6 +114,6 @@ pub struct Figures {
     pub mean_us: u64,
     /// The median latency of the successes.
     pub p50_us: u64,
-    /// The 99th percentile of that latency.
+    /// The 99th percentile latency of the successes.
     pub p99_us: u64,
 }

@@ -16,7 +16,7 @@ pub struct Cdf {
     pub scale: Scale,
     /// The smallest range that the axis covers.
     pub reach: Option<(i64, i64)>,
-    /// The distributions. Several get a legend.
+    /// The distributions. If there are several, they get a legend.
     pub curves: Vec<CdfCurve>,
 }
 

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::{Fact, Facts, Group, Item};
 
 /// A line of text at a node. Typing sends that node requests: `insert` with a position and a text, and `delete` with a
-/// position and a count. Both count characters of the text that the node shows.
+/// position and a count. Positions and counts are in characters of the text that the node shows.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Editor {
     /// The node's name.

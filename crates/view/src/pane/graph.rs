@@ -41,7 +41,7 @@ pub struct Node {
     /// The label and style.
     pub item: Item,
     /// The items inside the node, or `None` if it is not a container. Items may move between nodes, so every container
-    /// is sized to fit all of them.
+    /// is sized to fit all of the graph's items.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub holds: Option<Vec<Item>>,
     /// A footer line with a progress bar, such as the time left on a timeout. `None` if the node never has one.
@@ -67,7 +67,7 @@ pub struct Edge {
 }
 
 impl Graph {
-    /// The most nodes that are drawn.
+    /// The maximum number of nodes that are drawn.
     pub const NODES_MAX: usize = 200;
 
     pub(super) fn spoken(&self) -> String {

@@ -42,7 +42,8 @@ impl Histogram {
         axis_fraction(value as f64, bars.low as f64, bars.high as f64, self.scale)
     }
 
-    /// Resamples the buckets into about `bars_max` bars. On a linear axis their edges are round, which can add one bar.
+    /// Resamples the buckets into about `bars_max` bars. On a linear axis the bars' edges are round numbers, which can
+    /// add one bar.
     #[must_use]
     pub fn bars(&self, bars_max: usize) -> Bars {
         let marks = self.marks.iter().map(|mark| mark.value);
@@ -79,7 +80,7 @@ impl Histogram {
         bars
     }
 
-    /// Formats a value with its unit, rounded to two significant digits, because buckets are no more precise.
+    /// Formats a value with its unit, rounded to two significant digits, which is the precision of the buckets.
     #[must_use]
     pub fn value_label(&self, value: i64) -> String {
         let magnitude = value.unsigned_abs().checked_ilog10().unwrap_or(0);
@@ -115,7 +116,7 @@ mod tests {
 
     #[test]
     fn resampled_bars_keep_the_total_count_and_have_round_edges() {
-        // Buckets as wide as those of a histogram with a precision of 1 part in 32.
+        // The bucket widths of a histogram with a precision of 1 part in 32.
         let buckets: Vec<(i64, i64, u64)> = (32..64).map(|index| (index * 16, index * 16 + 16, 10)).collect();
         for scale in [Scale::Linear, Scale::Log] {
             let histogram = Histogram { scale, buckets: buckets.clone(), ..Histogram::default() };
@@ -134,7 +135,7 @@ mod tests {
         let histogram = Histogram { buckets, ..Histogram::default() };
         let bars = histogram.bars(30);
         assert_eq!((bars.low, bars.high, bars.counts.len()), (0, 1_050, 21), "each bar is 50 wide");
-        // Uniform buckets give uniform bars, although their widths differ.
+        // Uniform buckets give uniform bars, although a bucket and a bar differ in width.
         assert!(bars.counts[11..20].iter().all(|count| (count - 31.25).abs() < 1e-6), "{:?}", bars.counts);
     }
 }

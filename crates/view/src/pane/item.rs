@@ -7,7 +7,7 @@ use super::{ItemButton, PaneAction};
 /// A piece of content: the text and style of a cell, a span or a graph node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Item {
-    /// The entity that the item represents, if that is also shown elsewhere.
+    /// The entity that the item represents, if the entity is also shown elsewhere.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<Id>,
     /// The text.
@@ -225,8 +225,8 @@ impl Item {
         self
     }
 
-    /// Returns the item's buttons. An item that has none and represents something on the stage gets one that selects
-    /// it.
+    /// Returns the item's buttons. An item without buttons that represents a node, link or message gets a "Select"
+    /// button.
     #[must_use]
     pub fn buttons(&self) -> Vec<ItemButton> {
         match &self.id {

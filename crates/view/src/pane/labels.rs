@@ -1,4 +1,5 @@
-//! Visits the labels and sentences of a pane. Grid cells and spans have no room for longer text, so only their long form is visited.
+//! Visits the labels and sentences of a pane. Grid cells and spans have no room for a longer text, so only their hover
+//! text and button titles are visited.
 
 use super::{Block, Item, Pane, Row};
 

@@ -43,7 +43,7 @@ pub enum Axis {
 pub struct Lane {
     /// The heading.
     pub head: Item,
-    /// The nesting depth, as of a call within a call. The heading is indented by it.
+    /// The nesting depth, such as that of a call within a call. It sets the heading's indentation.
     #[serde(skip_serializing_if = "is_zero")]
     pub depth: u32,
     /// The spans. Overlapping ones are stacked.

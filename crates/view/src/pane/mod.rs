@@ -53,7 +53,7 @@ pub struct Pane {
     /// The toolbar buttons above the pane.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub tools: Vec<Tool>,
-    /// Whether part of the content is still being computed. Each further request returns more, until it is complete.
+    /// Whether part of the content is still being computed. Each query returns more, until the pane is complete.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub pending: bool,
     /// A run of another lab that must be played before the pane can show more.
@@ -183,7 +183,7 @@ impl Block {
         }
     }
 
-    /// Sets the current time, in µs, if the block is a chart or lanes.
+    /// Sets the current time, in µs, if the block is a [`Chart`] or [`Lanes`].
     #[must_use]
     pub fn at(mut self, now_us: u64) -> Self {
         if let Self::Chart(Chart { now, .. }) | Self::Lanes(Lanes { now, .. }) = &mut self {

@@ -4,7 +4,7 @@ use super::{PaneAction, PaneQuery, Tool};
 
 /// The pane argument that holds the number of the last visible entry.
 const LAST: &str = "last";
-/// The value of that argument that follows the end of the sequence.
+/// The value of [`LAST`] that keeps the page at the end of the sequence as it grows.
 const END: &str = "end";
 
 /// The visible part of a sequence whose entries are numbered from 1.
@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_follows_the_end_and_never_starts_before_the_first() {
+    fn a_page_follows_the_end_and_never_starts_before_the_first_entry() {
         let page = |query: &PaneQuery, end| {
             let page = Page::of(query, 8, end);
             (page.first, page.last)

@@ -16,7 +16,8 @@ pub struct Architecture {
     pub layout: LayoutHandle,
 }
 
-/// An opaque reference to layout code. The lab supplies it, so that the code is downloaded with the lab and not with the player.
+/// An opaque reference to layout code. The lab supplies the reference, so that the code is downloaded with the lab and
+/// not with the player.
 #[derive(Clone, Copy, Debug)]
 pub struct LayoutHandle(pub &'static (dyn Any + Send + Sync));
 
@@ -31,7 +32,7 @@ impl PartialEq for LayoutHandle {
 pub struct Component {
     /// The name.
     pub name: String,
-    /// The replicas, which have consecutive numbers.
+    /// The replicas, which have consecutive node indices.
     pub nodes: Vec<usize>,
     /// The rows of the stacked card, if there are several replicas.
     pub rows: Vec<Row>,
@@ -59,7 +60,7 @@ pub struct Call {
 pub struct Protection {
     /// The full text: "200 ms timeout".
     pub text: String,
-    /// The time limit that the policy sets, if any: "200 ms". A short label has only this, after a clock icon.
+    /// The time limit that the policy sets, if any: "200 ms". A short label shows only a clock icon and this limit.
     pub limit: Option<String>,
 }
 

@@ -67,8 +67,9 @@ impl Identity {
 
 /// A lab's description of a node.
 ///
-/// [`Stage::set_scene`](crate::Stage::set_scene) moves the fields from `role` on to the stage's [`Node`](crate::Node), so read them
-/// there. For a crashed node it drops the role, label, remark, timer, pools and `contends`.
+/// [`Stage::set_scene`](crate::Stage::set_scene) moves `role` and all later fields to the stage's
+/// [`Node`](crate::Node), so read them from the node. For a crashed node it drops the role, label, remark, timer, pools
+/// and `contends`.
 ///
 /// A card's size depends on the number of rows, [`Card::chars`] and whether it has outcomes. Keep those the same
 /// throughout a run, even while the node is down, so that nothing moves when values change.
@@ -79,7 +80,7 @@ pub struct Card {
     /// The column or row that the node shares with its peers, counted from 0.
     #[serde(skip)]
     pub tier: usize,
-    /// The number of characters to reserve for a row's label and value together. The default is 16, the limit 22.
+    /// The number of characters to reserve for a row's label and value together. The default is 16, and the limit 22.
     #[serde(skip)]
     pub chars: usize,
     /// At most three rows, the most important first. A compact card shows one or two, each below its label.
@@ -124,7 +125,7 @@ pub struct Card {
     /// The node's radius in a mesh with too many nodes for labels.
     #[serde(skip)]
     pub crowd: Option<u32>,
-    /// Whether the node goes by its name everywhere, as a node with a custom name does.
+    /// Whether the node's name is shown everywhere in place of its id, as for a node with a custom name.
     #[serde(skip)]
     pub hides_id: bool,
     /// The start and end of a running timer, in simulated µs.

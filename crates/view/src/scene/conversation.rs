@@ -6,7 +6,8 @@ use crate::clock::Clock;
 use crate::global_state::Cut;
 
 /// A diagram whose lines are people. The user can skew their clocks, and send a message by dragging from one line to
-/// another. That calls the scene model's `act` with the sender's node index as the id and the receiver's as the value.
+/// another. The drag calls the scene model's `act`, with the sender's node index as the id and the receiver's as the
+/// value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Conversation {
     /// The offset of each node's wall clock from true time, in ms, in the order of the stage's nodes. Empty to show no

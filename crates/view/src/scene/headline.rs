@@ -1,10 +1,10 @@
-//! The parts above and below a scene: headline figures and live controls.
+//! The parts above and below a scene: headline numbers and live controls.
 
 use std::borrow::Cow;
 
 use serde::Serialize;
 
-/// A figure over a recent window, with its history.
+/// A key number over a recent time window, with its history.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct Headline {
     /// The label, in at most 26 characters.
@@ -61,10 +61,10 @@ impl Headline {
     }
 }
 
-/// A setting that can be changed on the stage. Its parameter decides whether it is a slider, a switch or a choice.
+/// A setting that can be changed on the stage. The parameter's type makes the control a slider, a switch or a menu.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Control {
-    /// The parameter's key. Changing one that is not live restarts the run.
+    /// The parameter's key. Changing the parameter restarts the run, unless the parameter is live.
     pub key: &'static str,
     /// A short label.
     pub label: &'static str,

@@ -66,9 +66,9 @@ pub struct Bounce {
 pub struct MessageLabel {
     /// The text, in at most 18 characters.
     pub text: String,
-    /// The slot at the sender that the message's value comes from.
+    /// The sender's slot that the message's value comes from.
     pub leaves: Option<Slot>,
-    /// The slot at the receiver that the value goes to.
+    /// The receiver's slot that the value goes to.
     pub lands: Option<Slot>,
     /// Whether the message travels in its receiver's hue instead of its own.
     pub has_receiver_hue: bool,

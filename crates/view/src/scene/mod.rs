@@ -1,8 +1,8 @@
-//! The stage vocabulary: a lab's idea as plain data, with no coordinates.
+//! Scenes: a lab's picture as plain data, with no coordinates.
 //!
-//! A lab fills in a [`Scene`]. The `render` crate lays it out for a window and draws it, dropping detail where there is no room.
-//! Nodes are referred to by number. A lab uses `NodeId::index`, and [`Scene::renumber`] turns those into positions in
-//! [`Stage::nodes`](crate::Stage::nodes).
+//! A lab fills in a [`Scene`]. The `render` crate lays it out for a window and draws it, dropping detail where there is
+//! no room. Nodes are referred to by number. A lab uses `NodeId::index`, and [`Scene::renumber`] turns those numbers
+//! into positions in [`Stage::nodes`](crate::Stage::nodes).
 
 pub mod architecture;
 mod board;
@@ -34,7 +34,7 @@ pub struct Scene {
     /// The preferred arrangement.
     #[serde(skip)]
     pub flow: Flow,
-    /// Whether a mesh must keep its proportions, because distance is latency. The session sets it.
+    /// Whether a mesh must keep its proportions, because distance stands for latency. The session sets this flag.
     #[serde(skip)]
     pub to_scale: bool,
     /// One card per node. Within a tier, they are placed in this order.
@@ -67,7 +67,7 @@ pub struct Scene {
     pub conversation: Option<Conversation>,
     /// The explanation of the current situation.
     pub callout: Option<Callout>,
-    /// At most two figures over a recent window.
+    /// At most two key numbers over a recent time window.
     pub headlines: Vec<Headline>,
     /// The settings that matter most: at most two sliders or four switches.
     pub controls: Vec<Control>,
@@ -75,7 +75,7 @@ pub struct Scene {
     pub key_moment: bool,
 }
 
-/// The arrangement of a scene's tiers. A narrow or low window may rotate it by 90 degrees.
+/// The arrangement of a scene's tiers. A narrow or short window may rotate the arrangement by 90 degrees.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Flow {
     /// Tiers are columns, and requests go from left to right.
@@ -104,7 +104,7 @@ pub struct Group {
 /// An explanation that points at a part of the scene.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Callout {
-    /// The event, in at most 45 characters. Keep running figures out of it.
+    /// The event, in at most 45 characters. Avoid numbers that keep changing.
     pub title: String,
     /// The consequence, in at most 90 characters.
     pub text: String,
@@ -135,8 +135,8 @@ pub enum Target {
 }
 
 impl Scene {
-    /// Replaces node ids with positions in `ids`, which must be sorted. Parts that refer to other nodes are dropped, and a
-    /// node without a card gets an empty one in the last tier.
+    /// Replaces node ids with positions in `ids`, which must be sorted. Parts that refer to a node outside `ids` are
+    /// dropped, and a node without a card gets an empty card in the last tier.
     pub fn renumber(&mut self, ids: &[usize]) {
         let update = |node: &mut usize| ids.binary_search(node).map(|position| *node = position).is_ok();
 

@@ -11,11 +11,11 @@ pub struct Overlay {
     pub peers: Vec<Peer>,
     /// The name of a node's routing table: "Fingers".
     pub table_title: &'static str,
-    /// The node whose table is shown, and that starts a lookup, while the reader has selected none.
+    /// The position of the default node, which shows its table and starts lookups while no node is selected.
     pub focus: Option<u32>,
     /// The latest lookup.
     pub route: Option<Route>,
-    /// The id of the operation that looks up a position. The stage has a field for it.
+    /// The id of the operation that looks up a position. The stage has an input field that sends this operation.
     #[serde(skip)]
     pub lookup_op: &'static str,
 }
@@ -38,7 +38,7 @@ pub struct Peer {
 pub struct Shortcut {
     /// The clockwise distance that the entry aims for.
     pub offset: u32,
-    /// The node that the entry points to, if any.
+    /// The position of the node that the entry points to, if any.
     pub target: Option<u32>,
 }
 
@@ -47,9 +47,9 @@ pub struct Shortcut {
 pub struct Route {
     /// The position that is looked up.
     pub key: u32,
-    /// The node that started the lookup, followed by those that it was sent to.
+    /// The positions of the node that started the lookup and of each node that the lookup was sent to.
     pub path: Vec<u32>,
-    /// The key's owner, once the lookup has an answer.
+    /// The position of the key's owner, once the lookup has an answer.
     pub owner: Option<u32>,
 }
 

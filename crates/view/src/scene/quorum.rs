@@ -11,7 +11,7 @@ pub struct Quorum {
     pub needed: usize,
     /// The consequence for a side that has a quorum, in at most 32 characters.
     pub with: &'static str,
-    /// The consequence for a side that has none.
+    /// The consequence for a side without a quorum.
     pub without: &'static str,
 }
 

@@ -19,12 +19,12 @@ pub struct Shelf {
     pub more: u64,
     /// Up to four named positions in a log. Keep their number the same throughout a run.
     pub cursors: Vec<Cursor>,
-    /// The label of a hatched gap between this log's end and the end of the longest one, such as "3 behind".
+    /// The label of a hatched gap between this log's end and the end of the longest log, such as "3 behind".
     pub gap: Option<String>,
 }
 
 impl Shelf {
-    /// The most cells that a shelf shows.
+    /// The maximum number of cells that a shelf shows.
     pub const CELLS_MAX: usize = 12;
 
     /// The position after the last cell.
@@ -77,7 +77,7 @@ pub enum CellState {
     Waiting,
     /// Missing or unused: a faint outline.
     Hollow,
-    /// Leased: dashed. In a [`Strip`](super::Strip), the cell has a bar that runs down.
+    /// Leased: dashed. In a [`Strip`](super::Strip), the cell has a bar that shrinks as the lease runs out.
     Leased {
         /// The start of the lease, in simulated µs.
         from_us: u64,

@@ -7,12 +7,12 @@ pub struct Membership {
     pub hash: &'static str,
     /// The number of virtual nodes per unit of weight.
     pub vnodes: u32,
-    /// The servers and their weights, in the order of their hashed names.
+    /// The servers and their weights, sorted by [`hashed_name`](Self::hashed_name), the input to the hash function.
     pub servers: Vec<(String, u32)>,
     /// The virtual nodes that the user has moved: the owner's index in `servers`, the virtual node's index, and its new
     /// position.
     pub moved: Vec<(usize, u32, u32)>,
-    /// The servers that are hashed by a name other than their id, each with that name.
+    /// The id and hashed name of each server whose hashed name differs from its id.
     pub hashed_names: Vec<(String, String)>,
 }
 
@@ -23,7 +23,8 @@ impl Membership {
         self.hashed_names.iter().find(|(known, _)| known == id).map_or(id, |(_, name)| name)
     }
 
-    /// Returns a copy with another number of virtual nodes. Moves of virtual nodes that no longer exist are dropped.
+    /// Returns a copy with a different number of virtual nodes. Entries of `moved` are dropped if their virtual node no
+    /// longer exists.
     #[must_use]
     pub fn with_vnodes(&self, vnodes: u32) -> Self {
         let exists = |member: usize, index: u32| {
@@ -124,7 +125,7 @@ impl Circle {
         self.membership.servers.get(member).map_or("", |(name, _)| name)
     }
 
-    /// Returns the index of the member with a name.
+    /// Returns the index of the member with this name.
     #[must_use]
     pub fn member(&self, name: &str) -> Option<usize> {
         self.membership.servers.iter().position(|(known, _)| known == name)
@@ -150,7 +151,7 @@ impl Circle {
     }
 
     /// Walks clockwise from a position until `count` distinct members are found. Returns every token passed, with
-    /// whether it is the first one of its member.
+    /// whether it is its member's first token on the walk.
     #[must_use]
     pub fn walk(&self, position: u32, count: usize) -> Vec<(Token, bool)> {
         let Some(start) = self.at(position) else { return Vec::new() };

@@ -9,7 +9,7 @@ use crate::narration::Weight;
 pub struct Index {
     /// The events of each process, in order.
     pub lines: Vec<Vec<u32>>,
-    /// The events at which each process stops or starts, so that its line can be drawn without scanning the others.
+    /// The events at which each process stops or starts, so that its line can be drawn without scanning all events.
     pub transitions: Vec<Vec<u32>>,
     /// For each event, whether it receives a message and sends none.
     pub only_receives: Vec<bool>,

@@ -5,10 +5,10 @@ use serde::Serialize;
 use super::{Drag, Press, Tie, Verdict};
 use crate::scene::CellState;
 
-/// Lanes on a shared time axis. Beyond eight lanes they get thinner, and then lose their text.
+/// Lanes on a shared time axis. With more than eight, the lanes get thinner, and eventually lose their text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Lanes {
-    /// The start and end of the axis. Spans are cut off there. The unit is simulated µs if any span is `running`.
+    /// The start and end of the axis, to which spans are clipped. The unit is simulated µs if any span is `running`.
     pub window: (u64, u64),
     /// The text under the two ends of the axis.
     pub axis: (String, String),
@@ -82,12 +82,13 @@ pub struct Ranges {
     /// The characters to reserve for a row's label. Fixed.
     #[serde(skip)]
     pub label_chars: usize,
-    /// The characters to reserve for a row's result. A narrow window keeps its first word. Fixed.
+    /// The characters to reserve for a row's result. A narrow window may show only the result's first word. Fixed.
     #[serde(skip)]
     pub result_chars: usize,
     /// The lookup's label and position. Its line goes down to the last row that has a result.
     pub probe: Option<(String, u32)>,
-    /// The load on equal slices of the key space, each from 0 to 1,000, drawn above the rows. Whether it is empty is fixed.
+    /// The load on equal slices of the key space, each from 0 to 1,000, drawn above the rows. Whether there are any
+    /// slices is fixed.
     pub heat: Vec<u32>,
 }
 
@@ -98,7 +99,7 @@ pub struct BarRow {
     pub label: String,
     /// The key ranges, which do not overlap.
     pub bars: Vec<Bar>,
-    /// Single keys with their positions, drawn over the bars. One that would cover another is drawn as a tick.
+    /// Single keys with their positions, drawn over the bars. A key that would cover another key is drawn as a tick.
     pub keys: Vec<(crate::scene::Cell, u32)>,
     /// The lookup's result in this row.
     pub result: Option<(Verdict, String)>,

@@ -23,7 +23,7 @@ pub struct Graph {
 /// The layout of a [`Graph`]'s tiles.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Arrangement {
-    /// Clockwise around a table, in order from the top.
+    /// Clockwise on a circle, in order from the top.
     #[default]
     Ring,
     /// In a grid.

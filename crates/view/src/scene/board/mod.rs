@@ -107,7 +107,7 @@ pub enum Content {
 /// Code with a program counter, above labeled values. Without code it is a box of values, such as shared memory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Listing {
-    /// Up to eight lines of 20 characters, or 13 where three listings share a phone's width. Their number is fixed.
+    /// Up to eight lines of 20 characters, or of 13 if three listings share a phone's width. The line count is fixed.
     pub lines: Vec<String>,
     /// The line that runs next.
     pub current: Option<usize>,
@@ -119,7 +119,7 @@ pub struct Listing {
     pub status: Option<Status>,
 }
 
-/// An item on the board. A place that is out of view stands for the nearest one in view.
+/// The address of an item on the board. A place that is out of view is drawn at the nearest place in view.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Place {
     /// The index in [`Scene::board`](super::Scene::board).
@@ -221,8 +221,8 @@ pub struct Drag {
     pub step: u64,
 }
 
-/// A line from a strip to a node on its right, or from a key range to a node below it. It is left out in other layouts, so
-/// also name the node in the row's note or the bar's text.
+/// A line from a strip to a node on its right, or from a key range to a node below it. The line is omitted if the
+/// layout puts the node elsewhere, so also name the node in the row's note or the bar's text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Tie {
     /// The node.

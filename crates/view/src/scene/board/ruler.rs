@@ -18,7 +18,7 @@ pub struct Ruler {
 /// A clock on a [`Ruler`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct RulerRow {
-    /// The owner, in at most 11 characters.
+    /// The name of the clock's owner, in at most 11 characters.
     pub label: String,
     /// The offset from true time, in µs, or `None` while the clock is not running.
     pub error_us: Option<i64>,
@@ -26,7 +26,7 @@ pub struct RulerRow {
     pub text: String,
     /// Whether the error is large enough to count as a fault.
     pub is_wrong: bool,
-    /// The interval in which the owner believes the right time to be, in µs from true time.
+    /// The interval that the owner believes to contain true time, as offsets from true time in µs.
     pub bounds_us: Option<(i64, i64)>,
     /// The owner's estimate in at most 28 characters. A narrow window drops it.
     pub note: String,

@@ -2,7 +2,7 @@
 
 use super::{BarRow, BoardPart, Content, Curve, Graph, Lane, Listing, SpanState, Strip, Strips};
 
-/// The most cells or spans of one row that are read out.
+/// The maximum number of cells or spans of one row that are read out.
 const ITEMS_MAX: usize = 12;
 
 impl BoardPart {

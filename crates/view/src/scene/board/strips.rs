@@ -35,14 +35,14 @@ pub struct Strip {
     pub first: u64,
     /// The cells. Those that do not fit are counted, as in "+480".
     pub cells: Vec<Cell>,
-    /// The number of items behind `cells`.
+    /// The number of further items after `cells`.
     pub more: u64,
     /// For a log, the position to keep in view, usually its end. Without one, the first cells stay in view.
     #[serde(skip)]
     pub follow: Option<u64>,
     /// The number of slots of a bounded buffer. Empty ones are drawn as outlines.
     pub capacity: Option<usize>,
-    /// Up to four named positions. The most that any row has is fixed.
+    /// Up to four named positions. The maximum number of cursors over all rows is fixed.
     pub cursors: Vec<StripCursor>,
     /// A range of positions that is hatched, such as the messages that a crash would redeliver.
     pub hatched: Option<(u64, u64)>,
@@ -52,18 +52,18 @@ pub struct Strip {
     pub ties: Vec<Tie>,
 }
 
-/// A named position between two cells. Even cursors have their flags below the cells, and odd ones above.
+/// A named position between two cells. Cursors at even indices have their flags below the cells, and the others above.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct StripCursor {
-    /// The label, in at most 18 characters. If there is no room for flags, the heading explains the first row's
-    /// cursors.
+    /// The label, in at most 18 characters. If there is no room for flags, a legend names the cursors of the first row
+    /// that has any, and those of later rows that look different.
     pub label: String,
     /// The position of the first cell after the cursor. A cursor that is out of view stays at the edge and shows its
     /// distance.
     pub before: u64,
     /// The hue of the cursor's owner.
     pub hue: Option<u32>,
-    /// Whether the flag is filled, to distinguish it from another with the same hue.
+    /// Whether the flag is filled, to distinguish it from another flag with the same hue.
     pub filled: bool,
     /// The positions that the user can drag the cursor to.
     pub drag: Option<Drag>,
