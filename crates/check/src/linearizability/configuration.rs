@@ -1,4 +1,4 @@
-//! The configurations of just-in-time linearization, and sets of them without redundant members.
+//! The configurations of just-in-time linearization, and a set of them that prunes by subsumption.
 
 use std::hash::Hash;
 

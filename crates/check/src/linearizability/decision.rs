@@ -12,7 +12,7 @@ use crate::operations::History;
 const FIRST_STATES_PER_OPERATION: u64 = 64;
 /// A state costs one extra unit of budget per this many words of state and concurrent operations, so that the budget
 /// also bounds time and memory.
-const WORDS_PER_STATE: u64 = 32;
+const WORDS_PER_BUDGET_UNIT: u64 = 32;
 /// The highest concurrency at which the breadth-first replay is worth trying.
 const REPLAY_CONCURRENCY_MAX: u64 = 128;
 
@@ -44,16 +44,19 @@ struct KeyProgress<'a, M: Model> {
 impl<'a, M: Model> KeyProgress<'a, M> {
     fn new(subhistory: Subhistory<'a, M>) -> Self {
         let responses = sorted_pairs(subhistory.responses());
+
+        // The operations pending at each invocation: the invocations so far minus the responses so far.
         let pending_counts = subhistory.positions.iter().enumerate().map(|(index, &position)| {
             index + 1 - responses.partition_point(|&(event, _)| event < subhistory.operation(position).asked_event)
         });
         let concurrency = pending_counts.max().unwrap_or(0) as u64;
+
         Self { subhistory, responses, verified: 0, violated: false, concurrency }
     }
 
     /// Returns the units of budget that one state costs.
     fn state_cost(&self, state_words: u64) -> u64 {
-        1 + (state_words + self.concurrency) / WORDS_PER_STATE
+        1 + (state_words + self.concurrency) / WORDS_PER_BUDGET_UNIT
     }
 
     /// Drops the responses from `event` on, and returns whether any of the rest are unverified.

@@ -17,9 +17,9 @@ pub enum Event {
     Abandon(u32),
 }
 
-/// Returns the id of the operation that `client` invokes in event number `count`.
-pub fn id(client: u32, count: u64) -> OpId {
-    OpId { at_us: count, node: NodeId(client), ordinal: 0 }
+/// Returns the id of the operation that `client` invokes in the given event.
+pub fn id(client: u32, event_number: u64) -> OpId {
+    OpId { at_us: event_number, node: NodeId(client), ordinal: 0 }
 }
 
 /// Feeds events to a checker, `events_per_step` in each step, and calls `inspect` after each event.
@@ -30,11 +30,11 @@ pub fn feed<M: Model<Op = Op, Ret = Ret>>(
     mut inspect: impl FnMut(&Incremental<M>),
 ) {
     let mut ids = BTreeMap::new();
-    for (count, event) in (1_u64..).zip(events) {
-        let at = At { step: count.div_ceil(events_per_step), time_us: 10 * count };
+    for (event_number, event) in (1_u64..).zip(events) {
+        let at = At { step: event_number.div_ceil(events_per_step), time_us: 10 * event_number };
         match *event {
             Event::Invoke(client, op) => {
-                ids.insert(client, id(client, count));
+                ids.insert(client, id(client, event_number));
                 checker.invoke(ids[&client], at, op);
             }
             Event::Respond(client, ret) => {

@@ -64,7 +64,7 @@ impl<P: Protocol> World<P> {
         hasher.finish()
     }
 
-    /// Hashes a node's status (up, down or paused), durable disk contents, clock, draw counters, and timers with their
+    /// Hashes a node's status (up, down or paused), durable disk contents, clock, RNG counters, and timers with their
     /// firing order.
     ///
     /// Excludes the process's memory. Unlike the digest, the fingerprint does not depend on how the state was reached.

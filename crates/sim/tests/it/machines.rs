@@ -17,15 +17,16 @@ fn a_new_node_has_an_empty_disk_and_links_to_all_others() {
 }
 
 #[test]
-fn adding_a_node_changes_no_other_draw_and_its_id_does_not_depend_on_other_nodes() {
+fn adding_a_node_leaves_latencies_unchanged_and_may_skip_an_id() {
     let without = busy(6).run(&[], 8_000);
     let with = busy(6).run(&[at(8_000, Command::AddNode(N6))], 8_000);
     assert_eq!(without.latencies(), with.latencies());
 
     let added = NodeId(4);
-    let gaps = [at(10, Command::AddNode(NodeId(4))), at(20, Command::AddNode(N4))];
+    // The first command skips n4's id, and the second fills the gap. Run with and without the second.
+    let additions = [at(10, Command::AddNode(NodeId(4))), at(20, Command::AddNode(N4))];
 
-    for plan in [&gaps[..], &gaps[..1]] {
+    for plan in [&additions[..], &additions[..1]] {
         let mut plan = plan.to_vec();
         plan.push(send(30, added, N1, 1));
         plan.push(send(40, N1, added, 2));
@@ -180,7 +181,7 @@ fn an_unused_parameter_does_not_change_the_digest() {
 }
 
 #[test]
-fn without_distance_a_move_changes_the_digest_but_no_latency() {
+fn moving_a_node_changes_the_digest_but_not_latencies_if_distance_is_ignored() {
     let moved = busy(9).run(&[at(5_000, Command::Move { node: N2, x: -7, y: 8 })], 20_000);
     let unmoved = busy(9).run(&[], 20_000);
     assert_eq!((moved.world.position(N2), moved.world.position(N1)), (Some((-7, 8)), None));

@@ -15,7 +15,7 @@ pub struct Grid {
     pub columns: Vec<String>,
     /// The rows.
     pub rows: Vec<Line>,
-    /// Sample cells whose texts explain their styles. Screen readers get that information from the grid's own cells.
+    /// One sample cell for each style, labeled with the style's meaning. Screen readers skip the legend.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub legend: Vec<Cell>,
 }

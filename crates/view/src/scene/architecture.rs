@@ -34,9 +34,9 @@ pub struct Component {
     pub name: String,
     /// The replicas, which have consecutive node indices.
     pub nodes: Vec<usize>,
-    /// The rows of the stacked card, if there are several replicas.
+    /// Several replicas are drawn as a stack of cards. These are the rows of its top card.
     pub rows: Vec<Row>,
-    /// The status of the stacked card.
+    /// The status on the top card.
     pub status: Option<Status>,
 }
 
@@ -55,7 +55,7 @@ pub struct Call {
     pub health: CallHealth,
 }
 
-/// A policy on a call's label.
+/// A resilience policy, such as a timeout, as a call's label shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Protection {
     /// The full text: "200 ms timeout".

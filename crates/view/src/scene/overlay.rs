@@ -36,7 +36,7 @@ pub struct Peer {
 /// An entry of a routing table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Shortcut {
-    /// The clockwise distance that the entry aims for.
+    /// The clockwise distance from the node to the start of the entry's interval: 2^i for Chord's finger i, from 0.
     pub offset: u32,
     /// The position of the node that the entry points to, if any.
     pub target: Option<u32>,

@@ -22,7 +22,7 @@ pub struct Pool {
     pub room: Option<u32>,
     /// The number of jobs in progress.
     pub running: usize,
-    /// The number of workers, unless every job starts immediately.
+    /// The number of workers, or `None` if it is unlimited.
     pub workers: Option<u32>,
 }
 

@@ -37,6 +37,6 @@ pub enum Note {
     BatchStored { keys: u32, from: NodeId },
     /// A server deleted this many keys, because it is no longer one of their replicas.
     Dropped { keys: u32 },
-    /// The administrator of a cache declared a server dead, and gave up on its values.
+    /// In cache mode, the administrator declared this server dead. The server's values count as lost.
     DeclaredDead { server: NodeId },
 }

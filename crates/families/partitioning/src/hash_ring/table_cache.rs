@@ -9,7 +9,7 @@ use algorithms::bounded::LastN;
 
 use super::{Config, Members, Table};
 
-/// The number of cached tables. A membership change needs two, and a replay of another moment needs two more.
+/// The number of cached tables. A membership change needs two (old and new), and seeking needs two more.
 const CAPACITY: usize = 4;
 
 /// A table and the inputs that it was built from.

@@ -14,7 +14,7 @@ pub(super) enum Note {
     Learned(Version),
     /// The node stopped spreading this value.
     LostInterest(Version),
-    /// The node deferred this caller, because the node's own call is still unanswered.
+    /// The node queued this peer's gossip request, because the node's own request is still unanswered.
     Defers(NodeId),
     /// The node now suspects this member.
     Suspects(NodeId),

@@ -13,8 +13,8 @@ use crate::raft::{Payload, Raft, Role, Server};
 /// later entries: `index`, `term`, `what`), `map` (the state machine) and `progress` (a leader's `next` and `matched`
 /// for each member).
 ///
-/// A client has `session`, `number`, `leader` (the server that it asks), `current` (the operation in progress),
-/// `waiting` (the length of its queue) and `answer`.
+/// A client has `session`, `number` (the latest operation's serial number), `leader` (the server that it asks),
+/// `current` (the operation in progress), `waiting` (the length of its queue) and `answer` (the last result).
 pub(super) fn detail(raft: &Raft, names: &Names) -> Value {
     let name = |node: NodeId| names.of(node);
     match raft {

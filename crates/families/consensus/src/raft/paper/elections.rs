@@ -41,8 +41,8 @@ fn terms_increase_monotonically() {
                 newest.insert(*node, *term);
             }
             while let Some(Sent { from, msg, .. }) = sent.next_if(|sent| sent.time_us <= record.time_us) {
-                let newest = highest_sent.entry(*from).or_default();
-                *newest = msg.term().unwrap_or(0).max(*newest);
+                let highest = highest_sent.entry(*from).or_default();
+                *highest = msg.term().unwrap_or(0).max(*highest);
             }
         }
 
@@ -186,6 +186,7 @@ fn roles_change_only_as_in_figure_4() {
         }
     }
 
+    // The figure's five transitions, and a follower that moves to a newer term.
     assert_eq!(seen.len(), 6, "every transition in the figure occurs: {seen:?}");
 }
 
@@ -215,8 +216,8 @@ fn a_server_votes_for_the_first_candidate_that_asks() {
 /// §5.2: a server confirms its vote when the same candidate asks again, so that a lost reply does not lose the vote.
 #[test]
 fn a_duplicate_vote_request_is_granted_again() {
-    let again = sim::MessageId { from: N1, to: N2, number: 1, copy: 0 };
-    let duplicate = at(5, Command::Message { id: again, act: sim::MessageAct::Duplicate });
+    let request_id = sim::MessageId { from: N1, to: N2, number: 1, copy: 0 };
+    let duplicate = at(5, Command::Message { id: request_id, act: sim::MessageAct::Duplicate });
     let run = run_safely(&manual_cluster(3), &[time_out(0, N1), duplicate], 40 * MS);
     let yes = Msg::RequestVoteReply { term: 1, vote_granted: true };
     assert_eq!(run.trace().sent.iter().filter(|Sent { from, msg, .. }| (*from, msg) == (N2, &yes)).count(), 2);
@@ -414,7 +415,7 @@ fn votes_and_vote_requests_wait_for_the_disk() {
     // The request arrives at 60 ms, and the new term and the vote are two writes.
     assert_eq!(first(|msg| matches!(msg, Msg::RequestVoteReply { .. })), 160 * MS);
 
-    // A voter that crashes before its vote is on disk has sent no reply, and restarts with only the term.
+    // A voter that crashes before its vote is on disk has sent no reply. It keeps the term, but may lose the vote.
     for seed in 0..20 {
         slow.seed = seed;
         let run =

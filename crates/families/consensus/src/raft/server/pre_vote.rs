@@ -1,6 +1,6 @@
 //! Pre-vote (diss. §9.6): a server increments its term only once a majority says that it could win.
 //!
-//! A partitioned server therefore keeps its term, and does not depose the leader when it returns.
+//! A partitioned server therefore keeps its term, and rejoins without deposing the leader.
 
 use sim::{Aside, Fx, NodeId, Set};
 

@@ -13,20 +13,20 @@ use super::ring::{circle, hue, membership, newest_view};
 use super::{HashRingLab, words};
 use crate::hash_ring::{HashRing, VNODES_MAX};
 
-/// Each server's share of the keys. The pane has the picture's id, so that the picture's fields appear beside it.
+/// Each server's share of the keys. The page adds the ring's controls to the pane whose id is that of `Picture::Ring`.
 pub(super) const SHARES: PaneInfo = PaneInfo { id: Picture::Ring.id(), title: "Shares", heading: "Share of keys" };
 
 /// The effect of a change under other placement schemes.
 pub(super) const PLACEMENTS: PaneInfo =
     PaneInfo { id: "placements", title: "Compare", heading: "Same keys, other schemes" };
 
-/// The number of comparison steps that are computed per refresh, which takes a few milliseconds.
-const STEPS_PER_REFRESH: usize = 14;
+/// The number of calls to [`Placements::work`] per refresh. Together they take a few milliseconds.
+const BATCHES_PER_REFRESH: usize = 14;
 
 /// A scheme is highlighted if it moves more than this multiple of the keys that a balanced placement moves.
 const EXCESS_FACTOR: u32 = 4;
 
-/// Builds the pane [`SHARES`]. The argument `token` (`n1#0@2147483648`) or `virtual-nodes` previews a change.
+/// Builds the pane [`SHARES`]. The argument `token` (`server#vnode@position`) or `virtual-nodes` previews a change.
 pub(super) fn shares(context: LabContext<'_, HashRingLab>, query: &PaneQuery) -> Pane {
     let LabContext { world, names, .. } = context;
     let config = world.config();
@@ -127,7 +127,7 @@ pub(super) fn placements(context: LabContext<'_, HashRingLab>, query: &PaneQuery
     let ideal_moved = ideal(&memberships[0], &memberships[1]);
     let (rows, pending) = COMPARISON.with_borrow_mut(|cache| {
         let comparison = cache.of(memberships, |[before, after]| Placements::new(before.clone(), after.clone()));
-        let pending = (0..STEPS_PER_REFRESH).all(|_| comparison.work());
+        let pending = (0..BATCHES_PER_REFRESH).all(|_| comparison.work());
         (comparison.rows().to_vec(), pending)
     });
 

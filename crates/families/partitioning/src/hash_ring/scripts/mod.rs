@@ -56,6 +56,7 @@ impl Script for HashRingScript {
     }
 
     fn see(node: &HashRing, key: &str, _: &Names) -> Option<String> {
+        // `expect server n1` checks a role, so `server` is not a key.
         if key == "server" {
             return None;
         }
