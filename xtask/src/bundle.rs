@@ -10,8 +10,8 @@ use std::thread;
 
 use crate::build::BuildProfile;
 use crate::hash::Fnv;
-use crate::setup::{self, binder};
-use crate::{files, paths, proc, sandbox, stopwatch, symbols, systems};
+use crate::setup::binder::{self, Steps};
+use crate::{files, paths, proc, sandbox, setup, stopwatch, symbols, systems};
 
 /// What shrinks wasm.
 const SHRINKER: &str = "xtask/src/shrink.mjs";
@@ -172,7 +172,8 @@ impl Binder {
         {
             return Ok(Self::WasmBindgen(program));
         }
-        binder::splitter().map(Self::Splitter)
+        let steps = if profile == BuildProfile::Publish { Steps::BindAndSplit } else { Steps::Bind };
+        binder::own_tool(steps).map(Self::Splitter)
     }
 
     fn bind(&self, wasm: &Path, out: &Path, profile: BuildProfile) -> Result<(), String> {

@@ -10,7 +10,6 @@
 //! What it cuts by is in `splitter.patch`: what two split points need is a part of the main file.
 
 use std::error::Error;
-use std::fs;
 use std::path::Path;
 use std::process::ExitCode;
 
@@ -25,6 +24,7 @@ fn main() -> ExitCode {
             Ok(())
         }
         [input, out, name] => bind(Path::new(input), Path::new(out), name, false),
+        #[cfg(feature = "split")]
         [input, out, name, link] => split(Path::new(input), Path::new(out), name, link),
         _ => Err("netsplit-split IN.wasm OUT NAME [LINK]".into()),
     };
@@ -37,7 +37,10 @@ fn main() -> ExitCode {
     }
 }
 
+#[cfg(feature = "split")]
 fn split(input: &Path, out: &Path, name: &str, link: &str) -> Result<(), Box<dyn Error>> {
+    use std::fs;
+
     let wasm = fs::read(input)?;
     let main = out.join("main.wasm");
     let mut options = wasm_split_cli_support::Options::new(&wasm);

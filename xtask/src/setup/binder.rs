@@ -8,9 +8,22 @@ use std::time::Instant;
 use crate::hash::Fnv;
 use crate::{files, paths, proc};
 
-/// Returns the path of `tools/split`, after building it into the user's cache if it is missing.
-pub fn splitter() -> Result<PathBuf, String> {
-    let tool = Tool::splitter()?;
+/// The steps that a build of `tools/split` can do.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Steps {
+    /// Enough for a page that is one file, and quicker to compile.
+    Bind,
+    BindAndSplit,
+}
+
+/// Returns the path of a `tools/split` that can do these steps, after building it into the user's cache if it is missing.
+pub fn own_tool(steps: Steps) -> Result<PathBuf, String> {
+    let complete = Tool::new(Steps::BindAndSplit)?;
+    if complete.works() {
+        return Ok(complete.program());
+    }
+
+    let tool = Tool::new(steps)?;
     if !tool.works() {
         println!("setup: building the page's binder, once for this user");
         tool.install()?;
@@ -59,6 +72,7 @@ fn locked_version(lock: &str, package: &str) -> Option<String> {
 struct Tool {
     /// A hash of its sources.
     key: String,
+    steps: Steps,
     cache: PathBuf,
 }
 
@@ -67,12 +81,12 @@ const PATCHED: &str = "wasm_split_cli_support";
 const PATCH: &str = "splitter.patch";
 
 impl Tool {
-    fn splitter() -> Result<Self, String> {
+    fn new(steps: Steps) -> Result<Self, String> {
         let mut key = Fnv::new();
         for part in ["Cargo.toml", "Cargo.lock", "src", PATCH] {
             key = key.tree(&paths::splitter().join(part))?;
         }
-        Ok(Self { key: key.hex(), cache: paths::cache()? })
+        Ok(Self { key: key.hex(), steps, cache: paths::cache()? })
     }
 
     fn id(&self) -> String {
@@ -80,7 +94,8 @@ impl Tool {
     }
 
     fn program(&self) -> PathBuf {
-        self.cache.join("tools").join(format!("{}{}", self.id(), std::env::consts::EXE_SUFFIX))
+        let suffix = if self.steps == Steps::Bind { "-bind" } else { "" };
+        self.cache.join("tools").join(format!("{}{suffix}{}", self.id(), std::env::consts::EXE_SUFFIX))
     }
 
     /// Whether the tool is installed and runs.
@@ -111,8 +126,10 @@ impl Tool {
         if !self.works() {
             return Err(format!("{} was built but does not run", self.id()));
         }
-        // The build directory takes hundreds of megabytes and has done its work; leaving it would do no harm.
-        let _ = fs::remove_dir_all(&work);
+        // The build directory takes hundreds of megabytes, but the complete tool reuses what the smaller one compiled.
+        if self.steps == Steps::BindAndSplit {
+            let _ = fs::remove_dir_all(&work);
+        }
         println!("setup: the page's binder is ready after {} s", started.elapsed().as_secs());
         Ok(())
     }
@@ -148,6 +165,7 @@ impl Tool {
     fn build(&self, work: &Path) -> Result<(), String> {
         // The lock file loses the patched crate's checksum here, and nothing else changes.
         let mut build = proc::cargo(&["build", "--offline"]);
+        build.args((self.steps == Steps::Bind).then_some("--no-default-features"));
         // Outside of the repository, so that its Cargo settings do not apply.
         build.current_dir(work).env("CARGO_TARGET_DIR", work.join("target")).env_remove("RUSTFLAGS");
         build.env("CARGO_PROFILE_DEV_OPT_LEVEL", "0");
