@@ -51,7 +51,8 @@ pub fn command(args: &[String]) -> Result<bool, String> {
     Ok(report.failed() == 0)
 }
 
-/// The README's tier: the short native tests and the core journeys. The page builds meanwhile, which keeps all cores busy.
+/// The README's tier: the short native tests, the core labs' unit tests and the core journeys. The page builds meanwhile,
+/// which keeps all cores busy.
 fn core(report: &mut Report, profile: BuildProfile) -> Result<(), String> {
     bundle::share_native_build();
     let page = proc::in_background(move || build::page_in_target(profile));
@@ -59,6 +60,7 @@ fn core(report: &mut Report, profile: BuildProfile) -> Result<(), String> {
     browsers::chromium()?;
     if native::build(report) {
         native::short_tests(report);
+        native::core_lab_tests(report);
     }
     if let Some(page) = report.produce("page build", page) {
         page::core_journeys(report, &page);

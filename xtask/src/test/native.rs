@@ -29,6 +29,29 @@ const OF_ONE_LAB: [&str; 13] = [
 const SLOW_PER_LAB: &[&str] =
     &["sweeps::correct_survives", "sweeps::each_bug", "search::every_", "memory_levels_off_in_a_long_run"];
 
+/// Name filters for the slow tests that repeat a check over all labs, tours or scenarios. They are the part `catalog`, which CI
+/// always runs.
+const SLOW_CATALOG: &[&str] = &[
+    "chaos::no_lab_panics_or_hangs",
+    "layout::every_tour_step_starts_and_ends",
+    "quoted_numbers::tour_steps_quote_the_stage",
+    "released::scenarios::every_",
+    "scenarios::editor::every_lab_has_a_starter",
+    "scenarios::editor::in_every_lab_a_move",
+    "scenarios::stories::every_lab_takes_the_common_lines",
+    "scenarios::text::a_damaged_scenario",
+    "scenarios::text::indentation_bullets",
+    "service::under_any_single_fault",
+    "status::the_status_agrees_with_a_count",
+    "sweeps::a_seed_plays_the_same",
+    "sweeps::whatever_a_sweep_plans",
+    "tours::a_step_goes_on_where",
+];
+
+/// The families whose unit tests for Raft, the hash ring and the clocks are in the quick tier, and name filters for those tests.
+const CORE_FAMILIES: [&str; 3] = ["consensus", "partitioning", "time"];
+const CORE_TESTS: [&str; 3] = ["raft", "hash_ring::", "clocks::"];
+
 /// Name filters for the other slow tests. They are the feature `engine`.
 const SLOW_ENGINE: &[&str] = &[
     "sweeps::a_hit_is_a_run",
@@ -55,9 +78,22 @@ pub fn build(report: &mut Report) -> bool {
 }
 
 pub fn short_tests(report: &mut Report) {
-    let skips = SLOW_PER_LAB.iter().chain(SLOW_ENGINE).flat_map(|filter| ["--skip", filter]);
+    let skips = SLOW_PER_LAB.iter().chain(SLOW_CATALOG).chain(SLOW_ENGINE).flat_map(|filter| ["--skip", filter]);
     let args: Vec<&str> = ["--"].into_iter().chain(skips).collect();
     report.suite("native tests", cargo::shared(&args), count_cargo);
+}
+
+/// The unit tests of Raft, the hash ring and the three clock labs.
+pub fn core_lab_tests(report: &mut Report) {
+    // Optimizing the tests of the whole consensus family takes longer than it saves in Raft's.
+    let unoptimized = "--config=profile.dev.package.netsplit-consensus.opt-level=0";
+    let mut tests = cargo::families(&CORE_FAMILIES, &[unoptimized, "--"]);
+    tests.args(CORE_TESTS);
+    report.suite("core labs", Ok(tests), count_cargo);
+}
+
+pub fn slow_catalog_tests(report: &mut Report) {
+    report.suite("catalog", cargo::shared(&[&["--tests", "--"], SLOW_CATALOG].concat()), count_cargo);
 }
 
 pub fn slow_engine_tests(report: &mut Report) {

@@ -1,4 +1,4 @@
-//! Runs any set of the slow suites. A part is `lints`, `published`, a feature, a family or a lab.
+//! Runs any set of the slow suites. A part is `lints`, `catalog`, `published`, a feature, a family or a lab.
 
 use super::features::{FEATURES, Feature, Suite};
 use super::report::Report;
@@ -8,7 +8,7 @@ use crate::systems::{self, System};
 use crate::{bundle, sandbox, setup};
 
 /// The parts that CI always runs.
-pub const FIXED_PARTS: [&str; 2] = ["lints", "published"];
+pub const FIXED_PARTS: [&str; 3] = ["lints", "catalog", "published"];
 
 /// The parts that together cover all slow suites once.
 pub fn all_parts() -> Result<Vec<String>, String> {
@@ -19,6 +19,7 @@ pub fn all_parts() -> Result<Vec<String>, String> {
 /// The suites to run.
 pub struct Plan {
     lints: bool,
+    catalog: bool,
     published: bool,
     labs: Vec<System>,
     features: Vec<&'static Feature>,
@@ -38,8 +39,8 @@ impl Plan {
         let has = |name: &str| parts.iter().any(|part| part.as_ref() == name);
         labs.retain(|lab| has(&lab.id) || has(&lab.family_name()));
         let features = FEATURES.iter().filter(|feature| has(feature.name)).collect();
-        let [lints, published] = FIXED_PARTS.map(has);
-        Ok(Self { lints, published, labs, features })
+        let [lints, catalog, published] = FIXED_PARTS.map(has);
+        Ok(Self { lints, catalog, published, labs, features })
     }
 
     pub fn run(&self, report: &mut Report) -> Result<(), String> {
@@ -73,6 +74,9 @@ impl Plan {
             native::lints(report);
             native::api_docs(report);
             page::wasm_lints(report);
+        }
+        if self.catalog {
+            native::slow_catalog_tests(report);
         }
         if !self.labs.is_empty() {
             native::slow_lab_tests(report, &self.labs);
@@ -113,14 +117,14 @@ mod tests {
     #[test]
     fn all_parts_cover_every_lab_and_feature() {
         let plan = Plan::of_parts(&all_parts().unwrap()).unwrap();
-        assert!(plan.lints && plan.published);
+        assert!(plan.lints && plan.catalog && plan.published);
         assert_eq!((plan.labs.len(), plan.features.len()), (systems::all().unwrap().len(), FEATURES.len()));
     }
 
     #[test]
     fn a_part_selects_nothing_else() {
         let plan = Plan::of_parts(&["paxos", "embed", "custom"]).unwrap();
-        assert!(!plan.lints && !plan.published);
+        assert!(!plan.lints && !plan.catalog && !plan.published);
         assert_eq!(systems::id_list(&plan.labs), "paxos,own-node,own-system");
         assert!(plan.features.iter().map(|feature| feature.name).eq(["embed"]));
         assert!(Plan::of_parts(&["paxo"]).is_err_and(|error| error.contains("no part `paxo`")));
