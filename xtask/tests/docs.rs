@@ -66,7 +66,9 @@ fn the_run_format_has_every_field() {
 #[test]
 fn the_run_format_has_every_command_with_its_fields() {
     let (source, page) = (read("crates/lab/src/command/mod.rs"), read("docs/RUNS.md"));
-    let names = quoted_names(between(&source, "fn read_stamped", "pub fn write_stamped"));
+    let mut names = quoted_names(between(&source, "fn read_stamped", "pub fn write_stamped"));
+    // This one is the noun in an error, not a field.
+    names.remove("command");
     assert!(names.contains("at_us") && names.contains("drift_ppm") && names.contains("torn"), "{names:?}");
     assert_documented(&names, between(&page, "## Commands", "\n## "));
 

@@ -1,6 +1,6 @@
 //! The checks. They compare each replica's state with the messages it has sent, and ignore its notes.
 
-use check::{At, Board, Names, Oracle, Property, Reason, };
+use check::{At, Board, Names, Oracle, Property, Reason};
 use sim::{Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::{Msg, Replica};

@@ -39,7 +39,7 @@ fn clocks_are_compared() {
     refused(&["compare-clocks", "[1]", "{}"], "the first clock");
     refused(&["compare-clocks", "{}"], "needs two clocks");
     refused(&["compare-clocks", "{}", "{}", "{}"], "needs two clocks");
-    refused(&["compare-clocks", "{}", "{\"A\":-1}"], "the second clock.A: counts events");
+    refused(&["compare-clocks", "{}", "{\"A\":-1}"], "the second clock.A: expected a whole number of events");
     refused(&["compare-clocks", "--json", "{}", "{}"], "does not take --json");
 }
 
