@@ -107,7 +107,7 @@ pub fn ItemView(pane: &'static str, item: Memo<Option<Item>>) -> impl IntoView {
     // What can be picked is a button itself; what a lab offers stands behind it.
     let acts = Memo::new(move |_| item.with(|item| item.as_ref().map(|item| item.acts.clone())).unwrap_or_default());
     let select = Memo::new(move |_| {
-        let offered = item.with(|item| item.as_ref().map(Item::offered)).unwrap_or_default();
+        let offered = item.with(|item| item.as_ref().map(Item::buttons)).unwrap_or_default();
         acts.with(Vec::is_empty).then(|| offered.into_iter().next()).flatten()
     });
     let inside = move || {

@@ -125,14 +125,14 @@ impl Jumper {
             return self.stop();
         }
         self.playground.send(Event::LookAhead(search.until_us));
-        let found = self.playground.read(|session| session.strip().after(search.turning, search.from));
+        let found = self.playground.read(|session| session.strip().after(search.jump_kind, search.from));
         if let Some(target) = found {
             return self.go(target);
         }
         let (at_us, step) = self.here();
         if at_us < search.until_us {
             self.search.set_value(Some(Search { at: (at_us, step), ..search }));
-            let what = noun(search.turning, self.playground.lab.get_untracked().roles);
+            let what = noun(search.jump_kind, self.playground.lab.get_untracked().roles);
             self.axis
                 .notice
                 .set(Some((search.from.0, format!("Looking ahead for the next {what}: {}", seconds(at_us)))));
@@ -146,7 +146,7 @@ impl Jumper {
         }
         self.say(format!(
             "No {} up to {}",
-            noun(search.turning, self.playground.lab.get_untracked().roles),
+            noun(search.jump_kind, self.playground.lab.get_untracked().roles),
             seconds(search.until_us)
         ));
     }
