@@ -45,3 +45,13 @@ test("a visitor is not interrupted, and can then open any lab", async ({ page })
   await card.click();
   await expect(openLab(page)).toHaveValue("saga");
 });
+
+test("a draft has the articles with live figures, and the manual", async ({ page }) => {
+  await open(page, "?paused=1");
+  await page.getByRole("link", { name: "Read" }).first().click();
+  await expect(page.locator("netsplit-lab[figure]").first()).toBeAttached();
+  await page.getByRole("link", { name: "Docs" }).click();
+  await page.getByRole("link", { name: "Labs", exact: true }).click();
+  await page.getByRole("link", { name: "Consistent hashing" }).click();
+  await expect(openLab(page)).toHaveValue("hash-ring");
+});
