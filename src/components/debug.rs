@@ -20,7 +20,7 @@ pub fn Debug() -> impl IntoView {
         let stats = playground.take_frame_stats();
         let per_second = 1.0 / REFRESH.as_secs_f64();
         let script_ms = stats.script_ms / f64::from(stats.frames.max(1));
-        let facts = playground.read(|session| session.facts());
+        let facts = playground.read(|session| session.engine_stats());
         text.set(format!(
             "{:.0} events/s · {:.0} frames/s · {script_ms:.2} ms script a frame · queue {} · {} keyframes, {:.1} MB · all \
              {:.1} MB",

@@ -141,6 +141,11 @@ impl Spans {
         log.current = log.branches.len() - 1;
     }
 
+    /// Replaces the shared log with an empty one.
+    pub(crate) fn detach(&mut self) {
+        self.log = Self::default().log;
+    }
+
     /// Switches to another branch.
     pub fn switch(&self, branch: u32) {
         self.log.borrow_mut().current = branch as usize;

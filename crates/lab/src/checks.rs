@@ -6,7 +6,9 @@ use check::works::Backlogs;
 use check::{At, Oracle, Status, Verdict};
 use sim::{ClusterConfig, Command, DiskMode, Event, NodeId, Observer, Outcome, Protocol, Record, World};
 
-use crate::clients::{CLIENTS_SERVED, Cause, ClientFlow, ClientLedger, Faults, Health, Judge, ServiceReport, Traffic};
+use crate::clients::{
+    CLIENTS_SERVED, Cause, ClientFlow, ClientLedger, ClientState, Faults, Health, Judge, ServiceReport, Traffic,
+};
 use crate::definition::{ClientModel, Lab, LabContext};
 use crate::info::LabInfo;
 use crate::names::Names;
@@ -153,6 +155,24 @@ impl<L: Lab> Checks<L> {
                 self.faults(world, &bystanders)
             })
         })
+    }
+
+    /// The state of a node's work, if it has had any: its oldest unfinished work, or else a kind that could not be served now.
+    pub(crate) fn client_state(&self, client: NodeId, world: &World<L::Protocol>) -> Option<ClientState> {
+        let now_us = world.time_us();
+        let ledger = self.ledger_at(now_us);
+        let find_cause = |flow| self.sources.find_cause(flow, Extent::Failures, world);
+        let oldest = ledger.waiting(client).next();
+        let flow = match oldest {
+            Some((_, kind, _)) => ClientFlow { client, kind },
+            None => ledger.flows_of(client).min_by_key(|&flow| find_cause(flow).is_none())?,
+        };
+
+        let cause = find_cause(flow);
+        let is_long = |waited_us: &u64| *waited_us > ledger.window(now_us).length_us() / 2;
+        let waited_us = oldest.map(|(.., began_us)| now_us - began_us).filter(is_long);
+        let bystanders: Vec<_> = ledger.clients().filter(|&other| other != client).collect();
+        Some(ClientState { kind: flow.kind, waited_us, cause, faults: self.faults(world, &bystanders) })
     }
 
     /// The present faults, except those of `bystanders` and of unused links.

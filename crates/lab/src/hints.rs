@@ -8,6 +8,7 @@ use view::sides::Sides;
 
 use crate::cast::Cast;
 use crate::cmd::LabCommand;
+use crate::predicate::Predicate;
 
 /// The default time to wait for the next trigger before offering *Try again*, in real µs at the lab's own speed.
 const PATIENCE_US: f64 = 15_000_000.0;
@@ -17,7 +18,9 @@ const PATIENCE_US: f64 = 15_000_000.0;
 pub struct Hint {
     /// The condition that shows it. It is checked once the previous step has been shown and, if that step has buttons, the
     /// user has given a command. The wait for a command is skipped if this hint repeats one of those buttons.
-    pub when: Trigger,
+    pub when: Predicate,
+    /// The fact that makes its conclusion true, such as a figure in a headline. After `when`, the hint waits until this holds.
+    pub evidence: Option<Predicate>,
     /// What happened, in a few words. Placeholders such as `{who}` and `{new}` are filled from the [`Cast`] of that moment.
     pub title: &'static str,
     /// The explanation and the next thing to try. It is omitted if the role of one of its placeholders is vacant.
@@ -46,25 +49,20 @@ pub struct Action {
     pub watch: &'static str,
 }
 
-/// The condition that shows a hint.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Trigger {
-    /// A node emits the note with this name.
-    Note(&'static str),
-    /// A command with this name is applied (`crash`), this operation is requested (`put`), or this parameter is set to a
-    /// nonzero value.
-    Given(&'static str),
-    /// This many nodes believe that they are in charge.
-    InCharge(usize),
-    /// The node in charge cannot reach a majority of the servers. A guide with this trigger is about a majority and a
-    /// minority, so any other partition leads to free play.
-    CutOff,
-}
-
 /// A hint without buttons.
 #[must_use]
-pub const fn hint(when: Trigger, title: &'static str, text: &'static str) -> Hint {
-    Hint { when, title, text, actions: &[], allows: &[], tour: "", expects_violation: false, within_us: 0 }
+pub const fn hint(when: Predicate, title: &'static str, text: &'static str) -> Hint {
+    Hint {
+        when,
+        evidence: None,
+        title,
+        text,
+        actions: &[],
+        allows: &[],
+        tour: "",
+        expects_violation: false,
+        within_us: 0,
+    }
 }
 
 /// A button: `action("Crash n2", || vec![cmd::crash("n2")])`.
@@ -86,6 +84,12 @@ impl Hint {
     #[must_use]
     pub const fn with_actions(self, actions: &'static [Action]) -> Self {
         Self { actions, ..self }
+    }
+
+    /// Sets [`Hint::evidence`].
+    #[must_use]
+    pub const fn once(self, evidence: Predicate) -> Self {
+        Self { evidence: Some(evidence), ..self }
     }
 
     /// Sets [`Hint::allows`].
@@ -136,6 +140,10 @@ pub struct Progress {
     has_acted: bool,
     /// The time at which the current step appeared, in µs.
     shown_us: u64,
+    /// The step of the run at which it appeared.
+    pub shown_step: u64,
+    /// The cast of the next hint, from its trigger until its evidence holds.
+    pub(crate) triggered: Option<Cast>,
     /// The current step's button that has been pressed, if any.
     pub(crate) pressed: Option<&'static Action>,
     /// The point at which the reader left the guide, if they have.
@@ -152,6 +160,8 @@ impl Progress {
             actions,
             has_acted: false,
             shown_us: 0,
+            shown_step: 0,
+            triggered: None,
             pressed: None,
             departure: None,
         }
@@ -159,6 +169,21 @@ impl Progress {
 
     fn next_hint(&self) -> Option<&'static Hint> {
         self.hints.get(self.casts.len())
+    }
+
+    /// The evidence that the next hint needs.
+    pub(crate) fn next_evidence(&self) -> Option<Predicate> {
+        self.next_hint()?.evidence
+    }
+
+    /// The evidence of the current hint.
+    pub fn evidence(&self) -> Option<Predicate> {
+        self.hints[..self.casts.len()].last()?.evidence
+    }
+
+    /// Whether the run has a guide with more steps than its opening prompt.
+    pub const fn has_hints(&self) -> bool {
+        !self.hints.is_empty()
     }
 
     /// Whether the next hint offers one of the current buttons again.
@@ -169,9 +194,9 @@ impl Progress {
 
     /// The trigger of the next hint. It is `None` while the current step waits for the user, so that the lab's own workload
     /// cannot complete a step for them.
-    pub fn awaits(&self) -> Option<Trigger> {
+    pub fn awaits(&self) -> Option<Predicate> {
         let waits_for_user = !self.actions.is_empty() && !self.has_acted && !self.next_repeats_action();
-        if waits_for_user { None } else { self.next_hint().map(|hint| hint.when) }
+        if waits_for_user || self.triggered.is_some() { None } else { self.next_hint().map(|hint| hint.when) }
     }
 
     /// Records that the user gave a command.
@@ -179,11 +204,13 @@ impl Progress {
         self.has_acted = true;
     }
 
-    /// Records that the next hint was triggered.
-    pub fn reach(&mut self, cast: Cast, time_us: u64) {
+    /// Shows the next hint.
+    pub fn reach(&mut self, cast: Cast, step: u64, time_us: u64) {
         self.has_acted = self.has_acted && self.next_repeats_action();
         self.actions = self.next_hint().map_or(&[], |hint| hint.actions);
         self.shown_us = time_us;
+        self.shown_step = step;
+        self.triggered = None;
         self.pressed = None;
         self.casts.push(cast);
     }
@@ -209,7 +236,7 @@ impl Progress {
 
     /// Whether the guide is about a majority and a minority, but the servers have no majority or more than two sides.
     pub(crate) fn is_contradicted_by(&self, net: &Net) -> bool {
-        if self.hints.iter().all(|hint| hint.when != Trigger::CutOff) {
+        if self.hints.iter().all(|hint| hint.when != Predicate::CutOff) {
             return false;
         }
         let servers: Vec<NodeId> = net.node_ids().filter(|node| node.0 < self.servers).collect();
@@ -232,9 +259,9 @@ mod tests {
     const FAIL: Action = action("Fail", Vec::new);
     const RECOVER: Action = action("Recover", Vec::new);
     static HINTS: [Hint; 3] = [
-        hint(Trigger::Note("open"), "", "").with_actions(&[RECOVER]),
-        hint(Trigger::Note("half-open"), "", "").with_actions(&[RECOVER]),
-        hint(Trigger::Note("closed"), "", "").within_ms(20_000),
+        hint(Predicate::Note("open"), "", "").with_actions(&[RECOVER]),
+        hint(Predicate::Note("half-open"), "", "").with_actions(&[RECOVER]),
+        hint(Predicate::Note("closed"), "", "").within_ms(20_000),
     ];
 
     fn at_first_hint() -> Progress {
@@ -249,23 +276,23 @@ mod tests {
         let mut progress = Progress::new(&[FAIL], &HINTS, 3);
         assert_eq!(progress.awaits(), None);
         progress.record_command();
-        assert_eq!(progress.awaits(), Some(Trigger::Note("open")));
-        assert_eq!(Progress::new(&[], &HINTS, 3).awaits(), Some(Trigger::Note("open")));
+        assert_eq!(progress.awaits(), Some(Predicate::Note("open")));
+        assert_eq!(Progress::new(&[], &HINTS, 3).awaits(), Some(Predicate::Note("open")));
     }
 
     #[test]
     fn a_repeated_button_may_be_pressed_at_either_step() {
         let mut late = at_first_hint();
-        assert_eq!(late.awaits(), Some(Trigger::Note("half-open")));
+        assert_eq!(late.awaits(), Some(Predicate::Note("half-open")));
         late.reach(Cast::default(), 5_000_000);
         assert_eq!(late.awaits(), None);
         late.record_command();
-        assert_eq!(late.awaits(), Some(Trigger::Note("closed")));
+        assert_eq!(late.awaits(), Some(Predicate::Note("closed")));
 
         let mut early = at_first_hint();
         early.record_command();
         early.reach(Cast::default(), 5_000_000);
-        assert_eq!(early.awaits(), Some(Trigger::Note("closed")));
+        assert_eq!(early.awaits(), Some(Predicate::Note("closed")));
     }
 
     #[test]

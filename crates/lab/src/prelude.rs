@@ -15,7 +15,7 @@ pub use crate::clients::{Cause, ClientFlow, ClientLedger, Health, Service, Servi
 pub use crate::cmd;
 pub use crate::definition::{ClientModel, Lab, LabContext, NoClients, RunConfig, Setup};
 pub use crate::entry::Entry;
-pub use crate::hints::{Action, Hint, Trigger, action, hint};
+pub use crate::hints::{Action, Hint, action, hint};
 pub use crate::info::{ExportInfo, LabInfo, Roles, Showcase, VariantInfo};
 pub use crate::kit::{
     DISK_SYNC, LATENCY, before_first, bug, correct, cost, hue, hues, latencies, live, range, servers, shortened,
@@ -26,4 +26,5 @@ pub use crate::names::{CITIES, Names};
 pub use crate::narration::{Narration, OTHER, Topic, actor, event, from_notes, milestone, routine};
 pub use crate::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};
 pub use crate::params::{self, DISTANCE, ParamInfo, Setting, choice, param, switch};
+pub use crate::predicate::Predicate;
 pub use crate::scenario::{Access, Phrase, ScenarioInfo, Values};

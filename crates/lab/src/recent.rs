@@ -8,8 +8,6 @@ const POINTS: usize = 24;
 const WINDOW: usize = 4;
 /// The oldest point of a sparkline needs a whole window before it.
 const KEPT: usize = POINTS + WINDOW;
-/// The value of a headline without data.
-const UNKNOWN: &str = "–";
 
 /// The recent period that all of a lab's rates and averages cover. It restarts when a setting changes.
 ///
@@ -200,13 +198,13 @@ impl Samples {
         window: Window,
     ) -> Headline {
         let headline = build(label, self.means(window));
-        if self.within(window).count == 0 { headline.showing(UNKNOWN) } else { headline }
+        if self.within(window).count == 0 { headline.showing(Headline::UNKNOWN) } else { headline }
     }
 
     /// A headline of the rate: "12/s". It shows a dash until the rate is known.
     #[must_use]
     pub fn rate_headline(&self, label: &'static str, window: Window) -> Headline {
-        let value = self.rate(window).map_or_else(|| UNKNOWN.to_owned(), |rate| format!("{rate}/s"));
+        let value = self.rate(window).map_or_else(|| Headline::UNKNOWN.to_owned(), |rate| format!("{rate}/s"));
         Headline::count(label, self.rates(window)).showing(value)
     }
 }

@@ -31,6 +31,16 @@ pub struct SummaryLine {
     pub brief: String,
 }
 
+/// When a run last did harm: violated a property, lost a write or did other damage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HarmAge {
+    None,
+    /// Before the user's latest move.
+    Earlier,
+    /// Since that move, or at an unknown time.
+    New,
+}
+
 /// The summary of a run's checks at one moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Summary {
@@ -78,6 +88,25 @@ impl Summary {
     #[must_use]
     pub fn worst_line(&self) -> Option<SummaryLine> {
         self.lines().reduce(|worst, line| if line.severity > worst.severity { line } else { worst }).cloned()
+    }
+
+    /// The line for the status chip, which puts the present first. New harm comes before the service, and earlier harm after
+    /// it, marked as earlier.
+    #[must_use]
+    pub fn status(&self, harm: HarmAge) -> Option<SummaryLine> {
+        let trouble = self.service.as_ref().filter(|line| line.severity > Severity::Ok);
+        match (harm, trouble, &self.safety) {
+            (HarmAge::Earlier, Some(trouble), _) => Some(trouble.clone()),
+            (HarmAge::Earlier, None, Some(safety)) if safety.severity > Severity::Ok => {
+                let brief = match safety.severity {
+                    Severity::Violated => safety.brief.replacen("Violated", "Violated earlier", 1),
+                    _ => format!("Earlier: {}", safety.brief),
+                };
+                Some(SummaryLine { brief, ..safety.clone() })
+            }
+            (HarmAge::None, Some(trouble), _) => Some(trouble.clone()),
+            _ => self.worst_line(),
+        }
     }
 
     /// The lines in display order.

@@ -2,7 +2,7 @@
 
 use lab::LabInfo;
 use lab::ops::{OpInfo, OpTarget};
-use lab::prelude::Trigger;
+use lab::predicate::Predicate;
 use view::{Node, Picture, Stage};
 
 use crate::{Player, Side};
@@ -81,7 +81,7 @@ impl NodeMenu {
 /// Whether a lab's guide invites a command or waits for it.
 fn guide_names(lab: &LabInfo, command: &'static str) -> bool {
     lab.prompt_allows.contains(&command)
-        || lab.hints.iter().any(|hint| hint.when == Trigger::Given(command) || hint.allows.contains(&command))
+        || lab.hints.iter().any(|hint| hint.when == Predicate::Given(command) || hint.allows.contains(&command))
 }
 
 /// Whether an operation can be sent to a node.

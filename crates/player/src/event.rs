@@ -113,6 +113,8 @@ pub enum Event {
     Undo,
     /// Adds a server to the hash ring.
     AddServer,
+    /// Presses the button that the caption's answer offers.
+    TakeNextStep,
     /// Rewinds to where the reader left the guide.
     ReturnToGuide,
     ShowBranch(String),

@@ -6,7 +6,7 @@ use view::Stage;
 /// The most steps that one frame simulates. The rest wait for the next one.
 pub(crate) const STEPS_PER_FRAME: u32 = 3_000;
 /// The most real time that one frame covers, so that a run does not jump after the page has stalled.
-const FRAME_MS_MAX: f64 = 100.0;
+pub(crate) const FRAME_MS_MAX: f64 = 100.0;
 /// The length of a brief playback, in real seconds.
 const BRIEF_S: f64 = 1.5;
 /// The time for which a tour's step shows its starting state.

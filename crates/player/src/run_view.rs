@@ -13,7 +13,7 @@ use view::scene::BoardPart;
 use view::stage::Change;
 use view::{Sentence, Stage, Theme};
 
-use crate::caption::{Caption, CaptionSelector, GuideStep};
+use crate::caption::{Caption, CaptionSelector, GuideStep, Moment};
 use crate::stage::Surface;
 use crate::story::Story;
 
@@ -60,6 +60,8 @@ pub struct RunView {
     branch: String,
     shown_step: u64,
     labeled_ms: f64,
+    /// The number of commands that had been applied when the labels were refreshed.
+    labeled_commands: usize,
     changes: Changes,
 }
 
@@ -80,6 +82,7 @@ impl RunView {
             branch: String::new(),
             shown_step: 0,
             labeled_ms: f64::NEG_INFINITY,
+            labeled_commands: 0,
             changes: Changes { run: true, verdicts: true, ..Changes::default() },
         }
     }
@@ -179,7 +182,8 @@ impl RunView {
         if self.story.is_due(now_ms, has_labels) {
             self.update_story(now_ms);
         }
-        if has_labels {
+        // A scheduled command is a new move, and may remove the node that the answer points at.
+        if has_labels || self.labeled_commands != self.session.applied() {
             return self.update_labels(surface, now_ms);
         }
         if self.shown_step == self.session.step_count() {
@@ -196,14 +200,30 @@ impl RunView {
     }
 
     pub(crate) fn rebuild_stage(&mut self, surface: &mut Surface) {
-        let (stage, layout) = surface.build(&self.session, Some(&mut self.emphasis));
+        let (mut stage, layout) = surface.build(&self.session, Some(&mut self.emphasis));
+        self.captions.answers.mark_headlines(&mut stage);
         (self.stage, self.layout, self.shown_step) = (Arc::new(stage), layout, self.session.step_count());
         self.changes.stage = StageChange::Everything;
         self.update_caption(surface);
     }
 
     pub(crate) fn update_caption(&mut self, surface: &Surface) {
-        self.changes.caption |= self.captions.update(&self.session, &self.stage, surface.shown_ring().as_deref());
+        let ring = surface.shown_ring();
+        let moment = Moment {
+            session: &self.session,
+            stage: &self.stage,
+            ring: ring.as_deref(),
+            selected: surface.selected.as_ref(),
+        };
+        self.changes.caption |= self.captions.update(moment);
+    }
+
+    /// Runs a slice of the experiment on the latest move. A paused run shows the answer as soon as it is known.
+    pub(crate) fn run_experiment(&mut self, surface: &mut Surface, now_ms: f64, elapsed_ms: f64, is_playing: bool) {
+        if self.captions.answers.run_frame(&self.session, elapsed_ms) && !is_playing {
+            self.captions.interrupt();
+            self.update_labels(surface, now_ms);
+        }
     }
 
     pub(crate) fn update_story(&mut self, now_ms: f64) {
@@ -221,15 +241,17 @@ impl RunView {
     }
 
     fn update_labels(&mut self, surface: &mut Surface, now_ms: f64) {
+        self.captions.update_answers(&self.session);
+        self.labeled_commands = self.session.applied();
         // A scene has countdowns, which change without a step.
         self.rebuild_stage(surface);
         self.update_verdicts();
         (self.labeled_ms, self.changes.labels) = (now_ms, true);
     }
 
-    /// The most severe line of the checks' summary.
+    /// The line of the checks' summary that the status shows.
     pub fn status(&self) -> Option<lab::summary::SummaryLine> {
-        self.session.checks_summary().worst_line()
+        self.session.status(self.captions.answers.harm_age())
     }
 }
 

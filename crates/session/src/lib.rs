@@ -3,6 +3,7 @@
 //!
 //! This crate names no lab. Callers pass in the [`Catalog`].
 
+pub mod answer;
 pub mod catalog;
 pub mod causes;
 pub mod comparison;
@@ -27,4 +28,4 @@ pub use contrast::Contrast;
 pub use run::{ENGINE_VERSION, End, FORMAT_VERSION, Run};
 #[cfg(not(target_family = "wasm"))]
 pub use session::diff;
-pub use session::{BoardEffect, Divergence, Edit, Facts, Handled, LabAction, ListedCommand, Session, compare};
+pub use session::{BoardEffect, Divergence, Edit, EngineStats, Handled, LabAction, ListedCommand, Session, compare};

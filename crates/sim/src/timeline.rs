@@ -351,6 +351,16 @@ impl<P: Protocol, O: Observer<P>> Timeline<P, O> {
         Some(driver.world)
     }
 
+    /// Returns a copy of the current branch's latest keyframe that has applied at most `applied` commands.
+    ///
+    /// Step it with the first `applied` of [`Timeline::commands`] to see how the run would have gone without the later ones.
+    #[must_use]
+    pub fn keyframe_before(&self, applied: usize) -> Driver<P, O> {
+        let keyframes = &self.current_branch().keyframes;
+        let position = keyframes.partition_point(|keyframe| keyframe.applied() <= applied);
+        (*keyframes[position.saturating_sub(1)]).clone()
+    }
+
     /// Returns the latest record at the current position.
     #[must_use]
     pub fn last_record(&self) -> Option<Rc<Record<P>>> {

@@ -3,7 +3,7 @@
 
 use sim::Stamped;
 
-use crate::condition::Watch;
+use crate::condition::{self, Watch};
 use crate::{Condition, Step, StepCommand, Tour, TourError, Wait};
 use serde_json::Value;
 use session::Session;
@@ -149,7 +149,8 @@ fn plan_step(
         }
         check_prediction(step, &session, &stop).map_err(|problem| wrong("predict.answers", problem))?;
         for condition in &step.expected {
-            condition.assert(&session, (stop.base_step, start_us)).map_err(|problem| wrong("expect", problem))?;
+            condition::assert(condition, &session, (stop.base_step, start_us))
+                .map_err(|problem| wrong("expect", problem))?;
         }
     }
     *budget_steps = budget_steps.saturating_sub(session.step_count());

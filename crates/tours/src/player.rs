@@ -8,7 +8,7 @@
 use serde_json::Value;
 use sim::Stamped;
 
-use crate::condition::Watch;
+use crate::condition::{Present, Watch};
 use crate::plan::{Plan, StepPlan, true_answers};
 use crate::{Step, Tour, TourError, Wait, moves};
 use render::reveal::Reveal;
@@ -291,7 +291,9 @@ impl Player {
 
     fn other_answer(&self, session: &Session) -> Option<String> {
         let mut answers = self.step().attempt.as_ref()?.otherwise.iter();
-        answers.find(|answer| answer.when.iter().all(|it| it.holds(session))).map(|answer| answer.says.clone())
+        answers
+            .find(|answer| answer.when.iter().all(|it| it.holds(&Present(session))))
+            .map(|answer| answer.says.clone())
     }
 
     /// Returns whether the prediction is still open. Advancing the run closes it, because that

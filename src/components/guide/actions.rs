@@ -1,4 +1,4 @@
-//! The buttons beside the caption. They belong to the guide's step, and stay while the caption shows a callout.
+//! The buttons beside the caption. Those of the guide's step stay while the caption shows an answer.
 
 use lab::command::NamedCommand;
 use lab::{Goal, VariantKind};
@@ -20,6 +20,8 @@ enum Action {
     TryAgain,
     /// Applies the commands of the step's action with this label.
     Step(&'static str),
+    /// Takes the step with this label that an answer offers.
+    Next(&'static str),
     Tour(&'static str),
     /// Plays a bug variant's recorded failure.
     ShowBug,
@@ -38,7 +40,7 @@ fn button(action: Action, offered: Memo<Vec<Action>>) -> AnyView {
     let (app, router, playground) = (use_app(), use_router(), use_playground());
     let label = move || match action {
         Action::TryAgain => "Try again".to_owned(),
-        Action::Step(label) => playground.renamed(label),
+        Action::Step(label) | Action::Next(label) => playground.renamed(label),
         Action::Tour(_) => "Take the tour".to_owned(),
         Action::ShowBug => "Watch it break".to_owned(),
         Action::BackToGuide => "Back to the guide".to_owned(),
@@ -50,7 +52,7 @@ fn button(action: Action, offered: Memo<Vec<Action>>) -> AnyView {
             position(*label) > position(step.goal.pressed)
         }),
         Action::BackToGuide => false,
-        Action::TryAgain | Action::Tour(_) | Action::ShowBug => true,
+        Action::TryAgain | Action::Next(_) | Action::Tour(_) | Action::ShowBug => true,
     };
     view! {
         <button
@@ -69,7 +71,8 @@ fn offered(playground: Playground) -> Vec<Action> {
     let step = playground.guide_step.get();
     let is_missed = playground.time_us.get() >= playground.read(Session::goal_deadline_us)
         && step.goal.can_stall(|commands| has_effect(playground, commands));
-    let mut actions = Vec::from_iter(is_missed.then_some(Action::TryAgain));
+    let next = playground.caption.with(|caption| caption.next_step.as_ref().map(|step| Action::Next(step.label)));
+    let mut actions = Vec::from_iter(next.or(is_missed.then_some(Action::TryAgain)));
     for (label, commands) in &step.goal.actions {
         // A disabled button is worth its room only while it is the next thing to do.
         if step.is_pending && !is_missed || has_effect(playground, commands) {
@@ -90,6 +93,7 @@ fn perform(action: Action, app: AppState, router: Router, playground: Playground
         Action::TryAgain if playground.read(Session::applied) == 0 => app.open_lab(lab, !router.embedded),
         Action::TryAgain => playground.send(Event::Reset),
         Action::Step(label) => playground.send(Event::ExecuteAll(commands(playground, label))),
+        Action::Next(_) => playground.send(Event::TakeNextStep),
         Action::Tour(id) => router.tours().choose(id),
         Action::ShowBug => app.show_bug(lab, playground.variant.get().id, || {}),
         Action::BackToGuide => playground.send(Event::ReturnToGuide),

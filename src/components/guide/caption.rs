@@ -72,6 +72,8 @@ const fn source_name(source: CaptionSource) -> &'static str {
     match source {
         CaptionSource::Guide => "guide",
         CaptionSource::Callout => "callout",
+        CaptionSource::Answer => "answer",
+        CaptionSource::Selection => "selection",
         CaptionSource::Violation => "violation",
         CaptionSource::ViolationAhead => "violation-ahead",
     }

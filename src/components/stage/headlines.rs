@@ -24,12 +24,16 @@ pub fn Headlines() -> impl IntoView {
             })
         };
         let markup = describe(|headline| svg::markup(&draw::headline(headline, WIDTH)));
-        let name = describe(|it| format!("{}: {}{}", it.label, it.value, if it.warning { ", warning" } else { "" }));
+        let name = describe(|it| {
+            let before = it.before.as_ref().map(|before| format!(", was {before}")).unwrap_or_default();
+            format!("{}: {}{before}{}", it.label, it.value, if it.warning { ", warning" } else { "" })
+        });
+        let before = describe(|it| it.before.as_ref().map(|before| format!("{before} → ")).unwrap_or_default());
         let (label, value) = (describe(|it| it.label.to_string()), describe(|it| it.value.clone()));
         let class = describe(|it| if it.warning { "warning".to_owned() } else { String::new() });
         // A small window shows the paragraph in place of the drawing.
         view! {
-            <p class=move || class.get()><span>{move || label.get()}</span>" "<b>{move || value.get()}</b></p>
+            <p class=move || class.get()><span>{move || label.get()}</span>" "{move || before.get()}<b>{move || value.get()}</b></p>
             <svg role="img" aria-label=move || name.get() viewBox=format!("0 0 {WIDTH} {HEIGHT}") inner_html=move || markup.get()></svg>
         }
     };

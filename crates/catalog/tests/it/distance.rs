@@ -185,5 +185,5 @@ fn a_link_to_a_run_opens_after_an_add_node_was_taken_back() {
     );
     session.seek(400_000);
     open(&link::decode(catalog::catalog(), &link::encode(&session.run()).unwrap()).unwrap()).check_end().unwrap();
-    assert!(session.facts().keyframes >= 1 && session.facts().queue > 0);
+    assert!(session.engine_stats().keyframes >= 1 && session.engine_stats().queue > 0);
 }

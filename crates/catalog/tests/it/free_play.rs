@@ -26,7 +26,13 @@ fn follow_one_step(session: &mut Session) {
 
 fn text_after(session: &mut Session, command: &Value) -> Option<String> {
     session.apply(command).unwrap();
-    session.free_play_text(&session.stage())
+    free_play_text(session)
+}
+
+/// The faults or else the latest move, if the run has left the guide.
+fn free_play_text(session: &Session) -> Option<String> {
+    let latest = || session.name_move(&session.latest_move().unwrap());
+    session.is_free_play().then(|| view::faults::describe(&session.stage()).unwrap_or_else(latest))
 }
 
 #[test]
@@ -88,7 +94,8 @@ fn free_play_describes_the_present_faults() {
     ] {
         assert_eq!(text_after(&mut session, &command).unwrap(), text);
     }
-    assert!(text_after(&mut session, &json!({"do": "heal-all"})).unwrap().starts_with("Your latest change: "));
+    session.seek(session.time_us() + 1);
+    assert_eq!(text_after(&mut session, &json!({"do": "heal-all"})).unwrap(), "You healed all links.");
     session.seek(200_000);
     assert!(!session.is_free_play());
 }
@@ -108,7 +115,7 @@ fn a_setting_that_restarts_the_run_replays_the_faults_if_the_nodes_stay() {
         let param = session.run().entry.info.params.iter().find(|param| param.key == key).unwrap();
         let mut restarted = session.restarted_with(param, Setting::number(3)).open().unwrap();
         restarted.seek(session.time_us() + 1);
-        restarted.free_play_text(&restarted.stage())
+        free_play_text(&restarted)
     };
     assert_eq!(text_after_restart("replicas").unwrap(), "n2 is down.");
     assert_eq!(text_after_restart("nodes"), None);

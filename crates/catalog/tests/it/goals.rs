@@ -1,7 +1,7 @@
 //! What each lab invites to comes true on its cluster, as it is said, and is taken back by going back in time.
 
 use lab::command::NamedCommand;
-use lab::hints::Trigger;
+use lab::predicate::Predicate;
 use lab::{Goal, VariantKind};
 use serde_json::json;
 use session::{Run, Session};
@@ -261,9 +261,9 @@ fn check_words(lab: &str, goal: &Goal) {
 }
 
 /// What is said of who is in charge, and of who will be, is so.
-fn check_claim(cue: Trigger, session: &Session, goal: &Goal) {
+fn check_claim(cue: Predicate, session: &Session, goal: &Goal) {
     let stage = session.stage();
-    if let Trigger::InCharge(count) = cue {
+    if let Predicate::InCharge(count) = cue {
         assert_eq!(stage.nodes.iter().filter(|node| node.in_charge).count(), count, "{goal:?}");
     }
     if let Some((before, _)) = goal.text.split_once("'s timer is the shortest") {

@@ -12,7 +12,7 @@ fn earlier_turning_points_are_told_without_a_replay() {
     let mut session = run.open().unwrap();
     session.seek(10_000_000);
     session.seek(8_000_000);
-    let (strip, records) = (session.strip(), session.facts().records);
+    let (strip, records) = (session.strip(), session.engine_stats().records);
     let mut now = (session.time_us(), session.step_count());
     let mut told = Vec::new();
     while let Some(target) = strip.before(JumpKind::Any, now) {
@@ -20,13 +20,13 @@ fn earlier_turning_points_are_told_without_a_replay() {
         told.push(session.sentence(now.1).unwrap());
     }
     assert!(told.len() >= 4, "two elections and two faults: {told:?}");
-    assert_eq!(session.facts().records, records, "a replay leaves records behind");
+    assert_eq!(session.engine_stats().records, records, "a replay leaves records behind");
     // From the start they are in the future, so they are replayed, with the same result.
     session.seek(0);
     for sentence in told {
         assert_eq!(session.sentence(sentence.step), Some(sentence));
     }
-    assert!(session.facts().records > records);
+    assert!(session.engine_stats().records > records);
 }
 
 #[test]

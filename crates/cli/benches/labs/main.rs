@@ -93,9 +93,9 @@ fn scrub(events: u64) -> Value {
     let (mut before_keyframe_us, mut keyframe) = (0, 0);
     session.seek_step(events - events / 32);
     while session.step_count() < events {
-        let (time_us, keyframes) = (session.time_us(), session.facts().keyframes);
+        let (time_us, keyframes) = (session.time_us(), session.engine_stats().keyframes);
         assert!(session.step(), "Raft never stops");
-        if session.facts().keyframes != keyframes {
+        if session.engine_stats().keyframes != keyframes {
             (before_keyframe_us, keyframe) = (time_us - 1, session.step_count());
         }
     }

@@ -245,6 +245,11 @@ impl ClientLedger {
         self.accounts.iter().map(|account| account.flow.client)
     }
 
+    /// The kinds of work that a client has had.
+    pub(crate) fn flows_of(&self, client: NodeId) -> impl Iterator<Item = ClientFlow> {
+        self.accounts.iter().map(|account| account.flow).filter(move |flow| flow.client == client)
+    }
+
     pub(super) fn history(&self) -> &History {
         &self.history
     }

@@ -27,6 +27,7 @@ pub(crate) use judge::Judge;
 pub use ledger::ClientLedger;
 pub use limits::{ServiceLimits, round_trip_us};
 pub use report::ServiceReport;
+pub(crate) use report::{ClientState, TroubleKind};
 pub use sent::sent_id;
 pub use work::{ClientFlow, Completion, Service, Totals};
 

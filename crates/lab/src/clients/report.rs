@@ -22,6 +22,27 @@ pub struct ServiceReport {
     miss: Option<Miss>,
 }
 
+/// The ways in which clients may not be served as usual.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TroubleKind {
+    Outage,
+    Failures,
+    Degraded,
+    Stuck,
+    Backlog,
+    Slow,
+    Unavailable,
+}
+
+/// The state of one client's work.
+pub(crate) struct ClientState {
+    pub kind: &'static str,
+    /// The age of its oldest unfinished work in µs, if that is long enough to mention.
+    pub waited_us: Option<u64>,
+    pub cause: Option<Cause>,
+    pub faults: Faults,
+}
+
 impl ServiceReport {
     /// `unit` is the noun that covers all kinds of work.
     pub(crate) fn new(
@@ -43,6 +64,29 @@ impl ServiceReport {
 
     fn condition(&self) -> Option<&Condition> {
         self.trouble.as_ref().map(|trouble| &trouble.condition)
+    }
+
+    /// The kind of the present trouble, and the noun for the work that it affects.
+    pub(crate) fn trouble(&self) -> Option<(TroubleKind, &'static str)> {
+        let trouble = self.trouble.as_ref()?;
+        let kind = match trouble.condition {
+            Condition::Outage { .. } => TroubleKind::Outage,
+            Condition::Failures(_) => TroubleKind::Failures,
+            Condition::Degraded(_) => TroubleKind::Degraded,
+            Condition::Stuck { .. } => TroubleKind::Stuck,
+            Condition::Backlog { .. } => TroubleKind::Backlog,
+            Condition::Slow { .. } => TroubleKind::Slow,
+            Condition::Unavailable => TroubleKind::Unavailable,
+        };
+        Some((kind, trouble.kind))
+    }
+
+    /// The clause that best supports [`Self::brief`]: the cause if one is known, and otherwise the figures.
+    pub(crate) fn reason(&self, names: &Names) -> String {
+        match (self.cause, &self.trouble) {
+            (None, Some(trouble)) => describe_trouble(trouble, names),
+            _ => self.describe_cause(names).unwrap_or_default(),
+        }
     }
 
     /// Whether clients are served as usual.

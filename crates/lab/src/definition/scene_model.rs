@@ -5,6 +5,7 @@ use view::scene::{Identity, MessageLabel, Scene};
 
 use super::{Lab, LabContext};
 use crate::cmd::{LabCommand, Reaction};
+use crate::facts::{Effect, Explanation, Finding, Move};
 use crate::names::Names;
 
 /// Builds a lab's [`Scene`].
@@ -35,6 +36,41 @@ pub trait SceneModel<L: Lab>: CloneModel<L> {
     /// Returns the lab's own buttons for the selection: at most three for a node, and one for a message.
     fn actions(&self, _selected: Selected, _context: LabContext<'_, L>) -> Vec<SelectionAction> {
         Vec::new()
+    }
+
+    /// Returns the lab's buttons for the whole cluster, such as *Add a server*. The stage's foot shows at most one.
+    fn cluster_actions(&self, _context: LabContext<'_, L>) -> Vec<SelectionAction> {
+        Vec::new()
+    }
+
+    /// Describes the present situation in the lab's own terms, from ground truth. The answer to a move is the highest-ranked
+    /// finding that a twin without the move lacks, so list good news as well as bad.
+    ///
+    /// Here and in the methods below, `context.names` are the names on screen. A lab that returns no findings is described by
+    /// its callout and its cards.
+    fn findings(&self, _context: LabContext<'_, L>) -> Vec<Finding> {
+        Vec::new()
+    }
+
+    /// Names a move in the lab's own words, as a sentence: "You proposed 7." Faults have common words.
+    fn name_move(&self, _move: Move<'_, <L::Protocol as Protocol>::Op>, _context: LabContext<'_, L>) -> Option<String> {
+        None
+    }
+
+    /// Gives the reason for an effect that the twin has shown a move to have. The reason must be true now.
+    fn explain_move(
+        &self,
+        _move: Move<'_, <L::Protocol as Protocol>::Op>,
+        _effect: Effect,
+        _context: LabContext<'_, L>,
+    ) -> Option<Explanation> {
+        None
+    }
+
+    /// Says what a selected node waits for, why, and what would help. `None` leaves it to the common explanation, which knows
+    /// crashed and paused nodes, and clients that are not served.
+    fn explain_node(&self, _node: NodeId, _context: LabContext<'_, L>) -> Option<Explanation> {
+        None
     }
 }
 

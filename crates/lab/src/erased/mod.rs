@@ -4,6 +4,7 @@
 //! `session::Session`. [`typed_core`] implements it for a lab's types, and [`operations`] converts between JSON and
 //! typed operations.
 
+mod fork;
 mod losses;
 mod observers;
 mod operations;
@@ -16,12 +17,13 @@ mod tracker;
 mod typed_core;
 
 use std::any::Any;
+use std::ops::Range;
 
 use check::Verdict;
 use check::transcript::Transcript;
 use serde_json::Value;
 use sim::disk::DiskManners;
-use sim::timeline::Facts;
+use sim::timeline::Facts as EngineStats;
 use sim::{BranchId, Command, Flight, MessageId, Net, NodeId, ParamKey, Presence, Stamped};
 use view::MessageShape;
 use view::layout::Point;
@@ -29,6 +31,8 @@ use view::pane::{Pane, PaneQuery};
 use view::scene::{Identity, MessageLabel};
 use view::stage::Stage;
 
+pub use fork::Fork;
+pub use observers::Vocabulary;
 pub(crate) use operations::read_op;
 pub(crate) use typed_core::{open, workload};
 
@@ -36,6 +40,7 @@ use crate::bands::Spans;
 use crate::clients::ServiceReport;
 use crate::definition::{Selected, SelectionAction};
 use crate::error::InputError;
+use crate::facts::{Effect, Explanation, Facts};
 use crate::hints::Progress;
 use crate::info::LabInfo;
 use crate::names::Names;
@@ -172,8 +177,8 @@ pub trait Core {
     fn identity(&self, node: NodeId, names: &Names) -> Identity;
     /// Returns the effect of a gesture on the board.
     fn act(&self, id: u32, value: u64, names: &Names) -> crate::cmd::Reaction;
-    /// Returns the lab's buttons for a selected node or message.
-    fn actions(&self, selected: Selected, names: &Names) -> Vec<SelectionAction>;
+    /// Returns the lab's buttons for a selected node or message, or with `None` for the whole cluster.
+    fn actions(&self, selected: Option<Selected>, names: &Names) -> Vec<SelectionAction>;
     /// Builds one of the lab's panes.
     fn pane(&self, id: &str, query: &PaneQuery, names: &Names) -> Pane;
     /// Returns the client history.
@@ -186,7 +191,17 @@ pub trait Core {
     /// simulated or the node does not exist.
     fn snapshot(&self, step: Option<u64>, node: NodeId, names: &Names) -> Option<NodeSnapshot>;
     /// Returns the engine's statistics.
-    fn facts(&self) -> Facts;
+    fn engine_stats(&self) -> EngineStats;
+    /// Returns the facts of the present moment.
+    fn facts(&self, names: Vocabulary<'_>) -> Facts;
+    /// Copies the run from a point before the command with index `first`. The copy gets only the first `count` commands.
+    fn copy_before(&self, first: usize, count: usize) -> Box<dyn Fork>;
+    /// Returns the lab's own words for the move that consists of these commands.
+    fn name_move(&self, commands: Range<usize>, names: &Names) -> Option<String>;
+    /// Returns the lab's reason for an effect of that move.
+    fn explain_move(&self, commands: Range<usize>, effect: Effect, names: &Names) -> Option<Explanation>;
+    /// Says what a node waits for, and why.
+    fn explain_node(&self, node: NodeId, peers: Vec<NodeId>, names: Vocabulary<'_>) -> Explanation;
     fn answer(&self, question: &dyn Any, names: &Names) -> Option<Box<dyn Any>>;
     /// Whether a restarted machine is a new process; see [`Lab::FORGETS`](crate::Lab::FORGETS).
     fn forgets(&self) -> bool;

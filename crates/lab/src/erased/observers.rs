@@ -2,13 +2,28 @@
 
 use std::rc::Rc;
 
-use sim::{Observer, Record, World};
+use check::Oracle;
+use sim::{Command, Event, Observer, Record, World};
 
 use super::tracker::Tracker;
 use crate::checks::Checks;
-use crate::definition::{Lab, SceneModel};
+use crate::clients::{METRICS, ServiceReport};
+use crate::definition::{ClientModel, Lab, SceneModel};
+use crate::facts::common::Sources;
+use crate::facts::{Facts, FollowedRequest, Harm};
 use crate::info::LabInfo;
 use crate::names::Names;
+use crate::pace::Pace;
+use crate::verdict::VerdictState;
+
+/// The two sets of names of a run's nodes.
+#[derive(Clone, Copy)]
+pub struct Vocabulary<'a> {
+    /// The ids, from which scenes are built.
+    pub ids: &'a Names,
+    /// The names for sentences.
+    pub shown: &'a Names,
+}
 
 /// The lab's checks and scene model, and the tracker that every lab has.
 pub(super) struct Observers<L: Lab> {
@@ -18,6 +33,85 @@ pub(super) struct Observers<L: Lab> {
     pub(super) info: &'static LabInfo,
     /// The names of the initial nodes.
     pub(super) names: Rc<Names>,
+    /// The user's latest request.
+    pub(super) request: Option<FollowedRequest>,
+    /// The earliest time for the next look at a hint's evidence, in µs.
+    pub(super) evidence_due_us: u64,
+}
+
+impl<L: Lab> Observers<L> {
+    /// Collects the facts of the present moment.
+    pub(super) fn facts(&self, world: &World<L::Protocol>, names: Vocabulary<'_>) -> Facts {
+        let time_us = world.time_us();
+        let context = self.checks.context(world, names.shown);
+        let scene = self.model.scene(self.checks.context(world, names.ids));
+        let service = self.checks.service(world);
+
+        let oracle = self.checks.oracle();
+        let to_state = |verdict: check::Verdict| VerdictState {
+            suspended: oracle.suspension(&verdict.property),
+            ..verdict.into()
+        };
+        let verdicts: Vec<VerdictState> = oracle.verdicts(time_us).into_iter().map(to_state).collect();
+        let violations = verdicts.iter().filter(|verdict| verdict.status == "violated").count();
+        let harm = Harm {
+            violations: violations + usize::from(service.as_ref().is_some_and(ServiceReport::is_violated)),
+            lost_writes: self.checks.lost_writes(world).unwrap_or(0),
+            damage: L::damage(context),
+        };
+
+        let mut findings = self.model.findings(context);
+        let sources = Sources {
+            info: self.info,
+            names: names.shown,
+            net: world.net(),
+            scene: &scene,
+            ledger: context.ledger,
+            service: service.as_ref(),
+            harm: &harm,
+            request: self.request,
+        };
+        sources.complete(&mut findings);
+
+        let metric_names = self.info.metrics.iter().copied().chain(METRICS);
+        Facts {
+            time_us,
+            findings,
+            headlines: scene.headlines,
+            verdicts,
+            metrics: metric_names.zip(self.checks.metrics(world, time_us)).collect(),
+            leaders: self.tracker.leaders(world.net()),
+            totals: *context.ledger.totals(),
+            unit: L::Clients::UNIT,
+            latency_us: context.ledger.recent().latencies_us.within(context.window()).mean(),
+            request: self.request,
+            harm,
+            lost_messages: self.tracker.lost_messages,
+            hints_reached: self.tracker.progress().casts.len(),
+        }
+    }
+
+    fn follow_request(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
+        let ledger = self.checks.context(world, &self.names).ledger;
+        if let Event::Command(Command::Request { node, .. }) = record.event {
+            self.request = FollowedRequest::begun(ledger, node, record.step, record.time_us);
+        }
+        if let Some(request) = &mut self.request {
+            request.observe(ledger, record.step);
+        }
+    }
+
+    /// Checks the evidence of a hint that has been triggered. Facts are costly, so it does so a few times a second on screen,
+    /// and only for as long as the guide waits.
+    #[cold]
+    fn check_evidence(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
+        self.evidence_due_us = record.time_us + Pace::of(self.info).key_moment_us;
+        let names = self.names.with_added(world.net().machine_count().saturating_sub(self.names.len()) as u32);
+        let facts = self.facts(world, Vocabulary { ids: &names, shown: &names });
+        if self.tracker.progress().next_evidence().is_some_and(|evidence| evidence.holds(&facts)) {
+            self.tracker.conclude(record.step, record.time_us);
+        }
+    }
 }
 
 impl<L: Lab> Clone for Observers<L> {
@@ -28,6 +122,8 @@ impl<L: Lab> Clone for Observers<L> {
             model: self.model.clone_model(),
             info: self.info,
             names: Rc::clone(&self.names),
+            request: self.request,
+            evidence_due_us: self.evidence_due_us,
         }
     }
 }
@@ -38,6 +134,13 @@ impl<L: Lab> Observer<L::Protocol> for Observers<L> {
         self.tracker.observe_adherence(record, world.net(), self.info, &self.names);
         self.tracker.observe(record, world);
         self.model.observe(record, self.checks.context(world, &self.names));
+        self.follow_request(record, world);
+
+        let progress = self.tracker.progress();
+        if progress.triggered.is_some() && progress.departure.is_none() && record.time_us >= self.evidence_due_us {
+            self.check_evidence(record, world);
+        }
+
         let (model, names) = (&self.model, &self.names);
         self.tracker.observe_losses(record, world, |msg| Some(model.label(msg, names)?.text));
     }

@@ -12,9 +12,10 @@ use crate::cast::Cast;
 use crate::cmd::ErasedOp;
 use crate::command;
 use crate::definition::Lab;
-use crate::hints::{Departure, Progress, Trigger};
+use crate::hints::{Departure, Progress};
 use crate::info::LabInfo;
 use crate::names::Names;
+use crate::predicate::{FactSource, Leaders, Predicate};
 
 use super::losses::{Losses, Lost};
 
@@ -25,6 +26,8 @@ const TURNING_POINTS_MAX: usize = 32;
 pub(super) struct Tracker<L: Lab> {
     spans: Spans,
     losses: Losses,
+    /// The number of messages that have been lost.
+    pub(super) lost_messages: u64,
     progress: Progress,
     adherence: Adherence,
     /// Cached records. The story shows them after every seek, however old they are, and each would otherwise need its
@@ -39,6 +42,7 @@ impl<L: Lab> Clone for Tracker<L> {
             progress: self.progress.clone(),
             adherence: self.adherence.clone(),
             losses: self.losses.clone(),
+            lost_messages: self.lost_messages,
             turning_points: self.turning_points.clone(),
         }
     }
@@ -51,6 +55,7 @@ impl<L: Lab> Tracker<L> {
             progress,
             adherence: Adherence::default(),
             losses: Losses::default(),
+            lost_messages: 0,
             turning_points: Vec::new(),
         }
     }
@@ -95,6 +100,7 @@ impl<L: Lab> Tracker<L> {
         }
         for outcome in &record.outcomes {
             if let Outcome::Lost { id, msg, passed_ppm, .. } = outcome {
+                self.lost_messages += 1;
                 self.losses.record(world.net(), *id, L::message_look(msg), label(msg), *passed_ppm);
             }
         }
@@ -105,27 +111,31 @@ impl<L: Lab> Tracker<L> {
         self.turning_points.iter().find(|record| record.step == step).cloned()
     }
 
-    /// Returns `Some` if this step fires the trigger, with the node responsible if there is one.
-    fn check_trigger(
-        &self,
-        trigger: Trigger,
-        record: &Record<L::Protocol>,
-        world: &World<L::Protocol>,
-    ) -> Option<Option<NodeId>> {
-        let [_, new] = self.spans.in_charge();
-        match trigger {
-            Trigger::Note(name) => record.noted().find(|(_, note)| note.name() == name).map(|(node, _)| Some(node)),
-            Trigger::Given(name) => match &record.event {
-                Event::Command(command) if command::is_called(command, name) => Some(command.node()),
-                // A stroke that separates nodes cuts their links with a partition.
-                Event::Command(Command::Partition(_)) if name == "cut" => Some(None),
-                _ => None,
-            },
-            Trigger::InCharge(count) => (self.spans.count_in_charge() == count).then(|| new.map(|(node, _)| node)),
-            Trigger::CutOff => {
-                let (node, _) = new?;
-                self.progress.is_cut_off(world.net(), node).then_some(Some(node))
-            }
+    /// The nodes that are in charge.
+    pub(super) fn leaders(&self, net: &Net) -> Leaders {
+        let [_, newest] = self.spans.in_charge();
+        let is_cut_off = newest.is_some_and(|(node, _)| self.progress.is_cut_off(net, node));
+        Leaders { count: self.spans.count_in_charge(), is_cut_off }
+    }
+
+    /// Gives this copy a timeline log of its own, so that it can go another way than the run that is shown.
+    pub(super) fn detach(&mut self) {
+        self.spans.detach();
+    }
+
+    /// Shows the hint that was waiting for its evidence.
+    pub(super) fn conclude(&mut self, step: u64, time_us: u64) {
+        if let Some(cast) = self.progress.triggered {
+            self.progress.reach(cast, step, time_us);
+        }
+    }
+
+    /// The node that made a hint's trigger true in this step.
+    fn triggering_node(&self, trigger: Predicate, record: &Record<L::Protocol>) -> Option<NodeId> {
+        match (trigger, &record.event) {
+            (Predicate::Note(name), _) => record.noted().find(|(_, note)| note.name() == name).map(|(node, _)| node),
+            (Predicate::Given(_), Event::Command(command)) => command.node(),
+            _ => self.spans.in_charge()[1].map(|(node, _)| node),
         }
     }
 
@@ -161,10 +171,41 @@ impl<L: Lab> Observer<L::Protocol> for Tracker<L> {
         if command && !matches!(record.event, Event::Command(Command::Move { .. })) {
             self.progress.record_command();
         }
-        let trigger = self.progress.awaits();
-        if let Some(who) = trigger.and_then(|trigger| self.check_trigger(trigger, record, world)) {
+        if let Some(trigger) = self.progress.awaits()
+            && trigger.holds(&StepFacts { tracker: self, record, net: world.net() })
+        {
             let leaders = self.progress.cast_of(world.net(), self.spans.in_charge());
-            self.progress.reach(Cast { who, next: self.next_to_time_out(world), ..leaders }, record.time_us);
+            let who = self.triggering_node(trigger, record);
+            self.progress.triggered = Some(Cast { who, next: self.next_to_time_out(world), ..leaders });
+            if self.progress.next_evidence().is_none() {
+                self.conclude(record.step, record.time_us);
+            }
         }
+    }
+}
+
+/// The facts of one step that are cheap enough to check a hint's trigger against.
+struct StepFacts<'a, L: Lab> {
+    tracker: &'a Tracker<L>,
+    record: &'a Record<L::Protocol>,
+    net: &'a Net,
+}
+
+impl<L: Lab> FactSource for StepFacts<'_, L> {
+    fn has_note(&self, name: &str, node: Option<&str>) -> bool {
+        node.is_none() && self.record.notes().any(|note| note.name() == name)
+    }
+
+    fn was_given(&self, name: &str) -> bool {
+        match &self.record.event {
+            // A stroke that separates nodes cuts their links with a partition.
+            Event::Command(Command::Partition(_)) if name == "cut" => true,
+            Event::Command(command) => command::is_called(command, name),
+            _ => false,
+        }
+    }
+
+    fn leaders(&self) -> Option<Leaders> {
+        Some(self.tracker.leaders(self.net))
     }
 }

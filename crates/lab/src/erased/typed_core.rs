@@ -1,20 +1,22 @@
 //! The implementation of [`Core`] for a lab's concrete types.
 
 use std::any::Any;
+use std::ops::Range;
 use std::rc::Rc;
 
 use check::transcript::Transcript;
 use check::{FaultModel, Oracle, Verdict};
 use serde_json::Value;
 use sim::disk::DiskManners;
-use sim::timeline::Facts;
+use sim::timeline::Facts as EngineStats;
 use sim::{BranchId, Command, MessageId, Named, Net, NodeId, ParamKey, Stamped, Timeline, World};
 use view::pane::{Pane, PaneQuery};
 use view::scene::Identity;
 use view::stage::Stage;
 
+use super::fork::{Fork, TypedFork};
 use super::losses::Lost;
-use super::observers::Observers;
+use super::observers::{Observers, Vocabulary};
 use super::operations::{draw_planned, read_op, read_ops, write_ops};
 use super::tracker::Tracker;
 use super::{Core, InFlightMessage, NodeSnapshot, Opened, Position, records};
@@ -25,6 +27,8 @@ use crate::cmd::Reaction;
 use crate::command::ADDED_MAX;
 use crate::definition::{Lab, LabContext, RunConfig, Selected, SelectionAction, Setup};
 use crate::error::InputError;
+use crate::facts::node::NodeSources;
+use crate::facts::{Effect, Explanation, Facts, Move};
 use crate::hints::Progress;
 use crate::info::{LabInfo, VariantKind};
 use crate::link;
@@ -52,6 +56,8 @@ pub(crate) fn open<L: Lab>(run: RunConfig<'_>, seed: u64, commands: &[Stamped<Va
         model: L::scene_model(run),
         info: run.info,
         names: Rc::new(names.clone()),
+        request: None,
+        evidence_due_us: 0,
     };
     let timeline = Timeline::new(seed, setup.config, setup.cluster, observers, commands);
     let opening_us = L::opening_us(timeline.world());
@@ -294,8 +300,12 @@ impl<L: Lab> Core for TypedCore<L> {
         self.timeline.observer().model.act(id, value, self.context(names))
     }
 
-    fn actions(&self, selected: Selected, names: &Names) -> Vec<SelectionAction> {
-        self.timeline.observer().model.actions(selected, self.context(names))
+    fn actions(&self, selected: Option<Selected>, names: &Names) -> Vec<SelectionAction> {
+        let model = &self.timeline.observer().model;
+        match selected {
+            Some(selected) => model.actions(selected, self.context(names)),
+            None => model.cluster_actions(self.context(names)),
+        }
     }
 
     fn pane(&self, id: &str, query: &PaneQuery, names: &Names) -> Pane {
@@ -326,8 +336,46 @@ impl<L: Lab> Core for TypedCore<L> {
         (node.index() < world.net().machine_count()).then(|| snapshot_of::<L>(world, node, names))
     }
 
-    fn facts(&self) -> Facts {
+    fn engine_stats(&self) -> EngineStats {
         self.timeline.facts()
+    }
+
+    fn facts(&self, names: Vocabulary<'_>) -> Facts {
+        self.timeline.observer().facts(self.timeline.world(), names)
+    }
+
+    fn copy_before(&self, first: usize, count: usize) -> Box<dyn Fork> {
+        let mut driver = self.timeline.keyframe_before(first);
+        driver.observer.tracker.detach();
+        Box::new(TypedFork { driver, commands: self.timeline.commands()[..count].to_vec() })
+    }
+
+    fn name_move(&self, commands: Range<usize>, names: &Names) -> Option<String> {
+        self.timeline.observer().model.name_move(Move(&self.timeline.commands()[commands]), self.context(names))
+    }
+
+    fn explain_move(&self, commands: Range<usize>, effect: Effect, names: &Names) -> Option<Explanation> {
+        let commands = Move(&self.timeline.commands()[commands]);
+        self.timeline.observer().model.explain_move(commands, effect, self.context(names))
+    }
+
+    fn explain_node(&self, node: NodeId, peers: Vec<NodeId>, names: Vocabulary<'_>) -> Explanation {
+        let model = &self.timeline.observer().model;
+        if let Some(explanation) = model.explain_node(node, self.context(names.shown)) {
+            return explanation;
+        }
+
+        let scene = model.scene(self.context(names.ids));
+        let sources = NodeSources {
+            node,
+            names: names.shown,
+            net: self.net(),
+            card: scene.card(node.index()),
+            client: self.checks().client_state(node, self.timeline.world()),
+            peers,
+            forgets: L::FORGETS,
+        };
+        sources.explain()
     }
 
     fn answer(&self, question: &dyn Any, names: &Names) -> Option<Box<dyn Any>> {

@@ -1,41 +1,50 @@
 //! The caption: the one place on screen that describes the run in words.
 //!
-//! It shows a violation, else nothing during a tour or a challenge, else the newer of the guide's step and the scene's
-//! callout. Only the caption is announced to screen readers.
+//! It shows the first of these: a violation since the reader's latest move, nothing during a tour or a challenge, the state of a
+//! selected node or message, the answer to the latest move, and the guide's step. A step replaces the answer when the guide
+//! concludes from that move. Only the caption is announced to screen readers.
 //!
-//! - The opening question stays while its button is pending, so that no answer precedes it. While any button is
-//!   pending, pacing is at most twice the lab's speed, so that an idle run does not race ahead.
-//! - If a step and a callout appear together, the step comes first, with the callout's subject, because it explains the
-//!   button.
-//! - A caption stays for 2.5 s, and a step for 4 s before a callout, to give time to read. A callout that has ended
-//!   goes sooner if a node, a leader or a link changes, so that it does not contradict the picture.
-//! - A command, a seek or a violation replaces it at once, so that the reader gets an answer.
-//! - At Auto speed, playback stands still while a step waits for its turn, and for 1.2 s at a step, a violation and a
-//!   step's first key moment, so that the picture and the caption show one instant.
+//! - The scene's callouts describe a run that has neither a move to answer nor hints: a figure, or the demonstration of a bug.
+//! - While a button is pending, pacing is at most twice the lab's speed, so that an idle run does not race ahead.
+//! - A caption stays until it can have been read, at three words a second. A command, a seek or a violation replaces it at once,
+//!   and so does the end of the predicate that makes it true.
+//! - At Auto speed, playback slows so that an answer stays true until it has been read. It stands still while a step waits for its
+//!   turn, and for 1.2 s at a step, a violation and a key moment, so that the picture and the caption show one instant.
 
+mod answers;
+mod selection;
 mod selector;
 mod step;
 
 use std::ops::Range;
 
+use lab::predicate::Predicate;
+use session::answer::{Answer, NextStep};
 use view::Stage;
 use view::scene::Target;
 
-pub(crate) use selector::CaptionSelector;
+pub(crate) use answers::Answers;
+pub(crate) use selector::{CaptionSelector, Moment};
 pub use step::GuideStep;
 
 /// The sources that a caption may use, after a violation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum CaptionMode {
-    /// The guide's steps and the scene's callouts.
+    /// The answers to moves and selections, and the guide's steps.
     #[default]
     Guide,
-    /// The guide's opening prompt and the callouts.
+    /// The same, but of the guide only the opening prompt.
     Embed,
     /// The callouts, or else the faults: for a figure without a guide, and for each side of a comparison.
     Callouts,
     /// None, because a tour or a challenge supplies the words.
     Lesson,
+}
+
+impl CaptionMode {
+    pub(crate) const fn has_guide(self) -> bool {
+        matches!(self, Self::Guide | Self::Embed)
+    }
 }
 
 /// The origin of a caption's words.
@@ -44,18 +53,26 @@ pub enum CaptionSource {
     #[default]
     Guide,
     Callout,
+    /// The answer to the latest move.
+    Answer,
+    /// The state of the selected node or message.
+    Selection,
     Violation,
     /// A violation that the reader has rewound from.
     ViolationAhead,
 }
 
 /// A sentence, an optional smaller line, and the part of the picture that they are about.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Caption {
     pub source: CaptionSource,
     pub title: String,
     pub text: String,
     pub subject: Option<Target>,
+    /// The button that [`Event::TakeNextStep`](crate::Event::TakeNextStep) presses.
+    pub next_step: Option<NextStep>,
+    /// The predicate that makes the sentence true. The caption changes when it ends.
+    pub basis: Option<Predicate>,
 }
 
 impl Caption {
@@ -64,7 +81,12 @@ impl Caption {
         let mentions = (0..stage.nodes.len()).filter_map(|index| Some((index, find_name(title, stage.name(index))?)));
         let first = mentions.min_by_key(|(_, range)| (range.start, std::cmp::Reverse(range.end)));
         let subject = first.map(|(index, _)| Target::Node(index));
-        Self { source: CaptionSource::Guide, title: title.into(), text: text.into(), subject }
+        Self { source: CaptionSource::Guide, title: title.into(), text: text.into(), subject, ..Self::default() }
+    }
+
+    fn of_answer(answer: &Answer, source: CaptionSource) -> Self {
+        let Answer { title, text, subject, next_step, basis, .. } = answer.clone();
+        Self { source, title, text, subject, next_step, basis }
     }
 
     /// The title and the smaller line as one text.

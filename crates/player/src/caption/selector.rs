@@ -1,20 +1,38 @@
-//! Chooses the caption: a violation, or else the newer of the guide's step and the scene's callout. Times are viewing time,
-//! which stands still while playback is paused.
+//! Chooses the caption among its sources, and gives each the time to be read. Times are viewing time, which stands still while
+//! playback is paused.
 
 use lab::Violation;
+use lab::facts::Facts;
+use lab::predicate::Predicate;
 use session::Session;
+use session::answer::{Answer, AnswerKind, LatestMove};
 use view::lens::ring::Ring;
 use view::scene::{Callout, Target};
 use view::{Condition, Stage};
 
-use super::{Caption, CaptionMode, CaptionSource, GuideStep};
+use super::{Answers, Caption, CaptionMode, CaptionSource, GuideStep, selection};
+use crate::display::Selection;
 
-/// The shortest time before a caption gives way to a newer one.
-const READING_MS: f64 = 2_500.0;
-/// The same for a step before a callout.
-const STEP_READING_MS: f64 = 4_000.0;
+/// The time to read one word, at three words a second.
+const WORD_MS: f64 = 1_000.0 / 3.0;
+/// The limits of a caption's reading time.
+const READING_MS_MIN: f64 = 2_500.0;
+const READING_MS_MAX: f64 = 7_000.0;
+/// The reading time of a caption that only names a move. The reader knows what they did.
+const MOVE_READING_MS: f64 = 800.0;
 /// The time for which a key moment stands still.
 const HOLD_MS: f64 = 1_200.0;
+/// The most that playback slows so that an answer stays true until it has been read, as a factor on the lab's speed.
+const READING_FACTOR_MIN: f64 = 0.15;
+
+/// The present moment, as the caption sees it.
+#[derive(Clone, Copy)]
+pub(crate) struct Moment<'a> {
+    pub session: &'a Session,
+    pub stage: &'a Stage,
+    pub ring: Option<&'a Ring>,
+    pub selected: Option<&'a Selection>,
+}
 
 /// The caption of one run, and the history that decides the next.
 #[derive(Default)]
@@ -22,40 +40,63 @@ pub(crate) struct CaptionSelector {
     pub mode: CaptionMode,
     /// Whether an explanation is open. It starts before its violation.
     pub is_explaining: bool,
+    pub answers: Answers,
     caption: Caption,
+    topic: Topic,
     /// The time for which the caption has been shown, or `None` right after an interruption.
     age_ms: Option<f64>,
+    /// The last time at which the answer that is shown is known to hold, in µs.
+    true_until_us: Option<u64>,
     step: GuideStep,
+    /// The [`GuideStep::shown_step`] of the latest step that the caption has shown.
+    shown_step: Option<u64>,
     is_step_waiting: bool,
-    callout_title: Option<String>,
-    callout_age: Age,
+    question: Option<Question>,
     violation: Option<Violation>,
-    facts: Facts,
+    cluster: Cluster,
     hold_ms: f64,
     /// Whether a callout has held playback during this step. A key moment that recurs would otherwise make it stutter.
     has_held: bool,
 }
 
-/// The callout's start, compared with the step's.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-enum Age {
-    #[default]
-    Older,
-    /// They are about the same event.
-    Same,
-    Newer,
+/// The identity of a caption. Its figures may change while this stays the same.
+#[derive(Clone, Debug, PartialEq)]
+enum Topic {
+    /// The words of a step, the title of a callout or a violation, or nothing.
+    Words(CaptionSource, String),
+    Answer {
+        move_step: u64,
+        kind: AnswerKind,
+        basis: Option<Predicate>,
+    },
+    Selection(Selection),
+}
+
+impl Default for Topic {
+    fn default() -> Self {
+        Self::Words(CaptionSource::Guide, String::new())
+    }
+}
+
+/// A selection, which asks about its node or message until the run gets another command or the guide another step.
+struct Question {
+    selection: Selection,
+    /// The number of commands, and the guide's step, when it was made.
+    asked_at: (usize, u64),
+    is_open: bool,
+    answer: Option<Answer>,
 }
 
 /// The state that callouts commonly describe. A callout that has ended stays only while this is the same.
 #[derive(Default, PartialEq)]
-struct Facts {
+struct Cluster {
     /// Each node's condition, and whether it is in charge.
     nodes: Vec<(Condition, bool)>,
     token_holders: Vec<usize>,
     cut_links: usize,
 }
 
-impl Facts {
+impl Cluster {
     fn of(stage: &Stage) -> Self {
         let cards = stage.scene.iter().flat_map(|scene| &scene.cards);
         Self {
@@ -86,7 +127,17 @@ impl CaptionSelector {
 
     /// Whether the guide is waiting for the reader to press its button.
     pub fn awaits_reader(&self) -> bool {
-        self.has_guide() && self.step.is_pending
+        self.mode.has_guide() && self.step.is_pending
+    }
+
+    /// The highest factor on `speed` at which the answer that is shown stays true until it has been read.
+    pub fn pace_factor_max(&self, shown_us: f64, speed: f64) -> f64 {
+        let unread_ms = self.reading_ms() - self.age_ms.unwrap_or(0.0);
+        match self.true_until_us {
+            _ if self.caption.source != CaptionSource::Answer || unread_ms <= 0.0 => f64::INFINITY,
+            Some(until_us) => ((until_us as f64 - shown_us) / 1e3 / unread_ms / speed).clamp(READING_FACTOR_MIN, 1.0),
+            None => 1.0,
+        }
     }
 
     pub fn advance(&mut self, elapsed_ms: f64) {
@@ -96,12 +147,13 @@ impl CaptionSelector {
 
     /// Makes the next update describe the present at once, as it should after a command or a seek.
     pub const fn interrupt(&mut self) {
-        (self.age_ms, self.hold_ms) = (None, 0.0);
+        self.age_ms = None;
+        self.hold_ms = 0.0;
     }
 
     /// A step would wait for its turn forever during a pause.
     pub const fn on_pause(&mut self) {
-        if self.is_step_waiting {
+        if self.is_step_waiting || self.mode.has_guide() && self.answers.latest().is_some() {
             self.interrupt();
         }
     }
@@ -111,67 +163,100 @@ impl CaptionSelector {
         *self = Self { mode: self.mode, ..Self::default() };
     }
 
-    /// Follows a new stage. Returns whether the caption is another one, and not just the same with new figures.
-    pub fn update(&mut self, session: &Session, stage: &Stage, ring: Option<&Ring>) -> bool {
-        let callout = stage.scene.as_ref().and_then(|scene| scene.callout.as_ref());
-        self.follow_violation(session);
-        self.follow_sources(GuideStep::of(session, stage, ring, self.mode == CaptionMode::Embed), callout);
-        self.drop_outdated(Facts::of(stage), callout);
-
-        let next = self.choose(session, stage, callout);
-        let is_new = next.source != self.caption.source || next.title != self.caption.title || self.is_step_waiting;
-        if is_new {
-            if self.age_ms.is_some_and(|age_ms| age_ms < self.wait_before_ms(&next)) {
-                if let Some(callout) = self.still_current(callout) {
-                    self.caption = of_callout(callout);
-                }
-                return false;
-            }
-            self.begin(next.source, stage);
+    /// Brings the answers up to date. They need the run's facts, so this is done only as often as labels refresh.
+    pub fn update_answers(&mut self, session: &Session) {
+        self.answers.update(session, self.mode);
+        if let Some(question) = &mut self.question {
+            question.answer = None;
         }
+    }
+
+    /// Follows a new stage. Returns whether the caption is another one, and not just the same with new figures.
+    pub fn update(&mut self, moment: Moment<'_>) -> bool {
+        let callout = moment.stage.scene.as_ref().and_then(|scene| scene.callout.as_ref());
+        self.follow_violation(moment.session);
+        self.follow_step(moment);
+        self.follow_selection(moment);
+        self.drop_outdated(Cluster::of(moment.stage), callout);
+
+        let (topic, next) = self.choose(moment, callout);
+        let is_new = topic != self.topic;
+        if is_new && self.age_ms.is_some_and(|age_ms| age_ms < self.wait_before_ms(&next)) {
+            self.is_step_waiting = next.source == CaptionSource::Guide && self.mode.has_guide() && self.is_step_new();
+            if let Some(callout) = self.still_current(callout) {
+                self.caption = of_callout(callout);
+            }
+            return false;
+        }
+
+        if is_new {
+            self.begin(next.source, moment.stage);
+        }
+        self.is_step_waiting = false;
+        self.true_until_us = self.answers.answer().and_then(|answer| answer.until_us);
+        if next.source == CaptionSource::Guide {
+            self.shown_step = Some(self.step.shown_step);
+        }
+        self.topic = topic;
         self.caption = next;
         is_new
     }
 
-    const fn has_guide(&self) -> bool {
-        matches!(self.mode, CaptionMode::Guide | CaptionMode::Embed)
+    /// Whether the guide has reached a step that the caption has not shown yet.
+    fn is_step_new(&self) -> bool {
+        self.shown_step != Some(self.step.shown_step)
     }
 
-    /// The first violation stays while the reader rewinds to see its causes. One that the guide or an explainer leads to is told by its step.
+    /// The first violation stays while the reader rewinds to see its causes, and gives way to their next move. One that the guide
+    /// or an explainer leads to is told by its step.
     fn follow_violation(&mut self, session: &Session) {
         let is_explained = self.mode == CaptionMode::Lesson && session.reveal().is_partial();
-        self.violation = session.violation().filter(|found| {
+        let own_move = self.answers.latest().filter(|latest| latest.is_own && !self.is_explaining);
+        let since_step = own_move.map_or(0, |latest| latest.step);
+        self.violation = session.violation_since(since_step).filter(|found| {
             let is_known =
                 self.is_explaining || found.time_us <= session.time_us() || self.violation.as_ref() == Some(found);
             is_known && !is_explained && (self.mode == CaptionMode::Callouts || !session.is_expected(found))
         });
     }
 
-    fn follow_sources(&mut self, step: GuideStep, callout: Option<&Callout>) {
-        let title = callout.map(|callout| &callout.title);
-        let is_callout_new = title.is_some() && title != self.callout_title.as_ref();
-        if !step.has_words_of(&self.step) {
-            (self.is_step_waiting, self.has_held) = (self.has_guide(), false);
-            // A press changes only the text.
-            if is_callout_new || step.goal.title != self.step.goal.title {
-                self.callout_age = if is_callout_new { Age::Same } else { Age::Older };
-            }
-        } else if is_callout_new {
-            self.callout_age = Age::Newer;
+    fn follow_step(&mut self, moment: Moment<'_>) {
+        let step = GuideStep::of(moment.session, moment.stage, moment.ring, self.mode == CaptionMode::Embed);
+        if step.shown_step != self.step.shown_step {
+            self.has_held = false;
         }
-        if step.is_open_question() {
-            self.callout_age = Age::Older;
-        }
-        (self.step, self.callout_title) = (step, title.cloned());
+        self.step = step;
     }
 
-    /// Ends a caption's reading time early if the picture now contradicts it, or if its subject's index has changed.
-    fn drop_outdated(&mut self, facts: Facts, callout: Option<&Callout>) {
-        let has_ended = self.caption.source == CaptionSource::Callout && self.still_current(callout).is_none();
-        if has_ended && facts != self.facts || facts.nodes.len() != self.facts.nodes.len() {
+    fn follow_selection(&mut self, moment: Moment<'_>) {
+        let Some(selection) = moment.selected.filter(|_| self.mode.has_guide()) else {
+            if self.question.take().is_some_and(|question| question.is_open) {
+                self.interrupt();
+            }
+            return;
+        };
+
+        let now = (moment.session.applied(), self.step.shown_step);
+        self.question.take_if(|question| question.selection != *selection);
+        let asked = || Question { selection: selection.clone(), asked_at: now, is_open: true, answer: None };
+        let question = self.question.get_or_insert_with(asked);
+        question.is_open &= question.asked_at == now;
+        if question.is_open && question.answer.is_none() {
+            question.answer = selection::explain(selection, moment.session, moment.stage);
+        }
+    }
+
+    /// Ends a caption's reading time early if it is no longer true, or if its subject's index has changed.
+    fn drop_outdated(&mut self, cluster: Cluster, callout: Option<&Callout>) {
+        let has_callout_ended = self.caption.source == CaptionSource::Callout && self.still_current(callout).is_none();
+        let is_false = |basis: Predicate| self.answers.facts().is_none_or(|facts| !basis.holds(facts));
+        if has_callout_ended && cluster != self.cluster
+            || self.caption.basis.is_some_and(is_false)
+            || cluster.nodes.len() != self.cluster.nodes.len()
+        {
             self.age_ms = self.age_ms.map(|_| f64::INFINITY);
         }
-        self.facts = facts;
+        self.cluster = cluster;
     }
 
     /// The scene's callout, if it is the one that the caption shows.
@@ -179,64 +264,102 @@ impl CaptionSelector {
         callout.filter(|callout| self.caption.source == CaptionSource::Callout && callout.title == self.caption.title)
     }
 
-    fn choose(&self, session: &Session, stage: &Stage, callout: Option<&Callout>) -> Caption {
+    fn choose(&self, moment: Moment<'_>, callout: Option<&Callout>) -> (Topic, Caption) {
+        let Moment { session, stage, .. } = moment;
+        let by_title = |caption: Caption| (Topic::Words(caption.source, caption.title.clone()), caption);
         if let Some(violation) = &self.violation {
-            return of_violation(violation, session, stage);
+            return by_title(of_violation(violation, session, stage));
         }
         match (self.mode, callout) {
-            (CaptionMode::Lesson, _) => Caption::default(),
-            (CaptionMode::Callouts, Some(callout)) => of_callout(callout),
+            (CaptionMode::Lesson, _) => return by_title(Caption::default()),
+            (CaptionMode::Callouts, Some(callout)) => return by_title(of_callout(callout)),
             (CaptionMode::Callouts, None) => {
-                Caption::of_guide("", &view::faults::describe(stage).unwrap_or_default(), stage)
+                return by_title(Caption::of_guide("", &view::faults::describe(stage).unwrap_or_default(), stage));
             }
-            (_, Some(callout)) if self.is_callouts_turn() => of_callout(callout),
-            _ => {
-                let step = Caption::of_guide(&self.step.goal.title, &self.step.goal.text, stage);
-                let same_event = if self.callout_age == Age::Same { callout } else { None };
-                Caption { subject: step.subject.or(same_event.map(|callout| callout.target)), ..step }
-            }
+            (CaptionMode::Guide | CaptionMode::Embed, _) => {}
         }
+
+        if let Some(Question { selection, is_open: true, answer: Some(answer), .. }) = &self.question {
+            return (Topic::Selection(selection.clone()), Caption::of_answer(answer, CaptionSource::Selection));
+        }
+        if let (Some(latest), Some(answer), Some(facts)) =
+            (self.answers.latest(), self.answers.answer(), self.answers.facts())
+            && self.is_answers_turn(latest, facts)
+        {
+            let topic = Topic::Answer { move_step: latest.step, kind: answer.kind, basis: answer.basis };
+            return (topic, self.of_answer(answer));
+        }
+        if let Some(callout) = callout.filter(|_| self.is_callouts_turn()) {
+            return by_title(of_callout(callout));
+        }
+
+        let goal = &self.step.goal;
+        let basis = self.step.evidence.filter(|_| self.answers.latest().is_some());
+        let caption = Caption { basis, ..Caption::of_guide(&goal.title, &goal.text, stage) };
+        let subject = caption.subject.or(callout.filter(|_| !goal.done.is_empty()).map(|callout| callout.target));
+        by_title(Caption { subject, ..caption })
     }
 
-    /// A callout about the step's own event waits while the step has a button to explain.
-    const fn is_callouts_turn(&self) -> bool {
-        !self.is_step_waiting
-            && match self.callout_age {
-                Age::Older => self.step.is_free_play,
-                Age::Same => !self.step.is_pending,
-                Age::Newer => true,
-            }
+    /// The answer stands until the guide concludes from the move, and returns if that conclusion stops being true.
+    fn is_answers_turn(&self, latest: &LatestMove, facts: &Facts) -> bool {
+        self.step.is_free_play
+            || latest.step > self.step.shown_step
+            || self.step.evidence.is_some_and(|it| !it.holds(facts))
+    }
+
+    /// Callouts describe a run that neither the reader's moves nor a guide's hints do, such as the demonstration of a bug.
+    fn is_callouts_turn(&self) -> bool {
+        !self.step.has_hints && !self.step.is_pending && !self.is_step_new() && self.answers.latest().is_none()
+    }
+
+    /// Until a pressed button has a result, the guide says what to watch.
+    fn of_answer(&self, answer: &Answer) -> Caption {
+        let mut caption = Caption::of_answer(answer, CaptionSource::Answer);
+        if answer.kind == AnswerKind::Move && caption.text.is_empty() && !self.step.is_free_play {
+            caption.text.clone_from(&self.step.after_move);
+        }
+        caption
+    }
+
+    fn reading_ms(&self) -> f64 {
+        if matches!(self.topic, Topic::Answer { kind: AnswerKind::Move, .. }) && self.caption.text.is_empty() {
+            return MOVE_READING_MS;
+        }
+        let words = self.caption.title.split_whitespace().chain(self.caption.text.split_whitespace()).count();
+        (words as f64 * WORD_MS).clamp(READING_MS_MIN, READING_MS_MAX)
     }
 
     fn wait_before_ms(&self, next: &Caption) -> f64 {
+        let is_read_at_will = matches!(self.caption.source, CaptionSource::Violation | CaptionSource::Selection);
         match next.source {
-            _ if self.caption.title.is_empty() || self.caption.source == CaptionSource::Violation => 0.0,
-            CaptionSource::Violation | CaptionSource::ViolationAhead => 0.0,
-            CaptionSource::Callout if self.caption.source == CaptionSource::Guide && !self.step.is_free_play => {
-                STEP_READING_MS
+            _ if self.caption.title.is_empty() || is_read_at_will => 0.0,
+            CaptionSource::Violation | CaptionSource::ViolationAhead | CaptionSource::Selection => 0.0,
+            _ if matches!(self.topic, Topic::Answer { kind: AnswerKind::Move, .. }) => {
+                self.reading_ms().min(READING_MS_MIN)
             }
-            CaptionSource::Guide | CaptionSource::Callout => READING_MS,
+            CaptionSource::Guide | CaptionSource::Callout | CaptionSource::Answer => self.reading_ms(),
         }
     }
 
     /// Starts the reading time of a new caption. The direct answer to a command holds nothing, so the command is seen to work.
     fn begin(&mut self, source: CaptionSource, stage: &Stage) {
         let is_key_moment = match source {
-            CaptionSource::Guide => self.is_step_waiting,
+            CaptionSource::Guide => self.mode.has_guide() && self.is_step_new(),
             CaptionSource::Callout => !self.has_held && stage.scene.as_ref().is_some_and(|scene| scene.key_moment),
             CaptionSource::Violation => true,
-            CaptionSource::ViolationAhead => false,
+            CaptionSource::ViolationAhead | CaptionSource::Answer | CaptionSource::Selection => false,
         };
         if is_key_moment && self.age_ms.is_some() && self.mode != CaptionMode::Lesson {
-            (self.hold_ms, self.has_held) = (HOLD_MS, source == CaptionSource::Callout);
+            self.hold_ms = HOLD_MS;
+            self.has_held = source == CaptionSource::Callout;
         }
-        (self.age_ms, self.is_step_waiting) = (Some(0.0), false);
+        self.age_ms = Some(0.0);
     }
 }
 
 fn of_callout(callout: &Callout) -> Caption {
     let Callout { title, text, target } = callout.clone();
-    Caption { source: CaptionSource::Callout, title, text, subject: Some(target) }
+    Caption { source: CaptionSource::Callout, title, text, subject: Some(target), ..Caption::default() }
 }
 
 /// After a rewind the checks hold again, and the caption must not contradict them.
@@ -250,5 +373,5 @@ fn of_violation(violation: &Violation, session: &Session, stage: &Stage) -> Capt
     };
     let blamed = session.blamed(violation);
     let subject = stage.nodes.iter().position(|node| blamed.contains(&node.id)).map(Target::Node);
-    Caption { source, title, text: violation.reason.clone(), subject }
+    Caption { source, title, text: violation.reason.clone(), subject, ..Caption::default() }
 }

@@ -1,17 +1,26 @@
 //! The guide's step as the page shows it.
 
+use lab::predicate::Predicate;
 use lab::{Goal, VariantKind};
 use session::Session;
 use view::Stage;
 use view::lens::ring::Ring;
 
-/// The lab's prompt or hint, a variant's summary, or the state of free play.
+/// The lab's prompt or hint, a variant's summary, or the faults of a run that has left the guide.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct GuideStep {
     pub goal: Goal,
     pub is_free_play: bool,
     /// Whether it offers an action that the reader has yet to take.
     pub is_pending: bool,
+    /// The step of the run at which it appeared.
+    pub(super) shown_step: u64,
+    /// The fact that its conclusion rests on.
+    pub(super) evidence: Option<Predicate>,
+    /// Whether more steps may follow from the run's events.
+    pub(super) has_hints: bool,
+    /// The text under the name of a move that it has asked for.
+    pub(super) after_move: String,
 }
 
 impl GuideStep {
@@ -23,8 +32,9 @@ impl GuideStep {
         let words = |(title, text): (&str, &str)| Self {
             goal: Goal { title: title.into(), text: text.into(), ..Goal::default() },
             is_free_play,
-            is_pending: false,
+            ..Self::default()
         };
+
         if run.variant.kind != VariantKind::Correct {
             let title = lab::command_text::capital(run.variant.title);
             let is_pending = run.variant.kind == VariantKind::Bug && !session.can_undo();
@@ -32,33 +42,38 @@ impl GuideStep {
         }
         if is_free_play {
             let Some(faults) = view::faults::describe(stage) else {
-                return words(("Free play", &session.free_play_text(stage).unwrap_or_default()));
+                return words((run.entry.info.title, run.entry.info.summary));
             };
             let (first, rest) = faults.split_at(faults.find(". ").map_or(faults.len(), |end| end + 1));
             return words((first, rest.trim_start()));
         }
+
         let goal = session.goal();
         if keeps_prompt && !goal.done.is_empty() {
             return words(run.entry.info.prompt);
         }
+        let progress = session.progress();
+        let has_hints = progress.has_hints() && !is_embedded && run.settings.source.is_none();
         if let Some(prompt) = ring.and_then(Ring::prompt)
             && goal.done.is_empty()
         {
-            return words(prompt);
+            return Self { has_hints, ..words(prompt) };
         }
+
         // The prompt's button may be waiting for a leader.
         let has_button =
             !goal.actions.is_empty() || goal.count > 0 && goal.done.is_empty() && !run.entry.info.actions.is_empty();
         let is_pending = has_button && goal.pressed.is_empty() && !session.is_free_play();
-        Self { goal, is_free_play, is_pending }
-    }
-
-    /// Whether this is the opening question, which no callout may answer before the reader has tried it.
-    pub(super) const fn is_open_question(&self) -> bool {
-        self.is_pending && self.goal.done.is_empty()
-    }
-
-    pub(super) fn has_words_of(&self, other: &Self) -> bool {
-        self.goal.title == other.goal.title && self.goal.text == other.goal.text
+        // A step with two buttons still has the other to explain. Otherwise its text would ask for what was just done.
+        let is_text_current = session.has_watch_text() || goal.actions.len() > 1 && !goal.pressed.is_empty();
+        Self {
+            after_move: if is_text_current { goal.text.clone() } else { String::new() },
+            goal,
+            is_free_play,
+            is_pending,
+            shown_step: progress.shown_step,
+            evidence: progress.evidence(),
+            has_hints,
+        }
     }
 }

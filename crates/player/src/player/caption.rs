@@ -1,7 +1,11 @@
 //! Tells the captions about the rest of the player, and announces them to screen readers.
 
+use lab::InputError;
+use session::answer::NextAction;
+
 use super::Player;
 use crate::caption::CaptionMode;
+use crate::catch_up::{Arrival, CatchUp};
 use crate::event::Output;
 
 impl Player {
@@ -12,7 +16,24 @@ impl Player {
             if (run.captions.mode, run.captions.is_explaining) != (mode, is_explaining) {
                 (run.captions.mode, run.captions.is_explaining) = (mode, is_explaining);
                 run.captions.interrupt();
+                run.captions.update_answers(&run.session);
                 run.update_caption(surface);
+            }
+        }
+    }
+
+    pub(super) fn take_next_step(&mut self) -> Result<(), InputError> {
+        let Some(step) = self.first.caption().next_step.clone() else { return Ok(()) };
+        match step.action {
+            NextAction::Commands(commands) => self.execute_all(&commands),
+            NextAction::Replay { param, setting } => {
+                let session = &self.first.session;
+                let move_us = session.latest_move().map_or(0, |latest| latest.time_us);
+                let start_us = move_us.saturating_sub(session.second_us());
+                self.restart(&session.restarted_with(param, setting), true)?;
+                self.halt();
+                self.catch_up(CatchUp::new(start_us, Arrival::Stay { plays: true }));
+                Ok(())
             }
         }
     }

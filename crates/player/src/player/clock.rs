@@ -9,7 +9,7 @@ use super::Player;
 use crate::catch_up::{Arrival, CatchUp, Progress};
 use crate::comparison::Side;
 use crate::event::{Output, Task, Timer};
-use crate::playback::STEPS_PER_FRAME;
+use crate::playback::{FRAME_MS_MAX, STEPS_PER_FRAME};
 use crate::story::SCRUB_MS;
 
 /// The most notes that one event reports. The oldest are dropped.
@@ -117,6 +117,16 @@ impl Player {
         if self.plays_visibly() {
             self.play_frame();
         }
+        if self.first.captions.answers.is_busy() {
+            let now_ms = self.host.now_ms;
+            let elapsed_ms = now_ms - std::mem::replace(&mut self.experiment_ms, now_ms);
+            self.first.run_experiment(
+                &mut self.surfaces[0],
+                now_ms,
+                elapsed_ms.min(FRAME_MS_MAX),
+                self.playback.is_playing(),
+            );
+        }
         for (run, surface) in self.sides_mut().filter(|(_, surface)| surface.is_gliding()) {
             run.rebuild_stage(surface);
         }
@@ -176,7 +186,12 @@ impl Player {
             Some(_) if self.first.captions.awaits_reader() => IDLE_FACTOR_MAX,
             Some(_) => f64::INFINITY,
         };
-        self.playback.pace_factor(self.first.stage(), elapsed_ms).min(factor_max)
+        let factor = self.playback.pace_factor(self.first.stage(), elapsed_ms).min(factor_max);
+        if self.playback.is_auto_paced() {
+            factor.min(self.first.captions.pace_factor_max(self.playback.shown_us(), self.playback.speed()))
+        } else {
+            factor
+        }
     }
 
     pub(super) fn release_callout(&mut self) {

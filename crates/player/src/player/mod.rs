@@ -42,6 +42,8 @@ pub struct Player {
     preview: Option<BranchPreview>,
     explanation: Option<Explanation>,
     delays_ready: bool,
+    /// The real time of the latest frame that ran an experiment.
+    experiment_ms: f64,
     /// The host's state at the latest event.
     host: Host,
     outputs: Vec<Output>,
@@ -64,6 +66,7 @@ impl Player {
             preview: None,
             explanation: None,
             delays_ready: false,
+            experiment_ms: 0.0,
             host: Host::default(),
             outputs: Vec::new(),
         })
@@ -135,6 +138,7 @@ impl Player {
             Event::Edit(edit) => self.edit_command(edit)?,
             Event::AddServer => self.add_server()?,
             Event::Undo => self.undo(),
+            Event::TakeNextStep => self.take_next_step()?,
             Event::ReturnToGuide => self.return_to_guide()?,
             Event::ShowBranch(id) => self.show_branch(&id)?,
 

@@ -46,13 +46,15 @@ impl Player {
         }
     }
 
-    /// Redraws an overlay when the selection changes, because it shows the selected node's table.
+    /// Tells the caption when the selection changes, and redraws an overlay, which shows the selected node's table.
     pub(super) fn sync_selection(&mut self) {
         let selected = self.display.selected.clone();
         for (run, surface) in self.sides_mut().filter(|(_, surface)| surface.selected != selected) {
             surface.selected.clone_from(&selected);
             if run.stage().overlay().is_some() {
                 run.rebuild_stage(surface);
+            } else {
+                run.update_caption(surface);
             }
         }
     }

@@ -56,10 +56,11 @@ impl Player {
         self.surfaces[side as usize].viewport
     }
 
-    /// Whether the run plays on a visible stage, or nodes are gliding.
+    /// Whether the run plays on a visible stage, an answer is being worked out, or nodes are gliding.
     pub fn wants_frames(&self) -> bool {
         let [first, second] = &self.surfaces;
-        self.plays_visibly() || first.is_gliding() || self.comparison.is_some() && second.is_gliding()
+        let is_answering = first.is_visible && self.first.captions.answers.is_busy();
+        self.plays_visibly() || is_answering || first.is_gliding() || self.comparison.is_some() && second.is_gliding()
     }
 
     pub(super) fn plays_visibly(&self) -> bool {

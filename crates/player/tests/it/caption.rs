@@ -39,11 +39,11 @@ fn play_to_two_leaders(page: &mut Page) {
 fn a_command_is_answered_at_once_and_announced_once() {
     let mut page = Page::raft();
     page.play().outputs.clear();
-    page.send(crash("n1")).wait(1_000);
-    assert_eq!((&*caption(&page).title, caption(&page).subject), ("n1 is down.", Some(Target::Node(0))));
+    page.send(crash("n1")).wait(500);
+    assert_eq!((&*caption(&page).title, caption(&page).subject), ("You crashed n1.", Some(Target::Node(0))));
     let announced =
         page.outputs.iter().filter_map(|it| if let Output::Announce(text) = it { Some(text) } else { None });
-    assert_eq!(announced.collect::<Vec<_>>(), ["n1 is down."]);
+    assert_eq!(announced.collect::<Vec<_>>(), ["You crashed n1."]);
 }
 
 #[test]
@@ -72,13 +72,13 @@ fn pausing_shows_a_step_that_was_waiting_for_its_turn() {
 }
 
 #[test]
-fn a_newer_callout_replaces_the_step_and_keeps_its_buttons() {
+fn a_result_follows_the_name_of_its_move() {
     let mut page = Page::raft();
     page.send(Event::SetSpeed(None)).play().send(crash("n3"));
-    let step = page.player.run(Side::First).guide_step().clone();
     next_caption(&mut page);
-    assert_eq!(caption(&page).source, CaptionSource::Callout);
-    assert_eq!(page.player.run(Side::First).guide_step(), &step);
+    let result = caption(&page);
+    assert!(result.source == CaptionSource::Answer && result.basis.is_some(), "{result:?}");
+    assert!(result.text.contains("You crashed n3."), "{result:?}");
 }
 
 /// A figure in which the callout about the first election has just ended.
@@ -93,7 +93,7 @@ fn after_a_callout() -> Page {
 fn a_callout_that_has_ended_stays_to_be_read_also_through_a_pause() {
     let mut page = after_a_callout();
     assert_eq!(caption(page.send(Event::Pause).wait(9_000).play().wait(1_500)).source, CaptionSource::Callout);
-    assert_eq!(caption(page.wait(500)), Caption::default());
+    assert_eq!(caption(page.wait(5_000)), Caption::default());
 }
 
 #[test]

@@ -23,7 +23,8 @@ fn nodes_glide_during_a_pause_and_return_on_healing() {
     let halfway = centers(page.wait(200));
     assert!(page.player.wants_frames() && !page.is_playing());
     let gathered = centers(page.wait(300));
-    assert!(home != halfway && halfway != gathered && !page.player.wants_frames());
+    assert!(home != halfway && halfway != gathered && centers(page.wait(1_000)) == gathered);
+    assert!(!page.player.wants_frames());
     assert_eq!(page.session().run().to_json(), run);
     page.send(Event::ChangeSide("n3".into())).send(Event::ExecuteJson(json!({"do": "heal-all"})));
     assert_eq!(centers(page.wait(500)), home);
@@ -38,6 +39,8 @@ fn nodes_jump_after_a_seek_and_with_reduced_motion() {
     let mut page = Page::raft();
     page.host.prefers_reduced_motion = true;
     assert_eq!(centers(page.send(partition())), gathered);
+    // The remaining frames work out the answer.
+    assert_eq!(centers(page.wait(1_000)), gathered);
     assert!(!page.player.wants_frames());
 }
 

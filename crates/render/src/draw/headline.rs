@@ -28,6 +28,13 @@ pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
         Color::Mute,
     );
     let font = Font { size: 22.0, bold: true };
+    if let Some(before) = headline.before.as_ref().filter(|before| **before != headline.value)
+        && let Some(start) = draw_before(&mut out, before, width - font.width(&headline.value))
+    {
+        out.text((start, 33.0), &headline.value, font, Anchor::Start, ink);
+        return out.0;
+    }
+
     out.text((0.0, 33.0), &font.shorten(&headline.value, width), font, Anchor::Start, ink);
     // The sparkline's start moves in steps, so that it does not follow every digit.
     let (start, end) = ((((font.width(&headline.value) + 8.0) / 28.0).ceil() * 28.0).max(56.0), width - 4.0);
@@ -44,4 +51,19 @@ pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
         out.circle(points[points.len() - 1], 2.5, fill(ink));
     }
     out.0
+}
+
+/// Draws an earlier value and an arrow, if they fit into a width. Returns where the present value starts.
+fn draw_before(out: &mut Drawing, before: &str, width: f64) -> Option<f64> {
+    let font = Font { size: 15.0, bold: false };
+    let tail = font.width(before) + 5.0;
+    let tip = tail + 13.0;
+    if tip + 5.0 > width {
+        return None;
+    }
+
+    out.text((0.0, 34.0), before, font, Anchor::Start, Color::Mute);
+    out.line(&[(tail, 34.0), (tip, 34.0)], stroke(Color::Mute, 1.4));
+    out.line(&[(tip - 4.0, 30.5), (tip, 34.0), (tip - 4.0, 37.5)], stroke(Color::Mute, 1.4));
+    Some(tip + 5.0)
 }

@@ -96,12 +96,14 @@ pub fn commit(banks: usize) -> Stage {
                 value: "0".into(),
                 history: vec![8, 9, 8, 8, 0, 0, 0],
                 warning: true,
+                before: None,
             },
             Headline {
                 label: "Accounts locked".into(),
                 value: "3 of 4".into(),
                 history: vec![0, 3, 0, 3, 3],
                 warning: false,
+                before: None,
             },
         ],
         ..Scene::default()

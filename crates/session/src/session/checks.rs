@@ -1,7 +1,7 @@
 //! The summary of a session's checks, and its violations.
 
 use lab::Violation;
-use lab::summary::{Severity, Summary, SummaryLine};
+use lab::summary::{HarmAge, Severity, Summary, SummaryLine};
 use view::Sentence;
 
 use super::Session;
@@ -25,6 +25,18 @@ impl Session {
         summary
     }
 
+    /// The line of that summary for the status chip. `harm` is the age of the run's harm, if the caller knows it.
+    #[must_use]
+    pub fn status(&self, harm: Option<HarmAge>) -> Option<SummaryLine> {
+        let summary = self.checks_summary();
+        match harm {
+            // A violation that lies ahead is no harm yet, but comes first.
+            Some(HarmAge::None) if self.violation().is_some() => summary.worst_line(),
+            Some(harm) => summary.status(harm),
+            None => summary.worst_line(),
+        }
+    }
+
     pub(super) fn summarize(&self, names: &check::Names) -> Summary {
         Summary::new(&self.verdicts(), self.core.service().as_ref(), &self.core.damage(&self.names), names)
     }
@@ -38,7 +50,16 @@ impl Session {
     /// The first violation of this branch, as far as it has been simulated.
     #[must_use]
     pub fn violation(&self) -> Option<Violation> {
-        self.named_violations().into_iter().min_by_key(|violation| violation.step)
+        self.violation_since(0)
+    }
+
+    /// The first violation at or after a step.
+    #[must_use]
+    pub fn violation_since(&self, step: u64) -> Option<Violation> {
+        self.named_violations()
+            .into_iter()
+            .filter(|violation| violation.step >= step)
+            .min_by_key(|violation| violation.step)
     }
 
     pub(super) fn named_violations(&self) -> Vec<Violation> {

@@ -2,6 +2,7 @@
 //!
 //! A run's custom names then replace both, in the finished text.
 
+use lab::erased::Vocabulary;
 use lab::names::Names;
 use sim::NodeId;
 use view::renames::{replace_words, word_length};
@@ -130,6 +131,10 @@ impl Session {
                 }
             }
         }
+    }
+
+    pub(crate) fn vocabulary(&self) -> Vocabulary<'_> {
+        Vocabulary { ids: &self.names, shown: self.sentence_names() }
     }
 
     pub(super) fn sentence_names(&self) -> &Names {

@@ -2,7 +2,7 @@
 
 use lab::command::{LinkRef, NamedCommand};
 use lab::error::InputError;
-use lab::hints::Trigger;
+use lab::predicate::Predicate;
 use sim::{BranchId, NodeId};
 use view::layout::Point;
 
@@ -38,7 +38,7 @@ impl Session {
     /// Whether a command repeats a setting's value, so that it would only clutter the timeline. A hint may still wait for it.
     fn is_redundant_setting(&self, command: &NamedCommand) -> bool {
         let NamedCommand::Set { key, .. } = command else { return false };
-        self.run.entry.info.hints.iter().all(|hint| hint.when != Trigger::Given(key))
+        self.run.entry.info.hints.iter().all(|hint| hint.when != Predicate::Given(key))
             && self.resolve(command).is_ok_and(|command| !self.core.would_change(&command))
     }
 

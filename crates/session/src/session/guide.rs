@@ -2,10 +2,9 @@
 
 use lab::bands::Button;
 use lab::cmd::Resolver;
-use lab::hints::Action;
+use lab::hints::{Action, Progress};
 use lab::{Goal, VariantKind, Violation};
 use sim::Command;
-use view::Stage;
 
 use super::Session;
 
@@ -44,7 +43,7 @@ impl Session {
     }
 
     /// The guide's buttons that send a request to a fixed node. Their labels say more than the names of their operations.
-    pub(super) fn request_buttons(&self) -> Vec<Button> {
+    pub(crate) fn request_buttons(&self) -> Vec<Button> {
         let info = self.run.entry.info;
         let resolver = Resolver::new(info.params, &self.names);
         let button = |action: &Action| {
@@ -69,12 +68,19 @@ impl Session {
         self.core.progress().departure.is_some() && self.run.settings.source.is_none()
     }
 
-    /// The text in place of the guide's step during free play: the faults on `stage`, or else the latest command.
+    /// The progress through the guide's hints.
     #[must_use]
-    pub fn free_play_text(&self, stage: &Stage) -> Option<String> {
-        let latest_step = self.core.progress().departure?.latest_step;
-        let latest = || Some(format!("Your latest change: {}.", self.sentence(latest_step)?.statement.headline()));
-        Some(view::faults::describe(stage).or_else(latest).unwrap_or_default())
+    pub fn progress(&self) -> &Progress {
+        self.core.progress()
+    }
+
+    /// Whether the button that was pressed in this step says what to watch.
+    #[must_use]
+    pub fn has_watch_text(&self) -> bool {
+        let info = self.run.entry.info;
+        let goal = self.goal();
+        let actions = goal.done.len().checked_sub(1).map_or(info.actions, |hint| info.hints[hint].actions);
+        actions.iter().any(|action| action.label == goal.pressed && !action.watch.is_empty())
     }
 
     /// Whether the guide led to a violation on purpose, so that it needs no notice of its own.

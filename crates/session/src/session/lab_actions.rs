@@ -19,8 +19,19 @@ impl Session {
     /// Returns the lab's buttons for the node or the message in flight with this id.
     #[must_use]
     pub fn lab_actions(&self, id: &str) -> Vec<LabAction> {
-        let Some(selected) = self.find_selected(id) else { return Vec::new() };
-        let resolver = Resolver::new(self.run.entry.info.params, &self.names);
+        self.find_selected(id).map(|selected| self.resolve_actions(Some(selected))).unwrap_or_default()
+    }
+
+    /// Returns the lab's buttons for the whole cluster.
+    #[must_use]
+    pub fn cluster_actions(&self) -> Vec<LabAction> {
+        self.resolve_actions(None)
+    }
+
+    fn resolve_actions(&self, selected: Option<Selected>) -> Vec<LabAction> {
+        // After an undo or in another branch, `names` also has nodes that this run has not added.
+        let existing = self.names.first(self.core.net().machine_count());
+        let resolver = Resolver::new(self.run.entry.info.params, &existing);
         let resolve = |SelectionAction { label, commands }| {
             let commands: Result<_, _> = commands.iter().map(|command| command.named(&resolver)).collect();
             Some(LabAction { label, commands: commands.ok()? })

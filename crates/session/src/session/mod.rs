@@ -30,7 +30,7 @@ use sim::{Command, Map, MessageId, NodeId, Presence};
 use view::layout::{self, Point};
 
 pub use edits::{Edit, ListedCommand};
-pub use sim::timeline::Facts;
+pub use sim::timeline::Facts as EngineStats;
 
 use crate::run::{End, Run};
 use lab::command::{self, ADDED_MAX, NamedCommand, Roster, TIME_US_MAX};
@@ -134,6 +134,11 @@ impl Session {
         &self.names
     }
 
+    /// The simulation.
+    pub(crate) fn core(&self) -> &dyn Core {
+        &*self.core
+    }
+
     /// The steps of this branch's commands, in order.
     pub(crate) fn command_steps(&self) -> Vec<u64> {
         self.core.spans().command_steps()
@@ -184,6 +189,12 @@ impl Session {
     #[must_use]
     pub fn explored_us(&self) -> u64 {
         self.core.position().explored_us
+    }
+
+    /// The simulated time that takes a second on screen at the lab's own speed, in µs.
+    #[must_use]
+    pub fn second_us(&self) -> u64 {
+        (self.run.entry.info.speed * 1e6) as u64
     }
 
     /// The time at which the lab opens, in µs.
@@ -411,8 +422,8 @@ impl Session {
 
     /// Returns the engine's current statistics.
     #[must_use]
-    pub fn facts(&self) -> Facts {
-        self.core.facts()
+    pub fn engine_stats(&self) -> EngineStats {
+        self.core.engine_stats()
     }
 
     /// Returns the live parameters with their current values.

@@ -18,6 +18,7 @@ use lab::bands::{self, Course};
 use lab::command::write_message_id;
 use lab::command_text::{self, Words};
 use lab::erased::{InFlightMessage, NodeSnapshot};
+use lab::facts::Facts;
 use lab::plain::PlainRecord;
 use lab::state::{
     BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, branch_name,
@@ -103,6 +104,12 @@ impl Session {
             ..verdict.into()
         };
         self.core.verdicts().into_iter().map(state).collect()
+    }
+
+    /// Returns the facts of the present moment.
+    #[must_use]
+    pub fn facts(&self) -> Facts {
+        self.core.facts(self.vocabulary())
     }
 
     /// Returns the lab's metrics by name.

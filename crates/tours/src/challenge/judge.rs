@@ -6,6 +6,7 @@ use sim::{Command, Stamped};
 
 use super::miss::Miss;
 use super::{Challenge, ChangedSetting, Goal, Outage};
+use crate::condition::Present;
 use crate::{Condition, Constraint};
 use lab::params::{ParamInfo, Setting};
 
@@ -205,7 +206,7 @@ fn broken_rule(challenge: &Challenge, run: &Run, session: &Session, score: &Scor
 
 fn goal_states(challenge: &Challenge, session: &Session) -> Vec<GoalState> {
     let state = |goal: &Goal| GoalState {
-        is_met: goal.when.iter().all(|condition| condition.holds(session)),
+        is_met: goal.when.iter().all(|condition| condition.holds(&Present(session))),
         value: goal.when.iter().find_map(|condition| metric_text(condition, session)),
     };
     challenge.goals.iter().map(state).collect()

@@ -72,7 +72,12 @@ impl Challenge {
         let resent = resent_message(run, &baseline, &mut session, verdict_us);
         baseline.seek(verdict_us);
         session.seek(verdict_us + OUTLOOK_SECONDS * self.second_us());
-        if self.goals.iter().flat_map(|goal| &goal.when).all(|condition| condition.holds(&session)) {
+        if self
+            .goals
+            .iter()
+            .flat_map(|goal| &goal.when)
+            .all(|condition| condition.holds(&crate::condition::Present(&session)))
+        {
             return None;
         }
         Some(Miss { resent, usual: baseline.checks_summary() })

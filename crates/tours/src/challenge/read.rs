@@ -188,7 +188,7 @@ fn read_goal(reader: &Reader, value: &Value) -> Result<Goal, InputError> {
     let mut fields = Fields::of(value, "a goal")?;
     let says = line(&mut fields, "says", GOAL_MAX)?;
     let when = reader.conditions(fields.need("when")?).map_err(|error| error.within("when"))?;
-    if when.iter().any(|condition| matches!(condition, Condition::Note { .. })) {
+    if when.iter().any(Condition::is_note) {
         return Err(InputError::expected("when", "a property, a metric or a field", "a note"));
     }
     fields.finish()?;

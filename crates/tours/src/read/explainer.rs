@@ -85,7 +85,7 @@ impl Reader {
         let mut fields = Fields::of(value, "an answer")?;
         let says = line(&mut fields, "says", REVEAL_MAX)?;
         let when = self.conditions(fields.need("when")?).map_err(|error| error.within("when"))?;
-        if when.iter().any(|condition| matches!(condition, Condition::Note { .. })) {
+        if when.iter().any(Condition::is_note) {
             return Err(InputError::new(
                 "when",
                 "must describe the current state; use a field, a metric or a property, not a note",

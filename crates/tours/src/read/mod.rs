@@ -386,13 +386,13 @@ impl Reader {
 
     fn condition(&self, fields: &mut Fields<'_>, kind: &str) -> Result<Condition, InputError> {
         match kind {
-            "note" => Ok(Condition::Note {
-                note: identifier(fields, "note")?,
-                node: match fields.get("node") {
-                    Some(_) => Some(self.node_field(fields)?),
-                    None => None,
-                },
-            }),
+            "note" => {
+                let note = identifier(fields, "note")?;
+                Ok(match fields.get("node") {
+                    Some(_) => Condition::NoteAt { note, node: self.node_field(fields)? },
+                    None => Condition::Note(note),
+                })
+            }
             "property" => {
                 let property = known_name(fields, "property", &self.properties)?;
                 let status = fields.text("status")?;
@@ -583,7 +583,7 @@ fn constraint(fields: &mut Fields<'_>) -> Result<Constraint, InputError> {
     let least = fields.signed("at_least", i64::MIN, i64::MAX)?;
     let most = fields.signed("at_most", i64::MIN, i64::MAX)?;
     match (is, least, most) {
-        (Some(value), None, None) => Ok(Constraint::Is(value)),
+        (Some(value), None, None) => Ok(Constraint::Is(value.to_string())),
         (None, None, None) | (Some(_), ..) => {
             Err(InputError::new("", "needs either `is` or a range (`at_least`, `at_most` or both)"))
         }

@@ -15,9 +15,21 @@ pub struct Headline {
     pub history: Vec<u64>,
     /// Whether the value is bad.
     pub warning: bool,
+    /// The value before the user's latest move, if that move has changed it. The player sets this.
+    #[serde(skip)]
+    pub before: Option<String>,
 }
 
 impl Headline {
+    /// The value of a headline without data.
+    pub const UNKNOWN: &'static str = "–";
+
+    /// The number behind the displayed value, if there is one.
+    #[must_use]
+    pub fn figure(&self) -> Option<u64> {
+        if self.value == Self::UNKNOWN { None } else { self.history.last().copied() }
+    }
+
     /// Shows the last entry of `history` as a number.
     #[must_use]
     pub fn count(label: &'static str, history: Vec<u64>) -> Self {
@@ -39,7 +51,7 @@ impl Headline {
     /// Shows the last entry of `history` in any format.
     #[must_use]
     pub fn formatted(label: &'static str, history: Vec<u64>, format: impl FnOnce(u64) -> String) -> Self {
-        Self { label: label.into(), value: format(history.last().copied().unwrap_or(0)), history, warning: false }
+        Self { label: label.into(), value: format(history.last().copied().unwrap_or(0)), history, ..Self::default() }
     }
 
     /// Replaces the displayed value.

@@ -24,13 +24,17 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Partition", || vec![cmd::partition_around(cmd::LEADER, minority_with)])],
     prompt_allows: &["cut", "partition"],
     hints: &[
-        hint(Trigger::CutOff, "{who} is cut off.", "To the other side, its silence looks just like a crash.")
+        hint(Predicate::CutOff, "{who} is cut off.", "To the other side, its silence looks just like a crash.")
             .allowing(&["cut"]),
-        hint(Trigger::InCharge(2), "Each side has a leader.", "Nobody counts a majority, so both can act.")
+        hint(Predicate::InCharge(2), "Each side has a leader.", "Nobody counts a majority, so both can act.")
             .allowing(&["heal"])
             .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
-        hint(Trigger::InCharge(1), "The higher number wins.", "But nothing undoes what the two leaders did meanwhile.")
-            .leads_to("bully-explained"),
+        hint(
+            Predicate::InCharge(1),
+            "The higher number wins.",
+            "But nothing undoes what the two leaders did meanwhile.",
+        )
+        .leads_to("bully-explained"),
     ],
     variants: &[
         correct("The highest running node leads, as long as silence means a crash."),

@@ -43,24 +43,24 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Pause the leader", || vec![cmd::pause(cmd::LEADER)])],
     hints: &[
         hint(
-            Trigger::Given("pause"),
+            Predicate::Given("pause"),
             "{who} is paused.",
             "Watch the countdown. When the lease expires, the registry wakes the next in line.",
         ),
         hint(
-            Trigger::Note("takeover"),
+            Predicate::Note("takeover"),
             "{new} takes over.",
             "{old} has no idea. It still has token {old#}, and was just about to write.",
         )
         .with_actions(&[action("Wake the old leader", || vec![cmd::resume(cmd::OLD_LEADER)])]),
         hint(
-            Trigger::Note("fenced"),
+            Predicate::Note("fenced"),
             "The stale write is rejected.",
             "The election could not stop it, but the fencing token did. Now try a planned handover.",
         )
         .with_actions(&[action("Let the leader resign", || vec![cmd::request(cmd::LEADER, Op::Resign)])]),
         hint(
-            Trigger::Note("elected"),
+            Predicate::Note("elected"),
             "{who} was next in line.",
             "When a leader resigns, nobody has to wait for its lease to expire.",
         )

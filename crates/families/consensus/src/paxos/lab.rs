@@ -57,7 +57,7 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Add random backoff", || vec![cmd::set(Config::BACKOFF, true)])],
     hints: &[
         hint(
-            Trigger::Note("chosen"),
+            Predicate::Note("chosen"),
             "{who} got a value chosen.",
             "Can it change? Restart Proposer 2 so it forgets, cut it off from its rival, and try 99.",
         )
@@ -65,7 +65,7 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::cut("p1", "p2"), cmd::crash("p2"), cmd::restart("p2"), cmd::request("p2", Op::Propose(99))]
         })]),
         hint(
-            Trigger::Note("adopted"),
+            Predicate::Note("adopted"),
             "The choice is final.",
             "{who} found the old value in phase 1 and must propose it. More values need more slots.",
         )
@@ -80,7 +80,7 @@ static INFO: LabInfo = LabInfo {
             ]
         })]),
         hint(
-            Trigger::Note("skipped-prepare"),
+            Predicate::Note("skipped-prepare"),
             "{who} skips phase 1.",
             "Its promises cover all later slots. Each value now takes one round trip, as in Raft.",
         )

@@ -41,23 +41,23 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["pay"],
     hints: &[
         hint(
-            Trigger::Note("equivocated"),
+            Predicate::Note("equivocated"),
             "As the traitor, you told them different things.",
             "They compare notes. Only one version can get a quorum.",
         ),
         hint(
-            Trigger::Note("exposed"),
+            Predicate::Note("exposed"),
             "{who} has caught you.",
             "You signed two requests with one number, and it shows both to the others.",
         ),
         hint(
-            Trigger::Note("became-primary"),
+            Predicate::Note("became-primary"),
             "{who} replaces you as the primary.",
             "That is a view change. Can you at least fool the client?",
         )
         .with_actions(&[action("Lie to the client", || vec![cmd::request("n1", Op::LieToClients)])]),
         hint(
-            Trigger::Note("replies-differ"),
+            Predicate::Note("replies-differ"),
             "Your reply is outvoted.",
             "The client waits for more matching replies than there can be traitors.",
         )

@@ -25,7 +25,7 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["put"],
     hints: &[
         hint(
-            Trigger::Given("put"),
+            Predicate::Given("put"),
             "Your write is submitted.",
             "It commits once a majority has it on disk. What if the leader cannot reach a majority?",
         ).allowing(&["cut", "partition", "put"])

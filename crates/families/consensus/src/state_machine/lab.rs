@@ -43,14 +43,14 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Call now()", || vec![cmd::set(Config::LOCAL_CLOCK, true)])],
     hints: &[
         hint(
-            Trigger::Note("read-clock"),
+            Predicate::Note("read-clock"),
             "The clock is an input outside the log.",
             "Compare the times that the replicas store. Would replaying the log repair one?",
         )
         .expecting_violation()
         .with_actions(&[action("Restart Replica B", || vec![cmd::crash("n2"), cmd::restart("n2")])]),
         hint(
-            Trigger::Note("replayed"),
+            Predicate::Note("replayed"),
             "Replay needs deterministic code too.",
             "With now(), each replay gives a new state. The fix: use the timestamp in the command.",
         )

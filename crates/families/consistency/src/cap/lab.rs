@@ -49,12 +49,12 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Cut London off", || vec![cut_london_off(), cmd::request("n1", Op::Buy)])],
     hints: &[
         hint(
-            Trigger::Given("partition"),
+            Predicate::Given("partition"),
             "The network is partitioned.",
             "Watch the smaller side. Can it still sell a seat?",
         ),
         hint(
-            Trigger::Note("refused"),
+            Predicate::Note("refused"),
             "{who} turned a customer away.",
             "This store is CP: consistent in a partition, even if it must refuse. What if it sold?",
         )
@@ -62,14 +62,14 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::STORE, Store::Ap), cmd::request("n1", Op::Buy)]
         })]),
         hint(
-            Trigger::Given("store"),
+            Predicate::Given("store"),
             "Now the store chooses availability.",
             "Each site trusts its own copy. Wait for a double sale, then heal the partition.",
         )
         .expecting_violation()
         .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
         hint(
-            Trigger::Note("apologises"),
+            Predicate::Note("apologises"),
             "The sites discover the double sales.",
             "Their copies agree again, but some customers have paid and get no seat.",
         )

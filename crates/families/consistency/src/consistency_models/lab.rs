@@ -62,14 +62,14 @@ pub(super) static INFO: LabInfo = LabInfo {
     .then_watch("Alice’s question cannot reach Carol’s replica, but Bob’s answer can. Watch Carol.")],
     hints: &[
         hint(
-            Trigger::Note("misses-comment"),
+            Predicate::Note("misses-comment"),
             "{who} sees an answer but no question.",
             "Eventual consistency allows that. It only promises that the replicas agree in the end.",
         )
         .within_ms(4_000)
         .with_actions(&[action("Heal the link", || vec![cmd::heal_all()])]),
         hint(
-            Trigger::Note("wrote"),
+            Predicate::Note("wrote"),
             "The question has arrived at last.",
             "A causal store never shows an answer first. Cut the link again, and ask there.",
         )
@@ -77,7 +77,7 @@ pub(super) static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::STORE, Store::Causal), cmd::cut("n1", "n3").one_way(), cmd::request("c1", Op::Write)]
         })]),
         hint(
-            Trigger::Note("waits"),
+            Predicate::Note("waits"),
             "{who} holds a message back.",
             "A write stays hidden until everything that its author had seen has arrived too.",
         )

@@ -66,13 +66,13 @@ static INFO: LabInfo = LabInfo {
     })],
     hints: &[
         hint(
-            Trigger::Given("partition"),
+            Predicate::Given("partition"),
             "The network is partitioned.",
             "Both sides accept edits, but each sees only its own. Whose will survive?",
         )
         .with_actions(&[action("Heal the partition", || vec![cmd::heal_all()])]),
         hint(
-            Trigger::Note("merged"),
+            Predicate::Note("merged"),
             "Concurrent edits merge.",
             "No leader, no vote, and no edit is lost. Does that work for a single value too?",
         )
@@ -84,7 +84,7 @@ static INFO: LabInfo = LabInfo {
             ]
         })]),
         hint(
-            Trigger::Note("replaced"),
+            Predicate::Note("replaced"),
             "A register keeps only one write.",
             "With last write wins, the replicas converge by silently dropping the other one.",
         )

@@ -93,24 +93,24 @@ pub(super) static INFO: LabInfo = LabInfo {
         .then_watch("One must stay. So each now counts the doctors on call, and leaves only if there are two.")],
     hints: &[
         hint(
-            Trigger::Note("committed"),
+            Predicate::Note("committed"),
             "With both commits, nobody is left on call.",
             "The rule is that one doctor must stay, but each checked it alone. Ask the auditor.",
         )
         .with_actions(&[action("Count the doctors", count_doctors)]),
         hint(
-            Trigger::Note("nobody-on-call"),
+            Predicate::Note("nobody-on-call"),
             "The auditor found nobody on call.",
             "That is write skew. Bring both back, and have them lock the rows that they count.",
         )
         .with_actions(&[action("Retry with FOR UPDATE", retry_with_locks)]),
         hint(
-            Trigger::Note("lock-wait"),
+            Predicate::Note("lock-wait"),
             "One transaction waits for a row lock.",
             "SELECT FOR UPDATE locks the rows that it returns, until the transaction ends.",
         ),
         hint(
-            Trigger::Note("refused"),
+            Predicate::Note("refused"),
             "A transaction was aborted.",
             "A row changed after its snapshot. The retry gets a new snapshot, and sees the change.",
         )

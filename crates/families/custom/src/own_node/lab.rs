@@ -55,13 +55,13 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["cut", "partition"],
     hints: &[
         hint(
-            Trigger::Given("cut"),
+            Predicate::Given("cut"),
             "Messages on a cut link are lost.",
             "The checks that need a healthy network are suspended until it heals.",
         )
         .with_actions(&[action("Heal the links", || vec![cmd::heal_all()])]),
         hint(
-            Trigger::Given("heal-all"),
+            Predicate::Given("heal-all"),
             "Now the script has to recover.",
             "Find a bug tries many more faults. Open… has four templates with a bug each.",
         )

@@ -50,14 +50,14 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Delete a row", || vec![cmd::request("n1", Op::Delete)])],
     hints: &[
         hint(
-            Trigger::Given("delete"),
+            Predicate::Given("delete"),
             "The row is gone from the table.",
             "The log records a delete; a poll cannot see one. Now try a slow transaction.",
         )
         .with_actions(&[action("Commit late", || vec![cmd::request("n1", Op::CommitLate)])])
         .expecting_violation(),
         hint(
-            Trigger::Given("commit-late"),
+            Predicate::Given("commit-late"),
             "A row commits with an old timestamp.",
             "Polling has moved past that time. The log is in commit order. Compare them under Capture.",
         )

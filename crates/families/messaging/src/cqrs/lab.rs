@@ -46,7 +46,7 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Deposit 100", || vec![cmd::request("c1", Op::Deposit(100))])],
     hints: &[
         hint(
-            Trigger::Note("answered-early"),
+            Predicate::Note("answered-early"),
             "No: the answer was stale.",
             "The read model was behind the store. Let the query wait for the write’s version.",
         )
@@ -54,13 +54,13 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::WAIT_FOR_VERSION, true), cmd::request("c1", Op::Deposit(100))]
         })]),
         hint(
-            Trigger::Note("released"),
+            Predicate::Note("released"),
             "The query had to wait for the write.",
             "A read model is only a lagging copy of the stream. You can even throw it away.",
         )
         .with_actions(&[action("Rebuild the balance", || vec![cmd::request("n2", Op::Rebuild)])]),
         hint(
-            Trigger::Note("rebuilt"),
+            Predicate::Note("rebuilt"),
             "The replay brought the balance back.",
             "The stream is the source of truth. A read model is only derived from it.",
         )

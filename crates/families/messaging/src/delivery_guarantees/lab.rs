@@ -59,7 +59,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         .then_watch("The worker crashes after its next charge. Watch what becomes of that event.")],
     hints: &[
         hint(
-            Trigger::Note("repeated"),
+            Predicate::Note("repeated"),
             "At least once can mean twice.",
             "The queue got no ack, so it delivered the event again. What if the worker acks first?",
         )
@@ -67,7 +67,7 @@ pub(super) static INFO: LabInfo = LabInfo {
             crash_under(Guarantee::AtMostOnce, CrashPoint::BeforeEffect)
         })]),
         hint(
-            Trigger::Note("dropped"),
+            Predicate::Note("dropped"),
             "At most once can mean never.",
             "No place for the ack is safe. So ack last, and let Payments recognize a repeat.",
         )
@@ -75,7 +75,7 @@ pub(super) static INFO: LabInfo = LabInfo {
             crash_under(Guarantee::Deduplicated, CrashPoint::AfterEffect)
         })]),
         hint(
-            Trigger::Note("deduplicated"),
+            Predicate::Note("deduplicated"),
             "That is exactly-once processing.",
             "Delivery is still at least once, but the effect is idempotent. Try the other crash points.",
         )

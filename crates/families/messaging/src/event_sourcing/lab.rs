@@ -36,13 +36,13 @@ static INFO: LabInfo = LabInfo {
     ],
     hints: &[
         hint(
-            Trigger::Note("conflict"),
+            Predicate::Note("conflict"),
             "Only one append got the next version.",
             "The other client starts over. No event is overwritten, so you can also read the past.",
         )
         .with_actions(&[action("Read version 2", || vec![cmd::request("c1", Op::ReadAt(2))])]),
         hint(
-            Trigger::Note("read"),
+            Predicate::Note("read"),
             "The balance is a fold over the events.",
             "Drag the cursor to any version. What if appends had no expected version?",
         )

@@ -51,18 +51,18 @@ pub(super) static INFO: LabInfo = LabInfo {
     actions: &[action("Crash Billing 1", || vec![cmd::crash("c1")])],
     hints: &[
         hint(
-            Trigger::Note("session-expired"),
+            Predicate::Note("session-expired"),
             "The heartbeats have stopped.",
             "The broker drops the silent consumer, and its group rebalances.",
         ),
         hint(
-            Trigger::Note("assigned"),
+            Predicate::Note("assigned"),
             "The group resumes at its last commits.",
             "Anything processed after them is processed again. You can also go back on purpose.",
         )
         .with_actions(&[action("Replay partition 0", || vec![cmd::request("n1", Op::Rewind(1, "t0p0".into(), 0))])]),
         hint(
-            Trigger::Note("rewound"),
+            Predicate::Note("rewound"),
             "Reading never deleted anything.",
             "A group's place in the log is just a number. Drag a committed offset to replay.",
         )

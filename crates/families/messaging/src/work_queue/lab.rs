@@ -47,20 +47,20 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Crash Consumer 1", || vec![cmd::crash("c1")])],
     hints: &[
         hint(
-            Trigger::Note("lease-expired"),
+            Predicate::Note("lease-expired"),
             "The broker took back an unfinished job.",
             "Its lease ran out, so it was offered again. But what if a job can never succeed?",
         )
         .with_actions(&[action("Send a poison job", || vec![cmd::request("p1", Op::Poison)])]),
         hint(
-            Trigger::Note("dead-lettered"),
+            Predicate::Note("dead-lettered"),
             "The broker gave up on a job.",
             "It is a dead letter now. And what if jobs come faster than they get done?",
         )
         .within_ms(10_000)
         .with_actions(&[action("Publish 20 jobs", || vec![cmd::request("p1", Op::Publish(20))])]),
         hint(
-            Trigger::Note("blocked"),
+            Predicate::Note("blocked"),
             "That is backpressure.",
             "The full buffer slows the producer down to the pace of the consumers.",
         )

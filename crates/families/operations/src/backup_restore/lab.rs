@@ -50,7 +50,7 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Drop the table", || vec![cmd::request("n1", Op::DropTable)])],
     hints: &[
         hint(
-            Trigger::Note("replica-dropped"),
+            Predicate::Note("replica-dropped"),
             "Replication is not a backup.",
             "The replica copied the mistake. You need a copy from the past.",
         )
@@ -58,7 +58,7 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::RESTORE_FROM, Source::Backup), cmd::request("n1", Op::Restore)]
         })]),
         hint(
-            Trigger::Note("restored-from-backup"),
+            Predicate::Note("restored-from-backup"),
             "The table is back, as of the last backup.",
             "Any later write is lost. Drop it again, and this time replay the archived log too.",
         )
@@ -67,7 +67,7 @@ static INFO: LabInfo = LabInfo {
             [cmd::set(Config::RESTORE_FROM, Source::Log)].into_iter().chain(requests).collect()
         })]),
         hint(
-            Trigger::Note("restored-from-log"),
+            Predicate::Note("restored-from-log"),
             "This restore lost nothing.",
             "The log was replayed up to just before the drop. That is point-in-time recovery.",
         )

@@ -48,19 +48,19 @@ static INFO: LabInfo = LabInfo {
         .then_watch("The bursts come as this window ends. Count the requests that get through.")],
     hints: &[
         hint(
-            Trigger::Note("window-overrun"),
+            Predicate::Note("window-overrun"),
             "Far more than the limit got through.",
             "The count reset between the bursts. What if the window moved with the clock?",
         )
         .with_actions(&[action("Try a sliding log", || straddle(Algorithm::SlidingLog))]),
         hint(
-            Trigger::Note("log-held"),
+            Predicate::Note("log-held"),
             "The sliding log held the limit.",
             "But it stores a timestamp per request. A token bucket needs just two numbers.",
         )
         .with_actions(&[action("Try a token bucket", || straddle(Algorithm::TokenBucket))]),
         hint(
-            Trigger::Note("bucket-drained"),
+            Predicate::Note("bucket-drained"),
             "One burst, then a steady drip.",
             "The bucket’s size caps the burst, and its refill rate caps the average.",
         )

@@ -53,13 +53,13 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Crash it", || vec![cmd::crash("m1")])],
     hints: &[
         hint(
-            Trigger::Note("disconnected"),
+            Predicate::Note("disconnected"),
             "Calls go on without the control plane.",
             "The sidecars use their last config. Can they also handle a bad instance alone?",
         )
         .with_actions(&[action("Break Instance 2", || vec![cmd::request("n2", Op::Fails)])]),
         hint(
-            Trigger::Note("ejected"),
+            Predicate::Note("ejected"),
             "The sidecar ejected an instance.",
             "That is outlier detection. Now let the app and the mesh both retry in an outage.",
         )
@@ -75,7 +75,7 @@ static INFO: LabInfo = LabInfo {
             commands
         })]),
         hint(
-            Trigger::Note("amplified"),
+            Predicate::Note("amplified"),
             "Retries multiply.",
             "Three app tries with three mesh tries each make up to nine calls per request.",
         )

@@ -47,13 +47,13 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Fail 3 requests", || fail_under(Sampling::Head))],
     hints: &[
         hint(
-            Trigger::Note("error-not-sampled"),
+            Predicate::Note("error-not-sampled"),
             "A failed request left no trace.",
             "Head sampling decides before the outcome is known. Let the collector decide afterward.",
         )
         .with_actions(&[action("Retry with tail sampling", || fail_under(Sampling::Tail))]),
         hint(
-            Trigger::Note("error-kept"),
+            Predicate::Note("error-kept"),
             "Tail sampling kept the failed request.",
             "The price: every span now travels to the collector and waits in its memory.",
         )

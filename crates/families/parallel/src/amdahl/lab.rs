@@ -44,13 +44,13 @@ static INFO: LabInfo = LabInfo {
     // Any job can trigger these, so they must be true for all settings.
     hints: &[
         hint(
-            Trigger::Note("done"),
+            Predicate::Note("done"),
             "Only the parallel part is split.",
             "More workers cannot shorten the serial part. How much faster are 64?",
         )
         .with_actions(&[action("Use 64 workers", || run_on(64))]),
         hint(
-            Trigger::Note("done"),
+            Predicate::Note("done"),
             "The serial part sets the limit.",
             "If a tenth of a fixed job is serial, the speedup stays below 10. This is Amdahl’s law.",
         )

@@ -46,13 +46,13 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Use 16 workers", || run_on(16))],
     hints: &[
         hint(
-            Trigger::Note("done"),
+            Predicate::Note("done"),
             "More workers need more merges.",
             "Each gets fewer fragments, but the levels of merges run one after the other.",
         )
         .with_actions(&[action("Use 64 workers", || run_on(64))]),
         hint(
-            Trigger::Note("done"),
+            Predicate::Note("done"),
             "Compare the times.",
             "Each level of merges adds to the job’s time, however many workers there are.",
         )

@@ -54,12 +54,12 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["set"],
     hints: &[
         hint(
-            Trigger::Given("fail"),
+            Predicate::Given("fail"),
             "The first error also cancels the group.",
             "Once one task has failed, the other results are no longer needed.",
         ),
         hint(
-            Trigger::Note("answered"),
+            Predicate::Note("answered"),
             "The response waited for every task.",
             "A task stops only when it checks. Drag the deadline, or change how often tasks check.",
         )

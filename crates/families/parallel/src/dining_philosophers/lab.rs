@@ -54,7 +54,7 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Show me", || (1..=5).map(|philosopher| step(philosopher, 1)).collect())],
     prompt_allows: &["request"],
     hints: &[hint(
-        Trigger::Note("deadlocked"),
+        Predicate::Note("deadlocked"),
         "They are deadlocked.",
         "Now choose the strategy “Lower fork first”, and try to do it again.",
     )

@@ -58,13 +58,13 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Use a window of 4", || run_with(Merge::Ordered, 4))],
     hints: &[
         hint(
-            Trigger::Note("window-full"),
+            Predicate::Note("window-full"),
             "A smaller pile, but idle workers.",
             "The window bounds memory and costs time. What if the order does not matter?",
         )
         .with_actions(&[action("Drop the order", || run_with(Merge::Unordered, 0))]),
         hint(
-            Trigger::Note("overtook"),
+            Predicate::Note("overtook"),
             "Now results pass the straggler.",
             "Each is delivered as soon as it is ready. The job still ends with its slowest item.",
         )

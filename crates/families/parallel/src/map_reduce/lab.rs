@@ -56,26 +56,26 @@ static INFO: LabInfo = LabInfo {
     .then_watch("The job runs again with a hot key. Watch which reducer gets it.")],
     hints: &[
         hint(
-            Trigger::Note("skewed"),
+            Predicate::Note("skewed"),
             "One reducer gets most of the work.",
             "This is data skew. A combiner adds up each word before the shuffle.",
         )
         .with_actions(&[action("Use a combiner", || run_with(&[("combiner", "on")]))]),
         hint(
-            Trigger::Note("combined"),
+            Predicate::Note("combined"),
             "Each map now sends each key only once.",
             "The reducers have similar loads again. But what if a machine is slow?",
         )
         .with_actions(&[action("Slow down Worker 4", || run_with(&[("straggler", SLOWDOWN), ("backups", "off")]))]),
         // Setting the slowdown back to 1 triggers this too, so it does not claim that a worker is slow now.
         hint(
-            Trigger::Given("straggler"),
+            Predicate::Given("straggler"),
             "One slow worker can hold up the job.",
             "While such a straggler runs, the others sit idle. They could run a copy of its task.",
         )
         .with_actions(&[action("Use backup tasks", || run_with(&[("straggler", SLOWDOWN), ("backups", "on")]))]),
         hint(
-            Trigger::Note("backup-won"),
+            Predicate::Note("backup-won"),
             "A backup task finished first.",
             "This is speculative execution. Next, run the job again and crash a worker.",
         )

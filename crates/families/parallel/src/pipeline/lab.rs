@@ -54,19 +54,19 @@ pub(super) static INFO: LabInfo = LabInfo {
     actions: &[action("Slow down stage 3", || vec![cmd::set(Config::STAGE_3_MS, 60)])],
     hints: &[
         hint(
-            Trigger::Note("backpressure"),
+            Predicate::Note("backpressure"),
             "Backpressure reached the input.",
             "Stage 1 now spends its time blocked. Would a second worker help it?",
         )
         .with_actions(&[action("Double stage 1", || vec![cmd::set(Config::WORKERS_1, 2)])]),
         hint(
-            Trigger::Given("workers-1"),
+            Predicate::Given("workers-1"),
             "One more worker to wait in line.",
             "Throughput is set by the slowest stage, the bottleneck. Try a worker there.",
         )
         .with_actions(&[action("Double stage 3", || vec![cmd::set(Config::WORKERS_3, 2)])]),
         hint(
-            Trigger::Given("workers-3"),
+            Predicate::Given("workers-3"),
             "Workers help only at the bottleneck.",
             "Use + and − on each stage. Can you get back to 50 items per second?",
         )

@@ -57,7 +57,7 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["request"],
     hints: &[
         hint(
-            Trigger::Note("stale"),
+            Predicate::Note("stale"),
             "A register is out of date.",
             "One thread loaded the counter, and then another changed it.",
         )
@@ -65,7 +65,7 @@ static INFO: LabInfo = LabInfo {
         .with_actions(&[SHOW_ME])
         .expecting_violation(),
         hint(
-            Trigger::Note("overwrote"),
+            Predicate::Note("overwrote"),
             "An update is lost.",
             "Click a bar to replay another interleaving, or choose a guard.",
         )

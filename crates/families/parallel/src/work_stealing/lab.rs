@@ -38,13 +38,13 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Let them steal", || vec![cmd::set_text("policy", "stealing")])],
     hints: &[
         hint(
-            Trigger::Note("stole"),
+            Predicate::Note("stole"),
             "An idle worker stole a task.",
             "Would one shared queue do as well on the same tasks?",
         )
         .with_actions(&[action("Use a shared queue", || vec![cmd::set_text("policy", "shared-queue")])]),
         hint(
-            Trigger::Note("done"),
+            Predicate::Note("done"),
             "The job is done.",
             "Press a bar to time that policy. Then hold the lock longer, and compare them again.",
         )

@@ -52,7 +52,7 @@ static INFO: LabInfo = LabInfo {
     ),
     actions: &[action("Use 28 workers", || vec![cmd::set(Config::WORKERS, 28)])],
     hints: &[hint(
-        Trigger::Note("congested"),
+        Predicate::Note("congested"),
         "Find the right pool size.",
         "Drag Workers. Each size leaves a dot. Which is the smallest that keeps the store busy?",
     )

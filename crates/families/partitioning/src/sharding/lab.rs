@@ -55,19 +55,19 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["request"],
     hints: &[
         hint(
-            Trigger::Note("hot-shard"),
+            Predicate::Note("hot-shard"),
             "The router sends the writes to a hot shard.",
             "Can you cool it down? Drag a boundary, or add a shard.",
         )
         .with_actions(&[action("Go to 5 shards", || vec![cmd::request("r1", Op::Reshard(5))])]),
         hint(
-            Trigger::Note("hot-shard"),
+            Predicate::Note("hot-shard"),
             "One shard still takes every write.",
             "Wherever the boundaries are, the newest key is in the last range.",
         )
         .with_actions(&[action("Shard by hash", || vec![cmd::set(Config::STRATEGY, Strategy::HashRange)])]),
         hint(
-            Trigger::Note("rehashed"),
+            Predicate::Note("rehashed"),
             "Hashing scatters neighboring keys.",
             "That spreads the writes, but a range scan must now ask every shard. Try Scan.",
         )

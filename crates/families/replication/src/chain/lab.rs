@@ -51,24 +51,24 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Crash Server D", || vec![cmd::crash("n4")])],
     hints: &[
         hint(
-            Trigger::Given("crash"),
+            Predicate::Given("crash"),
             "One crash stalls every write.",
             "The config service removes a silent server only after its lease has expired.",
         ),
         hint(
-            Trigger::Note("new-chain"),
+            Predicate::Note("new-chain"),
             "The config service cut out the dead server.",
             "No committed write was lost. Requests resume once everyone knows the new chain.",
         )
         .with_actions(&[action("Restart Server D", || vec![cmd::restart("n4")])]),
         hint(
-            Trigger::Note("joined"),
+            Predicate::Note("joined"),
             "The server has rejoined as the tail.",
             "It copied the old tail first. Could the other servers share the reads?",
         )
         .with_actions(&[action("Turn on CRAQ", || vec![cmd::set(Config::CRAQ, true)])]),
         hint(
-            Trigger::Given("craq"),
+            Predicate::Given("craq"),
             "With CRAQ, every server answers reads.",
             "A clean server answers at once. A dirty one asks the tail which version is committed.",
         )

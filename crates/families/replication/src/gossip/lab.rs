@@ -52,7 +52,7 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: RUMORS_AND_CUTS,
     hints: &[
         hint(
-            Trigger::Given("write"),
+            Predicate::Given("write"),
             "A new rumor is out.",
             "If nodes stop once it is old news, they save messages, but some peers may never hear it.",
         )
@@ -61,14 +61,14 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::FANOUT, 3), cmd::request(cmd::TRIGGERING_NODE, Op::Write)]
         })]),
         hint(
-            Trigger::Given("fanout"),
+            Predicate::Given("fanout"),
             "Fan-out trades messages for speed.",
             "More peers per round means fewer rounds, but a rumor that stops can still miss a node.",
         )
         .allowing(RUMORS_AND_CUTS)
         .with_actions(&[action("Add anti-entropy", || vec![cmd::set(Config::ANTI_ENTROPY_EVERY_MS, 2_000)])]),
         hint(
-            Trigger::Given("anti-entropy-every-ms"),
+            Predicate::Given("anti-entropy-every-ms"),
             "Anti-entropy fills the gaps.",
             "Nodes keep comparing values with random peers, so all that are connected catch up.",
         )

@@ -56,13 +56,13 @@ static INFO: LabInfo = LabInfo {
     })],
     hints: &[
         hint(
-            Trigger::Note("conflict"),
+            Predicate::Note("conflict"),
             "A write conflict.",
             "Neither author saw the other’s edit. The titles stay as siblings until someone decides.",
         )
         .with_actions(&[action("Decide in New York", || vec![write("n3", "Toy Sale")])]),
         hint(
-            Trigger::Given("write"),
+            Predicate::Given("write"),
             "A new write replaces the titles it has seen.",
             "Could the servers resolve the next conflict by themselves?",
         )
@@ -75,7 +75,7 @@ static INFO: LabInfo = LabInfo {
             ]
         })]),
         hint(
-            Trigger::Note("merged"),
+            Predicate::Note("merged"),
             "The edits were merged.",
             "That takes code that understands the data. Many databases just pick a winner.",
         )
@@ -87,7 +87,7 @@ static INFO: LabInfo = LabInfo {
             ]
         })]),
         hint(
-            Trigger::Note("dropped"),
+            Predicate::Note("dropped"),
             "A lost update.",
             "Last write wins discards a saved write, and its author gets no error.",
         )

@@ -38,13 +38,13 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Crash two replicas", || vec![cmd::crash("n4"), cmd::crash("n5")])],
     hints: &[
         hint(
-            Trigger::Note("posted"),
+            Predicate::Note("posted"),
             "Posts are still being saved.",
             "The primary waits for a majority, not for everyone. Now crash one more.",
         )
         .with_actions(&[action("Crash Server 3", || vec![cmd::crash("n3")])]),
         hint(
-            Trigger::Given("crash"),
+            Predicate::Given("crash"),
             "Another server is down.",
             "Two of five are not a majority. Without one, new posts wait beyond the commit line.",
         )
@@ -52,7 +52,7 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::restart("n3"), cmd::restart("n4"), cmd::restart("n5")]
         })]),
         hint(
-            Trigger::Note("follows"),
+            Predicate::Note("follows"),
             "The replicas are catching up.",
             "Each waiting post commits as soon as a majority has it.",
         )

@@ -54,12 +54,12 @@ static INFO: LabInfo = LabInfo {
     prompt: ("Shrink the quorums.", "A write goes to 3 of 5 replicas, and a read asks 3. Would 2 and 2 be enough?"),
     actions: &[action("Set W and R to 2", || vec![cmd::set(Config::W, 2), cmd::set(Config::R, 2)])],
     hints: &[
-        hint(Trigger::Given("r"), "Reads can be stale unless W + R > N.", "Watch the reader. Then go back to 3 and 3, and crash the replica in the middle.")
+        hint(Predicate::Given("r"), "Reads can be stale unless W + R > N.", "Watch the reader. Then go back to 3 and 3, and crash the replica in the middle.")
             .with_actions(&[action("Restore and crash", || {
                 vec![cmd::set(Config::W, 3), cmd::set(Config::R, 3), cmd::crash("n3")]
             })])
             .expecting_violation(),
-        hint(Trigger::Given("crash"), "With W = R = 3, any three replicas will do.", "After a timeout, a client turns to the others. How many crashes can it survive?")
+        hint(Predicate::Given("crash"), "With W = R = 3, any three replicas will do.", "After a timeout, a client turns to the others. How many crashes can it survive?")
             .expecting_violation()
             .leads_to("three-of-five"),
     ],

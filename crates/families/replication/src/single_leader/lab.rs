@@ -77,7 +77,7 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])],
     hints: &[
         hint(
-            Trigger::Note("takes-over"),
+            Predicate::Note("takes-over"),
             "{new} has taken over.",
             "Any post that had not reached it is gone. What if the primary waits for a replica?",
         )
@@ -86,14 +86,14 @@ static INFO: LabInfo = LabInfo {
         })])
         .expecting_violation(),
         hint(
-            Trigger::Given("mode"),
+            Predicate::Given("mode"),
             "Now the primary waits for a copy.",
             "Saving a post takes an extra round trip. Crash the primary again.",
         )
         .with_actions(&[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])])
         .expecting_violation(),
         hint(
-            Trigger::Note("takes-over"),
+            Predicate::Note("takes-over"),
             "{new} has taken over.",
             "A post that is copied before it is acknowledged survives the failover.",
         )

@@ -53,14 +53,14 @@ static INFO: LabInfo = LabInfo {
     ],
     hints: &[
         hint(
-            Trigger::Note("rejected"),
+            Predicate::Note("rejected"),
             "A pool filled up and rejected a call.",
             "That is the bulkhead at work: a full pool cannot take threads from another one.",
         )
         .within_ms(5_000)
         .with_actions(&[action("Make Shipping fast", || vec![cmd::request("n3", Op::SetMode(Service::Works))])]),
         hint(
-            Trigger::Note("works"),
+            Predicate::Note("works"),
             "{who} answers new calls quickly.",
             "What would have happened if all calls shared one thread pool?",
         )

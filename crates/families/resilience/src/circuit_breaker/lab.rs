@@ -55,20 +55,20 @@ static INFO: LabInfo = LabInfo {
     ],
     hints: &[
         hint(
-            Trigger::Note("open"),
+            Predicate::Note("open"),
             "The breaker has tripped.",
             "It will reject new calls at once. How will the gateway notice a recovery?",
         )
         .with_actions(&[REPAIR]),
         hint(
-            Trigger::Note("half-open"),
+            Predicate::Note("half-open"),
             "The breaker tests the service.",
             "After each open period it lets probes through. It closes only if they all succeed.",
         )
         .within_ms(PROBE_WAIT_MS)
         .with_actions(&[REPAIR]),
         hint(
-            Trigger::Note("closed"),
+            Predicate::Note("closed"),
             "The breaker closed by itself.",
             "The probes succeeded. But can a breaker also make an outage worse?",
         )

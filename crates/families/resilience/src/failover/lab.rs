@@ -60,7 +60,7 @@ static INFO: LabInfo = LabInfo {
     ],
     hints: &[
         hint(
-            Trigger::Note("failed-over"),
+            Predicate::Note("failed-over"),
             "A standby took over, with the writes it had.",
             "Any write that never reached it is lost. Can the primary move back without a loss?",
         )
@@ -68,18 +68,18 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::restart("n2"), cmd::request("n2", Op::SetMode(Service::Works))]
         })]),
         hint(
-            Trigger::Given("restart"),
+            Predicate::Given("restart"),
             "US East is running.",
             "It must pass its health checks before it can be the primary again.",
         ),
         hint(
-            Trigger::Note("hands-over"),
+            Predicate::Note("hands-over"),
             "A failback has begun.",
             "The router rejects writes until the recovered region has caught up.",
         )
         .within_ms(FAILBACK_WAIT_MS),
         hint(
-            Trigger::Note("failed-back"),
+            Predicate::Note("failed-back"),
             "The failback lost nothing.",
             "A planned switch can wait for replication. A failover after a crash cannot.",
         )

@@ -75,28 +75,28 @@ static INFO: LabInfo = LabInfo {
         .then_watch("The database now fails every call. Count the calls that one request causes.")],
     hints: &[
         hint(
-            Trigger::Note("failed"),
+            Predicate::Note("failed"),
             "Retries could not save that request.",
             "They only added load. What if the database is just slow, and nothing limits retries?",
         )
         .within_ms(5_000)
         .with_actions(&[action("Make it slow", provoke_storm)]),
         hint(
-            Trigger::Note("overloaded"),
+            Predicate::Note("overloaded"),
             "Calls are timing out in the queue.",
             "Each timeout brings another retry. Will a repair end the outage?",
         )
         .within_ms(5_000)
         .with_actions(&[action("Repair the database", || vec![cmd::request("n1", Op::SetMode(Service::Works))])]),
         hint(
-            Trigger::Note("overloaded-while-healthy"),
+            Predicate::Note("overloaded-while-healthy"),
             "Repaired, but still overloaded.",
             "It works on calls that have timed out, while their retries queue up behind them.",
         )
         .expecting_violation()
         .with_actions(&[action("Shed load", || vec![cmd::set(Config::SHEDDING, true)])]),
         hint(
-            Trigger::Note("shed"),
+            Predicate::Note("shed"),
             "The database is shedding load.",
             "It rejects calls it cannot answer in time. Callers can help too: try the retry budget.",
         )

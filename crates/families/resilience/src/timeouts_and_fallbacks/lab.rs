@@ -51,7 +51,7 @@ static INFO: LabInfo = LabInfo {
         .then_watch("Reviews is slow now. Watch the waiting pages use up the threads.")],
     hints: &[
         hint(
-            Trigger::Note("no-thread"),
+            Predicate::Note("no-thread"),
             "That is thread pool exhaustion.",
             "A bulkhead caps the threads that wait for one service. A fallback replaces its part.",
         )
@@ -59,7 +59,7 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::BULKHEAD, true), cmd::set(Config::FALLBACK, true)]
         })]),
         hint(
-            Trigger::Note("partial"),
+            Predicate::Note("partial"),
             "A partial page beats an error.",
             "Next, a deadline bounds each page’s wait, and a breaker stops calls that keep failing.",
         )
@@ -67,14 +67,14 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::DEADLINE, true), cmd::set(Config::BREAKER, true)]
         })]),
         hint(
-            Trigger::Note("open"),
+            Predicate::Note("open"),
             "The circuit breaker has opened.",
             "New pages skip the failing service. Every two seconds, the breaker probes it.",
         )
         .within_ms(6_000)
         .with_actions(&[action("Repair Reviews", || vec![cmd::request("n4", Op::SetMode(Service::Works))])]),
         hint(
-            Trigger::Note("closed"),
+            Predicate::Note("closed"),
             "The breaker closed by itself.",
             "Its probes succeeded. Would more threads have done the job too?",
         )

@@ -47,18 +47,18 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Crash d2", || vec![cmd::crash("d2")])],
     hints: &[
         hint(
-            Trigger::Note("ordered"),
+            Predicate::Note("ordered"),
             "The heartbeats stopped.",
             "The survivors copy the missing chunks to each other. New copies are green.",
         ),
         hint(
-            Trigger::Note("repaired"),
+            Predicate::Note("repaired"),
             "The cluster has repaired itself.",
             "The green chunks are copies from the survivors. What if a whole rack loses power?",
         )
         .with_actions(&[action("Crash rack 2", || ["d4", "d5", "d6"].map(cmd::crash).into())]),
         hint(
-            Trigger::Note("declared-dead"),
+            Predicate::Note("declared-dead"),
             "Machines in a rack fail together.",
             "That is why rack-aware placement keeps every chunk on two racks, new chunks too.",
         )

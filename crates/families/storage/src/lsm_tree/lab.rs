@@ -52,21 +52,21 @@ pub(super) static INFO: LabInfo = LabInfo {
     actions: &[action("Get mango", || vec![get_mango()])],
     hints: &[
         hint(
-            Trigger::Note("read"),
+            Predicate::Note("read"),
             "A read stops at the newest entry.",
             "Bloom filters let it skip files. But files never change, so how is a key deleted?",
         )
         .with_actions(&[action("Delete mango", || vec![cmd::request("n1", Op::Delete("mango".into())), get_mango()])]),
         hint(
-            Trigger::Note("read"),
+            Predicate::Note("read"),
             "A delete writes a tombstone.",
             "Like every write, it goes to the memtable first. What if the machine loses power?",
         )
         .with_actions(&[action("Crash", || vec![cmd::crash("n1")])]),
-        hint(Trigger::Given("crash"), "The memtable is gone.", "Only the write-ahead log and the files are left.")
+        hint(Predicate::Given("crash"), "The memtable is gone.", "Only the write-ahead log and the files are left.")
             .with_actions(&[action("Restart", || vec![cmd::restart("n1")])]),
         hint(
-            Trigger::Note("recovered"),
+            Predicate::Note("recovered"),
             "The log restored the memtable.",
             "No acknowledged write was lost. Next: what does all that merging cost?",
         )

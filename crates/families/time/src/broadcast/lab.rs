@@ -40,14 +40,14 @@ pub(super) static INFO: LabInfo = LabInfo {
     prompt_allows: &["broadcast", "message"],
     hints: &[
         hint(
-            Trigger::Note("answer-first"),
+            Predicate::Note("answer-first"),
             "{who} read the answer before the question.",
             "Each post was shown as soon as it arrived.",
         )
         .allowing(&["broadcast", "message"])
         .with_actions(&[action("Use causal order", || vec![cmd::set(Config::ORDER, Order::Causal), slow_link()])]),
         hint(
-            Trigger::Note("released"),
+            Predicate::Note("released"),
             "{who} held the answer back.",
             "Causal order delivers a post only after everything that its author had read.",
         )

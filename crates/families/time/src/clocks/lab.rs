@@ -47,7 +47,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     prompt_allows: &["clock", "say"],
     hints: &[
         hint(
-            Trigger::Given("clock"),
+            Predicate::Given("clock"),
             "You set {who}’s clock.",
             "Skew can fool the wall clock, but never a Lamport clock, which counts events.",
         )
@@ -59,7 +59,7 @@ pub(super) static INFO: LabInfo = LabInfo {
             ]
         })]),
         hint(
-            Trigger::Given("say"),
+            Predicate::Given("say"),
             "Could one have caused the other?",
             "Only vector clocks can always tell. Click two dots to compare them.",
         )

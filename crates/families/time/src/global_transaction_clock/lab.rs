@@ -46,18 +46,18 @@ static INFO: LabInfo = LabInfo {
     })],
     hints: &[
         hint(
-            Trigger::Note("stalled"),
+            Predicate::Note("stalled"),
             "Replica 3 is falling behind.",
             "It cannot even apply its own deposit. Reconnect it: can it apply the next transaction?",
         )
         .with_actions(&[action("Reconnect it", || vec![cmd::heal_all(), cmd::request("n2", Op::Interest(10))])]),
         hint(
-            Trigger::Note("held-back"),
+            Predicate::Note("held-back"),
             "A gap blocks the log.",
             "Later transactions wait in the hold-back queue until the missing ones are replayed.",
         ),
         hint(
-            Trigger::Note("caught-up"),
+            Predicate::Note("caught-up"),
             "The replay filled the gap.",
             "The same order gives the same balance. Now try it without the sequencer.",
         )
@@ -65,13 +65,13 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::crash("seq"), cmd::request("n1", Op::Deposit(100))]
         })]),
         hint(
-            Trigger::Note("stalled"),
+            Predicate::Note("stalled"),
             "Every write has to wait.",
             "The sequencer is a single point of failure, and more replicas do not help.",
         )
         .with_actions(&[action("Restart it", || vec![cmd::restart("seq")])]),
         hint(
-            Trigger::Note("recovered"),
+            Predicate::Note("recovered"),
             "The sequencer picks up where it left off.",
             "Its log is on disk, so no number is used twice. The waiting writes are retried.",
         )

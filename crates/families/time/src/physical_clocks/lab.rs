@@ -36,12 +36,12 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["clock", "towards-ms"],
     hints: &[
         hint(
-            Trigger::Given("towards-ms"),
+            Predicate::Given("towards-ms"),
             "You slowed one direction.",
             "On the ruler, compare each clock with true time and with its own error bound.",
         ),
         hint(
-            Trigger::Note("slewing"),
+            Predicate::Note("slewing"),
             "{who} corrects its clock.",
             "An asymmetric round trip skews the result by half the difference. No client can tell.",
         )

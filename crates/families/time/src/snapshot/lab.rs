@@ -32,7 +32,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     prompt_allows: &["transfer", "snapshot"],
     hints: &[
         hint(
-            Trigger::Note("finished"),
+            Predicate::Note("finished"),
             "The markers drew this cut.",
             "A bank records its balance, and then what arrives before each marker.",
         )
@@ -41,7 +41,7 @@ pub(super) static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::TRANSFER_EVERY_MS, 100), cmd::request("n2", Op::Snapshot)]
         })]),
         hint(
-            Trigger::Given("transfer-every-ms"),
+            Predicate::Given("transfer-every-ms"),
             "No bank has to stop.",
             "Take a snapshot at any moment, and it adds up.",
         )

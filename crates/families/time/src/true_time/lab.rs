@@ -38,21 +38,21 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["write-and-call"],
     hints: &[
         hint(
-            Trigger::Note("in-order"),
+            Predicate::Note("in-order"),
             "T2 still got the larger timestamp.",
             "T1 stayed hidden until its timestamp had passed everywhere. That is commit wait.",
         )
         .allowing(&["write-and-call"])
         .with_actions(&[action("Trust the clocks", || with_skewed_clocks(cmd::set(Config::UNCERTAINTY_MS, 0)))]),
         hint(
-            Trigger::Note("reversed"),
+            Predicate::Note("reversed"),
             "T2 came later, but its timestamp is smaller.",
             "The clocks are off by more than they admit.",
         )
         .allowing(&["write-and-call"])
         .with_actions(&[action("Admit 7 ms of error", || vec![cmd::set(Config::UNCERTAINTY_MS, 7)])]),
         hint(
-            Trigger::Note("in-order"),
+            Predicate::Note("in-order"),
             "The order is right again.",
             "Each write waits twice the uncertainty, so better clocks make faster commits.",
         )

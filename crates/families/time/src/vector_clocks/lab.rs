@@ -77,7 +77,7 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["clock"],
     hints: &[
         hint(
-            Trigger::Note("kept-siblings"),
+            Predicate::Note("kept-siblings"),
             "Neither wins: {who} keeps both values.",
             "Their vectors show that neither write saw the other.",
         )
@@ -89,12 +89,12 @@ static INFO: LabInfo = LabInfo {
                 cmd::request("n1", Op::Post("photo".into())),
             ]
         })]),
-        hint(Trigger::Note("shown"), "{who} shows the post.", "What if a reply reaches Carol before the post does?")
+        hint(Predicate::Note("shown"), "{who} shows the post.", "What if a reply reaches Carol before the post does?")
             .with_actions(&[action("Let Bob reply", || {
                 vec![cmd::set(Config::CAUSAL_DELIVERY, true), cmd::request("n2", Op::Reply("nice".into()))]
             })]),
         hint(
-            Trigger::Note("waits"),
+            Predicate::Note("waits"),
             "{who} holds the reply back.",
             "The reply's vector counts a post that {who} has not shown, so it waits in a buffer.",
         )
@@ -102,7 +102,7 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::release("n1", "n3").one_way(), cmd::release("n3", "n2").one_way()]
         })]),
         hint(
-            Trigger::Note("shown-late"),
+            Predicate::Note("shown-late"),
             "{who} shows the photo, then the reply.",
             "This is causal delivery: no post appears before the posts that its author had seen.",
         )

@@ -58,7 +58,7 @@ static INFO: LabInfo = LabInfo {
         .then_watch("The cache is down, so every read goes to the database. Watch its queue.")],
     hints: &[
         hint(
-            Trigger::Note("failed"),
+            Predicate::Note("failed"),
             "Reads are timing out.",
             "The database cannot keep up on its own. Restart the cache, with single-flight off.",
         )
@@ -67,19 +67,19 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::SINGLE_FLIGHT, false), cmd::set(Config::LATE_FILL, false), cmd::restart("n1")]
         })]),
         hint(
-            Trigger::Given("restart"),
+            Predicate::Given("restart"),
             "Will the cache warm up?",
             "Clients must fill it, and they drop any reply that takes more than two seconds.",
         ),
         hint(
-            Trigger::Note("discarded"),
+            Predicate::Note("discarded"),
             "The replies come too late.",
             "No fills, so more misses, so a long queue. Break the loop with one query per key.",
         )
         .within_ms(QUEUE_WAIT_MS)
         .with_actions(&[action("Turn on single-flight", || vec![cmd::set(Config::SINGLE_FLIGHT, true)])]),
         hint(
-            Trigger::Note("filled"),
+            Predicate::Note("filled"),
             "The cache is warming up.",
             "A reply came in time and filled an entry. Each hit now spares the database a query.",
         )

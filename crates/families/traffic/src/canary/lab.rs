@@ -62,13 +62,13 @@ static INFO: LabInfo = LabInfo {
         .then_watch("The canary is out. Watch its error rate while the router collects samples.")],
     hints: &[
         hint(
-            Trigger::Note("rolled-back"),
+            Predicate::Note("rolled-back"),
             "The router caught it and rolled back.",
             "The red cells are the blast radius. How big does it get without a canary?",
         )
         .with_actions(&[action("Ship it to everyone", || ship_broken_version(100))]),
         hint(
-            Trigger::Note("rolled-back"),
+            Predicate::Note("rolled-back"),
             "Rolled back again. Compare the red cells.",
             "Detection takes time, and until then a bad version hurts the users who are on it.",
         )

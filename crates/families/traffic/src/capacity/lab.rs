@@ -51,13 +51,13 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Send 90 per second", || vec![cmd::set(Config::ARRIVALS_PER_S, 90)])],
     hints: &[
         hint(
-            Trigger::Given("arrivals-per-s"),
+            Predicate::Given("arrivals-per-s"),
             "Latency is not linear in load.",
             "At 90 % it triples in the long run, though short samples vary widely. What about 110 %?",
         )
         .with_actions(&[action("Send 110 per second", || vec![cmd::set(Config::ARRIVALS_PER_S, 110)])]),
         hint(
-            Trigger::Given("arrivals-per-s"),
+            Predicate::Given("arrivals-per-s"),
             "Above 100 %, the queue keeps growing.",
             "Only less load or more capacity stops it. Try the two sliders.",
         )

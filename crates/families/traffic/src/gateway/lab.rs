@@ -58,19 +58,19 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Stall one call", stall_one_call)],
     hints: &[
         hint(
-            Trigger::Note("stalled"),
+            Predicate::Note("stalled"),
             "One call stalls, and its page has to wait.",
             "The more calls per page, the more often one is slow. Fan-out amplifies tail latency.",
         )
         .with_actions(&[action("Hedge after 65 ms", || vec![cmd::set(Config::HEDGE_MS, 65)])]),
         hint(
-            Trigger::Given("hedge-ms"),
+            Predicate::Given("hedge-ms"),
             "Hedging is on for new pages.",
             "If a call is late, the gateway sends a second copy to another replica. Try it.",
         )
         .with_actions(&[action("Stall another call", stall_one_call)]),
         hint(
-            Trigger::Note("hedged"),
+            Predicate::Note("hedged"),
             "The gateway sent a hedged request.",
             "The first reply wins. If every replica is slow, though, only a timeout helps.",
         )
@@ -78,7 +78,7 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::TIMEOUT_MS, 140), cmd::request("n4", Op::Slow), cmd::request("c2", Op::Request)]
         })]),
         hint(
-            Trigger::Note("partial"),
+            Predicate::Note("partial"),
             "A partial page beats a late page.",
             "At the timeout, the gateway sent the parts it had. This is graceful degradation.",
         )

@@ -46,19 +46,19 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Compare two servers", || vec![cmd::set(Config::POLICY, Strategy::P2c)])],
     hints: &[
         hint(
-            Trigger::Given("policy"),
+            Predicate::Given("policy"),
             "Watch the queues and the response time.",
             "Then see how the balancer copes with a broken server.",
         )
         .with_actions(&[action("Break Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Fails))])]),
         hint(
-            Trigger::Note("down"),
+            Predicate::Note("down"),
             "A server is out of rotation.",
             "It gets no requests until it passes a health check again.",
         )
         .with_actions(&[action("Repair Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Works))])]),
         hint(
-            Trigger::Note("up"),
+            Predicate::Note("up"),
             "The server is back in rotation.",
             "It passed a health check. Would comparing all servers beat comparing two?",
         )

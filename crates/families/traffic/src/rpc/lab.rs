@@ -53,18 +53,18 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Drop their messages", || vec![cmd::cut("c1", "n1").one_way(), cmd::cut("n1", "c2").one_way()])],
     hints: &[
         hint(
-            Trigger::Given("cut"),
+            Predicate::Given("cut"),
             "A cut link drops messages silently.",
             "Compare what each caller sees with what the server has really executed.",
         ),
         hint(
-            Trigger::Note("timed-out"),
+            Predicate::Note("timed-out"),
             "A timeout leaves the outcome unknown.",
             "A caller cannot tell whether its call ran. Can a server fail calls without leaving doubt?",
         )
         .with_actions(&[action("Heal and shut down", || vec![cmd::heal_all(), cmd::request("n1", Op::ShutDown)])]),
         hint(
-            Trigger::Note("stopped"),
+            Predicate::Note("stopped"),
             "The server finished its calls, then stopped.",
             "For two seconds it refuses new ones. A refused first attempt is safe to retry.",
         )

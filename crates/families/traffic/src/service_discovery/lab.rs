@@ -50,19 +50,19 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Crash Instance A", || vec![cmd::crash("n2")])],
     hints: &[
         hint(
-            Trigger::Given("crash"),
+            Predicate::Given("crash"),
             "An instance crashed without deregistering.",
             "The registry sees only silence. Watch the TTL bar drain, and watch the clients' calls.",
         ),
         hint(
-            Trigger::Note("expired"),
+            Predicate::Note("expired"),
             "A TTL expired, and the entry was removed.",
             "A planned shutdown does not have to wait for a timeout. Try one.",
         )
         .within_ms(8_000)
         .with_actions(&[action("Shut down Instance D", || vec![cmd::request("n5", Op::Stop)])]),
         hint(
-            Trigger::Note("deregistered"),
+            Predicate::Note("deregistered"),
             "It deregistered, with no wait for the TTL.",
             "A graceful shutdown leaves the list first, then drains the remaining calls, then exits.",
         )

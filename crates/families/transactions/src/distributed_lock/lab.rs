@@ -47,18 +47,18 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Pause the holder", || vec![cmd::pause(cmd::LEADER)])],
     hints: &[
         hint(
-            Trigger::Given("pause"),
+            Predicate::Given("pause"),
             "{who} is paused.",
             "A holder that stops renewing loses its lease. Watch the countdown.",
         ),
         hint(
-            Trigger::InCharge(2),
+            Predicate::InCharge(2),
             "Two workers think they hold the lock.",
             "{new} has token {new#}. {old} still has token {old#}, and was about to write.",
         )
         .with_actions(&[action("Wake the old holder", || vec![cmd::resume(cmd::OLD_LEADER)])]),
         hint(
-            Trigger::Note("fenced"),
+            Predicate::Note("fenced"),
             "The stale write is rejected.",
             "The lock could not stop it. The database did, by checking the write’s fencing token.",
         )

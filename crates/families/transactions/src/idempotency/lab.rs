@@ -51,25 +51,25 @@ static INFO: LabInfo = LabInfo {
     })],
     hints: &[
         hint(
-            Trigger::Given("cut"),
+            Predicate::Given("cut"),
             "The link is cut.",
             "A client with no receipt cannot tell whether it paid, so it retries. Watch the statement.",
         ),
         hint(
-            Trigger::Note("replayed"),
+            Predicate::Note("replayed"),
             "The key made the retry safe.",
             "The server found the key in its table and charged nothing more. What if there is no key?",
         )
         .with_actions(&[action("Turn keys off", || vec![cmd::set(Config::KEY, false)])]),
         hint(
-            Trigger::Note("no-key"),
+            Predicate::Note("no-key"),
             "A request arrived without a key.",
             "Every retry now looks like a new purchase. Watch Alice’s card statement.",
         )
         .expecting_violation()
         .with_actions(&[action("Heal and use keys", || vec![cmd::set(Config::KEY, true), cmd::heal_all()])]),
         hint(
-            Trigger::Given("heal-all"),
+            Predicate::Given("heal-all"),
             "Receipts get through again.",
             "Keys prevent duplicates but do not undo them. Any extra charge stays on the card.",
         )

@@ -40,26 +40,26 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Lock the payer first", || vec![cmd::set(Config::STRATEGY, Strategy::None)])],
     hints: &[
         hint(
-            Trigger::Given("strategy"),
+            Predicate::Given("strategy"),
             "Lock ordering is off.",
             "In their next transfers, Alice starts with A and Bob with B. Watch the arrows.",
         ),
         hint(
-            Trigger::Note("deadlocked"),
+            Predicate::Note("deadlocked"),
             "The transfers wait for each other in a cycle.",
             "Nothing has crashed, but no transfer in the cycle can finish until one is aborted.",
         )
         .with_actions(&[action("Detect deadlocks", || vec![cmd::set(Config::STRATEGY, Strategy::Detect)])])
         .expecting_violation(),
         hint(
-            Trigger::Note("victim"),
+            Predicate::Note("victim"),
             "The database aborted a victim.",
             "The victim has to retry. Detection breaks deadlocks, but does not prevent them.",
         )
         .with_actions(&[action("Lock in order", || vec![cmd::set(Config::STRATEGY, Strategy::Ordered)])])
         .expecting_violation(),
         hint(
-            Trigger::Given("strategy"),
+            Predicate::Given("strategy"),
             "Always lock A before B.",
             "With lock ordering, a transfer that waits for A holds nothing, so no cycle can form.",
         )

@@ -43,23 +43,23 @@ static INFO: LabInfo = LabInfo {
     })],
     hints: &[
         hint(
-            Trigger::Note("declined"),
+            Predicate::Note("declined"),
             "A service declined the order.",
             "Any earlier steps have already committed, so each needs a compensating transaction.",
         ),
         hint(
-            Trigger::Note("aborted"),
+            Predicate::Note("aborted"),
             "The saga undid the order, last step first.",
             "The customer owes nothing. But what if a step never replies?",
         )
         .with_actions(&[action("Make a payment hang", || vec![cmd::request("n1", Op::HangingOrder)])]),
         hint(
-            Trigger::Note("timed-out"),
+            Predicate::Note("timed-out"),
             "The order timed out.",
             "The order service cannot tell whether the step ran, so it compensates it anyway.",
         ),
         hint(
-            Trigger::Note("compensated"),
+            Predicate::Note("compensated"),
             "There was something to undo after all.",
             "A timeout means unknown, not failed. Always compensate the step that timed out.",
         )

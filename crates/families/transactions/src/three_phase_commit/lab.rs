@@ -37,12 +37,12 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Crash the coordinator", || vec![cmd::crash("n1")])],
     hints: &[
         hint(
-            Trigger::Note("took-over"),
+            Predicate::Note("took-over"),
             "{who} times out and takes over.",
             "It asks the other banks how far they got. This is the termination protocol.",
         ),
         hint(
-            Trigger::Note("aborted"),
+            Predicate::Note("aborted"),
             "{who} aborts instead of blocking.",
             "No bank had a pre-commit, so that is safe. What if the coordinator is only unreachable?",
         )
@@ -50,13 +50,13 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::TRANSFER_EVERY_MS, 0), cmd::restart("n1"), alice_pays(5)]
         })]),
         hint(
-            Trigger::Note("stalled"),
+            Predicate::Note("stalled"),
             "The banks have voted yes again.",
             "Now cut Alice and Bob off from the rest, and let the coordinator continue.",
         )
         .with_actions(&[action("Partition the network", || vec![partition(), cmd::set(Config::STALL, false)])]),
         hint(
-            Trigger::Note("aborted"),
+            Predicate::Note("aborted"),
             "{who} aborts. Did the others?",
             "A partition looks like a crash, so each side decides alone, and they can disagree.",
         )

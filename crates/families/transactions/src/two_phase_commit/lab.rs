@@ -41,13 +41,13 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Stop after the votes", || vec![cmd::set(Config::STALL, true)])],
     hints: &[
         hint(
-            Trigger::Note("stalled"),
+            Predicate::Note("stalled"),
             "Every bank in the transfer has voted yes.",
             "Each has locked its account and promised to commit. Can they finish on their own?",
         )
         .with_actions(&[action("Crash the coordinator", || vec![cmd::crash("n1")])]),
         hint(
-            Trigger::Given("crash"),
+            Predicate::Given("crash"),
             "{who} is down.",
             "The locks stay until the banks get a decision. Will it be commit or abort?",
         )
@@ -55,7 +55,7 @@ static INFO: LabInfo = LabInfo {
             vec![cmd::set(Config::STALL, false), cmd::restart(cmd::TRIGGERING_NODE)]
         })]),
         hint(
-            Trigger::Note("ended"),
+            Predicate::Note("ended"),
             "The banks have their decision.",
             "Only the coordinator could give it. That is why two-phase commit is called blocking.",
         )

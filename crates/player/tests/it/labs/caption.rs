@@ -23,7 +23,8 @@ fn assert_caption(page: &Page) {
     let place =
         || format!("{} at {} µs: {caption:?}", run.session().run_as_opened().entry.info.id, run.session().time_us());
     assert!(!caption.title.is_empty(), "{}", place());
-    let violation = run.session().violation().filter(|it| !run.session().is_expected(it));
+    let move_step = run.session().latest_move().map_or(0, |latest| latest.step);
+    let violation = run.session().violation_since(move_step).filter(|it| !run.session().is_expected(it));
     if caption.source == CaptionSource::Violation {
         assert_eq!(violation.map(|it| it.title()).as_ref(), Some(&caption.title), "{}", place());
     } else {

@@ -1,8 +1,10 @@
 //! The catalog's labs, watched from their plain openings.
 
+mod answers;
 mod caption;
 mod core_lessons;
 mod first_press;
+mod moves;
 mod status;
 
 use lab::Entry;

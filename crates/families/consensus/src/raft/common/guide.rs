@@ -13,14 +13,14 @@ pub const OPENS_WITH: &[(&str, &str)] = &[("clients", "2"), ("write-every-ms", "
 pub const PARTITION: Action = action("Partition", || vec![cmd::partition_around(cmd::LEADER, minority_with)]);
 
 pub const CUT_OFF: Hint = hint(
-    Trigger::CutOff,
+    Predicate::CutOff,
     "{who} is cut off.",
     "The majority misses its heartbeats. {next} will time out first, and ask for votes.",
 )
 .allowing(&["cut", "put"]);
 
 pub const TWO_LEADERS: Hint = hint(
-    Trigger::InCharge(2),
+    Predicate::InCharge(2),
     "Two leaders.",
     "{old} leads term {old#} and {new} leads term {new#}. Which one can commit a write?",
 )
@@ -35,7 +35,7 @@ pub const TWO_LEADERS: Hint = hint(
 ]);
 
 pub const ONE_LEADER: Hint = hint(
-    Trigger::InCharge(1),
+    Predicate::InCharge(1),
     "One leader again.",
     "The higher term won. Writes that only the minority had are lost, and clients must retry.",
 )

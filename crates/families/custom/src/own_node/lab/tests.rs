@@ -206,7 +206,7 @@ fn looking_and_seeking_change_nothing() {
         session.seek(time_us);
     }
     assert_eq!(session.digest(), expected);
-    assert!(session.facts().keyframes > 1);
+    assert!(session.engine_stats().keyframes > 1);
 }
 
 #[test]

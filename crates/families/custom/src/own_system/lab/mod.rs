@@ -53,7 +53,7 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Slow down Payments", || vec![cmd::request(PAYMENTS, Op::Slow(3_000))])
         .then_watch("Each payment now takes 3 s, and holds one of the shop’s workers.")],
     hints: &[hint(
-        Trigger::Note("overloaded"),
+        Predicate::Note("overloaded"),
         "The shop now turns browsers away too.",
         "Click the call to Payments, and allow six calls at once.",
     )

@@ -2,7 +2,7 @@
 
 use algorithms::streams::Conflict;
 use lab::cmd;
-use lab::prelude::Trigger;
+use lab::predicate::Predicate;
 use serde_json::json;
 use session::BoardEffect;
 use sim::{Named, NodeId};
@@ -123,7 +123,7 @@ fn dragging_the_cursor_reads_the_past() {
 
 #[test]
 fn only_a_conflict_on_the_shown_account_advances_the_first_hint() {
-    assert_eq!(ENTRY.info.hints[0].when, Trigger::Note("conflict"));
+    assert_eq!(ENTRY.info.hints[0].when, Predicate::Note("conflict"));
     let id = CommandId { client: NodeId(3), incarnation: 0, number: 0 };
     for (account, name) in [(ACCOUNT, "conflict"), (ACCOUNT + 1, "conflict-elsewhere")] {
         let append = Append { id, account, expected: Some(0), change: Change::Opened };

@@ -31,7 +31,7 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["lookup"],
     hints: &[
         hint(
-            Trigger::Note("found"),
+            Predicate::Note("found"),
             "Fingers at least halve the distance with each hop.",
             "The key’s predecessor knows the owner. How does a new node get in?",
         )
@@ -39,21 +39,21 @@ static INFO: LabInfo = LabInfo {
         .with_actions(&[action("Add a server", || vec![cmd::with_next_node(cmd::add_node)])
             .then_watch("It looks up its own identifier to find its place.")]),
         hint(
-            Trigger::Note("new-successor"),
+            Predicate::Note("new-successor"),
             "{who} found the new node by stabilizing.",
             "Each node keeps asking its successor who comes before it. Now split the network.",
         )
         .allowing(&["lookup"])
         .with_actions(&[action("Split the network", || vec![cmd::partition_around("n1", every_other_node)])]),
         hint(
-            Trigger::Note("predecessor-replaced"),
+            Predicate::Note("predecessor-replaced"),
             "Each side takes the other for dead.",
             "Wait until each has closed a ring of its own. Will healing merge them?",
         )
         .allowing(&["lookup"])
         .with_actions(&[action("Heal the network", || vec![cmd::heal_all()])]),
         hint(
-            Trigger::Given("heal-all"),
+            Predicate::Given("heal-all"),
             "Rings that have forgotten each other never merge.",
             "Only after a short split can a leftover pointer still pull them together.",
         )

@@ -36,21 +36,21 @@ static INFO: LabInfo = LabInfo {
     prompt_allows: &["add-node", "add-server"],
     hints: &[
         hint(
-            Trigger::Note("change-ended"),
+            Predicate::Note("change-ended"),
             "A server joined, and only its keys moved.",
             "The shares are uneven. What if each server had many arcs, using virtual nodes?",
         )
         .allowing(&["virtual-nodes"])
         .with_actions(&[action("Use 32 each", || vec![change_ring(Change::Vnodes(32))])]),
         hint(
-            Trigger::Given("virtual-nodes"),
+            Predicate::Given("virtual-nodes"),
             "Virtual nodes even out the shares.",
             "The more arcs a server has, the less chance matters. Now remove a server.",
         )
         .allowing(&["virtual-nodes", "remove-server"])
         .with_actions(&[action("Remove n2", || vec![change_ring(Change::Remove(N2))])]),
         hint(
-            Trigger::Given("remove-server"),
+            Predicate::Given("remove-server"),
             "Virtual nodes also spread the load.",
             "Each arc of a departing server goes to its own neighbor, so several servers take a part.",
         )

@@ -1,0 +1,165 @@
+//! The findings that every lab has, derived from its ledger, checks and scene.
+
+use sim::{Net, NodeId};
+use view::duration;
+use view::scene::{Card, Scene, StatusKind};
+
+use super::{Explanation, Finding, FollowedRequest, Harm, Rank};
+use crate::clients::{ClientLedger, Service, ServiceReport, TroubleKind};
+use crate::command_text::capital;
+use crate::info::LabInfo;
+use crate::names::Names;
+
+/// The id of the finding that acknowledged writes are lost.
+pub const LOST_WRITES: &str = "lost-writes";
+/// The id of the finding that the run has done other harm.
+pub const DAMAGE: &str = "damage";
+/// The id of the finding that clients are not served as usual.
+pub const TROUBLE: &str = "trouble";
+/// The id of the finding that they are.
+pub const SERVING: &str = "serving";
+/// The id of the finding about the user's latest request.
+pub const REQUEST: &str = "request";
+/// The id of the finding that stands for the scene's callout, in a lab without findings of its own.
+pub const CALLOUT: &str = "callout";
+
+/// The state from which the common findings are derived.
+pub(crate) struct Sources<'a> {
+    pub info: &'a LabInfo,
+    pub names: &'a Names,
+    pub net: &'a Net,
+    pub scene: &'a Scene,
+    pub ledger: &'a ClientLedger,
+    pub service: Option<&'a ServiceReport>,
+    pub harm: &'a Harm,
+    pub request: Option<FollowedRequest>,
+}
+
+impl Sources<'_> {
+    /// Appends the common findings to a lab's own. A lab that has its own describes its roles better than its cards do.
+    pub fn complete(&self, findings: &mut Vec<Finding>) {
+        let has_own = !findings.is_empty();
+        if !has_own {
+            findings.extend(self.callout());
+        }
+
+        findings.extend(self.lost_writes());
+        findings.extend(self.damage());
+        findings.extend(self.request());
+        if let Some(service) = self.service {
+            let recovery_rank = if has_own { Rank::Figure } else { Rank::Service };
+            findings.push(self.trouble(service).unwrap_or_else(|| serving(recovery_rank)));
+        }
+
+        if !has_own {
+            let running = self.scene.cards.iter().filter(|card| self.is_running(NodeId(card.node as u32)));
+            findings.extend(running.flat_map(|card| [self.leader(card), self.status(card)]).flatten());
+        }
+    }
+
+    fn is_running(&self, node: NodeId) -> bool {
+        self.net.node_ids().any(|id| id == node) && self.net.is_up(node) && !self.net.is_paused(node)
+    }
+
+    fn callout(&self) -> Option<Finding> {
+        let callout = self.scene.callout.as_ref()?;
+        let explanation = Explanation::new(sentence(&callout.title), sentence(&callout.text));
+        let explanation = Explanation { subject: Some(callout.target), ..explanation };
+        // The figures in a title change while it is about the same thing.
+        let words: String = callout.title.chars().filter(|letter| !letter.is_ascii_digit()).collect();
+        Some(Finding::new(CALLOUT, Rank::Service, explanation).keyed_by_text(&words))
+    }
+
+    fn lost_writes(&self) -> Option<Finding> {
+        let title = match self.harm.lost_writes {
+            0 => return None,
+            1 => "An acknowledged write is lost.".to_owned(),
+            count => format!("{count} acknowledged writes are lost."),
+        };
+        Some(Finding::new(LOST_WRITES, Rank::Safety, Explanation::new(title, "")))
+    }
+
+    fn damage(&self) -> Option<Finding> {
+        let title = sentence(self.harm.damage.as_ref()?);
+        Some(Finding::new(DAMAGE, Rank::Safety, Explanation::new(title, "")))
+    }
+
+    fn request(&self) -> Option<Finding> {
+        let request = self.request?;
+        let kind = request.kind;
+        let Some(result) = request.result else {
+            if !request.is_waiting(self.ledger) {
+                return None;
+            }
+            let cause = self.service.and_then(|service| service.describe_cause(self.names));
+            let explanation =
+                Explanation::new(format!("Your {kind} is waiting."), sentence(&cause.unwrap_or_default()));
+            return Some(Finding::new(REQUEST, Rank::Role, explanation).about(request.client).keyed(request.step));
+        };
+
+        let time = duration(result.latency_us);
+        let (rank, title) = match result.service {
+            Service::Served if result.latency_us == 0 => (Rank::Role, format!("Your {kind} succeeded at once.")),
+            Service::Served => (Rank::Role, format!("Your {kind} succeeded after {time}.")),
+            Service::Declined => (Rank::Role, format!("Your {kind} was refused.")),
+            Service::Aborted => (Rank::Service, format!("Your {kind} was rolled back.")),
+            Service::Degraded => (Rank::Service, format!("Your {kind} got a degraded answer.")),
+            Service::Failed => (Rank::Service, format!("Your {kind} failed.")),
+        };
+        let finding = Finding::new(REQUEST, rank, Explanation::new(title, ""));
+        Some(finding.about(request.client).keyed(request.step).keyed(result.step))
+    }
+
+    fn trouble(&self, service: &ServiceReport) -> Option<Finding> {
+        let (kind, noun) = service.trouble()?;
+        let (rank, past, counterfactual) = match kind {
+            TroubleKind::Outage => {
+                (Rank::Service, "Service stopped for a while.".to_owned(), "clients would go unserved")
+            }
+            TroubleKind::Failures => (Rank::Service, format!("Not every {noun} succeeded."), "some work would fail"),
+            TroubleKind::Degraded => {
+                (Rank::Service, "Service was degraded for a while.".to_owned(), "service would be degraded")
+            }
+            TroubleKind::Stuck => (Rank::Service, "Work was stuck for a while.".to_owned(), "work would be stuck"),
+            TroubleKind::Backlog => {
+                (Rank::Service, "Work piled up for a while.".to_owned(), "there would be a backlog")
+            }
+            TroubleKind::Slow => {
+                (Rank::Figure, "Clients had to wait for a while.".to_owned(), "clients would wait longer")
+            }
+            TroubleKind::Unavailable => {
+                (Rank::Figure, "Service was at risk for a while.".to_owned(), "new work could fail")
+            }
+        };
+        let explanation = Explanation::new(sentence(&service.brief(self.names)), sentence(&service.reason(self.names)));
+        Some(Finding::new(TROUBLE, rank, explanation).keyed(kind as u64).in_past(past).in_twin(counterfactual))
+    }
+
+    fn leader(&self, card: &Card) -> Option<Finding> {
+        let role = self.info.roles?.holder;
+        let node = NodeId(card.node as u32);
+        let name = self.names.of(node);
+        card.in_charge.then(|| {
+            let explanation = Explanation::new(format!("{name} acts as the {role}."), "");
+            Finding::new("leader", Rank::Role, explanation).about(node).in_twin(format!("{name} would be the {role}"))
+        })
+    }
+
+    fn status(&self, card: &Card) -> Option<Finding> {
+        let status = card.status.as_ref().filter(|status| status.kind == StatusKind::Trouble)?;
+        let node = NodeId(card.node as u32);
+        let explanation = Explanation::new(format!("{}: {}.", self.names.of(node), status.text), "");
+        Some(Finding::new("node-trouble", Rank::Tolerated, explanation).about(node))
+    }
+}
+
+fn serving(rank: Rank) -> Finding {
+    Finding::new(SERVING, rank, Explanation::new("Clients are served as usual.", ""))
+}
+
+/// Turns a clause into a sentence. Node ids such as `n1` keep their case.
+pub(crate) fn sentence(clause: &str) -> String {
+    let first_word = clause.split([' ', '\'', '–']).next().unwrap_or_default();
+    let text = if first_word.chars().all(char::is_alphabetic) { capital(clause) } else { clause.to_owned() };
+    if text.is_empty() || text.ends_with(['.', '?', '!']) { text } else { text + "." }
+}

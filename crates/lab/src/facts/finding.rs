@@ -1,0 +1,144 @@
+//! The statements with which a lab describes its situation, and explains a node or a move.
+
+use sim::NodeId;
+use view::scene::Target;
+
+use crate::cmd::LabCommand;
+use crate::predicate::Predicate;
+
+/// How much a finding matters. Of the findings that a move has caused, the caption shows the highest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Rank {
+    /// A fault that the design tolerates, or routine state.
+    Tolerated,
+    /// A change in speed or load.
+    Figure,
+    /// Who leads, owns or takes part in something, or the result of the user's own request.
+    Role,
+    /// Clients are not served, or no progress is possible.
+    Service,
+    /// Data is lost or wrong.
+    Safety,
+}
+
+/// A button that follows from an explanation.
+pub struct NextStep {
+    /// The button's label.
+    pub label: &'static str,
+    pub action: NextAction,
+}
+
+/// The effect of a [`NextStep`].
+pub enum NextAction {
+    /// Applies these commands now.
+    Commands(Vec<LabCommand>),
+    /// Plays the same faults again with a setting changed, from just before the latest move.
+    Replay { key: &'static str, value: u64 },
+}
+
+/// The words of a caption.
+pub struct Explanation {
+    /// One sentence of at most 60 characters, with its full stop.
+    pub title: String,
+    /// The reason, in one or two short sentences. It may be empty.
+    pub text: String,
+    /// The part of the picture that gets the halo. Nodes are given by `NodeId::index`.
+    pub subject: Option<Target>,
+    pub next_step: Option<NextStep>,
+}
+
+impl Explanation {
+    /// Creates an explanation without a subject.
+    #[must_use]
+    pub fn new(title: impl Into<String>, text: impl Into<String>) -> Self {
+        Self { title: title.into(), text: text.into(), subject: None, next_step: None }
+    }
+
+    /// Puts the halo on a node.
+    #[must_use]
+    pub fn at(self, node: NodeId) -> Self {
+        Self { subject: Some(Target::Node(node.index())), ..self }
+    }
+
+    /// Adds a button that applies commands.
+    #[must_use]
+    pub fn offer(self, label: &'static str, commands: Vec<LabCommand>) -> Self {
+        Self { next_step: Some(NextStep { label, action: NextAction::Commands(commands) }), ..self }
+    }
+
+    /// Adds a button that replays the run with another value of a parameter.
+    #[must_use]
+    pub fn offer_replay(self, label: &'static str, key: &'static str, value: u64) -> Self {
+        Self { next_step: Some(NextStep { label, action: NextAction::Replay { key, value } }), ..self }
+    }
+}
+
+/// Identifies a finding across moments and runs. Its words and figures may differ.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FindingKey {
+    pub id: &'static str,
+    /// A hash of the nodes and numbers that the finding is about.
+    pub about: u64,
+}
+
+impl FindingKey {
+    /// The predicate that is true while this finding holds.
+    #[must_use]
+    pub const fn predicate(self) -> Predicate {
+        Predicate::Finding { id: self.id, about: Some(self.about) }
+    }
+}
+
+/// A statement that is true of a run at the moment when it is reported.
+///
+/// A finding does not know the user's moves. It becomes the answer to a move if the run has it, and a twin of the run without
+/// that move does not. So its key must name what matters (which node leads), and leave out what differs by chance (a time).
+pub struct Finding {
+    pub key: FindingKey,
+    pub rank: Rank,
+    pub explanation: Explanation,
+    /// The title to show after the finding has ended, in the past tense. Without one, it leaves the caption.
+    pub past: Option<String>,
+    /// The clause after "Without that," when only the twin has this finding: "Tokyo would still lead".
+    pub counterfactual: Option<String>,
+}
+
+impl Finding {
+    /// Creates a finding. `id` is kebab-case.
+    #[must_use]
+    pub const fn new(id: &'static str, rank: Rank, explanation: Explanation) -> Self {
+        Self { key: FindingKey { id, about: 0 }, rank, explanation, past: None, counterfactual: None }
+    }
+
+    /// Adds a node to the key. The first such node is the subject, unless the explanation has one.
+    #[must_use]
+    pub fn about(mut self, node: NodeId) -> Self {
+        self.explanation.subject.get_or_insert(Target::Node(node.index()));
+        self.keyed(node.0.into())
+    }
+
+    /// Adds a number to the key.
+    #[must_use]
+    pub const fn keyed(mut self, number: u64) -> Self {
+        self.key.about = self.key.about.wrapping_mul(1_000_003).wrapping_add(number).wrapping_add(1);
+        self
+    }
+
+    /// Adds a text to the key.
+    #[must_use]
+    pub fn keyed_by_text(self, text: &str) -> Self {
+        text.bytes().fold(self, |finding, byte| finding.keyed(byte.into()))
+    }
+
+    /// Sets the title for after it has ended.
+    #[must_use]
+    pub fn in_past(self, title: impl Into<String>) -> Self {
+        Self { past: Some(title.into()), ..self }
+    }
+
+    /// Sets the [counterfactual](Self::counterfactual) clause.
+    #[must_use]
+    pub fn in_twin(self, clause: impl Into<String>) -> Self {
+        Self { counterfactual: Some(clause.into()), ..self }
+    }
+}

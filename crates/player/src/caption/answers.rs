@@ -1,0 +1,119 @@
+//! Keeps the answer to the latest move up to date, and runs its experiment in slices.
+
+use lab::VariantKind;
+use lab::facts::{Facts, Harm};
+use lab::summary::HarmAge;
+use session::Session;
+use session::answer::{Answer, Effects, Experiment, LatestMove};
+use view::Stage;
+
+use super::CaptionMode;
+
+/// The most steps in one slice of an experiment. A slice also ends with each sample.
+const SLICE_STEPS: u64 = 750;
+/// A frame runs one slice for each such period that it covers, in ms, so that a slow device gets its answer as soon.
+const SLICE_MS: f64 = 8.0;
+const SLICES_PER_FRAME_MIN: f64 = 2.0;
+const SLICES_PER_FRAME_MAX: f64 = 12.0;
+
+/// The state of the comparison for one move.
+#[derive(Default)]
+enum Comparison {
+    /// It starts with the next frame, so that a scrub does not pay for it.
+    #[default]
+    NotStarted,
+    Running(Box<Experiment>),
+    Done(Effects),
+}
+
+/// The latest move of one run, and what is known about it.
+#[derive(Default)]
+pub(crate) struct Answers {
+    latest: Option<LatestMove>,
+    comparison: Comparison,
+    facts: Option<Facts>,
+    answer: Option<Answer>,
+}
+
+impl Answers {
+    /// The move that is being answered.
+    pub const fn latest(&self) -> Option<&LatestMove> {
+        self.latest.as_ref()
+    }
+
+    pub const fn answer(&self) -> Option<&Answer> {
+        self.answer.as_ref()
+    }
+
+    /// The facts as of the latest update. They are collected only while there is a move to answer.
+    pub const fn facts(&self) -> Option<&Facts> {
+        self.facts.as_ref()
+    }
+
+    /// Whether the experiment needs more frames.
+    pub const fn is_busy(&self) -> bool {
+        self.latest.is_some() && !matches!(self.comparison, Comparison::Done(_))
+    }
+
+    /// Follows the session to its present moment.
+    pub fn update(&mut self, session: &Session, mode: CaptionMode) {
+        let latest = if mode.has_guide() { session.latest_move() } else { None };
+        let latest = latest.filter(|latest| is_answered(latest, session, mode));
+        if latest != self.latest {
+            *self = Self { latest, ..Self::default() };
+        }
+
+        let Some(latest) = &self.latest else { return };
+        let facts = session.facts();
+        self.answer = Some(session.answer_move(latest, self.effects(), &facts));
+        self.facts = Some(facts);
+    }
+
+    /// Runs the experiment for one frame. Returns whether it has just ended.
+    pub fn run_frame(&mut self, session: &Session, elapsed_ms: f64) -> bool {
+        let Some(latest) = &self.latest else { return false };
+        if matches!(self.comparison, Comparison::NotStarted) {
+            self.comparison = Comparison::Running(Box::new(Experiment::start(session, latest)));
+        }
+
+        let Comparison::Running(experiment) = &mut self.comparison else { return false };
+        let slices = (elapsed_ms / SLICE_MS).clamp(SLICES_PER_FRAME_MIN, SLICES_PER_FRAME_MAX) as u32;
+        let Some(effects) = (0..slices).find_map(|_| experiment.run_slice(session, SLICE_STEPS)) else { return false };
+        self.comparison = Comparison::Done(effects);
+        true
+    }
+
+    /// Gives each headline that the move has changed its earlier value.
+    pub fn mark_headlines(&self, stage: &mut Stage) {
+        let (Some(effects), Some(facts), Some(scene)) = (self.effects(), &self.facts, &mut stage.scene) else { return };
+        for (index, headline) in scene.headlines.iter_mut().enumerate() {
+            headline.before = effects.earlier_value(index, facts).map(str::to_owned);
+        }
+    }
+
+    /// Whether the run has done harm, and if so whether all of it precedes the move. It is `None` without a move.
+    pub fn harm_age(&self) -> Option<HarmAge> {
+        let harm = &self.facts.as_ref()?.harm;
+        let before = match &self.comparison {
+            Comparison::NotStarted => None,
+            Comparison::Running(experiment) => experiment.before().map(|facts| &facts.harm),
+            Comparison::Done(effects) => Some(effects.harm_before()),
+        };
+        Some(match before {
+            _ if *harm == Harm::default() => HarmAge::None,
+            Some(before) if before == harm => HarmAge::Earlier,
+            _ => HarmAge::New,
+        })
+    }
+
+    const fn effects(&self) -> Option<&Effects> {
+        if let Comparison::Done(effects) = &self.comparison { Some(effects) } else { None }
+    }
+}
+
+/// The reader's own moves are always answered. So are those in a shared link, but not the commands that set a run up, the
+/// faults that demonstrate a bug, or those of an embed's author.
+fn is_answered(latest: &LatestMove, session: &Session, mode: CaptionMode) -> bool {
+    let is_correct = session.run_as_opened().variant.kind == VariantKind::Correct;
+    latest.is_own || mode == CaptionMode::Guide && is_correct && latest.time_us > 0
+}

@@ -1,0 +1,85 @@
+//! Answers a user's move by comparing the run with a twin that lacks it.
+//!
+//! 1. [`Session::latest_move`](crate::Session::latest_move) finds the commands of the latest instant that has any.
+//! 2. An [`Experiment`] plays two private copies of the run ahead, one with that move and one without, and samples their facts
+//!    at fixed times. It runs in slices, and ends after a bounded time.
+//! 3. [`Effects`] keeps the differences that stand out from chance, each with the predicate that makes its sentence true.
+//! 4. [`Session::answer`](crate::Session::answer) words the most important one that the shown run has reached.
+//!
+//! Looking ahead only decides what is worth saying. A sentence is always built from the facts of the moment that is shown.
+
+mod effects;
+mod experiment;
+mod move_words;
+mod words;
+
+use std::ops::Range;
+
+use lab::command::NamedCommand;
+use lab::params::{ParamInfo, Setting};
+use lab::predicate::Predicate;
+use view::scene::Target;
+
+pub use effects::Effects;
+pub use experiment::Experiment;
+
+/// The commands that a run has applied at one instant.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LatestMove {
+    /// Their positions in the branch's commands.
+    pub commands: Range<usize>,
+    pub time_us: u64,
+    /// The step of the first of them.
+    pub step: u64,
+    /// Whether it was made since the run was opened.
+    pub is_own: bool,
+}
+
+/// The words of a caption about a move or a selection.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Answer {
+    pub title: String,
+    pub text: String,
+    /// The part of the stage that it is about.
+    pub subject: Option<Target>,
+    pub next_step: Option<NextStep>,
+    pub kind: AnswerKind,
+    /// The predicate that must hold while it is shown. A sentence about the past has none.
+    pub basis: Option<Predicate>,
+    /// The last time at which the experiment saw that predicate hold, in µs, if it saw it end.
+    pub until_us: Option<u64>,
+}
+
+/// The part of an answer that has been reached.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum AnswerKind {
+    /// Only the move is named, because no result has shown yet.
+    #[default]
+    Move,
+    /// A result that holds now.
+    Result,
+    /// A result that has ended.
+    PastResult,
+    /// The move made no difference that matters.
+    NoEffect,
+    /// The state of a selected node or message.
+    Selection,
+}
+
+/// A button beside an answer.
+#[derive(Clone, Debug, PartialEq)]
+pub struct NextStep {
+    pub label: &'static str,
+    pub action: NextAction,
+}
+
+/// The effect of a [`NextStep`].
+#[derive(Clone, Debug, PartialEq)]
+pub enum NextAction {
+    Commands(Vec<NamedCommand>),
+    /// Plays the same faults again with another setting.
+    Replay {
+        param: &'static ParamInfo,
+        setting: Setting,
+    },
+}

@@ -1,0 +1,224 @@
+//! Finds a session's latest move, and names it: "You cut Tokyo – Oslo."
+
+use lab::command::ADDED_MAX;
+use lab::command_text::Words;
+use lab::facts::Move;
+use lab::names::Names;
+use lab::ops::OpInfo;
+use serde_json::Value;
+use sim::{Command, DiskMode, LinkChange, MessageAct, NodeId};
+
+use super::LatestMove;
+use crate::Session;
+
+/// The most nodes or links that one clause lists.
+const LISTED_MAX: usize = 3;
+/// The most clauses in the sentence. It keeps the latest.
+const CLAUSES_MAX: usize = 2;
+
+/// A past-tense verb with its objects: "cut", "Tokyo – Oslo", " one way".
+struct Clause {
+    verb: &'static str,
+    objects: Vec<String>,
+    /// The plural noun that stands for too many objects.
+    noun: &'static str,
+    rest: String,
+}
+
+impl Session {
+    /// Returns the commands of the latest instant, up to now, that has any.
+    #[must_use]
+    pub fn latest_move(&self) -> Option<LatestMove> {
+        let end = self.applied();
+        let times_us = self.command_times_us();
+        let time_us = *times_us[..end].last()?;
+        let start = times_us.partition_point(|&at_us| at_us < time_us);
+
+        let recorded = self.run_as_opened().commands.get(end - 1);
+        let is_own = recorded.is_none_or(|stamped| stamped.at_us != time_us);
+        Some(LatestMove { commands: start..end, time_us, step: *self.command_steps().get(start)?, is_own })
+    }
+
+    /// Names a move in a sentence.
+    #[must_use]
+    pub fn name_move(&self, latest: &LatestMove) -> String {
+        let text = self.core().name_move(latest.commands.clone(), self.vocabulary().shown);
+        self.renames().text(&text.unwrap_or_else(|| self.name_in_common_words(latest)))
+    }
+
+    pub(super) fn commands_of(&self, latest: &LatestMove) -> Vec<sim::Stamped<Value>> {
+        let (commands, _) = self.core().course(self.core().position().branch, &self.names().with_added(ADDED_MAX));
+        commands[latest.commands.clone()].to_vec()
+    }
+
+    fn name_in_common_words(&self, latest: &LatestMove) -> String {
+        let commands = self.commands_of(latest);
+        let whole = Move(&commands);
+        let names = self.vocabulary().shown;
+        if let Some(node) = whole.dragged() {
+            return format!("You moved {}.", names.of(node));
+        }
+        if let Some(node) = changed_side(whole) {
+            return format!("You moved {} to another side.", names.of(node));
+        }
+        if let Some(label) = self.button_of(whole) {
+            return format!("You pressed “{label}”.");
+        }
+        // A timed pause ends by itself.
+        if let Some(Command::Resume(node)) = whole.only() {
+            return format!("{} has resumed.", names.of(*node));
+        }
+
+        let mut clauses: Vec<Clause> = Vec::new();
+        for clause in whole.commands().map(|command| self.clause(command)) {
+            match clauses.last_mut() {
+                Some(last) if last.takes(&clause) => last.add(clause),
+                _ => clauses.push(clause),
+            }
+        }
+        let skipped = clauses.len().saturating_sub(CLAUSES_MAX);
+        let texts: Vec<String> = clauses[skipped..].iter().map(Clause::text).collect();
+        format!("{} {}.", if skipped > 0 { "Last, you" } else { "You" }, texts.join(" and "))
+    }
+
+    /// The label of the guide's button that gave a request, or several commands. It says more than they do.
+    fn button_of(&self, whole: Move<'_, Value>) -> Option<&'static str> {
+        let is_button = |button: &lab::bands::Button| button.commands.iter().eq(whole.commands());
+        if let Some(button) = self.request_buttons().into_iter().find(is_button) {
+            return Some(button.label);
+        }
+        let label = self.goal().pressed;
+        (whole.only().is_none() && !label.is_empty() && !self.is_free_play()).then_some(label)
+    }
+
+    fn clause(&self, command: &Command<Value>) -> Clause {
+        let names = self.vocabulary().shown;
+        let on_node = |verb, node: &NodeId| Clause::new(verb, names.of(*node), "nodes");
+        let on_link = |verb, from: &NodeId, to: &NodeId, both: &bool| {
+            Clause::new(
+                verb,
+                format!("{} {} {}", names.of(*from), if *both { "–" } else { "→" }, names.of(*to)),
+                "links",
+            )
+        };
+        let on_part = |verb, node: &NodeId, part| Clause::new(verb, format!("{}'s {part}", names.of(*node)), "");
+        match command {
+            Command::Crash(node) => on_node("crashed", node),
+            Command::Restart(node) => on_node("restarted", node),
+            Command::Pause(node) => on_node("paused", node),
+            Command::Resume(node) => on_node("resumed", node),
+            Command::AddNode(node) => on_node("added", node),
+            Command::RemoveNode(node) => on_node("removed", node),
+            Command::Move { node, .. } => on_node("moved", node),
+            Command::Cut { from, to, both } => on_link("cut", from, to, both),
+            Command::Heal { from, to, both } => on_link("healed", from, to, both),
+            Command::Hold { from, to, both } => on_link("held the messages on", from, to, both),
+            Command::Release { from, to, both } => on_link("released the messages on", from, to, both),
+            Command::Link { from, to, both, change } => on_link(link_verb(change), from, to, both),
+            Command::HealAll => Clause::new("healed", "all links", ""),
+            Command::Partition(groups) => partition_clause(groups, names),
+            Command::Message { id, act } => {
+                let message = format!("a message from {} to {}", names.of(id.from), names.of(id.to));
+                Clause::new(message_verb(*act), message, "messages")
+            }
+            Command::Clock { node, offset_us: 0, drift_ppm: 0 } => on_part("reset", node, "clock"),
+            Command::Clock { node, .. } => on_part("skewed", node, "clock"),
+            Command::Disk { node, mode, .. } => match mode {
+                DiskMode::Normal => on_part("repaired", node, "disk"),
+                DiskMode::Slow => on_part("slowed", node, "disk"),
+                DiskMode::Full => on_part("filled", node, "disk"),
+                DiskMode::LoseUnsynced => on_part("set", node, "disk").then(" to lose unsynced writes"),
+                DiskMode::Torn => on_part("set", node, "disk").then(" to tear writes"),
+            },
+            Command::Set { .. } => {
+                let (setting, done) = Words::of(command, None, names, self.run_as_opened().entry.info).done();
+                Clause::new("set", format!("“{setting}”"), "").then(done.trim_start_matches("set"))
+            }
+            Command::Request { node, op } => self.request_clause(names.of(*node), op),
+        }
+    }
+
+    fn request_clause(&self, node: &str, op: &Value) -> Clause {
+        let id = op.as_str().or_else(|| Some(op.as_object()?.keys().next()?.as_str())).unwrap_or_default();
+        // Labs with services share the operations that set a service's failure mode.
+        let verb = match id {
+            "fails" => "broke",
+            "slow" => "slowed",
+            "works" => "repaired",
+            _ => {
+                let known = self.run_as_opened().entry.info.ops.iter().find(|known| known.id == id);
+                let title = known.map_or(id, |known: &OpInfo| known.title);
+                return Clause::new("sent", format!("“{title}”"), "").then(&format!(" to {node}"));
+            }
+        };
+        Clause::new(verb, node, "nodes")
+    }
+}
+
+impl Clause {
+    fn new(verb: &'static str, object: impl Into<String>, noun: &'static str) -> Self {
+        Self { verb, objects: vec![object.into()], noun, rest: String::new() }
+    }
+
+    fn then(self, rest: &str) -> Self {
+        Self { rest: rest.to_owned(), ..self }
+    }
+
+    fn takes(&self, next: &Self) -> bool {
+        let is_alike = self.verb == next.verb && self.noun == next.noun && self.rest == next.rest;
+        is_alike && (!self.noun.is_empty() || self.objects == next.objects)
+    }
+
+    fn add(&mut self, next: Self) {
+        for object in next.objects {
+            if !self.objects.contains(&object) {
+                self.objects.push(object);
+            }
+        }
+    }
+
+    fn text(&self) -> String {
+        let objects = match self.objects.as_slice() {
+            all if all.len() > LISTED_MAX => format!("{} {}", all.len(), self.noun),
+            [most @ .., last] if !most.is_empty() => format!("{} and {last}", most.join(", ")),
+            one => one.concat(),
+        };
+        format!("{} {objects}{}", self.verb, self.rest)
+    }
+}
+
+/// The node that a drag across a partition has cut off from one side and connected to another.
+fn changed_side(whole: Move<'_, Value>) -> Option<NodeId> {
+    let mut commands = whole.commands();
+    let Some(Command::Partition(groups)) = commands.next() else { return None };
+    let [node] = groups.first()?[..] else { return None };
+    commands.any(|command| matches!(command, Command::Heal { from, .. } if *from == node)).then_some(node)
+}
+
+fn partition_clause(groups: &[Vec<NodeId>], names: &Names) -> Clause {
+    match groups.iter().min_by_key(|group| group.len()) {
+        Some(smallest) if groups.len() == 2 && smallest.len() <= LISTED_MAX => {
+            Clause::new("cut off", names.list(smallest), "")
+        }
+        _ => Clause::new("split", "the network", ""),
+    }
+}
+
+fn link_verb(change: &LinkChange) -> &'static str {
+    match change {
+        _ if change.resets() => "reset",
+        LinkChange { loss_ppm: Some(1..), .. } => "added message loss to",
+        LinkChange { latency_us: Some(_), .. } => "changed the latency of",
+        _ => "changed",
+    }
+}
+
+const fn message_verb(act: MessageAct) -> &'static str {
+    match act {
+        MessageAct::Drop => "dropped",
+        MessageAct::Hold => "held",
+        MessageAct::Release => "released",
+        MessageAct::Duplicate => "duplicated",
+        MessageAct::Deliver => "delivered",
+    }
+}

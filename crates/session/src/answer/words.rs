@@ -1,0 +1,323 @@
+//! Chooses the result of a move that matters most now, and puts it into words.
+
+use lab::cmd::Resolver;
+use lab::facts::{self, Effect, Explanation, Facts, Finding, REQUEST, Rank, SERVING};
+use lab::params::Setting;
+use lab::predicate::FactSource;
+use sim::{Command, NodeId};
+use view::duration;
+use view::narration::Weight;
+use view::scene::Target;
+
+use super::effects::{Change, Difference, Effects, successes};
+use super::{Answer, AnswerKind, LatestMove, NextAction, NextStep};
+use crate::Session;
+
+/// The seconds on screen after which an answer says that the move has no effect.
+const NO_EFFECT_SECONDS: u64 = 1;
+/// An answer reports the clients' results in place of the move's if there is none for this many seconds before and after.
+const QUIET_SECONDS: u64 = 4;
+/// A result is left out if the guide's next hint follows within this many seconds on screen, and would cut it short.
+const HINT_SECONDS: u64 = 4;
+/// The longest smaller line that still gets a counterfactual, in characters.
+const TEXT_LENGTH_MAX: usize = 130;
+
+impl Session {
+    /// Answers a move as of now. `facts` are the session's present facts, and `effects` the result of the move's
+    /// [`Experiment`](super::Experiment), once it has ended.
+    #[must_use]
+    pub fn answer_move(&self, latest: &LatestMove, effects: Option<&Effects>, facts: &Facts) -> Answer {
+        let named = self.name_move(latest);
+        let Some(effects) = effects else { return self.only_name(latest, named) };
+        let wording = Wording { session: self, latest, effects, facts, named: &named };
+        wording.answer().unwrap_or_else(|| self.only_name(latest, named))
+    }
+
+    fn only_name(&self, latest: &LatestMove, named: String) -> Answer {
+        let commands = self.commands_of(latest);
+        let subject = commands.iter().rev().find_map(|stamped| stamped.command.node());
+        let subject = self.stage_target(subject.map(|node| Target::Node(node.index())));
+        Answer { title: named, subject, ..Answer::default() }
+    }
+
+    /// Says what a node waits for, and why. `peers` are the ids of the nodes with which it exchanges messages.
+    #[must_use]
+    pub fn explain_node(&self, id: &str, peers: &[&str]) -> Option<Answer> {
+        let node = self.names().find(id).ok().filter(|&node| self.core().net().node_ids().any(|it| it == node))?;
+        let peers = peers.iter().filter_map(|peer| self.names().find(peer).ok()).collect();
+        let explanation = self.core().explain_node(node, peers, self.vocabulary()).at(node);
+        Some(self.to_answer(&explanation, AnswerKind::Selection))
+    }
+
+    /// Applies the run's custom names to an explanation, and resolves its subject and its button.
+    fn to_answer(&self, explanation: &Explanation, kind: AnswerKind) -> Answer {
+        Answer {
+            title: self.renames().text(&explanation.title),
+            text: self.renames().text(&explanation.text),
+            subject: self.stage_target(explanation.subject),
+            next_step: explanation.next_step.as_ref().and_then(|step| self.resolve_step(step)),
+            kind,
+            basis: None,
+            until_us: None,
+        }
+    }
+
+    /// Replaces the node ids in a target with positions on the stage.
+    fn stage_target(&self, target: Option<Target>) -> Option<Target> {
+        let position = |id: usize| self.core().net().node_ids().position(|node| node == NodeId(id as u32));
+        Some(match target? {
+            Target::Node(node) => Target::Node(position(node)?),
+            Target::Shelf(node) => Target::Shelf(position(node)?),
+            Target::Link(a, b) => Target::Link(position(a)?, position(b)?),
+            board @ Target::Board(_) => board,
+        })
+    }
+
+    /// Returns a button, unless it would change nothing.
+    fn resolve_step(&self, step: &facts::NextStep) -> Option<NextStep> {
+        let params = self.run_as_opened().entry.info.params;
+        let action = match &step.action {
+            facts::NextAction::Commands(commands) => {
+                let existing = self.names().first(self.core().net().machine_count());
+                let resolver = Resolver::new(params, &existing);
+                let commands: Vec<_> = commands.iter().map(|it| it.named(&resolver).ok()).collect::<Option<_>>()?;
+                commands.iter().any(|command| self.has_effect(command)).then_some(NextAction::Commands(commands))?
+            }
+            facts::NextAction::Replay { key, value } => NextAction::Replay {
+                param: params.iter().find(|param| param.key == *key)?,
+                setting: Setting::number(*value),
+            },
+        };
+        Some(NextStep { label: step.label, action })
+    }
+}
+
+struct Wording<'a> {
+    session: &'a Session,
+    latest: &'a LatestMove,
+    effects: &'a Effects,
+    facts: &'a Facts,
+    /// The sentence that names the move.
+    named: &'a str,
+}
+
+impl Wording<'_> {
+    fn answer(&self) -> Option<Answer> {
+        let second_us = self.session.second_us();
+        let age_us = self.facts.time_us - self.latest.time_us;
+        if let Some(answer) = self.later_trouble() {
+            return Some(answer);
+        }
+
+        // Of the results that hold, one about roles or worse comes first. Otherwise a past outage says more than a figure.
+        let present = self.present_result();
+        let past = self.past_result();
+        match (present, past) {
+            (Some(present), Some(past)) if present.rank < Rank::Role && past.rank >= Rank::Service => {
+                self.word_past(past)
+            }
+            (Some(present), _) => self.word_present(present),
+            (None, Some(past)) => self.word_past(past),
+            (None, None) if self.is_hint_ahead() => None,
+            (None, None) if self.effects.differences.is_empty() => {
+                (age_us >= NO_EFFECT_SECONDS * second_us).then(|| self.no_effect())
+            }
+            (None, None) if age_us < QUIET_SECONDS * second_us => None,
+            (None, None) => Some(self.between_results()),
+        }
+    }
+
+    fn is_hint_ahead(&self) -> bool {
+        self.effects.next_hint_us.is_some_and(|hint_us| self.facts.time_us < hint_us)
+    }
+
+    fn is_cut_short(&self, from_us: u64) -> bool {
+        let is_soon = |hint_us| from_us + HINT_SECONDS * self.session.second_us() > hint_us;
+        self.is_hint_ahead() && self.effects.next_hint_us.is_some_and(is_soon)
+    }
+
+    /// The highest-ranked difference that holds. Among equals, it is the first of the present findings.
+    fn present_result(&self) -> Option<&Difference> {
+        let is_shown = |it: &&Difference| it.span_at(self.facts).is_some_and(|span| !self.is_cut_short(span.from_us));
+        let position = |difference: &Difference| match difference.change {
+            Change::Finding(key) => self.facts.findings.iter().position(|finding| finding.key == key),
+            Change::Latency { .. } | Change::Figure { .. } => None,
+        };
+        // A change in latency says more than that clients are served, and a headline is the last resort.
+        let order = |difference: &Difference| match difference.change {
+            Change::Finding(key) if key.id == SERVING => usize::MAX - 1,
+            Change::Finding(_) => position(difference).unwrap_or(0),
+            Change::Latency { .. } => usize::MAX - 2,
+            Change::Figure { .. } => usize::MAX,
+        };
+        self.effects.differences.iter().filter(is_shown).min_by_key(|it| (std::cmp::Reverse(it.rank), order(it)))
+    }
+
+    /// The highest-ranked difference that has ended, and has words for that.
+    fn past_result(&self) -> Option<&Difference> {
+        let has_ended = |difference: &&Difference| {
+            let was_seen =
+                |(seen_us, _): &(u64, String)| *seen_us <= self.facts.time_us && !self.is_cut_short(*seen_us);
+            difference.past.as_ref().is_some_and(was_seen) && !difference.predicate.holds(self.facts)
+        };
+        self.effects.differences.iter().filter(has_ended).rev().max_by_key(|difference| difference.rank)
+    }
+
+    fn word_present(&self, difference: &Difference) -> Option<Answer> {
+        let mut answer = match &difference.change {
+            Change::Finding(key) => self.word_finding(self.facts.finding(*key)?),
+            Change::Latency { effect, twin_us } => self.word_latency(*effect, *twin_us),
+            Change::Figure { headline, has_risen, earlier } => {
+                let headline = self.facts.headlines.get(*headline)?;
+                let verb = if *has_risen { "is higher" } else { "is lower" };
+                let title = match earlier {
+                    Some(earlier) => format!("“{}” went from {earlier} to {}.", headline.label, headline.value),
+                    None => format!("“{}” {verb} than it would be.", headline.label),
+                };
+                self.result(&Explanation::new(title, ""))
+            }
+        };
+
+        let span = difference.span_at(self.facts)?;
+        answer.basis = Some(difference.predicate);
+        answer.until_us = (span.until_us < u64::MAX).then_some(span.last_seen_us);
+        Some(answer)
+    }
+
+    fn word_finding(&self, finding: &Finding) -> Answer {
+        let mut answer = self.result(&finding.explanation);
+        // A callout's text continues its title, and may begin with a pronoun.
+        if finding.key.id == facts::CALLOUT {
+            answer.text = join(&self.session.renames().text(&finding.explanation.text), self.named);
+        }
+        if finding.key.id == REQUEST && finding.explanation.text.is_empty() {
+            answer.text = join(&answer.text, &self.request_ending().unwrap_or_default());
+        }
+
+        let now_us = self.facts.time_us;
+        if let Some((_, clause)) = self.effects.counterfactuals.iter().find(|(period, _)| period.contains(&now_us)) {
+            let longer = format!("{} Without that, {}.", answer.text, self.session.renames().text(clause));
+            if longer.chars().count() <= TEXT_LENGTH_MAX && finding.rank > Rank::Tolerated {
+                answer.text = longer;
+            }
+        }
+        answer
+    }
+
+    /// The story's line for the step that ended the user's request, which has the reason for a refusal.
+    fn request_ending(&self) -> Option<String> {
+        let request = self.facts.request?;
+        let step = request.result?.step;
+        let is_at_client = self.session.look(step)?.node() == Some(request.client);
+        let sentence =
+            self.session.sentence(step).filter(|sentence| is_at_client && sentence.weight > Weight::Routine)?;
+        Some(format!("{}.", sentence.text.trim_end_matches('.')))
+    }
+
+    fn word_latency(&self, effect: Effect, twin_us: u64) -> Answer {
+        if let Some(explanation) = self.lab_reason(effect) {
+            return self.result(&explanation);
+        }
+        let title = if effect == Effect::Slower { "Clients wait longer." } else { "Clients wait less." };
+        let figures = |now_us| format!("The mean is {}, instead of {}.", duration(now_us), duration(twin_us));
+        self.result(&Explanation::new(title, self.facts.latency_us.map(figures).unwrap_or_default()))
+    }
+
+    fn word_past(&self, difference: &Difference) -> Option<Answer> {
+        let (_, title) = difference.past.as_ref()?;
+        let has_recovered = self.facts.has_finding(SERVING, None) && self.successes_since() > 0;
+        let text = if has_recovered { "Clients are served as usual now." } else { "" };
+        Some(Answer { kind: AnswerKind::PastResult, ..self.result(&Explanation::new(title, text)) })
+    }
+
+    /// A problem that began after the experiment had ended. The move may or may not have caused it.
+    fn later_trouble(&self) -> Option<Answer> {
+        if self.facts.time_us <= self.effects.end_us {
+            return None;
+        }
+        let is_known = |finding: &Finding| {
+            self.effects.final_keys.contains(&finding.key)
+                || self.effects.differences.iter().any(|it| it.change == Change::Finding(finding.key))
+        };
+        let finding = self.problems().find(|finding| !is_known(finding))?;
+        let answer = self.session.to_answer(&finding.explanation, AnswerKind::Result);
+        Some(Answer { basis: Some(finding.key.predicate()), ..answer })
+    }
+
+    /// The present findings about service or safety, without routine ones.
+    fn problems(&self) -> impl Iterator<Item = &Finding> {
+        let is_routine = |finding: &Finding| [SERVING, REQUEST, facts::CALLOUT].contains(&finding.key.id);
+        self.facts.findings.iter().filter(move |finding| finding.rank >= Rank::Service && !is_routine(finding))
+    }
+
+    /// The answer while no result holds, although one has held or is still to come.
+    fn between_results(&self) -> Answer {
+        let soon = self.facts.time_us..self.facts.time_us + QUIET_SECONDS * self.session.second_us();
+        let mut spans = self.effects.differences.iter().flat_map(|difference| &difference.spans);
+        let is_result_near = spans.any(|span| span.from_us < soon.end && span.until_us > soon.start);
+
+        let mut answer = self.session.only_name(self.latest, self.named.to_owned());
+        if !is_result_near {
+            answer.text = self.service_since().unwrap_or_default();
+        }
+        answer
+    }
+
+    fn no_effect(&self) -> Answer {
+        let say = |explanation: &Explanation| Answer { kind: AnswerKind::NoEffect, ..self.result(explanation) };
+        if let Some(explanation) = self.lab_reason(Effect::None) {
+            return say(&explanation);
+        }
+
+        let is_cut = |stamped: &sim::Stamped<_>| matches!(stamped.command, Command::Cut { .. } | Command::Partition(_));
+        let is_in_experiment = self.facts.time_us <= self.effects.end_us;
+        if !self.effects.loses_messages && is_in_experiment && self.session.commands_of(self.latest).iter().all(is_cut)
+        {
+            return say(&Explanation::new("Nothing changes.", "No message goes that way for now."));
+        }
+
+        if let Some(finding) = self.problems().find(|finding| finding.rank == Rank::Service) {
+            let mut answer = self.session.to_answer(&finding.explanation, AnswerKind::NoEffect);
+            answer.text = join(&format!("{} That does not change this.", self.named), &answer.text);
+            return Answer { basis: Some(finding.key.predicate()), ..answer };
+        }
+
+        match self.service_since() {
+            Some(service) => say(&Explanation::new("Clients notice no clear change.", service)),
+            None => say(&Explanation::new("No check or figure changes.", "")),
+        }
+    }
+
+    fn successes_since(&self) -> u64 {
+        successes(&self.facts.totals).saturating_sub(successes(&self.effects.totals_before))
+    }
+
+    /// The clients' results since the move, in a sentence, if there are any.
+    fn service_since(&self) -> Option<String> {
+        let unit = self.facts.unit;
+        let succeeded = self.successes_since();
+        let ended = self.facts.totals.ended().saturating_sub(self.effects.totals_before.ended());
+        Some(match (succeeded, ended) {
+            (_, 0) => return None,
+            (1, 1) => format!("One {unit} has succeeded since."),
+            (0, 1) => format!("One {unit} has ended since, without success."),
+            _ if succeeded == ended => format!("All {ended} {unit}s that have ended since have succeeded."),
+            _ => format!("{succeeded} of the {ended} {unit}s that have ended since have succeeded."),
+        })
+    }
+
+    fn lab_reason(&self, effect: Effect) -> Option<Explanation> {
+        self.session.core().explain_move(self.latest.commands.clone(), effect, self.session.vocabulary().shown)
+    }
+
+    /// An explanation as the result of the move: its title, then the move and the reason.
+    fn result(&self, explanation: &Explanation) -> Answer {
+        let mut answer = self.session.to_answer(explanation, AnswerKind::Result);
+        answer.text = join(self.named, &answer.text);
+        answer
+    }
+}
+
+fn join(first: &str, second: &str) -> String {
+    format!("{first} {second}").trim().to_owned()
+}
