@@ -6,6 +6,7 @@ mod core_lessons;
 mod first_press;
 mod moves;
 mod status;
+mod twin;
 
 use lab::Entry;
 use netsplit_player::{Caption, Event, RunView, Side};
