@@ -87,6 +87,16 @@ for (const [device, drag, options] of [
       await undo(page);
     });
 
+    test("a drag between two names sends a message now, as in the explainer", async ({ page }) => {
+      const name = (nth) => center(page.locator(".stage .st-badge").nth(nth));
+      for (const [lab, op] of [["clocks", { say: ["n2", "Ready?"] }], ["vector-clocks", { tell: ["n2"] }]]) {
+        await open(page, `?lab=${lab}&paused=1&t=1s`);
+        await drag(page, await name(0), await name(1));
+        await expect.poll(() => commands(page)).toMatchObject([{ node: "n1", op, at_us: 1_000_000 }]);
+        await expect(page.locator(".selection")).toHaveCount(0);
+      }
+    });
+
     test("a drag sends, delays or cuts, and each is one undo", async ({ page }) => {
       await openChat(page);
       const [[askX, alice], [replyX, bob], [, carol]] = await Promise.all([0, 1, 2].map((nth) => center(dots(page).nth(nth))));

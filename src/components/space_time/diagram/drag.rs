@@ -29,11 +29,15 @@ pub(super) struct Drag {
 pub(super) enum Intent {
     /// It has not moved yet. It is on this event, or on none.
     Click(Option<DotId>),
+    /// It has not moved yet, and is on the name of this process.
+    Name(u32),
     Pan,
     /// It moves this event along its line.
     Retime(DotId),
     /// It sends a message from this process.
     Send(u32),
+    /// It sends a message from this process at the present time, because it began on a name.
+    SendNow(u32),
     Cut,
 }
 
@@ -49,13 +53,18 @@ impl DiagramView {
         // A message slants, so anything but a flat stroke counts as across.
         let is_across = (to_across - across).abs() > 0.45 * (to_along - along).abs();
         let movable = event.and_then(|event| self.state.dot(event)).filter(|&dot| self.is_movable(dot));
-        let is_editable = self.state.is_conversation.get_untracked() && !viewport.upright && self.is_timed();
+        let is_editable = self.is_editable();
         match (lane, movable) {
             (Some((process, _)), _) if is_editable && is_across => Intent::Send(process),
             (_, Some(dot)) => Intent::Retime(dot),
             (Some((_, distance)), _) if is_editable && is_between && distance > LINE_REACH => Intent::Cut,
             _ => Intent::Pan,
         }
+    }
+
+    /// Whether drags can send messages and cut the network.
+    pub(super) fn is_editable(self) -> bool {
+        self.state.is_conversation.get_untracked() && !self.upright.get_untracked() && self.is_timed()
     }
 
     fn is_timed(self) -> bool {
@@ -122,7 +131,7 @@ impl DiagramView {
     pub(super) fn preview(self, drag: Drag) -> Option<Preview> {
         let viewport = self.viewport_now();
         let (from, to, text) = match drag.intent {
-            Intent::Click(_) | Intent::Pan => return None,
+            Intent::Click(_) | Intent::Name(_) | Intent::Pan => return None,
             Intent::Retime(dot) => {
                 let (event, pixels) = (self.state.number(dot)?, self.pixels_along(drag));
                 let spot = |event: u32| self.state.with_plot(&viewport, |plot| plot.spot(&viewport, event));
@@ -133,7 +142,7 @@ impl DiagramView {
                     seconds(self.moved_time_us(dot, pixels)?),
                 )
             }
-            Intent::Send(sender) => {
+            Intent::Send(sender) | Intent::SendNow(sender) => {
                 let lane = self.state.with_plot(&viewport, |plot| plot.lanes.get(sender as usize).copied())?;
                 let caption = |receiver: u32| {
                     self.state.with(|diagram| format!("Send to {}", diagram.processes[receiver as usize]))
@@ -153,7 +162,7 @@ impl DiagramView {
     pub(super) fn release(self, drag: Drag) -> Option<()> {
         let playground = self.state.playground;
         match drag.intent {
-            Intent::Click(_) | Intent::Pan => return None,
+            Intent::Click(_) | Intent::Name(_) | Intent::Pan => return None,
             Intent::Retime(dot) => playground
                 .send(Event::Retime { step: dot.step, at_us: self.moved_time_us(dot, self.pixels_along(drag))? }),
             Intent::Send(sender) => playground.send(Event::SendMessage {
@@ -161,6 +170,9 @@ impl DiagramView {
                 receiver: self.receiver(sender, drag.to)?,
                 at_us: self.past_us(drag.from.0),
             }),
+            Intent::SendNow(sender) => {
+                playground.send(Event::SendMessage { sender, receiver: self.receiver(sender, drag.to)?, at_us: None });
+            }
             Intent::Cut => playground.send(Event::ExecuteAt {
                 command: self.partition(drag)?,
                 at_us: self.past_us(drag.from.0.min(drag.to.0)),

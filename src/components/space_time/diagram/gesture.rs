@@ -54,6 +54,10 @@ impl DiagramView {
     }
 
     pub(super) fn leave(self) {
+        // A press on a name has not captured the pointer, so its release may never arrive.
+        if matches!(self.drag.get_untracked(), Some(Drag { intent: Intent::Name(_), .. })) {
+            self.drag.set(None);
+        }
         if self.drag.get_untracked().is_none() {
             self.state.hovered.set(None);
             self.message.set(None);
@@ -67,6 +71,9 @@ impl DiagramView {
     }
 
     pub(super) fn down(self, event: &PointerEvent) {
+        if event.button() == 0 && events::target_matches(event, ".st-badge") {
+            return self.press_name(self.spot(event));
+        }
         if event.button() != 0 || events::target_matches(event, ".st-header, .st-cut") {
             return;
         }
@@ -78,6 +85,15 @@ impl DiagramView {
             return;
         }
         self.drag.set(Some(Drag { from: spot, to: spot, intent: Intent::Click(self.event_at(spot, finger)) }));
+    }
+
+    /// Starts a drag that may send a message. Capturing the pointer now would take the click away from the name.
+    fn press_name(self, spot: (f64, f64)) {
+        if self.is_editable()
+            && let Some((process, _)) = self.state.with_plot(&self.viewport_now(), |plot| plot.nearest_lane(spot.1))
+        {
+            self.drag.set(Some(Drag { from: spot, to: spot, intent: Intent::Name(process) }));
+        }
     }
 
     pub(super) fn moved(self, event: &PointerEvent) {
@@ -98,11 +114,14 @@ impl DiagramView {
         }
         match self.drag.get_untracked() {
             Some(Drag { from, to, mut intent }) => {
-                if matches!(intent, Intent::Click(_)) {
-                    if (spot.0 - from.0).hypot(spot.1 - from.1) <= SLIP {
-                        return;
+                match intent {
+                    Intent::Click(_) | Intent::Name(_) if (spot.0 - from.0).hypot(spot.1 - from.1) <= SLIP => return,
+                    Intent::Click(_) => intent = self.intent(from, spot),
+                    Intent::Name(process) => {
+                        events::capture_pointer(event);
+                        intent = Intent::SendNow(process);
                     }
-                    intent = self.intent(from, spot);
+                    _ => {}
                 }
                 if intent == Intent::Pan {
                     let viewport = self.viewport_now();
