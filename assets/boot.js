@@ -140,7 +140,9 @@
   // The message is the report; a caller who awaits `ready` gets the rejection as well.
   opened.catch(explain);
   const look = document.documentElement.style;
-  const figure = /[?&](step|caption|loop|guide|at|until|do|try)=/.test(location.search) && ((look.opacity = 0), addon("figure").finally(() => (look.opacity = "")));
+  // The page itself resumes a step that it has written to the address; see src/app/tour/address.rs.
+  const figureParams = history.state === "tour-step" ? /[?&](caption|loop|guide|at|until|do|try)=/ : /[?&](step|caption|loop|guide|at|until|do|try)=/;
+  const figure = figureParams.test(location.search) && ((look.opacity = 0), addon("figure").finally(() => (look.opacity = "")));
   if (parent !== window && new URLSearchParams(location.search).get("embed") === "1") addon("bridge", figure);
   if (new URLSearchParams(location.search).get("edit") === "1") addon("editor");
   if (new URLSearchParams(location.search).get("make") === "1") addon("make");

@@ -96,6 +96,56 @@ test("a move without an answer of its own gets the lab's callout, and can be und
   await expect(words(page)).toContainText("Draw a line");
 });
 
+test("buying stays one tap in free play", async ({ page }) => {
+  const requests = () => page.evaluate(() => window.netsplit.run().commands.map((it) => `${it.op} ${it.node}`));
+  await open(page, "?tour=partitions-explained&step=24");
+  await expect(words(page)).toContainText("tap a server to buy");
+  await nodeButton(page, "n2").click();
+  await expect.poll(requests).toEqual(["buy n2"]);
+  await nodeButton(page, "n3").dblclick();
+  await nodeButton(page, "n1").press("Enter");
+  await expect.poll(requests).toEqual(["buy n2", "buy n3", "buy n3", "buy n1"]);
+  await expect(page.locator(".selection")).toHaveCount(0);
+});
+
+test("the clocks finale judges the reader's own two messages", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await open(page, "?tour=clocks-explained&step=25");
+  const center = async (name) => {
+    const { x, y, width, height } = await page.locator(".st:not(.fading)").getByRole("button", { name }).boundingBox();
+    return [x + width / 2, y + height / 2];
+  };
+  const send = async (from, to) => dragMouse(page, [await center(from), await center(to)]);
+  await send("Alice", "Bob");
+  await expect(words(page)).toContainText("make two concurrent messages");
+  await send("Bob", "Alice");
+  await expect(words(page)).toContainText("Not concurrent");
+  await send("Carol", "Bob");
+  await expect(words(page)).toContainText("You did it!");
+});
+
+test("a reload, Back and Forward return to the same step, and steps add no history", async ({ page }) => {
+  const place = () => page.evaluate(() => [window.netsplit.getTour()?.index, location.search, history.length]);
+  await open(page, "");
+  await page.getByRole("link", { name: "Play: Network partitions" }).click();
+  await expect(words(page)).toContainText("one seat left");
+  const [, , entries] = await place();
+  for (let presses = 0; presses < 4; presses += 1) await page.keyboard.press("PageDown");
+  const fifth = [4, "?tour=partitions-explained&step=5", entries];
+  await expect.poll(place).toEqual(fifth);
+
+  await page.goBack();
+  await expect(page.locator(".introduction")).toBeVisible();
+  await page.goForward();
+  await expect.poll(place).toEqual(fifth);
+  await page.reload();
+  await expect(words(page)).toContainText("sold out");
+  expect(await place()).toEqual(fifth);
+
+  await page.getByRole("button", { name: "Leave the tour" }).click();
+  await expect(page).toHaveURL(/\?tour=partitions-explained$/);
+});
+
 test("the arrow keys turn the steps after a tap", async ({ page }) => {
   const index = await openStep(page, "partitions-explained", "Buy in London");
   const step = () => tour(page).then((it) => it.index);
@@ -128,6 +178,7 @@ for (const query of ["present=1", "embed=1"]) {
       await expect.poll(() => tour(page).then((it) => it.index)).toBe(index + 1);
     }
     await expect(page.locator(".fading")).toHaveCount(0);
+    expect(page.url()).not.toContain("step=");
     await expect(next(page)).toHaveText(query === "embed=1" ? "Start over" : "Finish");
   });
 }

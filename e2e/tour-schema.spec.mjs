@@ -51,10 +51,11 @@ test("the schema accepts every shipped tour, the guide's example and every comma
 test("the schema and the command line both refuse wrong tours", () => {
   const answer = '{ says = "D", when = { note = "became-leader" } }';
   const wrong = [
-    ["format", step().replace("2", "7")],
+    ["format", step().replace("2", "8")],
     ["explainer", explainer().replace("6", "5")],
     ["show", explainer().replace("true", "false")],
     ["show", explainer().replace(/show.*/, "")],
+    ["free_play", explainer('free_play = { tap = { do = "crash", node = "n1" } }')],
     ["lens", explainer('lens = ["log"]')],
     ["try.gesture", explainer('try = { label = "D", do = [{ do = "heal-all" }], gesture = { tap = "n1", cut = ["n1"] } }')],
     ["try.gesture.drag", explainer('try = { label = "D", do = [{ do = "heal-all" }], gesture = { drag = ["n1"] } }')],

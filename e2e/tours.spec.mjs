@@ -250,6 +250,25 @@ test("a tour ends with what there was to see, the next one, and its run", async 
   expect((await page.evaluate(() => window.netsplit.run().commands)).length).toBeGreaterThan(0);
 });
 
+test("a tour from a lab's menu borrows the address, and a linked tour keeps its step", async ({ page }) => {
+  await open(page, "?lab=raft-election&name.n3=Oslo");
+  await page.locator("header").getByRole("button", { name: "Tour", exact: true }).click();
+  await page.getByRole("dialog", { name: "Tours of this lab" }).getByRole("button", { name: "Cut the leader off" }).click();
+  await button(page, "Next").click();
+  await expect(page).toHaveURL(/\?tour=cut-the-leader-off&name.n3=Oslo&step=2$/);
+  await button(page, "Leave the tour").click();
+  await expect(page).toHaveURL(/\?lab=raft-election&name.n3=Oslo$/);
+
+  await open(page, fragment(source("cut-the-leader-off")));
+  await button(page, "Next").click();
+  await page.getByRole("combobox", { name: "Lab" }).selectOption("raft-log");
+  await expect(card(page)).toHaveCount(0);
+  await page.goBack();
+  await expect(card(page)).toContainText("Step 2 of 8");
+  await page.evaluate(() => window.netsplit.loadTour("cut-the-leader-off", 4));
+  expect(page.url()).not.toContain("step=");
+});
+
 test("what a tour says is what is there", async ({ page }) => {
   await open(page, "?tour=two-leaders-one-term");
   for (const wanted of [[], [], [], ["election-safety"], ["election-safety", "state-machine-safety"], []]) {

@@ -115,6 +115,7 @@ function remember() {
   const address = new URL(location.href);
   address.hash = "";
   address.searchParams.delete("tour");
+  address.searchParams.delete("step");
   if (panel.isConnected) address.searchParams.set("edit", "1");
   else address.searchParams.delete("edit");
   if (address.href !== location.href || history.state?.draft !== draft.id) history.replaceState({ draft: draft.id }, "", address);

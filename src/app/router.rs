@@ -36,7 +36,7 @@ impl Router {
         let (home, present) = (RwSignal::new(opening.home), RwSignal::new(opening.present));
         let this = Self {
             app,
-            tours: Tours::new(app, home, present),
+            tours: Tours::new(app, home, present, opening.embedded),
             home,
             page: RwSignal::new(opening.page),
             present,
@@ -50,10 +50,14 @@ impl Router {
             debug: opening.debug,
         };
         location::on_history_change(move || {
+            this.tours.address.forget();
             let fragment = location::fragment();
             if fragment.is_empty() || Page::of_anchor(&fragment).is_some() {
                 // The browser restores the scroll position.
                 this.follow_address(|| {});
+            } else {
+                // There is no `hashchange` event if the entries also differ in their `step`.
+                this.tours.open_fragment(&fragment);
             }
         });
         dom::set_root_attribute(

@@ -45,6 +45,25 @@ pub fn push_query(query: &str) {
     }
 }
 
+/// The query and the fragment, as they are written in the URL.
+pub fn relative_address() -> String {
+    href().split_off(base_url().len())
+}
+
+/// Replaces the query and the fragment of the current history entry, and sets or clears its mark. A mark survives a reload.
+pub fn replace_address(relative: &str, mark: Option<&str>) {
+    if let Ok(history) = window().history() {
+        let address = format!("{}{relative}", base_url());
+        let _ = history.replace_state_with_url(&mark.map_or(JsValue::NULL, JsValue::from_str), "", Some(&address));
+    }
+}
+
+/// Whether the current history entry has this mark.
+pub fn has_mark(mark: &str) -> bool {
+    let state = window().history().and_then(|history| history.state());
+    state.is_ok_and(|state| state.as_string().as_deref() == Some(mark))
+}
+
 /// Reloads the page, at `address` if one is given.
 pub fn reload(address: Option<&str>) {
     if let (Some(address), Ok(history)) = (address, window().history()) {

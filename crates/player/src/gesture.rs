@@ -164,7 +164,8 @@ impl Gesture {
     fn click(&mut self, target: Target, is_on_control: bool) -> Vec<Action> {
         // Selecting cannot wait for the browser's click, which may not come after an earlier drag by finger.
         let select = |id| Action::Send(Event::Select(Some(Selection::Node(id))));
-        self.takes_click = matches!(target, Target::Message | Target::Token { server: None });
+        // In an explainer a selection can be a request, so the click must not repeat it.
+        self.takes_click = !matches!(target, Target::Background | Target::InertBackground);
         match target {
             Target::Node { id, .. } | Target::FixedNode(id) => vec![select(id)],
             Target::Token { server: Some(id) } => vec![Action::DeselectToken, select(id)],

@@ -138,6 +138,8 @@ pub struct Reveal {
     pub names_keys: bool,
     /// Whether a diagram without timestamps keeps its ordinary look, which has room for long and busy runs.
     pub keeps_full_diagram: bool,
+    /// Whether [`Part::Comparison`] skips the messages that no command sent, such as automatic replies.
+    pub compares_requests_only: bool,
 }
 
 impl Reveal {
@@ -151,6 +153,7 @@ impl Reveal {
             worksheet: None,
             names_keys: false,
             keeps_full_diagram: false,
+            compares_requests_only: false,
         }
     }
 

@@ -52,8 +52,14 @@ pub fn audit(session: &Session, size: (f64, f64)) -> Vec<String> {
 
 /// Draws the revealed parts of a plot for an explainer. The page shows the same picture as an export.
 #[must_use]
-pub fn explainer(plot: &Plot<'_>, headers: &[Header], reveal: &Reveal, size: (f64, f64)) -> ExplainerDiagram {
-    ExplainerDiagram::new(plot, headers, reveal, size, &|events, clock| {
+pub fn explainer(
+    plot: &Plot<'_>,
+    headers: &[Header],
+    reveal: &Reveal,
+    size: (f64, f64),
+    command_times_us: &[u64],
+) -> ExplainerDiagram {
+    ExplainerDiagram::new(plot, headers, reveal, size, command_times_us, &|events, clock| {
         sort_events(plot.diagram, plot.index, events, clock)
     })
 }
@@ -106,7 +112,7 @@ fn draw(
     };
     let headers = Header::all(&diagram.processes, &session.processes(), &stage, None);
     if session.reveal().simplifies_diagram(!clocks.is_empty()) {
-        let drawn = explainer(&plot, &headers, session.reveal(), (width, height));
+        let drawn = explainer(&plot, &headers, session.reveal(), (width, height), &session.command_times_us());
         if let Some(missing) = missing {
             *missing = drawn.missing;
         }

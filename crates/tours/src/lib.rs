@@ -38,9 +38,8 @@ use lab::info::LabInfo;
 use session::run::Run;
 use words::Paragraph;
 
-/// The current format version. Older versions still load: format 5 lacks explainers, format 4 also lacks `system`, format 3 also lacks `zoom`, format 2 also lacks `expect`, and format 1
-/// also lacks predictions, goals, and conditions on metrics and fields.
-pub const FORMAT_VERSION: u64 = 6;
+/// The current format version. Older versions still load; `docs/TOURS.md` lists the additions of each.
+pub const FORMAT_VERSION: u64 = 7;
 
 /// The maximum size of a tour's text, in bytes.
 pub const BYTES_MAX: usize = 256 * 1024;
@@ -131,6 +130,8 @@ pub struct Step {
     pub attempt: Option<Attempt>,
     /// Goals for the reader to reach. With goals, `attempt` is one possible solution.
     pub goals: Vec<Goal>,
+    /// The gestures and answers of an explainer's last step.
+    pub free_play: FreePlay,
     /// The nodes and parts that are shown. Only an explainer hides any.
     pub reveal: Reveal,
     /// The nodes, links, controls and lenses to highlight.
@@ -188,6 +189,17 @@ pub struct Attempt {
     pub gesture: Option<GestureHint>,
     /// An explainer's answers to other moves. The first one whose conditions hold is shown.
     pub otherwise: Vec<Answer>,
+}
+
+/// The gestures and answers of an explainer's free play.
+#[derive(Clone, Debug, Default)]
+pub struct FreePlay {
+    /// The command that a tap on a node gives, in the run format. The tapped node replaces its `node`.
+    pub tap: Option<Value>,
+    /// The caption while the reader's latest two messages are concurrent.
+    pub concurrent: Option<String>,
+    /// The caption while one of them happened before the other.
+    pub ordered: Option<String>,
 }
 
 /// A multiple-choice question about what will happen next.

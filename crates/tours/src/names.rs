@@ -51,6 +51,9 @@ fn rename(step: &mut Step, renames: &Renames) {
             renames.edit(&mut answer.says);
         }
     }
+    for answer in step.free_play.concurrent.iter_mut().chain(&mut step.free_play.ordered) {
+        renames.edit(answer);
+    }
     for goal in &mut step.goals {
         renames.edit(&mut goal.says);
     }

@@ -14,6 +14,7 @@ use crate::{Step, Tour, TourError, Wait, moves};
 use render::reveal::Reveal;
 use session::Session;
 use session::run::Run;
+use view::lens::space_time::Relation;
 
 /// The way in which a step is shown and played.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -99,6 +100,8 @@ pub struct Player {
     /// The branch and command times for which `edits` was computed.
     edits_key: (String, Vec<u64>),
     edits: ReaderEdits,
+    /// The relation of the two messages that the diagram compares.
+    relation: Option<Relation>,
 }
 
 /// The reader's changes to the step's run.
@@ -130,6 +133,7 @@ impl Player {
             scene_commands: None,
             edits_key: (String::new(), Vec::new()),
             edits: ReaderEdits::Nothing,
+            relation: None,
         })
     }
 
@@ -199,9 +203,19 @@ impl Player {
         self.edits == ReaderEdits::Requested
     }
 
-    /// The commands for a tap on another node than the step asks for, in the run format.
+    /// Records the relation of the two messages that the diagram compares. The diagram's code is a download of its own, so the
+    /// player does not compute this.
+    pub const fn set_relation(&mut self, relation: Option<Relation>) {
+        self.relation = relation;
+    }
+
+    /// The commands for a tap in free play, or on another node than the step asks for, in the run format.
     #[must_use]
     pub fn commands_for_tap(&self, node: &str) -> Vec<Value> {
+        if let Some(mut command) = self.step().free_play.tap.clone() {
+            command["node"] = node.into();
+            return vec![command];
+        }
         self.step().attempt.iter().flat_map(|attempt| attempt.redirected_to(node, self.stop().full())).collect()
     }
 
@@ -256,7 +270,10 @@ impl Player {
         let has_action = self.step().attempt.is_some();
         let since_us = match &self.edits {
             ReaderEdits::Removed => return StepStatus::Away,
-            ReaderEdits::Added(..) if !has_action || self.tried => return StepStatus::Away,
+            ReaderEdits::Added(..) if !has_action || self.tried => {
+                self.progress.other_answer = self.comparison_answer();
+                return StepStatus::Away;
+            }
             ReaderEdits::Added(..) if self.tour.is_explainer() => {
                 self.progress.other_answer = self.other_answer(session);
                 return StepStatus::Away;
@@ -287,6 +304,11 @@ impl Player {
             Some(within_us) if session.time_us() > since_us + within_us => StepStatus::Missed,
             _ => StepStatus::Waiting,
         }
+    }
+
+    fn comparison_answer(&self) -> Option<String> {
+        let free_play = &self.step().free_play;
+        if self.relation? == Relation::Concurrent { free_play.concurrent.clone() } else { free_play.ordered.clone() }
     }
 
     fn other_answer(&self, session: &Session) -> Option<String> {

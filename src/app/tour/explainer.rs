@@ -2,6 +2,7 @@
 
 use render::gesture_hint::GestureHint;
 use tours::{StepKind, StepStatus};
+use view::lens::space_time::Relation;
 
 use super::{StepAction, Tours};
 use crate::platform::media;
@@ -19,6 +20,21 @@ impl Tours {
     /// Whether an explainer has handed its run to the reader. Tracked.
     pub fn is_free_play(self) -> bool {
         self.kind() == Some(StepKind::FreePlay)
+    }
+
+    /// Whether a tap in free play gives a command, in place of opening a node's actions. Tracked.
+    pub fn keeps_taps(self) -> bool {
+        self.step.with(|step| step.as_ref().is_some_and(|step| step.keeps_taps))
+    }
+
+    /// Reports the relation of the two messages that the diagram compares.
+    pub fn set_relation(self, relation: Option<Relation>) {
+        self.player.update_value(|player| {
+            if let Some(player) = player {
+                player.set_relation(relation);
+            }
+        });
+        self.update();
     }
 
     /// Whether the lab's callouts describe the run, because an explainer has no words for the reader's move. Tracked.
@@ -42,6 +58,13 @@ impl Tours {
         let Some(step) = self.step.get_untracked() else { return };
         match step.kind {
             StepKind::Guided => self.tap(playground, selection, step.gesture),
+            StepKind::FreePlay
+                if step.keeps_taps
+                    && let Selection::Node(node) = &selection =>
+            {
+                playground.send(Event::Select(None));
+                self.execute_tap(playground, node);
+            }
             // The next step would close the menu.
             StepKind::Scenario if self.plays_through.get_value() => playground.send(Event::Pause),
             _ => {}
@@ -54,13 +77,15 @@ impl Tours {
         let (Selection::Node(node), Some(GestureHint::Tap(requested))) = (selection, gesture) else { return };
         match self.standing.get_untracked() {
             StepStatus::Inviting | StepStatus::Away if node == requested => self.perform(StepAction::Attempt),
-            StepStatus::Inviting => {
-                let commands = self.player.with_value(|player| Some(player.as_ref()?.commands_for_tap(&node)));
-                for command in commands.into_iter().flatten() {
-                    playground.send(Event::ExecuteJson(command));
-                }
-            }
+            StepStatus::Inviting => self.execute_tap(playground, &node),
             _ => {}
+        }
+    }
+
+    fn execute_tap(self, playground: Playground, node: &str) {
+        let commands = self.player.with_value(|player| Some(player.as_ref()?.commands_for_tap(node)));
+        for command in commands.into_iter().flatten() {
+            playground.send(Event::ExecuteJson(command));
         }
     }
 }

@@ -6,7 +6,7 @@ use leptos::prelude::untrack;
 use render::reveal::Reveal;
 use tours::{Player, Scene, StepKind, StepStatus, Tour, TourError};
 
-use super::{Ending, StepContent, Tours, explainer, ids};
+use super::{Ending, Origin, StepContent, Tours, explainer, ids};
 use crate::app::progress;
 use crate::loader::{Resource, read_tour};
 use crate::platform::{dom, fade, focus, location, media};
@@ -14,43 +14,52 @@ use crate::playground::Event;
 
 impl Tours {
     /// Loads the lab of a tour's text, then starts the tour. `name` is for error messages.
-    pub(super) fn load_and_start(self, name: &str, text: String) {
+    pub(super) fn load_and_start(self, name: &str, text: String, origin: Origin) {
         let name = name.to_owned();
         match Resource::of_tour(&text) {
-            Some(code) => self.app.loader.request(code, move || self.start(&name, &text, false), drop),
+            Some(code) => self.app.loader.request(code, move || self.start(&name, &text, origin), drop),
             // Reading the tour reports why it has no lab.
-            None => self.start(&name, &text, false),
+            None => self.start(&name, &text, origin),
         }
     }
 
-    /// Starts a tour whose lab is loaded. With `plays`, the first scene plays and the card takes the focus.
-    pub(super) fn start(self, name: &str, text: &str, plays: bool) {
-        match self.open(text, 0, plays) {
-            Ok(()) if plays => focus::when_rendered(ids::NEXT),
-            Ok(()) => self.autoplay(),
-            Err(error) => self.app.notices.report(error.report(name)),
+    /// Starts a tour whose lab is loaded. A chosen tour plays and takes the focus, and one that the reader returns to plays.
+    pub(super) fn start(self, name: &str, text: &str, origin: Origin) {
+        let player = match self.read(text) {
+            Ok(player) => player,
+            Err(error) => return self.app.notices.report(error.report(name)),
+        };
+        let step = if origin == Origin::Address { self.address.step(player.tour()) } else { None };
+        let is_chosen = matches!(origin, Origin::Chosen(_));
+        let plays = is_chosen || step.is_some() && super::address::is_resumed();
+
+        self.open(player, text, origin, step.unwrap_or(0), plays);
+        if is_chosen {
+            focus::when_rendered(ids::NEXT);
+        } else {
+            self.autoplay();
         }
     }
 
-    /// Parses a tour and shows a step, or the last one if `step` is too large. An invalid text changes nothing.
-    pub(super) fn open(self, text: &str, step: usize, plays: bool) -> Result<(), TourError> {
+    /// Parses and plans a tour.
+    pub(super) fn read(self, text: &str) -> Result<Player, TourError> {
         let mut tour = read_tour(text)?;
         self.add_names_from_address(&mut tour);
-        let player = Player::new(tour)?;
-        let step = step.min(player.tour().steps.len() - 1);
+        Player::new(tour)
+    }
+
+    /// Shows a step, or the last one if `step` is too large.
+    pub(super) fn open(self, player: Player, text: &str, origin: Origin, step: usize, plays: bool) {
+        self.address.claim(player.tour(), origin, step);
         self.player.set_value(Some(player));
         self.text.set_value(text.to_owned());
         self.ending.set(None);
         self.show_step(step, plays);
-        Ok(())
     }
 
-    /// The address's names are for its own lab, and not for the tours of other labs that a reader goes on to.
     fn add_names_from_address(self, tour: &mut Tour) {
-        let query = location::query();
-        let is_own_tour = catalog::catalog().find_tour(&tour.id).is_err();
-        if is_own_tour || address::read(&query, "").lab.card.id == tour.run().entry.info.id {
-            for (id, name) in address::with_prefix(&query, "name.") {
+        if super::address::has_names_for(tour) {
+            for (id, name) in address::with_prefix(&location::query(), "name.") {
                 if let Err(error) = tour.set_name(&id, &name) {
                     self.app.notices.report(error.to_string());
                 }
@@ -76,6 +85,7 @@ impl Tours {
                 goals: step.goals.iter().map(|goal| goal.says.clone()).collect(),
                 label: step.attempt.as_ref().map(|attempt| attempt.label.clone()),
                 gesture: step.attempt.as_ref().and_then(|attempt| attempt.gesture.clone()),
+                keeps_taps: step.free_play.tap.is_some(),
                 kind: player.kind(),
                 span_us: stop.start_us..stop.end_us,
             };
@@ -109,6 +119,7 @@ impl Tours {
         if self.home.get_untracked() {
             self.home.set(false);
         }
+        self.address.show_step(content.index);
         self.step.set(Some(content));
         dom::scroll_within(ids::TEXT, false);
         dom::scroll_within(ids::TASK, false);

@@ -1,5 +1,6 @@
 //! The state of the running tour, and the ways to start one. `guide.rs` plays it.
 
+mod address;
 mod explainer;
 mod guide;
 mod scenario;
@@ -17,6 +18,7 @@ use crate::platform::{dom, keyboard, net};
 use crate::playground::Event;
 use crate::reactive::{Effect, RwSignal, StoredValue};
 
+use address::TourAddress;
 pub use guide::StepAction;
 
 /// Element ids through which a tour moves the focus. The tour's components assign them.
@@ -35,6 +37,17 @@ pub mod ids {
     pub const PLAY_ON: &str = "tour-play-on";
 }
 
+/// The way in which a tour was started.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Origin {
+    /// The address names it, and maybe its step.
+    Address,
+    /// The user chose this built-in tour on the page.
+    Chosen(&'static str),
+    /// A file or a script supplied it, so no address leads to it.
+    Text,
+}
+
 /// A handle to the page's tour state.
 #[derive(Clone, Copy)]
 pub struct Tours {
@@ -43,6 +56,7 @@ pub struct Tours {
     home: RwSignal<bool>,
     /// The router's `present` signal.
     present: RwSignal<bool>,
+    pub(super) address: TourAddress,
     player: StoredValue<Option<Player>>,
     /// The source text of the running tour.
     text: StoredValue<String>,
@@ -92,6 +106,8 @@ pub struct StepContent {
     pub label: Option<String>,
     /// The gesture that does the same.
     pub gesture: Option<GestureHint>,
+    /// Whether a tap in free play gives a command.
+    pub keeps_taps: bool,
     /// The way in which the step is shown and played.
     pub kind: StepKind,
     /// The simulated time that the step covers, in µs.
@@ -100,11 +116,12 @@ pub struct StepContent {
 
 impl Tours {
     /// Starts without a tour.
-    pub(super) fn new(app: AppState, home: RwSignal<bool>, present: RwSignal<bool>) -> Self {
+    pub(super) fn new(app: AppState, home: RwSignal<bool>, present: RwSignal<bool>, is_embedded: bool) -> Self {
         let this = Self {
             app,
             home,
             present,
+            address: TourAddress::new(present, is_embedded),
             player: StoredValue::new(None),
             text: StoredValue::new(String::new()),
             plays_through: StoredValue::new(false),
@@ -136,11 +153,11 @@ impl Tours {
         }
         let Some(name) = name else { return };
         if ![".toml", ".netsplit"].iter().any(|ending| name.ends_with(ending)) {
-            return self.start_built_in(name, false);
+            return self.start_built_in(name, |_| Origin::Address);
         }
         let path = name.to_owned();
         net::fetch_text(name, move |text| match text {
-            Ok(text) => self.load_and_start(&path, text),
+            Ok(text) => self.load_and_start(&path, text, Origin::Address),
             Err(problem) => self.app.notices.report(format!("tour: {path} {problem}")),
         });
     }
@@ -161,7 +178,7 @@ impl Tours {
         let names_lab = tours::scenario::is_scenario(&text) && tours::Tour::lab_of(catalog::catalog(), &text).is_some();
         if names_lab || name.ends_with(".netsplit") {
             self.app.notices.clear();
-            self.load_and_start(&name, text);
+            self.load_and_start(&name, text, Origin::Text);
         } else {
             self.app.open_file(name, text);
         }
@@ -169,7 +186,7 @@ impl Tours {
 
     fn start_from_link(self, fragment: &str) {
         match link::decode(fragment) {
-            Ok(text) => self.load_and_start("tour", text),
+            Ok(text) => self.load_and_start("tour", text, Origin::Address),
             Err(error) => self.app.notices.report(error.to_string()),
         }
     }
@@ -177,13 +194,13 @@ impl Tours {
     /// Starts a built-in tour that the user has chosen on the page.
     pub fn choose(self, id: &str) {
         self.app.notices.clear();
-        self.start_built_in(id, true);
+        self.start_built_in(id, Origin::Chosen);
     }
 
-    fn start_built_in(self, id: &str, plays: bool) {
+    fn start_built_in(self, id: &str, origin: fn(&'static str) -> Origin) {
         match catalog::catalog().find_tour(id) {
             Ok(tour) => {
-                let start = move || self.start(tour.id, tour.text().unwrap_or_default(), plays);
+                let start = move || self.start(tour.id, tour.text().unwrap_or_default(), origin(tour.id));
                 self.with_built_in(tour, start, drop);
             }
             Err(error) => self.app.notices.report(error.to_string()),
@@ -228,6 +245,7 @@ impl Tours {
         }
         self.player.set_value(None);
         self.step.set(None);
+        self.address.release();
         if let Some(playground) = self.app.current_run() {
             playground.send(Event::Highlight(Vec::new()));
             playground.send(Event::Reveal(Reveal::default()));

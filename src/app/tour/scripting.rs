@@ -10,7 +10,7 @@ use crate::platform::api::{self, Settle, Topic, TourCall};
 use crate::platform::location;
 use crate::reactive::Effect;
 
-use super::Tours;
+use super::{Origin, Tours};
 
 impl api::TourApi for Tours {
     fn load(&self, text: String, step: usize, settle: Settle) {
@@ -106,8 +106,13 @@ impl Tours {
             Err(error) => return settle(Err(error.to_string())),
         };
         let (code, on_failure) = (Resource::of_tour(&text), reject_on_failure(&settle));
-        let open =
-            move || settle(self.open(&text, step, false).map(|()| Value::Null).map_err(|error| error.report("tour")));
+        let open = move || match self.read(&text) {
+            Ok(player) => {
+                self.open(player, &text, Origin::Text, step, false);
+                settle(Ok(Value::Null));
+            }
+            Err(error) => settle(Err(error.report("tour"))),
+        };
         match code {
             Some(code) => self.app.loader.request(code, open, on_failure),
             None => open(),

@@ -85,6 +85,7 @@ fn KeyboardHint() -> impl IntoView {
         (Some(GestureHint::Cut(_)), _) => "With a keyboard, switch the links off, or press Show me.",
         (Some(_), _) => "Show me does it for you.",
         _ if !tours.is_free_play() => "",
+        _ if tours.keeps_taps() => "With a keyboard, press Enter on a name in place of a tap.",
         (_, Picture::Ring) => "With a keyboard, move a server with the arrow keys, then press Enter.",
         _ => "With a keyboard, press a name to open its actions.",
     };

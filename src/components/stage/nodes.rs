@@ -8,6 +8,7 @@ use view::placement::Outline;
 use view::shapes;
 use view::{Condition, Node, Work};
 
+use crate::app::use_router;
 use crate::components::double_click::DoubleClick;
 use crate::components::list::For;
 use crate::platform::focus;
@@ -131,6 +132,7 @@ fn NodeView(index: usize) -> impl IntoView {
         }
     };
     let double_click = DoubleClick::new();
+    let tours = use_router().tours();
     let is_fixed =
         Memo::new(move |_| playground.is_one_machine() || playground.stage.with(|stage| stage.overlay().is_some()));
     let key = move |event: leptos::ev::KeyboardEvent| {
@@ -185,6 +187,7 @@ fn NodeView(index: usize) -> impl IntoView {
             on:blur=move |_| point(false)
             on:dblclick=move |event| {
                 if double_click.began_here(&event)
+                    && !untrack(|| tours.keeps_taps())
                     && let Some(node) = node.get_untracked()
                 {
                     playground.send(Event::Select(None));

@@ -2,6 +2,7 @@
 
 use render::reveal::Part;
 use render::space_time::Sheet;
+use serde_json::json;
 use session::{Session, diagram_sheet};
 use tours::words::Span;
 
@@ -60,6 +61,26 @@ fn orders_and_comparisons_agree_with_the_captions() {
     ] {
         let sheet = sheet(&after_step(number));
         assert!(sheet.description().contains(claim), "step {number}: {}", sheet.description());
+    }
+}
+
+#[test]
+fn the_finale_compares_the_readers_messages_and_skips_automatic_replies() {
+    for (second_sender, receiver, claim) in [
+        ("n3", "n2", "“Lunch?” (1,0,0) is concurrent with “Coffee?” (0,0,1)."),
+        ("n2", "n3", "“Lunch?” (1,0,0) happened before “Coffee?” (1,3,0)."),
+    ] {
+        let mut session = after_step(25);
+        let mut ask = |from: &str, to: &str, text: &str| {
+            session.apply(&json!({"do": "request", "node": from, "op": {"say": [to, text]}})).unwrap();
+            session.seek(session.time_us() + 100_000);
+            sheet(&session).description().to_owned()
+        };
+
+        let one_question = ask("n1", "n2", "Lunch?");
+        assert!(one_question.contains("Yes, at noon") && !one_question.contains("happened before"), "{one_question}");
+        let two_questions = ask(second_sender, receiver, "Coffee?");
+        assert!(two_questions.contains("Yes, please") && two_questions.ends_with(claim), "{two_questions}");
     }
 }
 

@@ -25,6 +25,7 @@ fn captions(step: &Step) -> Vec<String> {
         captions.push(format!("You were right. {}", asked.reveal));
     }
     captions.extend(step.attempt.iter().flat_map(|it| &it.otherwise).map(|answer| answer.says.clone()));
+    captions.extend(step.free_play.concurrent.iter().chain(&step.free_play.ordered).cloned());
     captions
 }
 

@@ -99,6 +99,28 @@ fn a_mistake_is_reported_with_its_line_and_field() {
 }
 
 #[test]
+fn free_play_keeps_a_tap_and_reports_mistakes() {
+    let with = |fields: &str| {
+        read(&format!("{}[[step]]\nwords = \"Play\"\n{fields}\n", TEXT.replace("format = 6", "format = 7")))
+    };
+    let mut player = with(r#"free_play.tap = { do = "pause", node = "n1" }"#).unwrap();
+    player.enter(2);
+    assert_eq!(player.commands_for_tap("n3"), [json!({"do": "pause", "node": "n3"})]);
+
+    for (fields, error) in [
+        (r#"free_play.tap = { do = "heal-all" }"#, "step 3: free_play.tap.do: must be a command with a `node`"),
+        (r#"free_play.tap = { do = "pause", node = "n9" }"#, "step 3: free_play.tap.node: "),
+        (r#"free_play.tap = { do = "pause", node = "n1", at = "1s" }"#, "step 3: free_play.tap.at: is not possible"),
+        (r#"free_play.concurrent = "Yes""#, "step 3: free_play.concurrent: needs show"),
+        ("free_play = {}\nwait.time = \"1s\"", "step 3: free_play: needs a last step"),
+        ("free_play = {}\n[[step]]\nwords = \"More\"", "step 3: free_play: needs a last step"),
+    ] {
+        let found = with(fields).unwrap_err();
+        assert!(found.contains(error), "{found}");
+    }
+}
+
+#[test]
 fn the_schema_and_the_manual_list_every_part() {
     let schema: Value = serde_json::from_str(include_str!("../../../../docs/tour.schema.json")).unwrap();
     let listed = schema["definitions"]["parts"]["items"]["anyOf"].as_array().unwrap();

@@ -1,4 +1,4 @@
-//! Parses the fields of explainers: `show`, `hide`, gestures, and answers to other moves.
+//! Parses the fields of explainers: `show`, `hide`, gestures, answers to other moves, and `free_play`.
 
 use lab::error::{InputError, alternatives};
 use lab::json::Fields;
@@ -7,7 +7,7 @@ use render::reveal::{Part, Reveal};
 use serde_json::Value;
 
 use super::{ANSWERS, REVEAL_MAX, Reader, condition_kind, line, list};
-use crate::{Answer, Condition};
+use crate::{Answer, Condition, FreePlay};
 
 impl Reader {
     /// Applies a step's `show` and `hide` to the picture of the previous step.
@@ -68,6 +68,44 @@ impl Reader {
         };
         fields.finish()?;
         Ok(gesture)
+    }
+
+    /// Parses a step's `free_play`, after its `show` and `hide`.
+    pub(super) fn free_play(&mut self, value: &Value) -> Result<FreePlay, InputError> {
+        self.require_explainer("")?;
+        self.require_format(7)?;
+
+        let mut fields = Fields::of(value, "a table of gestures and answers")?;
+        let tap = fields.get("tap");
+        if let Some(command) = tap {
+            self.check_tap(command).map_err(|error| error.within("tap"))?;
+        }
+        let concurrent = self.comparison_answer(&mut fields, "concurrent")?;
+        let ordered = self.comparison_answer(&mut fields, "ordered")?;
+        fields.finish()?;
+
+        self.reveal.compares_requests_only = concurrent.is_some() || ordered.is_some();
+        Ok(FreePlay { tap: tap.cloned(), concurrent, ordered })
+    }
+
+    fn check_tap(&mut self, command: &Value) -> Result<(), InputError> {
+        if self.command(command)?.at_us.is_some() {
+            return Err(InputError::new("at", "is not possible, because a tap applies at once"));
+        }
+        if command.get("node").is_none() {
+            return Err(InputError::new("do", "must be a command with a `node`, which the tapped node replaces"));
+        }
+        Ok(())
+    }
+
+    fn comparison_answer(&self, fields: &mut Fields<'_>, key: &'static str) -> Result<Option<String>, InputError> {
+        if fields.get(key).is_none() {
+            return Ok(None);
+        }
+        if !self.reveal.shows(Part::Comparison) {
+            return Err(InputError::new(key, "needs show = [\"comparison\"]"));
+        }
+        line(fields, key, REVEAL_MAX).map(Some)
     }
 
     /// Parses the `otherwise` of a `try`.

@@ -8,8 +8,8 @@ use sim::Command;
 
 use crate::words::{self, Paragraph};
 use crate::{
-    Answer, Attempt, COMMANDS_MAX, CONTROLS, Condition, Constraint, FORMAT_VERSION, Goal, Prediction, SPEED_RANGE,
-    STEPS_MAX, Step, StepCommand, TIME_US_MAX, Tour, TourError, Wait, link, scenario, source,
+    Answer, Attempt, COMMANDS_MAX, CONTROLS, Condition, Constraint, FORMAT_VERSION, FreePlay, Goal, Prediction,
+    SPEED_RANGE, STEPS_MAX, Step, StepCommand, TIME_US_MAX, Tour, TourError, Wait, link, scenario, source,
 };
 use lab::command::{self, Roster, parse_duration};
 use lab::error::{InputError, Quoted};
@@ -112,7 +112,13 @@ fn read_tour(catalog: &Catalog, value: &Value, lines: source::Lines) -> Result<T
     }
     let mut steps = Vec::with_capacity(items.len());
     for (index, item) in items.iter().enumerate() {
-        steps.push(reader.step(item, index > 0).map_err(|error| error.within(&format!("step[{index}]")))?);
+        let within_step = |error: InputError| error.within(&format!("step[{index}]"));
+        let step = reader.step(item, index > 0).map_err(within_step)?;
+        let is_free_play = index + 1 == items.len() && !step.waits() && step.attempt.is_none();
+        if item.get("free_play").is_some() && !is_free_play {
+            return Err(within_step(InputError::new("free_play", "needs a last step without `try` or `wait`")));
+        }
+        steps.push(step);
     }
     Ok(Tour { id, title, summary, saw, steps, scenario: None, lines })
 }
@@ -208,6 +214,10 @@ impl Reader {
             None => Vec::new(),
         };
         self.update_reveal(&mut fields)?;
+        let free_play = match fields.get("free_play") {
+            Some(free_play) => self.free_play(free_play).map_err(|error| error.within("free_play"))?,
+            None => FreePlay::default(),
+        };
         let highlight = self.names(&mut fields, "highlight", |reader, name| reader.check_highlight(name))?;
         let lenses = self.names(&mut fields, "lens", |reader, name| reader.check_lens(name))?;
         let zoom = self.names(&mut fields, "zoom", |reader, name| {
@@ -258,6 +268,7 @@ impl Reader {
             prediction,
             attempt,
             goals,
+            free_play,
             reveal: self.reveal.clone(),
             highlight,
             zoom,

@@ -333,6 +333,7 @@ impl Compiler {
             prediction: None,
             attempt: None,
             goals: Vec::new(),
+            free_play: crate::FreePlay::default(),
             reveal,
             highlight: Vec::new(),
             zoom: Vec::new(),

@@ -3,7 +3,7 @@
 use leptos::ev::PointerEvent;
 use leptos::prelude::*;
 use render::space_time::{Axis, ExplainerDiagram, Preview};
-use session::diagram_sheet;
+use session::{Session, diagram_sheet};
 
 use super::super::use_space_time;
 use super::DiagramView;
@@ -31,7 +31,15 @@ pub(super) fn ExplainerView() -> impl IntoView {
         state.version.track();
         now.track();
         let (headers, reveal, size) = (picture.headers.get(), state.playground.reveal.get(), picture.size.get());
-        state.with_plot(&picture.viewport_now(), |plot| diagram_sheet::explainer(plot, &headers, &reveal, size))
+        let command_times_us = state.playground.read(Session::command_times_us);
+        state.with_plot(&picture.viewport_now(), |plot| {
+            diagram_sheet::explainer(plot, &headers, &reveal, size, &command_times_us)
+        })
+    });
+    let relation = Memo::new(move |_| drawn.with(|it| it.relation));
+    Effect::new(move |_| {
+        let relation = relation.get();
+        untrack(|| tours.set_relation(relation));
     });
     picture.export_with(move |theme| drawn.with(|it| it.sheet.svg(theme, &picture.title())));
     let scrolls = Memo::new(move |_| drawn.with(|it| it.focus.is_some()));

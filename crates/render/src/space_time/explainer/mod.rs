@@ -15,6 +15,7 @@ use view::Condition;
 use view::geometry::Spot;
 use view::lens::comparison::Clock;
 use view::lens::sorting::Sorting;
+use view::lens::space_time::Relation;
 use view::shapes::Anchor;
 
 use super::labels::{Labeler, shorten};
@@ -63,6 +64,8 @@ pub struct ExplainerDiagram {
     pub lanes: Vec<Lane>,
     /// The sum, the order or the comparison in words, if one is shown.
     pub summary: String,
+    /// The relation of the two messages in the comparison, if one is shown.
+    pub relation: Option<Relation>,
     /// One sentence for each bubble or timestamp that had no room.
     pub missing: Vec<String>,
     /// The place to keep in view, if the sheet is larger than the size that was asked for.
@@ -81,6 +84,7 @@ impl ExplainerDiagram {
         headers: &[Header],
         reveal: &Reveal,
         (width, height): (f64, f64),
+        command_times_us: &[u64],
         sort: &dyn Fn(&[u32], Clock) -> Sorting,
     ) -> Self {
         if let Some(worksheet) = &reveal.worksheet {
@@ -100,7 +104,8 @@ impl ExplainerDiagram {
         let notes = painter.draw_annotations();
         let lanes = painter.draw_headers();
         let description = painter.draw_events(&events, notes);
-        let summary = painter.draw_summary(Rect::new(0.0, 0.0, width, SUMMARY_EM * em), sort);
+        let compared = painter.compared_events(command_times_us);
+        let summary = painter.draw_summary(Rect::new(0.0, 0.0, width, SUMMARY_EM * em), compared, sort);
 
         let slant = painter.viewport.room() / 10.0;
         let start = painter.viewport.place(plot.now.0).min(width - em - slant);
@@ -113,6 +118,7 @@ impl ExplainerDiagram {
             sheet,
             lanes,
             summary,
+            relation: compared.map(|[first, second]| plot.diagram.relation(first, second)),
             missing: painter.missing,
             focus: None,
             pinned: Vec::new(),

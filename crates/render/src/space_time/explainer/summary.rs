@@ -21,19 +21,43 @@ const WIDTH_EM: f64 = 25.0;
 const BUBBLES_EM: f64 = 12.0;
 
 impl Painter<'_> {
+    /// The events with a bubble on a line that is shown, latest first.
+    fn shown_bubbles(&self) -> impl Iterator<Item = u32> {
+        self.plot.bubbles().filter(|&event| self.is_shown(self.plot.event(event).process))
+    }
+
+    /// The two events of the comparison, if it is shown.
+    pub(super) fn compared_events(&self, command_times_us: &[u64]) -> Option<[u32; 2]> {
+        if !self.reveal.shows(Part::Comparison) {
+            return None;
+        }
+
+        let is_requested = |event: u32| command_times_us.contains(&self.plot.event(event).time_us);
+        let mut latest = self.shown_bubbles().filter(|&it| !self.reveal.compares_requests_only || is_requested(it));
+        let second = latest.next()?;
+        Some([latest.next()?, second])
+    }
+
     /// Draws a cut's sum, the comparison or else the order, if one is shown, and returns it in words.
-    pub(super) fn draw_summary(&mut self, room: Rect, sort: &dyn Fn(&[u32], Clock) -> Sorting) -> String {
+    pub(super) fn draw_summary(
+        &mut self,
+        room: Rect,
+        compared: Option<[u32; 2]>,
+        sort: &dyn Fn(&[u32], Clock) -> Sorting,
+    ) -> String {
         let area = Rect::around(room.center(), (WIDTH_EM * self.em).min(room.width - 4.0), room.height - 2.0);
         if let Some(sum) = self.draw_sum(area) {
             return sum;
         }
-        let shown = self.plot.bubbles().filter(|&event| self.is_shown(self.plot.event(event).process));
-        let latest: Vec<u32> = shown.take(SORTED_MAX).collect();
-        match (&latest[..], self.reveal.clock()) {
-            (&[second, first, ..], _) if self.reveal.shows(Part::Comparison) => {
-                self.draw_comparison(area, [first, second])
+        if let Some(events) = compared {
+            return self.draw_comparison(area, events);
+        }
+
+        let latest: Vec<u32> = self.shown_bubbles().take(SORTED_MAX).collect();
+        match self.reveal.clock() {
+            Some(clock) if !latest.is_empty() && self.reveal.shows(Part::Order) => {
+                self.draw_order(area, &sort(&latest, clock))
             }
-            ([_, ..], Some(clock)) if self.reveal.shows(Part::Order) => self.draw_order(area, &sort(&latest, clock)),
             _ => String::new(),
         }
     }

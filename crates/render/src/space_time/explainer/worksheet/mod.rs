@@ -77,6 +77,7 @@ pub(super) fn draw(
         sheet: Sheet { figures: painter.out.0, bounds, description: sentences.join(" ") },
         lanes,
         summary: String::new(),
+        relation: None,
         missing: Vec::new(),
         focus: (bounds.width > size.0 || bounds.height > size.1).then_some(latest),
         pinned: pinned.0,
