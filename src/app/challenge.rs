@@ -6,6 +6,7 @@ use tours::challenge::{Challenge, ChangedSetting};
 
 use crate::app::router::Router;
 use crate::app::state::{AppState, Attempt};
+use crate::app::tour::TourEvent;
 use crate::loader::Resource;
 use crate::platform::{dom, focus, location, media};
 use crate::playground::{Event, Playground};
@@ -56,7 +57,7 @@ fn start(router: Router, id: &str, entrance: Entrance) {
             Ok(challenge) => challenge,
             Err(error) => return app.notices.report(format!("challenge: {error}")),
         };
-        router.tours().end();
+        router.tours().send(TourEvent::End);
         router.home.set(false);
         let Some(playground) = app.current_run() else { return };
         if entrance == Entrance::Link && playground.lab.get_untracked().id == entry.lab {

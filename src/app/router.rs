@@ -5,7 +5,7 @@ use catalog::{Destination, Page};
 use leptos::prelude::*;
 
 use super::state::AppState;
-use super::tour::Tours;
+use super::tour::{TourEvent, Tours};
 use crate::platform::{dom, location, storage};
 use crate::reactive::{Effect, RwSignal};
 
@@ -214,7 +214,7 @@ impl Router {
         self.app.open_address(opening, move |opening| {
             self.page.set(opening.page);
             self.home.set(opening.home);
-            self.tours.end();
+            self.tours.send(TourEvent::End);
             self.start_lesson(opening);
             shown();
         });

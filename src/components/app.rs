@@ -4,6 +4,7 @@ use catalog::Page;
 use catalog::address::{self, Chrome};
 use leptos::prelude::*;
 
+use crate::app::tour::TourEvent;
 use crate::app::{AppState, Router, use_app};
 use crate::platform::{api, dom, keyboard, location, theme};
 use crate::playground::{Event, Playground};
@@ -98,7 +99,7 @@ fn key(router: Router, app: AppState, help: RwSignal<bool>, black: RwSignal<bool
         "?" => help.update(|open| *open = !*open),
         "f" | "F" => dom::toggle_full_screen(),
         "b" | "B" | "." if presenting => black.set(true),
-        key if presenting && router.tours().key(key, true) => {}
+        key if presenting && router.tours().try_send(TourEvent::SlideKey(key.to_owned())) => {}
         // An embed has no Present button to undo this with.
         "Escape" if presenting && !router.embedded => router.present.set(false),
         // On the home page these keys scroll.

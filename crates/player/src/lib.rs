@@ -2,7 +2,7 @@
 //!
 //! A [`Player`] holds the open run. [`Player::handle`] takes an [`Event`] and returns an [`Update`], which lists the views that
 //! changed and the [`Output`]s for the host to carry out. Events and outputs are plain data, so no code of the host runs during an
-//! update. [`gesture::Gesture`] turns pointer input on a stage into events.
+//! update. [`gesture::Gesture`] turns pointer input on a stage into events, and [`tour::TourControl`] plays tours.
 
 pub mod actions;
 mod branch_preview;
@@ -20,6 +20,7 @@ mod run_view;
 mod stacks;
 mod stage;
 mod story;
+pub mod tour;
 
 pub use branch_preview::node_difference;
 pub use caption::{Caption, CaptionMode, CaptionSource, GuideStep};

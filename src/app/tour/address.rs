@@ -5,12 +5,22 @@
 use catalog::{Destination, address};
 use tours::Tour;
 
-use super::Origin;
 use crate::platform::location;
 use crate::reactive::{RwSignal, StoredValue};
 
 /// Marks a history entry whose `step` the page has written. `assets/boot.js` does not treat such an address as a figure.
 const MARK: &str = "tour-step";
+
+/// The way in which a tour was started.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Origin {
+    /// The address names it, and maybe its step.
+    Address,
+    /// The user chose this built-in tour on the page.
+    Chosen(&'static str),
+    /// A file or a script supplied it, so no address leads to it.
+    Text,
+}
 
 /// The addresses of a tour that is keeping the address up to date. Each is a query and a fragment.
 struct Claim {

@@ -2,6 +2,7 @@
 
 use lab::InputError;
 use leptos::prelude::*;
+use player::tour::Autoplay;
 use serde_json::{Value, json};
 use tours::{Player, StepStatus, link, words};
 
@@ -10,7 +11,8 @@ use crate::platform::api::{self, Settle, Topic, TourCall};
 use crate::platform::location;
 use crate::reactive::Effect;
 
-use super::{Origin, Tours};
+use super::address::Origin;
+use super::{TourEvent, Tours};
 
 impl api::TourApi for Tours {
     fn load(&self, text: String, step: usize, settle: Settle) {
@@ -27,23 +29,30 @@ impl api::TourApi for Tours {
     }
 
     fn play_scenario(&self) -> bool {
-        let is_continuous = self.is_continuous();
-        if is_continuous {
-            self.play_through();
-        }
-        is_continuous
+        self.try_send(TourEvent::PlayThrough)
     }
 
     fn call(&self, call: TourCall) -> Result<Value, InputError> {
-        match call {
-            _ if self.step.with_untracked(Option::is_some) => self.answer_script(call),
-            TourCall::Describe => Ok(Value::Null),
-            TourCall::End => {
-                self.end();
-                Ok(Value::Null)
+        let count = self.control.with_value(|control| Some(control.reader()?.tour().steps.len()));
+        match (call, count) {
+            (TourCall::Describe, _) => {
+                Ok(self.control.with_value(|control| control.reader().map_or(Value::Null, |it| self.describe(it))))
             }
-            TourCall::Next | TourCall::Previous => Ok(false.into()),
-            TourCall::Link | TourCall::GoTo(_) => Err(InputError::new("", "no tour is open")),
+            (TourCall::Next, _) => Ok(self.try_send(TourEvent::Advance).into()),
+            (TourCall::Previous, _) => Ok(self.try_send(TourEvent::Back).into()),
+            (TourCall::End, _) => {
+                self.send(TourEvent::End);
+                Ok(if count.is_some() { true.into() } else { Value::Null })
+            }
+            (TourCall::Link | TourCall::GoTo(_), None) => Err(InputError::new("", "no tour is open")),
+            (TourCall::Link, Some(_)) => {
+                let link = self.text.with_value(|text| link::encode(text)).map_err(|error| error.as_input())?;
+                Ok((location::base_url() + &link).into())
+            }
+            (TourCall::GoTo(step), Some(count)) if step < count => Ok(self.try_send(TourEvent::Enter(step)).into()),
+            (TourCall::GoTo(step), Some(count)) => {
+                Err(InputError::expected("step", format!("at most {}", count - 1), step))
+            }
         }
     }
 }
@@ -108,7 +117,7 @@ impl Tours {
         let (code, on_failure) = (Resource::of_tour(&text), reject_on_failure(&settle));
         let open = move || match self.read(&text) {
             Ok(player) => {
-                self.open(player, &text, Origin::Text, step, false);
+                self.open(player, &text, Origin::Text, step, Autoplay::Off);
                 settle(Ok(Value::Null));
             }
             Err(error) => settle(Err(error.report("tour"))),
@@ -117,31 +126,6 @@ impl Tours {
             Some(code) => self.app.loader.request(code, open, on_failure),
             None => open(),
         }
-    }
-
-    /// Answers a script's call about the running tour.
-    fn answer_script(self, call: TourCall) -> Result<Value, InputError> {
-        let (index, count) =
-            (self.index(), self.step.with_untracked(|step| step.as_ref().map_or(0, |step| step.count)));
-        match call {
-            TourCall::Describe => {
-                return Ok(self
-                    .player
-                    .with_value(|player| player.as_ref().map_or(Value::Null, |player| self.describe(player))));
-            }
-            TourCall::Link => {
-                let link = self.text.with_value(|text| link::encode(text)).map_err(|error| error.as_input())?;
-                return Ok((location::base_url() + &link).into());
-            }
-            TourCall::GoTo(step) if step < count => self.enter(step),
-            TourCall::GoTo(step) => return Err(InputError::expected("step", format!("at most {}", count - 1), step)),
-            TourCall::Next if self.reveal() => {}
-            TourCall::Next if index + 1 < count => self.enter(index + 1),
-            TourCall::Previous if index > 0 => self.enter(index - 1),
-            TourCall::Next | TourCall::Previous => return Ok(false.into()),
-            TourCall::End => self.end(),
-        }
-        Ok(true.into())
     }
 
     fn describe(self, player: &Player) -> Value {
@@ -163,14 +147,11 @@ impl Tours {
                 "end_us": stop.end_us,
             })
         });
-        let text = self.text.get_value();
-        // An edited copy keeps its id, so the text has to match too.
-        let built_in = catalog::catalog().find_tour(&tour.id).is_ok_and(|entry| entry.text() == Some(text.as_str()));
         json!({
             "id": tour.id,
             "title": tour.title,
-            "text": text,
-            "built_in": built_in,
+            "text": self.text.get_value(),
+            "built_in": self.is_built_in(&tour.id),
             "explainer": tour.is_explainer(),
             "scenario": tour.scenario.as_ref().map(|scenario| json!({"lines": scenario.lines})),
             "index": player.index(),

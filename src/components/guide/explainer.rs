@@ -10,7 +10,7 @@ use view::shapes::palette_index;
 
 use super::scenario::ScenarioControls;
 use super::tour::{QUESTION, answers, reveal, span};
-use crate::app::tour::{StepAction, StepContent, Tours, ids};
+use crate::app::tour::{StepAction, StepContent, TourEvent, Tours, ids};
 use crate::app::use_router;
 use crate::components::icons::{Glyph, Icon};
 use crate::components::way_out::WayOut;
@@ -48,7 +48,7 @@ fn StepControls() -> impl IntoView {
     view! {
         <KeyboardHint />
         <div class="explainer-way" class:asking=move || is_asking.get()>
-            <button id="tour-back" class="back" aria-disabled=move || (index() == 0).to_string() on:click=move |_| tours.back()>"Back"</button>
+            <button id="tour-back" class="back" aria-disabled=move || (index() == 0).to_string() on:click=move |_| tours.send(TourEvent::Back)>"Back"</button>
             <p class="tour-place">
                 <span class="unseen">{move || format!("Step {} of {}", index() + 1, count())}</span>
                 <progress aria-hidden="true" max=count value=move || index() + 1></progress>
@@ -70,7 +70,7 @@ fn Exit() -> impl IntoView {
         return view! { <WayOut /> }.into_any();
     }
     view! {
-        <button class="square bare leave" aria-label="Leave the tour" title="Leave the tour (Esc)" on:click=move |_| tours.leave()>
+        <button class="square bare leave" aria-label="Leave the tour" title="Leave the tour (Esc)" on:click=move |_| tours.send(TourEvent::Leave)>
             <Glyph icon=Icon::Cross />
         </button>
     }
@@ -146,10 +146,10 @@ fn NextButton() -> impl IntoView {
         !tours.is_free_play() && tours.pending_gesture().is_none() && tours.standing.get() != StepStatus::Asking
     };
     let press = move |_| match untrack(|| (tours.is_free_play(), tours.action())) {
-        (true, _) if router.embedded => tours.enter(0),
-        (true, _) => tours.leave(),
-        (_, Some(action)) => tours.perform(action),
-        (_, None) => tours.forward(),
+        (true, _) if router.embedded => tours.send(TourEvent::Enter(0)),
+        (true, _) => tours.send(TourEvent::Leave),
+        (_, Some(action)) => tours.send(TourEvent::Perform(action)),
+        (_, None) => tours.send(TourEvent::Forward),
     };
     view! { <button id=ids::NEXT class:primary=is_primary on:click=press>{label}</button> }
 }

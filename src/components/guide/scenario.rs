@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use tours::StepStatus;
 
-use crate::app::tour::{StepContent, Tours};
+use crate::app::tour::{StepAction, StepContent, TourEvent, Tours};
 use crate::app::use_router;
 use crate::components::icons::{Glyph, Icon};
 use crate::platform::focus;
@@ -23,12 +23,12 @@ pub fn ScenarioControls() -> impl IntoView {
     });
     let is_away = Memo::new(move |_| tours.standing.get() == StepStatus::Away);
     let go_back = move |_| {
-        tours.enter(tours.index());
+        tours.send(TourEvent::Perform(StepAction::Return));
         focus::by_id(PLAY);
     };
     view! {
         <div class="scenario-controls" class:away=move || is_away.get()>
-            <button id=PLAY class="primary round" aria-label=move || look.get().0 on:click=move |_| tours.toggle_play()>
+            <button id=PLAY class="primary round" aria-label=move || look.get().0 on:click=move |_| tours.send(TourEvent::TogglePlay)>
                 {move || view! { <Glyph icon=look.get().1 /> }}
             </button>
             <ProgressLine />
@@ -59,9 +59,9 @@ fn ProgressLine() -> impl IntoView {
             _ => return,
         };
         event.prevent_default();
-        tours.enter(target);
+        tours.send(TourEvent::Enter(target));
     };
-    let stop = move |step| view! { <span on:click=move |_| tours.enter(step)></span> };
+    let stop = move |step| view! { <span on:click=move |_| tours.send(TourEvent::Enter(step))></span> };
     view! {
         <div
             class="progress-line"

@@ -5,7 +5,7 @@ use tours::words::{Link, Paragraph, Span, split_link};
 use tours::{Prediction, Progress, StepStatus};
 
 use super::caption::ViolationLine;
-use crate::app::tour::{Ending, StepAction, StepContent, Tours, ids};
+use crate::app::tour::{Ending, StepAction, StepContent, TourEvent, Tours, ids};
 use crate::components::icons::{Glyph, Icon};
 use crate::reactive::{Memo, RwSignal};
 
@@ -31,7 +31,7 @@ fn last_card(tours: Tours, ending: &Ending) -> AnyView {
             <div class="caption-words"><h1>{format!("You saw {}.", ending.saw)}</h1></div>
             <div class="acts">
                 {next}
-                <button id=ids::PLAY_ON class="primary" on:click=move |_| tours.play_on()>"Play with this run"</button>
+                <button id=ids::PLAY_ON class="primary" on:click=move |_| tours.send(TourEvent::PlayOn)>"Play with this run"</button>
             </div>
         </section>
     }
@@ -65,7 +65,7 @@ fn card(tours: Tours) -> AnyView {
     };
     let perform = move |_| {
         if let Some(action) = action.get_untracked() {
-            tours.perform(action);
+            tours.send(TourEvent::Perform(action));
         }
     };
     let action_button = move || {
@@ -115,10 +115,10 @@ fn card(tours: Tours) -> AnyView {
                     id="tour-back"
                     aria-disabled=move || (index() == 0).to_string()
                     title="Previous step (P)"
-                    on:click=move |_| tours.back()
+                    on:click=move |_| tours.send(TourEvent::Back)
                 >"Back"</button>
-                <button id=ids::NEXT class:primary=lit title="Next step (N)" on:click=move |_| tours.forward()>{next}</button>
-                <button class="square bare" aria-label="Leave the tour" title="Leave the tour (Esc)" on:click=move |_| tours.leave()>
+                <button id=ids::NEXT class:primary=lit title="Next step (N)" on:click=move |_| tours.send(TourEvent::Forward)>{next}</button>
+                <button class="square bare" aria-label="Leave the tour" title="Leave the tour (Esc)" on:click=move |_| tours.send(TourEvent::Leave)>
                     <Glyph icon=Icon::Cross />
                 </button>
             </div>
@@ -140,7 +140,7 @@ pub(super) fn answers(tours: Tours, asked: &Prediction) -> AnyView {
                 aria-disabled=move || known.get().to_string()
                 on:click=move |_| {
                     if !known.get_untracked() {
-                        tours.choose_answer(place);
+                        tours.send(TourEvent::Answer(place));
                     }
                 }
             >{says}</button>

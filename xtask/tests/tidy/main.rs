@@ -66,7 +66,7 @@ const ARROWS: [(&str, &[&str]); 34] = [
         ],
     ),
     ("cli", &["histories", "sandbox", "view", "lab", "session", "search", "tours", "formats", "maelstrom", "catalog"]),
-    ("player", &["view", "render", "lab", "session"]),
+    ("player", &["view", "render", "lab", "session", "tours"]),
     ("app", &["sandbox", "view", "render", "lab", "session", "player", "search", "tours", "formats", "catalog"]),
     ("example", &["sim", "check"]),
     ("xtask", &[]),

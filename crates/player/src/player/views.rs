@@ -4,7 +4,7 @@ use lab::InputError;
 use render::{Rect, Viewport};
 use serde_json::{Value, json};
 use session::explanation::Explanation;
-use session::link;
+use session::{Catalog, link};
 use view::{Stage, Theme};
 
 use super::Player;
@@ -22,6 +22,10 @@ impl Player {
             (Some(comparison), Side::Second) => &comparison.second,
             _ => &self.first,
         }
+    }
+
+    pub(crate) const fn catalog(&self) -> &'static Catalog {
+        self.catalog
     }
 
     pub const fn playback(&self) -> &Playback {

@@ -13,3 +13,4 @@ mod page;
 mod playback;
 mod pointer;
 mod ring;
+mod tour;

@@ -10,6 +10,7 @@ use super::DiagramView;
 use super::drag::{Drag, Intent};
 use super::gesture::SLIP;
 use super::headers::node_button;
+use crate::app::tour::TourEvent;
 use crate::app::use_router;
 use crate::components::drawing::drawing;
 use crate::components::ghost_finger::ghost_finger;
@@ -37,10 +38,7 @@ pub(super) fn ExplainerView() -> impl IntoView {
         })
     });
     let relation = Memo::new(move |_| drawn.with(|it| it.relation));
-    Effect::new(move |_| {
-        let relation = relation.get();
-        untrack(|| tours.set_relation(relation));
-    });
+    Effect::new(move |_| tours.send(TourEvent::Compared(relation.get())));
     picture.export_with(move |theme| drawn.with(|it| it.sheet.svg(theme, &picture.title())));
     let scrolls = Memo::new(move |_| drawn.with(|it| it.focus.is_some()));
     let sheet_size = Memo::new(move |_| drawn.with(|it| it.sheet.size()));

@@ -1,0 +1,147 @@
+//! The ways to start a tour: from an address, a link, a file or a menu. Each first loads the code that the tour needs.
+
+use player::tour::Autoplay;
+use session::TourEntry;
+use tours::{Player, TourError, link};
+
+use super::address::{self, Origin};
+use super::{TourEvent, Tours, ids};
+use crate::loader::{LoadFailure, Resource, read_tour};
+use crate::platform::{focus, location, net};
+
+impl Tours {
+    /// Starts the tour that the page's address names, if it names one.
+    pub(in crate::app) fn open_address(self, name: Option<&str>, fragment: &str) {
+        if link::looks_like_tour(fragment) {
+            return self.start_from_link(fragment);
+        }
+        let Some(name) = name else { return };
+        if ![".toml", ".netsplit"].iter().any(|ending| name.ends_with(ending)) {
+            return self.start_built_in(name, |_| Origin::Address);
+        }
+
+        let path = name.to_owned();
+        net::fetch_text(name, move |text| match text {
+            Ok(text) => self.load_and_start(&path, text, Origin::Address),
+            Err(problem) => self.app.notices.report(format!("tour: {path} {problem}")),
+        });
+    }
+
+    /// Starts the tour in a fragment. Returns false if the fragment is not a tour.
+    pub fn open_fragment(self, fragment: &str) -> bool {
+        if !link::looks_like_tour(fragment) {
+            return false;
+        }
+        self.app.notices.clear();
+        self.start_from_link(fragment);
+        true
+    }
+
+    /// Opens a file with a scenario or a run. `name` is for error messages.
+    pub fn open_file(self, name: String, text: String) {
+        // A file with a link to a run is plain text too.
+        let names_lab = tours::scenario::is_scenario(&text) && tours::Tour::lab_of(catalog::catalog(), &text).is_some();
+        if names_lab || name.ends_with(".netsplit") {
+            self.app.notices.clear();
+            self.load_and_start(&name, text, Origin::Text);
+        } else {
+            self.app.open_file(name, text);
+        }
+    }
+
+    /// Starts a built-in tour that the user has chosen on the page.
+    pub fn choose(self, id: &str) {
+        self.app.notices.clear();
+        self.start_built_in(id, Origin::Chosen);
+    }
+
+    fn start_from_link(self, fragment: &str) {
+        match link::decode(fragment) {
+            Ok(text) => self.load_and_start("tour", text, Origin::Address),
+            Err(error) => self.app.notices.report(error.to_string()),
+        }
+    }
+
+    fn start_built_in(self, id: &str, origin: fn(&'static str) -> Origin) {
+        match catalog::catalog().find_tour(id) {
+            Ok(tour) => {
+                let start = move || self.start(tour.id, tour.text().unwrap_or_default(), origin(tour.id));
+                self.with_built_in(tour, start, drop);
+            }
+            Err(error) => self.app.notices.report(error.to_string()),
+        }
+    }
+
+    /// Loads the text of a built-in tour and its lab, then calls `act`.
+    pub(in crate::app) fn with_built_in(
+        self,
+        tour: &'static TourEntry,
+        act: impl FnOnce() + 'static,
+        on_failure: impl FnOnce(LoadFailure) + 'static,
+    ) {
+        match catalog::catalog().find(tour.lab) {
+            Ok(lab) => self.app.loader.request(Resource::Tour { tour, lab }, act, on_failure),
+            Err(error) => self.app.notices.report(error.to_string()),
+        }
+    }
+
+    /// Loads the lab of a tour's text, then starts the tour. `name` is for error messages.
+    fn load_and_start(self, name: &str, text: String, origin: Origin) {
+        let name = name.to_owned();
+        match Resource::of_tour(&text) {
+            Some(code) => self.app.loader.request(code, move || self.start(&name, &text, origin), drop),
+            // Reading the tour reports why it has no lab.
+            None => self.start(&name, &text, origin),
+        }
+    }
+
+    /// Starts a tour whose lab is loaded. A chosen tour plays and takes the focus, and one that the reader returns to plays.
+    fn start(self, name: &str, text: &str, origin: Origin) {
+        let reader = match self.read(text) {
+            Ok(reader) => reader,
+            Err(error) => return self.app.notices.report(error.report(name)),
+        };
+
+        let step = if origin == Origin::Address { self.address.step(reader.tour()) } else { None };
+        let is_chosen = matches!(origin, Origin::Chosen(_));
+        let options = catalog::address::read(&location::query(), "");
+        let autoplay = if is_chosen || step.is_some() && address::is_resumed() {
+            Autoplay::Step
+        } else if options.paused || options.embedded {
+            // In an embed, the figure add-on starts a scenario once it is in view.
+            Autoplay::Off
+        } else {
+            Autoplay::Scenario
+        };
+
+        self.open(reader, text, origin, step.unwrap_or(0), autoplay);
+        if is_chosen {
+            focus::when_rendered(ids::NEXT);
+        }
+    }
+
+    /// Parses and plans a tour, with the names in the address.
+    pub(super) fn read(self, text: &str) -> Result<Player, TourError> {
+        let mut tour = read_tour(text)?;
+        if address::has_names_for(&tour) {
+            for (id, name) in catalog::address::with_prefix(&location::query(), "name.") {
+                if let Err(error) = tour.set_name(&id, &name) {
+                    self.app.notices.report(error.to_string());
+                }
+            }
+        }
+        Player::new(tour)
+    }
+
+    /// Hands a tour to the control.
+    pub(super) fn open(self, reader: Player, text: &str, origin: Origin, step: usize, autoplay: Autoplay) {
+        // The control needs a player, and the page has none if its first lab failed to load.
+        if self.app.current_run().is_none() {
+            self.app.show(reader.tour().run(), None);
+        }
+
+        self.address.claim(reader.tour(), origin, step);
+        self.text.set_value(text.to_owned());
+        self.send(TourEvent::Start { reader: Box::new(reader), step, autoplay });
+    }
+}
