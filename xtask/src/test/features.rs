@@ -154,6 +154,7 @@ pub const FEATURES: &[Feature] = &[
         sources: &[
             "assets/addons/make",
             "crates/tours/src/scenario/",
+            "crates/player/src/tour/",
             "src/app/tour/",
             "src/components/guide/scenario",
             "src/jobs/scenario",
@@ -164,6 +165,7 @@ pub const FEATURES: &[Feature] = &[
         name: "tours",
         suite: Suite::Specs(&["tours", "explainer", "tour-schema"]),
         sources: &[
+            "crates/player/src/tour/",
             "src/app/tour/",
             "src/components/tour/",
             "src/components/guide/tour",
