@@ -175,6 +175,7 @@ impl Analysis<'_> {
             DAMAGE => {
                 real.harm.damage != before.harm.damage && self.ahead(index).twin.harm.damage == before.harm.damage
             }
+            TROUBLE | SERVING if self.differs_only_by_old_failure(index) => false,
             // Both runs may be in trouble, and one much more than the other.
             TROUBLE => {
                 is_exclusive()
@@ -186,6 +187,18 @@ impl Analysis<'_> {
             SERVING => is_exclusive() && successes(&real.totals) > successes(&before.totals),
             _ => is_exclusive(),
         }
+    }
+
+    /// Whether a run is still reported to be in trouble after failures that all precede the move.
+    ///
+    /// The status reports a failure until the next command, so any move ends that report, and the twin keeps it.
+    fn has_only_old_failures(&self, facts: &Facts) -> bool {
+        failures(self.before) > 0 && failures(facts) == failures(self.before) && facts.has_finding(TROUBLE, None)
+    }
+
+    fn differs_only_by_old_failure(&self, index: usize) -> bool {
+        let Sample { real, twin } = self.ahead(index);
+        self.has_only_old_failures(twin) && real.totals == twin.totals
     }
 
     /// Whether the first of two runs has a finding that the second does not get soon, and has had much less often.
@@ -294,6 +307,7 @@ impl Analysis<'_> {
         for (index, pair) in self.samples.windows(2).enumerate() {
             let is_avoided = |finding: &&Finding| {
                 finding.counterfactual.is_some()
+                    && !(finding.key.id == TROUBLE && self.has_only_old_failures(&pair[0].twin))
                     && pair[1].twin.finding(finding.key).is_some()
                     && self.is_exclusive(finding.key, index, |sample| [&sample.twin, &sample.real])
             };
