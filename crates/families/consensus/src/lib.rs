@@ -19,6 +19,8 @@ pub mod classic_election;
 
 pub mod pbft;
 
+mod obstacles;
+
 #[test]
 fn recorded_runs_replay() {
     testkit::check_family(&[

@@ -69,6 +69,11 @@ impl ClientModel<PaxosLab> for PaxosClients {
         if flow.client.0 < config.acceptors {
             return health.path(&[flow.client, NodeId(config.acceptors)]);
         }
+        // Once a proposer knows the only value, it answers without asking anybody.
+        let knows_value = world.node(flow.client).and_then(Node::applied).is_some_and(|(slots, _)| slots > 0);
+        if knows_value && !config.has_log() {
+            return Ok(());
+        }
         let has_majority = |proposer| {
             health.reaches(proposer, oracle.acceptors(), config.majority(), "no majority of the acceptors answers")
         };
@@ -79,8 +84,12 @@ impl ClientModel<PaxosLab> for PaxosClients {
         }
         // A backoff lasts up to half a timeout, and ends a duel only if both phases fit into it.
         let backoff_helps = config.backoff && 4 * phase_us < config.timeout_us;
+        // A rival can preempt the client only at an acceptor that both of them reach.
+        let shares_acceptor =
+            |rival| oracle.acceptors().any(|node| world.link_up(rival, node) && world.link_up(node, flow.client));
         let is_rival = |&node: &NodeId| {
-            node != flow.client && world.node(node).is_some_and(Node::is_busy) && oracle.can_compete(world, node)
+            let is_busy = world.node(node).is_some_and(Node::is_busy);
+            node != flow.client && is_busy && oracle.can_compete(world, node) && shares_acceptor(node)
         };
         if world.node_ids().filter(is_rival).any(|rival| !backoff_helps || has_majority(rival).is_err()) {
             return Err(Cause::Other("the proposers keep outbidding each other"));

@@ -60,7 +60,7 @@ pub(super) struct PbftOracle {
     board: Board,
     pub metrics: PbftMetrics,
     /// A lie stays in the logs, so a traitor counts even after it has become honest again.
-    traitors: Set<NodeId>,
+    pub traitors: Set<NodeId>,
     tolerated: usize,
     executions: Map<Seq, Execution>,
     balances: Map<Payee, u64>,

@@ -2,6 +2,7 @@
 
 mod answers;
 mod caption;
+mod consensus_answers;
 mod core_lessons;
 mod first_press;
 mod moves;

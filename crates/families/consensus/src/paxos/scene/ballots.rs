@@ -4,8 +4,8 @@ use algorithms::bounded::LastN;
 use lab::prelude::*;
 use lab::scene::*;
 
-use crate::paxos::lab::{ProposerState, ballot_hue};
-use crate::paxos::{Ballot, Node, Note};
+use crate::paxos::lab::ballot_hue;
+use crate::paxos::{Ballot, Note};
 
 #[derive(Clone, Copy)]
 struct Attempt {
@@ -23,19 +23,19 @@ pub(super) struct BallotHistory {
 }
 
 impl BallotHistory {
-    pub fn observe(&mut self, record: &Record<Node>, world: &World<Node>) {
-        let Some(proposer) = record.event.node() else { return };
-        if record.notes().any(|note| matches!(note, Note::Preempted(_) | Note::TimedOut(_)))
-            && let Some(attempt) = self.attempts.iter_mut().rfind(|attempt| attempt.proposer == proposer)
-        {
-            attempt.has_failed = true;
-        }
-        if let Some(ProposerState { ballot, .. }) = world.node(proposer).and_then(ProposerState::of)
-            && ballot.round > 0
-            && self.latest.insert(proposer, ballot) != Some(ballot)
-        {
-            self.attempts.push(Attempt { proposer, ballot, has_failed: false });
-            self.count += 1;
+    pub fn observe(&mut self, proposer: NodeId, note: &Note) {
+        match *note {
+            Note::Preempted(_) | Note::TimedOut(_) => {
+                if let Some(attempt) = self.attempts.iter_mut().rfind(|attempt| attempt.proposer == proposer) {
+                    attempt.has_failed = true;
+                }
+            }
+            // A proposer that crashed before its round was on disk starts the same ballot again.
+            Note::Preparing(ballot) if self.latest.insert(proposer, ballot) != Some(ballot) => {
+                self.attempts.push(Attempt { proposer, ballot, has_failed: false });
+                self.count += 1;
+            }
+            _ => {}
         }
     }
 

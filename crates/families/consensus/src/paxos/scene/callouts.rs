@@ -1,14 +1,19 @@
 //! The callouts: a conflict, a gap in the log, or the latest incident.
 
+use std::fmt;
+
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::{Context, cards, shows_logs};
+use super::{Context, cards, reach, shows_logs};
 use crate::paxos::lab::PACE;
-use crate::paxos::{Node, Note, Vote};
+use crate::paxos::{Note, Vote};
 
 /// The number of preemptions without a choice that make a duel.
 const DUEL_PREEMPTIONS: u32 = 2;
+
+pub(super) const LIVELOCK_TEXT: &str = "Each new prepare cancels the rival’s ballot before it can finish.";
+pub(super) const BACKOFF_TEXT: &str = "Now a loser waits a random time, which gives its rival a chance to finish.";
 
 #[derive(Clone, Copy)]
 enum Kind {
@@ -48,49 +53,53 @@ pub(super) struct Callouts {
     chooser: Option<NodeId>,
     /// The preemptions since a proposer last got a value chosen.
     preemptions: u32,
+    preempted: LastSeen,
     key_until_us: u64,
 }
 
 impl Callouts {
-    pub fn observe(&mut self, record: &Record<Node>, context: Context<'_>) {
-        let at_us = record.time_us;
-        for (node, note) in record.noted() {
-            let kind = match *note {
-                Note::Preempted(_) => {
-                    self.preemptions = self.preemptions.saturating_add(1);
-                    if self.preemptions < DUEL_PREEMPTIONS { Kind::Outbid } else { Kind::Duel }
-                }
-                Note::TimedOut(_) => Kind::TimedOut,
-                Note::Chosen(vote) => {
-                    self.preemptions = 0;
-                    self.chooser = Some(node);
-                    Kind::Chosen(vote)
-                }
-                Note::SkippedPrepare(_) => Kind::SkippedPrepare,
-                // Finishing one's own value is no surprise.
-                Note::Adopted(vote)
-                    if !context.world.node(node).is_some_and(|it| it.queue().contains(&vote.decree)) =>
-                {
-                    Kind::Adopted(vote)
-                }
-                Note::FilledGap(vote) => Kind::FilledGap(vote.slot),
-                Note::CaughtUp { slot } => Kind::CaughtUp(slot),
-                _ => continue,
-            };
-            if self.latest.is_some_and(|held| held.kind.rank() > kind.rank() && at_us < held.at_us + PACE.callout_us) {
-                continue;
+    pub fn observe(&mut self, node: NodeId, note: &Note, context: Context<'_>) {
+        let at_us = context.world.time_us();
+        let kind = match *note {
+            Note::Preempted(_) => {
+                self.preemptions = self.preemptions.saturating_add(1);
+                self.preempted.mark(at_us);
+                if self.preemptions < DUEL_PREEMPTIONS { Kind::Outbid } else { Kind::Duel }
             }
-            // A duel's callout stays at one proposer.
-            let node = match (self.latest, kind) {
-                (Some(Incident { kind: Kind::Duel, node, .. }), Kind::Duel) if context.world.is_up(node) => node,
-                _ => node,
-            };
-            self.latest = Some(Incident { kind, node, at_us });
-            let starts_duel = matches!(kind, Kind::Duel) && self.preemptions == DUEL_PREEMPTIONS;
-            if starts_duel || matches!(kind, Kind::Adopted(_) | Kind::FilledGap(_)) {
-                self.key_until_us = at_us + PACE.key_moment_us;
+            Note::TimedOut(_) => Kind::TimedOut,
+            Note::Chosen(vote) => {
+                self.preemptions = 0;
+                self.chooser = Some(node);
+                Kind::Chosen(vote)
             }
+            Note::SkippedPrepare(_) => Kind::SkippedPrepare,
+            // Finishing one's own value is no surprise.
+            Note::Adopted(vote) if !context.world.node(node).is_some_and(|it| it.queue().contains(&vote.decree)) => {
+                Kind::Adopted(vote)
+            }
+            Note::FilledGap(vote) => Kind::FilledGap(vote.slot),
+            Note::CaughtUp { slot } => Kind::CaughtUp(slot),
+            _ => return,
+        };
+        if self.latest.is_some_and(|held| held.kind.rank() > kind.rank() && at_us < held.at_us + PACE.callout_us) {
+            return;
         }
+
+        // A duel's callout stays at one proposer.
+        let node = match (self.latest, kind) {
+            (Some(Incident { kind: Kind::Duel, node, .. }), Kind::Duel) if context.world.is_up(node) => node,
+            _ => node,
+        };
+        self.latest = Some(Incident { kind, node, at_us });
+        let starts_duel = matches!(kind, Kind::Duel) && self.preemptions == DUEL_PREEMPTIONS;
+        if starts_duel || matches!(kind, Kind::Adopted(_) | Kind::FilledGap(_)) {
+            self.key_until_us = at_us + PACE.key_moment_us;
+        }
+    }
+
+    /// Whether several ballots in a row were preempted, the last of them within `span_us`.
+    pub fn has_dueled_within(&self, span_us: u64, now_us: u64) -> bool {
+        self.preemptions >= DUEL_PREEMPTIONS && self.preempted.is_within(span_us, now_us)
     }
 
     pub const fn is_key_moment(&self, now_us: u64) -> bool {
@@ -100,15 +109,17 @@ impl Callouts {
     pub fn current(&self, context: Context<'_>) -> Option<Callout> {
         let (oracle, world) = (context.oracle, context.world);
         let acceptor = world.node_ids().next()?.index();
-        let votes = if shows_logs(context) {
-            Target::Shelf(acceptor)
-        } else {
-            Target::Node(cards::voters(context).members.first().copied().unwrap_or(acceptor))
+        let votes = || {
+            if shows_logs(context) {
+                return Target::Shelf(acceptor);
+            }
+            let voter = cards::leading_tally(context).and_then(|(_, voters)| voters.iter().next());
+            Target::Node(voter.map_or(acceptor, |voter| voter.index()))
         };
         let conflict = oracle.slots.iter().find_map(|(number, slot)| Some((number, slot.decree, slot.conflict?)));
         if let Some((slot, first, second)) = conflict {
             let text = format!("Both {first} and {second} count as chosen. Replicas that apply them will disagree.");
-            return Some(Callout::new(votes, format!("Slot {slot} has two values."), text));
+            return Some(Callout::new(votes(), format!("Slot {slot} has two values."), text));
         }
         let incident = self.latest.filter(|it| world.time_us() < it.at_us + PACE.callout_us && world.is_up(it.node));
         if let Some(slot) = oracle.first_gap()
@@ -116,11 +127,11 @@ impl Callouts {
         {
             // The callout points at the end of the log, so its title is about the slots there.
             let text = format!("Slot {slot} is a gap. Nobody can apply a later slot until it is filled.");
-            return Some(Callout::new(votes, format!("Later slots wait for slot {slot}."), text));
+            return Some(Callout::new(votes(), format!("Later slots wait for slot {slot}."), text));
         }
-        let rivals = world.node_ids().filter(|&id| !world.is_paused(id) && world.node(id).is_some_and(Node::is_busy));
-        let has_rivals = rivals.count() > 1;
-        if let Some(incident) = incident.filter(|it| has_rivals || !matches!(it.kind, Kind::Duel)) {
+        // Without two proposers that could each get a majority, the duel is not what blocks them.
+        let is_current = |it: &Incident| !matches!(it.kind, Kind::Duel) || reach::contenders(world).nth(1).is_some();
+        if let Some(incident) = incident.filter(is_current) {
             return Some(explain(incident, context));
         }
         let only = oracle.slots.get(&1).filter(|_| !world.config().has_log())?;
@@ -130,13 +141,14 @@ impl Callouts {
                 let text = format!("{} got a quorum to accept it in one ballot.", proposer_name(node, context));
                 Callout::new(Target::Node(node.index()), title, text)
             }
-            None => Callout::new(votes, title, "A quorum accepted it in the same ballot."),
+            None => Callout::new(votes(), title, "A quorum accepted it in the same ballot."),
         })
     }
 }
 
-fn proposer_name(node: NodeId, context: Context<'_>) -> String {
-    format!("Proposer {}", node.0 + 1 - context.world.config().acceptors)
+fn proposer_name(node: NodeId, context: Context<'_>) -> impl fmt::Display {
+    let number = node.0 + 1 - context.world.config().acceptors;
+    fmt::from_fn(move |f| write!(f, "Proposer {number}"))
 }
 
 fn explain(Incident { kind, node, .. }: Incident, context: Context<'_>) -> Callout {
@@ -146,14 +158,8 @@ fn explain(Incident { kind, node, .. }: Incident, context: Context<'_>) -> Callo
         Kind::Outbid => {
             (format!("{who} was outbid."), "An acceptor had promised a higher ballot, so it said no.".into())
         }
-        Kind::Duel if config.backoff => (
-            "The proposers outbid each other.".into(),
-            "Now a loser waits a random time, which gives its rival a chance to finish.".into(),
-        ),
-        Kind::Duel => (
-            "Livelock: they keep outbidding each other.".into(),
-            "Each new prepare cancels the rival’s ballot before it can finish.".into(),
-        ),
+        Kind::Duel if config.backoff => ("The proposers outbid each other.".into(), BACKOFF_TEXT.into()),
+        Kind::Duel => ("Livelock: they keep outbidding each other.".into(), LIVELOCK_TEXT.into()),
         Kind::TimedOut => {
             (format!("{who} timed out."), "Too few acceptors answered in time. It needs a new ballot.".into())
         }

@@ -5,7 +5,7 @@ use lab::scene::*;
 
 use super::{ACCEPTOR_TIER, Context, PROPOSER_TIER, shows_logs};
 use crate::paxos::lab::{AcceptorState, ProposerState, Step, ballot_hue};
-use crate::paxos::{Ballot, Decree, Node, Timer};
+use crate::paxos::{Ballot, Decree, Node, Timer, Vote};
 
 /// The row with a proposer's ballot or an acceptor's promise.
 pub(super) const BALLOT: Slot = Slot::Row(0);
@@ -20,8 +20,7 @@ fn value_row(label: &'static str, decree: Option<Decree>) -> Row {
     Row::new(label, decree.map(|decree| decree.to_string()).unwrap_or_default())
 }
 
-pub(super) fn acceptor(node: NodeId, context: Context<'_>) -> Card {
-    let state = AcceptorState::of(context.world, node);
+pub(super) fn acceptor(node: NodeId, state: &AcceptorState, context: Context<'_>) -> Card {
     let last = state.votes.last();
     let is_wrong = last.and_then(|vote| context.oracle.slots.get(&vote.slot)).is_some_and(|it| it.conflict.is_some());
     let accepted = value_row("Accepted", last.map(|vote| vote.decree))
@@ -52,11 +51,10 @@ pub(super) fn proposer(node: NodeId, context: Context<'_>) -> Card {
     } else {
         value_row("Wants", wants)
     };
-    let mut rows = vec![ballot_row("Ballot", state.ballot), wish];
-    // With pipelining, its log shows this.
-    if !config.pipeline {
-        rows.push(value_row("Learned", state.learned));
-    }
+    let ballot = ballot_row("Ballot", state.ballot);
+    // With pipelining, its log shows what it has learned.
+    let rows =
+        if config.pipeline { vec![ballot, wish] } else { vec![ballot, wish, value_row("Learned", state.learned)] };
     let in_charge = state.leads(config);
     Card {
         rows,
@@ -72,12 +70,17 @@ pub(super) fn proposer(node: NodeId, context: Context<'_>) -> Card {
     }
 }
 
-/// The acceptors that voted in the latest ballot with a majority or, if there is none, in the latest ballot with a vote.
+/// The votes in the latest ballot with a majority or, if there is none, in the latest ballot with a vote.
+pub(super) fn leading_tally(context: Context<'_>) -> Option<&(Vote, sim::Set<NodeId>)> {
+    let tallies = &context.oracle.tallies;
+    let needed = context.world.config().majority();
+    tallies.iter().rfind(|(_, voters)| voters.len() >= needed).or(tallies.back())
+}
+
+/// The outline around the acceptors of the leading tally.
 pub(super) fn voters(context: Context<'_>) -> Group {
-    let (tallies, config) = (&context.oracle.tallies, context.world.config());
-    let needed = config.majority();
-    let chosen = tallies.iter().rfind(|(_, voters)| voters.len() >= needed);
-    let Some((vote, voters)) = chosen.or(tallies.iter().next_back()) else {
+    let needed = context.world.config().majority();
+    let Some((vote, voters)) = leading_tally(context) else {
         return Group { tier: ACCEPTOR_TIER, ..Group::default() };
     };
     let (value, count) = (vote.decree, voters.len());
@@ -102,8 +105,7 @@ fn shelf(node: NodeId, snapshot: u64, last: u64, cell: &dyn Fn(u64) -> Option<Ce
 }
 
 /// An acceptor's vote in each slot, and the chosen values that its snapshot stands for.
-pub(super) fn votes(node: NodeId, context: Context<'_>) -> Shelf {
-    let state = AcceptorState::of(context.world, node);
+pub(super) fn votes(node: NodeId, state: &AcceptorState, context: Context<'_>) -> Shelf {
     let last = state.votes.last().map_or(state.snapshot, |vote| vote.slot);
     shelf(node, state.snapshot, last, &|slot| {
         let chosen = context.oracle.slots.get(&slot);

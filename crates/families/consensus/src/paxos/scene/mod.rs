@@ -1,20 +1,24 @@
 //! The stage of Paxos: the proposers facing the acceptors, with each acceptor's promise and vote, and in Multi-Paxos its log.
 //!
-//! Cards and shelves are read from the nodes and their disks. The model remembers only the latest incident and the history
-//! of the headlines.
+//! Cards and shelves are read from the nodes and their disks. The model remembers only the latest incident, the events
+//! that answers cite, and the history of the headlines.
 
+mod answers;
 mod ballots;
 mod callouts;
 mod cards;
+mod reach;
 #[cfg(test)]
 mod tests;
 
+use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::lab::PaxosLab;
-use super::{Config, Msg, Node, Note};
+use super::lab::{AcceptorState, PaxosLab};
+use super::{Config, Msg, Node, Note, Op};
 use crate::paxos::lab::PACE;
+use answers::{History, Situation};
 use ballots::BallotHistory;
 use callouts::Callouts;
 
@@ -32,6 +36,7 @@ pub(super) struct PaxosScene {
     /// The time at which the latest ballot failed, in µs.
     failed_us: u64,
     ballots: BallotHistory,
+    history: History,
 }
 
 impl PaxosScene {
@@ -41,6 +46,7 @@ impl PaxosScene {
             callouts: Callouts::default(),
             failed_us: 0,
             ballots: BallotHistory::default(),
+            history: History::default(),
             waits_us: Level::new(PACE.window_us),
             failed_ballots: Level::new(PACE.window_us),
         }
@@ -60,9 +66,10 @@ impl PaxosScene {
 
 impl SceneModel<PaxosLab> for PaxosScene {
     fn observe(&mut self, record: &Record<Node>, context: Context<'_>) {
-        self.callouts.observe(record, context);
-        self.ballots.observe(record, context.world);
-        for note in record.notes() {
+        self.history.observe(record, context);
+        for (node, note) in record.noted() {
+            self.callouts.observe(node, note, context);
+            self.ballots.observe(node, note);
             if matches!(note, Note::Preempted(_) | Note::TimedOut(_)) {
                 self.failed_ballots.set(record.time_us, self.failed_ballots.get() + 1);
                 self.failed_us = record.time_us;
@@ -80,8 +87,11 @@ impl SceneModel<PaxosLab> for PaxosScene {
 
     fn scene(&self, context: Context<'_>) -> Scene {
         let (world, now_us) = (context.world, context.world.time_us());
+        let nodes = world.machine_count();
         let mut scene = Scene {
             flow: Flow::Down,
+            cards: Vec::with_capacity(nodes),
+            wires: Vec::with_capacity((nodes - self.acceptors as usize) * self.acceptors as usize),
             quorum: Some(Quorum::majority(
                 (0..self.acceptors as usize).collect(),
                 "Enough acceptors to choose",
@@ -99,9 +109,10 @@ impl SceneModel<PaxosLab> for PaxosScene {
         }
         for node in world.node_ids() {
             if node.0 < self.acceptors {
-                scene.cards.push(cards::acceptor(node, context));
+                let state = AcceptorState::of(world, node);
+                scene.cards.push(cards::acceptor(node, &state, context));
                 if shows_logs {
-                    scene.shelves.push(cards::votes(node, context));
+                    scene.shelves.push(cards::votes(node, &state, context));
                 }
                 continue;
             }
@@ -131,6 +142,22 @@ impl SceneModel<PaxosLab> for PaxosScene {
             Msg::Forward(value) => label(format!("propose {value}")).lands(cards::VALUE),
             Msg::Learn(_) | Msg::CatchUp { .. } => return None,
         })
+    }
+
+    fn findings(&self, context: Context<'_>) -> Vec<Finding> {
+        Situation::new(self, context).findings()
+    }
+
+    fn name_move(&self, made: Move<'_, Op>, context: Context<'_>) -> Option<String> {
+        answers::name_move(made, context.names)
+    }
+
+    fn explain_move(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+        Situation::new(self, context).explain_move(made, effect)
+    }
+
+    fn explain_node(&self, node: NodeId, context: Context<'_>) -> Option<Explanation> {
+        Situation::new(self, context).explain_node(node)
     }
 }
 

@@ -4,7 +4,7 @@ use lab::prelude::*;
 use lab::scene::*;
 use view::lens::ring::count;
 
-use super::Context;
+use super::{Context, faulty};
 use crate::pbft::bank::Digest;
 use crate::pbft::words::{request_hue, request_text};
 use crate::pbft::{Behavior, Client, Config, Node, Payee, Replica, Timer, View};
@@ -40,6 +40,15 @@ pub(super) fn card(node: NodeId, newest_view: View, LabContext { world, oracle, 
         status: (contends && !is_traitor).then(|| Status::new(StatusKind::Blocked, "Changing view")),
         rows: vec![Row::new("", state_text(replica))],
         ..card
+    }
+}
+
+/// Marks one faulty replica when there are too many, which also keeps the status from being green.
+pub(super) fn warn_beyond_f(cards: &mut [Card], context: Context<'_>) {
+    let Some(faulty) = faulty::beyond_f(context) else { return };
+    let is_faulty = |card: &&mut Card| faulty.iter().any(|node| node.index() == card.node);
+    if let Some(card) = cards.iter_mut().filter(is_faulty).max_by_key(|card| card.is_traitor) {
+        card.status = Some(Status::new(StatusKind::Trouble, format!("Beyond f = {}", context.world.config().f())));
     }
 }
 

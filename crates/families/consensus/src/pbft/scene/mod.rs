@@ -1,16 +1,20 @@
 //! The stage: a mesh of replicas, each in the color of the request that it was told, with its votes below.
 
 mod actions;
+mod answers;
 mod cards;
+mod faulty;
 
+use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
 use lab::scene::*;
 
 use super::lab::{PACE, PbftLab};
 use super::messages::Phase;
-use super::oracle::replicas;
+use super::oracle::{PbftOracle, replicas};
 use super::words::{payee_hue, request_hue, request_text};
-use super::{Behavior, Config, Msg, Node, Note, Payee};
+use super::{Behavior, Config, Msg, Node, Note, Op, Payee};
+use answers::{History, Situation};
 
 type Context<'a> = LabContext<'a, PbftLab>;
 
@@ -32,6 +36,7 @@ pub(super) struct PbftScene {
     proposal: LastSeen,
     executed: Level,
     messages: Level,
+    history: History,
 }
 
 impl PbftScene {
@@ -43,6 +48,7 @@ impl PbftScene {
             proposal: LastSeen::default(),
             executed: level.clone(),
             messages: level,
+            history: History::default(),
         }
     }
 
@@ -55,20 +61,23 @@ impl PbftScene {
             let name = self.client_name(node).unwrap_or_else(|| names.of(node));
             Some(Callout::new(Target::Node(node.index()), format!("{name} {title}"), text))
         };
-        let cause = if oracle.has_too_many_traitors() {
-            "PBFT is safe only while fewer than a third of the replicas are traitors."
-        } else {
-            "With so few traitors, correct PBFT would have prevented that."
-        };
-        if let Some(&node) = oracle.diverged.iter().next() {
-            return at(node, "is honest, but has diverged.", cause);
-        }
-        if let Some(&node) = oracle.deceived.iter().next() {
-            return at(node, "believed a false balance.", cause);
+        if let Some((node, title, text)) = harm(oracle) {
+            return at(node, title, text);
         }
         let incident = self.incident.filter(|it| world.time_us() < it.at_us + PACE.callout_us)?;
         at(incident.node, incident.title, incident.text)
     }
+}
+
+/// Returns the first node that lies have harmed, the rest of a title that begins with its name, and the cause.
+fn harm(oracle: &PbftOracle) -> Option<(NodeId, &'static str, &'static str)> {
+    let cause = if oracle.has_too_many_traitors() {
+        "PBFT is safe only while fewer than a third of the replicas are traitors."
+    } else {
+        "With so few traitors, correct PBFT would have prevented that."
+    };
+    let diverged = oracle.diverged.iter().map(|&node| (node, "is honest, but has diverged.", cause));
+    diverged.chain(oracle.deceived.iter().map(|&node| (node, "believed a false balance.", cause))).next()
 }
 
 /// Returns the title and text of a note's callout.
@@ -115,6 +124,7 @@ pub(super) fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
 
 impl SceneModel<PbftLab> for PbftScene {
     fn observe(&mut self, record: &Record<Node>, context: Context<'_>) {
+        self.history.observe(record, context.world);
         for (node, &note) in record.noted() {
             if let Some((title, text)) = describe(note) {
                 let node = if let Note::Exposed(primary) = note { primary } else { node };
@@ -138,9 +148,12 @@ impl SceneModel<PbftLab> for PbftScene {
     fn scene(&self, context: Context<'_>) -> Scene {
         let (world, now_us) = (context.world, context.world.time_us());
         let view = replicas(world).map(|(_, replica)| replica.promises.entered_view()).max().unwrap_or(0);
+        let mut cards: Vec<Card> = world.node_ids().map(|node| cards::card(node, view, context)).collect();
+        cards::warn_beyond_f(&mut cards, context);
+
         Scene {
             flow: Flow::Mesh,
-            cards: world.node_ids().map(|node| cards::card(node, view, context)).collect(),
+            cards,
             wires: cards::wires(world),
             quorum: Some(Quorum {
                 voters: world.config().replicas().map(NodeId::index).collect(),
@@ -177,5 +190,21 @@ impl SceneModel<PbftLab> for PbftScene {
             Selected::Node(node) => actions::of_node(node, context.world),
             Selected::Message(id) => actions::of_message(id, context.world).into_iter().collect(),
         }
+    }
+
+    fn findings(&self, context: Context<'_>) -> Vec<Finding> {
+        Situation::new(&self.history, context).findings()
+    }
+
+    fn name_move(&self, made: Move<'_, Op>, context: Context<'_>) -> Option<String> {
+        Situation::new(&self.history, context).name_move(made)
+    }
+
+    fn explain_move(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+        Situation::new(&self.history, context).explain_move(made, effect)
+    }
+
+    fn explain_node(&self, node: NodeId, context: Context<'_>) -> Option<Explanation> {
+        Situation::new(&self.history, context).explain_node(node)
     }
 }

@@ -1,11 +1,15 @@
 //! The stage: a circle of numbered nodes, each in the color of its leader.
 
+mod answers;
+
+use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
 use lab::scene::*;
 
 use super::lab::{ElectionLab, PACE};
 use super::oracle::leader_of;
 use super::{Algorithm, Msg, Node, Op, Timer, color, number};
+use answers::{History, Situation};
 
 type Context<'a> = LabContext<'a, ElectionLab>;
 
@@ -14,12 +18,18 @@ pub(super) struct ElectionScene {
     leaders: Level,
     messages: Level,
     election_message: LastSeen,
+    history: History,
 }
 
 impl ElectionScene {
     pub fn new() -> Self {
         let level = Level::new(PACE.window_us);
-        Self { leaders: level.clone(), messages: level, election_message: LastSeen::default() }
+        Self {
+            leaders: level.clone(),
+            messages: level,
+            election_message: LastSeen::default(),
+            history: History::default(),
+        }
     }
 
     fn callout(&self, LabContext { world, oracle, names, .. }: Context<'_>) -> Option<Callout> {
@@ -39,10 +49,7 @@ impl ElectionScene {
         }
         let electing = world.node_ids().filter(|&node| world.node(node).is_some_and(Node::is_electing));
         if let Some(highest) = electing.last() {
-            let text = match world.config().algorithm {
-                Algorithm::Bully => "A candidate asks the higher numbers, and wins if none of them answers.",
-                Algorithm::Ring => "Each node passes the higher number on. The one that gets its own back wins.",
-            };
+            let text = election_rule(world.config().algorithm);
             return Some(Callout::new(Target::Node(highest.index()), "An election is under way.", text));
         }
         match leaders[..] {
@@ -51,6 +58,13 @@ impl ElectionScene {
             }
             _ => None,
         }
+    }
+}
+
+const fn election_rule(algorithm: Algorithm) -> &'static str {
+    match algorithm {
+        Algorithm::Bully => "A candidate asks the higher numbers, and wins if none of them answers.",
+        Algorithm::Ring => "Each node passes the higher number on. The one that gets its own back wins.",
     }
 }
 
@@ -102,6 +116,8 @@ fn wires(world: &World<Node>) -> Vec<Wire> {
 
 impl SceneModel<ElectionLab> for ElectionScene {
     fn observe(&mut self, record: &Record<Node>, context: Context<'_>) {
+        self.history.observe(record, context);
+
         let metrics = context.oracle.metrics;
         if metrics.election_messages > self.messages.get() {
             self.election_message.mark(record.time_us);
@@ -151,5 +167,21 @@ impl SceneModel<ElectionLab> for ElectionScene {
             }
             _ => Vec::new(),
         }
+    }
+
+    fn findings(&self, context: Context<'_>) -> Vec<Finding> {
+        Situation::new(&self.history, context).findings()
+    }
+
+    fn name_move(&self, made: Move<'_, Op>, context: Context<'_>) -> Option<String> {
+        answers::name_move(made, context.names)
+    }
+
+    fn explain_move(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+        Situation::new(&self.history, context).explain_move(made, effect)
+    }
+
+    fn explain_node(&self, node: NodeId, context: Context<'_>) -> Option<Explanation> {
+        Situation::new(&self.history, context).explain_node(node)
     }
 }

@@ -1,0 +1,94 @@
+//! Names the lab's own move, and says why a move has changed nothing.
+
+use lab::facts::{Effect, Explanation, Move};
+use lab::prelude::*;
+
+use super::Situation;
+use crate::classic_election::Op;
+use crate::classic_election::oracle::leader_of;
+use crate::obstacles::{Touched, describe, is_running, offer_repair, passes, stopped};
+
+pub(in crate::classic_election::scene) fn name_move(made: Move<'_, Op>, names: &Names) -> Option<String> {
+    let (node, Op::Elect) = made.request()?;
+    Some(format!("You told {} to start an election.", names.of(node)))
+}
+
+impl Situation<'_> {
+    pub fn explain_move(self, made: Move<'_, Op>, effect: Effect) -> Option<Explanation> {
+        let touched = Touched::by(made);
+        if effect != Effect::None {
+            return None;
+        }
+        if let Touched::Request(node, _) = touched {
+            return Some(self.explain_futile_request(node));
+        }
+
+        let leaders: Vec<NodeId> = self.leaders().collect();
+        let title = match leaders[..] {
+            [] => "That does not change the election.".to_owned(),
+            [leader] => self.leader_stays(leader),
+            [_, _] => format!("{} still both lead.", self.names.list(&leaders)),
+            _ => format!("{} nodes still lead at once.", leaders.len()),
+        };
+        Some(match (self.reason(touched), &leaders[..]) {
+            (Some(text), _) => Explanation::new(title, text),
+            (None, &[lower, higher, ..]) => self.explain_rivalry(lower, higher, title),
+            (None, _) => Explanation::new(title, "Only a node that misses its leader's heartbeats calls an election."),
+        })
+    }
+
+    fn explain_futile_request(self, node: NodeId) -> Explanation {
+        let name = self.names.of(node);
+        if let Some(cause) = stopped(self.world, node) {
+            let text = format!("{}, so it takes no requests.", describe(&[cause], self.names));
+            return offer_repair(Explanation::new("Your request was refused.", text), &[cause]);
+        }
+
+        let text = if !self.config.is_member(node) {
+            format!("{name} was added later, so it has no number and takes no part.")
+        } else if self.leads(node) {
+            format!("{name} leads, and has heard from no higher number.")
+        } else {
+            "Whoever calls an election, the highest number that answers wins it.".to_owned()
+        };
+        Explanation::new("Nothing comes of it.", text)
+    }
+
+    fn reason(self, touched: Touched<Op>) -> Option<String> {
+        let text = match touched {
+            Touched::Clock => "Timeouts measure elapsed time, and never read the time of day.",
+            Touched::Disk(_) => "The nodes keep nothing on disk.",
+            Touched::Node(node) if !self.config.is_member(node) => {
+                "A node that is added later has no number, and takes no part."
+            }
+            Touched::Node(node) if !is_running(self.world, node) && !self.leads(node) => {
+                "Nobody waits for a follower. Only a silent leader starts an election."
+            }
+            Touched::Position(_) => "Late heartbeats still arrive as often, so no timeout runs out.",
+            Touched::Message => "One heartbeat does not matter: a follower waits for three.",
+            Touched::Link(a, b) => return self.link_reason(a.min(b), a.max(b)),
+            _ => return None,
+        };
+        Some(text.to_owned())
+    }
+
+    fn link_reason(self, lower: NodeId, higher: NodeId) -> Option<String> {
+        let low = self.names.of(lower);
+        let high = self.names.of(higher);
+        if let Some(cause) = stopped(self.world, lower).or(stopped(self.world, higher)) {
+            return Some(format!("{}, so that link has no work.", describe(&[cause], self.names)));
+        }
+
+        if !self.leads(higher) {
+            return Some(self.follower_link_rule().to_owned());
+        }
+        if leader_of(self.world, lower) != Some(higher) || !self.hears(lower, higher) {
+            return None;
+        }
+        Some(if passes(self.world, lower, higher) {
+            format!("{high}'s heartbeats reach {low} as often as before, however late.")
+        } else {
+            format!("Heartbeats go only from {high} to {low}, and need no reply.")
+        })
+    }
+}

@@ -1,0 +1,203 @@
+//! Finds and words the faults that stand between nodes, for the answers of Paxos, PBFT and the classic elections.
+
+use lab::cmd::LabCommand;
+use lab::facts::{Explanation, Move};
+use lab::prelude::*;
+use sim::{DiskMode, Net, ParamKey, Presence, Protocol};
+
+/// The most nodes that a clause names.
+const LISTED_MAX: usize = 3;
+/// The loss rate at which nothing arrives, in parts per million.
+const TOTAL_LOSS_PPM: u32 = 1_000_000;
+
+/// The reason why a node handles no events.
+pub fn stopped(net: &Net, node: NodeId) -> Option<Cause> {
+    if net.presence(node) != Presence::Present {
+        Some(Cause::Removed(node))
+    } else if !net.is_up(node) {
+        Some(Cause::Down(node))
+    } else {
+        net.is_paused(node).then_some(Cause::Paused(node))
+    }
+}
+
+/// Whether a node is up and not paused.
+pub fn is_running(net: &Net, node: NodeId) -> bool {
+    stopped(net, node).is_none()
+}
+
+/// The reason why a node that writes to disk before it sends cannot answer.
+pub fn stalled<P: Protocol>(world: &World<P>, node: NodeId) -> Option<Cause> {
+    stopped(world, node).or_else(|| (world.disk_mode(node).0 == DiskMode::Full).then_some(Cause::DiskFull(node)))
+}
+
+/// The reason why no message gets from one node to another.
+pub fn severed(net: &Net, from: NodeId, to: NodeId) -> Option<Cause> {
+    if from == to {
+        None
+    } else if !net.link_up(from, to) {
+        Some(Cause::Cut(from, to))
+    } else if net.link_held(from, to) {
+        Some(Cause::Held(from, to))
+    } else {
+        (net.link_profile(from, to).loss_ppm >= TOTAL_LOSS_PPM).then_some(Cause::Lossy(from, to))
+    }
+}
+
+/// The reason why two nodes cannot exchange a request and its reply.
+pub fn severed_either_way(net: &Net, a: NodeId, b: NodeId) -> Option<Cause> {
+    severed(net, a, b).or_else(|| severed(net, b, a))
+}
+
+/// Whether every message, or at least some, gets from one node to another.
+pub fn passes(net: &Net, from: NodeId, to: NodeId) -> bool {
+    severed(net, from, to).is_none()
+}
+
+/// Whether a link loses messages at random.
+pub fn is_lossy(net: &Net, from: NodeId, to: NodeId) -> bool {
+    from != to && net.link_profile(from, to).loss_ppm > 0
+}
+
+/// A link's lowest one-way latency, in µs.
+pub fn shortest_way_us(net: &Net, from: NodeId, to: NodeId) -> u64 {
+    if from == to {
+        return 0;
+    }
+    let (low, high) = net.link_profile(from, to).latency_us;
+    net.longest_way_us(from, to).saturating_sub(high - low)
+}
+
+/// The names of a few nodes, or the number of many.
+pub fn list(nodes: &[NodeId], names: &Names) -> String {
+    if nodes.len() > LISTED_MAX { format!("{} nodes", nodes.len()) } else { names.list(nodes) }
+}
+
+/// Words some faults as a clause that can begin a sentence: "n1 and n2 are down, and n3 – n4 is cut".
+pub fn describe(causes: &[Cause], names: &Names) -> String {
+    let mut clauses = Vec::new();
+    let mut rest = causes.to_vec();
+    while let Some(&first) = rest.first() {
+        let (alike, others): (Vec<Cause>, Vec<Cause>) = rest.iter().partition(|cause| cause.brief() == first.brief());
+        clauses.push(describe_alike(&alike, names));
+        rest = others;
+    }
+    clauses.join(", and ")
+}
+
+/// Words a fault that may have been repaired since: "n1 was down".
+pub fn describe_past(cause: Cause, names: &Names) -> String {
+    format!("{} {}", subject(&[cause], names), predicates(cause).past)
+}
+
+fn describe_alike(causes: &[Cause], names: &Names) -> String {
+    let Predicates { singular, plural, .. } = predicates(causes[0]);
+    format!("{} {}", subject(causes, names), if causes.len() == 1 { singular } else { plural })
+}
+
+/// The forms of the words that follow a fault's nodes or links.
+struct Predicates {
+    singular: &'static str,
+    plural: &'static str,
+    past: &'static str,
+}
+
+const fn predicates(cause: Cause) -> Predicates {
+    let (singular, plural, past) = match cause {
+        Cause::Down(_) => ("is down", "are down", "was down"),
+        Cause::Removed(_) => ("is gone", "are gone", "was gone"),
+        Cause::Paused(_) => ("is paused", "are paused", "was paused"),
+        Cause::DiskFull(_) => ("has a full disk", "have full disks", "had a full disk"),
+        Cause::DiskSlow(_) => ("has a slow disk", "have slow disks", "had a slow disk"),
+        Cause::Cut(..) => ("is cut", "are cut", "was cut"),
+        Cause::Held(..) => ("is held", "are held", "was held"),
+        Cause::Lossy(..) => ("loses messages", "lose messages", "lost messages"),
+        Cause::SlowLink(..) => ("is too slow", "are too slow", "was too slow"),
+        Cause::ClockDrifts(_) | Cause::Consequence(_) | Cause::Other(_) => ("is faulty", "are faulty", "was faulty"),
+    };
+    Predicates { singular, plural, past }
+}
+
+fn subject(causes: &[Cause], names: &Names) -> String {
+    let nodes: Vec<NodeId> = causes.iter().filter_map(|&cause| node_of(cause)).collect();
+    match *causes {
+        _ if !nodes.is_empty() => list(&nodes, names),
+        [Cause::Cut(a, b) | Cause::Held(a, b) | Cause::Lossy(a, b) | Cause::SlowLink(a, b)] => {
+            format!("{} – {}", names.of(a), names.of(b))
+        }
+        _ => format!("{} links", causes.len()),
+    }
+}
+
+const fn node_of(cause: Cause) -> Option<NodeId> {
+    match cause {
+        Cause::Down(node)
+        | Cause::Removed(node)
+        | Cause::Paused(node)
+        | Cause::DiskFull(node)
+        | Cause::DiskSlow(node) => Some(node),
+        _ => None,
+    }
+}
+
+/// Adds a button that repairs the first of some faults that has a repair.
+pub fn offer_repair(explanation: Explanation, causes: &[Cause]) -> Explanation {
+    match causes.iter().find_map(|&cause| repair(cause)) {
+        Some((label, command)) => explanation.offer(label, vec![command]),
+        None => explanation,
+    }
+}
+
+fn repair(cause: Cause) -> Option<(&'static str, LabCommand)> {
+    Some(match cause {
+        Cause::Down(node) => ("Restart", cmd::restart(node)),
+        Cause::Paused(node) => ("Resume", cmd::resume(node)),
+        Cause::DiskFull(node) | Cause::DiskSlow(node) => ("Repair the disk", cmd::disk(node, DiskMode::Normal)),
+        Cause::Cut(..) => ("Heal", cmd::heal_all()),
+        Cause::Held(from, to) => ("Release", cmd::release(from, to)),
+        _ => return None,
+    })
+}
+
+/// The part of the cluster that a move has acted on.
+#[derive(Clone, Copy)]
+pub enum Touched<Op> {
+    Request(NodeId, Op),
+    /// The node has stopped, started, joined or left.
+    Node(NodeId),
+    Clock,
+    Disk(NodeId),
+    /// A node was dragged, which changes the latency of its links.
+    Position(NodeId),
+    Link(NodeId, NodeId),
+    Message,
+    Setting(ParamKey),
+    /// Many links at once.
+    Network,
+}
+
+impl<Op: Copy> Touched<Op> {
+    pub fn by(made: Move<'_, Op>) -> Self {
+        if let Some((node, &op)) = made.request() {
+            return Self::Request(node, op);
+        }
+        if let Some(node) = made.dragged() {
+            return Self::Position(node);
+        }
+
+        match made.only() {
+            Some(Command::Clock { .. }) => Self::Clock,
+            Some(&Command::Disk { node, .. }) => Self::Disk(node),
+            Some(&Command::Set { key, .. }) => Self::Setting(key),
+            Some(Command::Message { .. }) => Self::Message,
+            Some(
+                &(Command::Cut { from, to, .. }
+                | Command::Heal { from, to, .. }
+                | Command::Hold { from, to, .. }
+                | Command::Release { from, to, .. }
+                | Command::Link { from, to, .. }),
+            ) => Self::Link(from, to),
+            _ => made.commands().rev().find_map(Command::node).map_or(Self::Network, Self::Node),
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Follows the user's latest request: a payment, or an order to a traitor.
+
+use lab::facts::{Explanation, Finding, Rank};
+use lab::prelude::*;
+
+use super::Situation;
+use crate::obstacles::{describe_past, offer_repair, stopped};
+use crate::pbft::{Behavior, Node, Note, Op};
+
+#[derive(Clone, Copy)]
+pub(super) struct Order {
+    step: u64,
+    node: NodeId,
+    op: Op,
+    fate: Fate,
+}
+
+#[derive(Clone, Copy)]
+enum Fate {
+    /// The node was not running.
+    Refused(Cause),
+    /// The replica sent nothing, and behaves as before.
+    Ignored,
+    /// The replica has changed its behavior.
+    Turned,
+    /// The replica has sent a single lie.
+    Lied,
+    /// A payment with this timestamp is unfinished.
+    Paying(u64),
+    Paid,
+    /// The client crashed or was removed.
+    Abandoned,
+}
+
+impl Order {
+    pub fn follow(latest: &mut Option<Self>, record: &Record<Node>, world: &World<Node>) {
+        if let Event::Command(Command::Request { node, op }) = record.event {
+            *latest = Some(Self { step: record.step, node, op, fate: Fate::at_start(node, op, record, world) });
+        }
+
+        if let Some(order) = latest
+            && let Fate::Paying(timestamp) = order.fate
+        {
+            match world.node(order.node).and_then(Node::client) {
+                None => order.fate = Fate::Abandoned,
+                Some(client) if client.accepted.is_some_and(|it| it.timestamp >= timestamp) => order.fate = Fate::Paid,
+                Some(_) => {}
+            }
+        }
+    }
+
+    /// The finding about the user's payment.
+    pub fn payment(self, situation: Situation<'_>) -> Option<Finding> {
+        let config = situation.config;
+        let name = situation.names.of(self.node);
+        let (stage, explanation) = match self.fate {
+            Fate::Paying(timestamp) => (0, self.explain_wait(timestamp, situation)),
+            Fate::Paid if situation.is_guaranteed() => {
+                let text = format!(
+                    "{} replicas agreed on its number, and {name} got {} matching replies.",
+                    config.quorum(),
+                    config.f() + 1
+                );
+                (1, Explanation::new("Your payment went through.", text))
+            }
+            Fate::Paid => {
+                let title = format!("{name} has accepted a result for your payment.");
+                (1, Explanation::new(title, "Nothing guarantees that it is true."))
+            }
+            Fate::Abandoned => {
+                let text = "The client lost its memory. A request that was already sent may still be executed.";
+                (2, Explanation::new(format!("{name} will not learn the result of your payment."), text))
+            }
+            _ => return None,
+        };
+        Some(Finding::new("user-payment", Rank::Service, explanation).about(self.node).keyed(self.step).keyed(stage))
+    }
+
+    fn explain_wait(self, timestamp: u64, situation: Situation<'_>) -> Explanation {
+        let title = "Your payment is waiting.".to_owned();
+        if let Some(blocker) = situation.blocker(self.node) {
+            return Explanation { title, ..blocker.explanation };
+        }
+
+        let client = situation.world.node(self.node).and_then(Node::client);
+        let text = if client.is_some_and(|client| client.timestamp < timestamp) {
+            format!("{} makes one payment at a time, and an earlier one is unfinished.", situation.names.of(self.node))
+        } else {
+            let primary = situation.names.of(situation.primary);
+            format!("{primary} must number it, and {} replicas must prepare and commit it.", situation.config.quorum())
+        };
+        Explanation::new(title, text)
+    }
+
+    /// The finding about a single lie.
+    pub fn lie(self, situation: Situation<'_>) -> Option<Finding> {
+        if !matches!(self.fate, Fate::Lied) {
+            return None;
+        }
+
+        let Situation { config, names, .. } = situation;
+        let name = names.of(self.node);
+        let explanation = match self.op {
+            Op::Forge => Explanation::new(
+                "No replica accepts the forged request.",
+                format!("The request names {}, but bears {name}'s signature.", names.of(config.client(1))),
+            ),
+            _ if !situation.is_guaranteed() => return None,
+            Op::FakePrePrepare(..) if self.node != situation.primary => Explanation::new(
+                "A backup's pre-prepare is ignored.",
+                "Only the primary of a view may number a request.",
+            ),
+            Op::FakePrePrepare(..) => Explanation::new(
+                "One false pre-prepare pays nobody.",
+                format!("Eve needs {} votes, and two requests with one number would expose {name}.", config.quorum()),
+            ),
+            Op::FakeReply(number) => Explanation::new(
+                format!("One false reply cannot fool {}.", names.of(config.client(number))),
+                format!("A client believes a result only when {} replicas report it.", config.f() + 1),
+            ),
+            _ => Explanation::new(
+                "One false vote makes no quorum.",
+                format!("Paying Eve takes {} matching votes, and each replica counts once.", config.quorum()),
+            ),
+        };
+        Some(Finding::new("single-lie", Rank::Service, explanation).about(self.node).keyed(self.step))
+    }
+
+    /// Explains a request that had no effect at all.
+    pub fn refusal(self, situation: Situation<'_>) -> Option<Explanation> {
+        let name = situation.names.of(self.node);
+        let explanation = match (self.fate, self.op) {
+            (Fate::Refused(cause), _) => {
+                let text = format!("{}, so it took no requests.", describe_past(cause, situation.names));
+                offer_repair(Explanation::new("Your request was refused.", text), &[cause])
+            }
+            (Fate::Ignored, Op::FakeReply(_)) => {
+                Explanation::new("No reply was sent.", format!("{name} has executed no request of that client."))
+            }
+            (Fate::Ignored, Op::FakePrePrepare(..) | Op::FakePrepare(..) | Op::FakeCommit(..)) => {
+                Explanation::new("No message was sent.", "A replica cannot lie to itself.")
+            }
+            (Fate::Ignored, Op::BeHonest) => {
+                Explanation::new(format!("{name} was honest already."), "Only a traitor has anything to give up.")
+            }
+            (Fate::Ignored, _) => Explanation::new(
+                format!("{name} did that already."),
+                "A traitor keeps its behavior until you change it.",
+            ),
+            _ => return None,
+        };
+        Some(explanation.at(self.node))
+    }
+}
+
+impl Fate {
+    fn at_start(node: NodeId, op: Op, record: &Record<Node>, world: &World<Node>) -> Self {
+        if let Some(cause) = stopped(world, node) {
+            return Self::Refused(cause);
+        }
+
+        let has_lied =
+            record.outcomes.iter().any(|it| matches!(it, Outcome::Lost { .. })) || record.sent(world).next().is_some();
+        let has_turned = record.notes().any(|note| matches!(note, Note::Turned(it) if *it != Behavior::LiesOnRequest));
+        match (world.node(node).and_then(Node::client), op) {
+            (Some(client), Op::Pay) => Self::Paying(client.timestamp + client.unfinished - 1),
+            _ if has_lied => Self::Lied,
+            _ if has_turned => Self::Turned,
+            _ => Self::Ignored,
+        }
+    }
+}

@@ -1,0 +1,225 @@
+//! The answers of `paxos`, `pbft` and `classic-election` to the moves that readers try first.
+
+use lab::summary::Severity;
+use netsplit_player::{Event, Selection};
+use serde_json::{Value, json};
+
+use super::entry;
+use crate::page::Page;
+
+/// The viewing time within which an answer must show, in ms.
+const LIMIT_MS: f64 = 40_000.0;
+
+fn open(lab: &str) -> Page {
+    let mut page = Page::of_lab(entry(lab));
+    page.frame_ms = 100.0;
+    page.wait(5_000);
+    page
+}
+
+fn make(page: &mut Page, command: Value) {
+    page.send(Event::ExecuteJson(command));
+}
+
+fn crash(page: &mut Page, node: &str) {
+    make(page, json!({"do": "crash", "node": node}));
+}
+
+fn request(page: &mut Page, node: &str, op: Value) {
+    make(page, json!({"do": "request", "node": node, "op": op}));
+}
+
+/// Gives the commands of a drag: a move, and the same latency on each of the node's links.
+fn drag(page: &mut Page, node: &str, latency_us: u64) {
+    make(page, json!({"do": "move", "node": node, "x": 10, "y": 10}));
+    let others: Vec<String> = page.stage().nodes.iter().map(|it| it.id.clone()).filter(|id| id != node).collect();
+    for other in others {
+        make(page, json!({"do": "link", "from": node, "to": other, "latency_us": latency_us}));
+    }
+}
+
+/// Watches until the caption has this title, and checks that its smaller line has the reason.
+#[track_caller]
+fn expect(page: &mut Page, title: &str, reason: &str) {
+    page.watch(LIMIT_MS, |it| it.caption().title == title);
+    assert_eq!(page.caption().title, title);
+    assert!(page.caption().text.contains(reason), "{:?}", page.caption());
+}
+
+fn status(page: &Page) -> String {
+    page.run().status().unwrap().brief
+}
+
+#[test]
+fn paxos_says_why_a_late_proposal_lost_and_offers_a_slot_for_it() {
+    let mut page = open("paxos");
+    crash(&mut page, "p2");
+    expect(&mut page, "10 is chosen.", "nobody outbid Proposer 1");
+    request(&mut page, "p1", json!({"propose": 7}));
+    expect(&mut page, "Your 7 lost to 10.", "a choice is final");
+    page.send(Event::TakeNextStep);
+    expect(&mut page, "Your 7 is chosen.", "slot 2");
+}
+
+#[test]
+fn paxos_gives_the_reason_for_each_refusal() {
+    let mut page = open("paxos");
+    for value in 1..=8 {
+        request(&mut page, "p2", json!({"propose": value}));
+    }
+    expect(&mut page, "Your 8 was refused.", "Proposer 2 had 8 values waiting");
+
+    crash(&mut page, "p1");
+    page.wait(500);
+    request(&mut page, "p1", json!({"propose": 7}));
+    expect(&mut page, "Your 7 was refused.", "Proposer 1 was down");
+    request(&mut page, "n1", json!({"propose": 9}));
+    expect(&mut page, "Your 9 never reached Proposer 1.", "Proposer 1 was down");
+}
+
+#[test]
+fn paxos_never_blames_a_livelock_without_a_majority() {
+    let mut page = open("paxos");
+    page.wait(3_000);
+    crash(&mut page, "n1");
+    crash(&mut page, "n2");
+    page.watch(15_000.0, |it| {
+        let callout = testkit::scene::scene(it.session()).callout.map(|callout| callout.title).unwrap_or_default();
+        let words = format!("{callout} {:?} {:?}", it.caption(), it.run().status());
+        assert!(!words.contains("Livelock") && !words.contains("outbidding"), "{words}");
+        false
+    });
+    expect(&mut page, "No new ballot can get a majority.", "Acceptor 1 and Acceptor 2 are down");
+}
+
+#[test]
+fn paxos_and_its_status_agree_on_who_is_left_out() {
+    let mut page = open("paxos");
+    make(&mut page, json!({"do": "partition", "groups": [["p1", "n1"], ["p2", "n2", "n3"]]}));
+    expect(&mut page, "20 is chosen, but Proposer 1 cannot find out.", "only 1 of the 2 answers");
+    page.watch(20_000.0, |it| {
+        assert_eq!(status(it), "No service for Proposer 1");
+        false
+    });
+    make(&mut page, json!({"do": "heal-all"}));
+    expect(&mut page, "Proposer 1 has learned that 20 is chosen.", "You healed");
+}
+
+#[test]
+fn multi_paxos_says_that_a_crash_has_lost_the_waiting_values() {
+    let mut page = open("paxos");
+    make(&mut page, json!({"do": "set", "key": "multi", "value": 1}));
+    page.wait(500);
+    crash(&mut page, "p2");
+    expect(&mut page, "Proposer 2 has lost its waiting values.", "only in memory");
+}
+
+#[test]
+fn a_far_acceptor_costs_nothing_and_a_far_proposer_loses_the_duel() {
+    let mut page = open("paxos");
+    drag(&mut page, "n1", 110_000);
+    expect(&mut page, "The duel goes on.", "fastest 2 of the 3");
+    drag(&mut page, "p1", 60_000);
+    expect(&mut page, "20 is chosen.", "faster than Proposer 1");
+}
+
+#[test]
+fn pbft_names_a_crash_and_a_liar_as_beyond_f() {
+    let mut page = open("pbft");
+    crash(&mut page, "n1");
+    expect(&mut page, "Lima took over as the primary.", "Paris was down");
+    page.wait(10_000);
+    request(&mut page, "n3", json!("lie-to-peers"));
+    expect(&mut page, "2 of 4 replicas are faulty, which is beyond f = 1.", "Paris is down and Tokyo lies");
+    page.watch(15_000.0, |it| {
+        assert_eq!(it.run().status().unwrap().severity, Severity::Warning, "{}", status(it));
+        false
+    });
+}
+
+#[test]
+fn no_answer_delays_the_guide_to_a_lying_primary() {
+    for wait_ms in (0..5_000).step_by(1_000) {
+        let mut page = open("pbft");
+        page.wait(wait_ms);
+        assert!(page.press());
+        page.watch(10_000.0, |it| {
+            assert!(!it.caption().title.contains("conflicting orders"), "pressed after {wait_ms} ms");
+            it.caption().title.starts_with("As the traitor")
+        });
+        assert_eq!(page.caption().title, "As the traitor, you told them different things.");
+    }
+}
+
+#[test]
+fn pbft_stops_when_the_three_replicas_that_are_left_lose_a_link() {
+    let mut page = open("pbft");
+    crash(&mut page, "n4");
+    expect(&mut page, "The others can agree without Oslo.", "3 of the 4");
+    assert_eq!(status(&page), "Checks hold");
+    make(&mut page, json!({"do": "cut", "from": "n2", "to": "n3"}));
+    expect(&mut page, "No quorum can form, so payments stop.", "Lima – Tokyo is cut");
+
+    page.wait(5_000);
+    let executed = page.session().metrics()["requests-executed"].clone();
+    page.wait(20_000);
+    assert_eq!(page.session().metrics()["requests-executed"], executed);
+}
+
+#[test]
+fn a_far_backup_costs_nothing_and_a_far_primary_slows_every_payment() {
+    let mut page = open("pbft");
+    drag(&mut page, "n4", 100_000);
+    expect(&mut page, "Payments go on as before.", "fastest 3 of the 4");
+    drag(&mut page, "n1", 70_000);
+    expect(&mut page, "Alice's payments take longer.", "Paris is far from its backups");
+}
+
+#[test]
+fn pbft_gives_the_reason_for_each_refusal() {
+    let mut page = open("pbft");
+    request(&mut page, "n2", json!({"fake-commit": ["n2", 1]}));
+    expect(&mut page, "No message was sent.", "cannot lie to itself");
+    crash(&mut page, "n2");
+    page.wait(500);
+    request(&mut page, "n2", json!("lie-to-peers"));
+    expect(&mut page, "Your request was refused.", "Lima was down");
+}
+
+#[test]
+fn a_follower_that_is_cut_from_the_leader_keeps_calling_elections() {
+    let mut page = open("classic-election");
+    make(&mut page, json!({"do": "cut", "from": "n1", "to": "n6"}));
+    expect(&mut page, "n6's heartbeats do not reach n1.", "You cut n1 – n6.");
+    expect(&mut page, "n1 keeps calling elections.", "Higher nodes overrule n1");
+
+    page.send(Event::Select(Some(Selection::Node("n1".into()))));
+    assert_eq!(page.caption().next_step.as_ref().map(|step| step.label), Some("Heal"));
+    page.send(Event::Select(None)).send(Event::TakeNextStep);
+    expect(&mut page, "n1 follows n6 again.", "n6 is alive");
+}
+
+#[test]
+fn the_second_highest_node_takes_a_cut_link_for_a_crash() {
+    let mut page = open("classic-election");
+    make(&mut page, json!({"do": "cut", "from": "n5", "to": "n6"}));
+    expect(&mut page, "n5 and n6 both lead.", "n5 cannot hear n6");
+}
+
+#[test]
+fn a_far_leader_is_taken_for_dead_once() {
+    let mut page = open("classic-election");
+    drag(&mut page, "n6", 380_000);
+    expect(&mut page, "n6's heartbeats arrive late.", "380 ms");
+    expect(&mut page, "n5 has stepped down, and n6 leads alone.", "For a while both led");
+}
+
+#[test]
+fn an_idle_move_gets_no_credit_for_ending_the_report_of_an_earlier_failure() {
+    let mut page = open("classic-election");
+    crash(&mut page, "n2");
+    expect(&mut page, "n6 leads on without n2.", "Nobody watches a follower");
+    page.wait(8_000);
+    make(&mut page, json!({"do": "disk", "node": "n3", "mode": "full"}));
+    expect(&mut page, "n6 still leads.", "nothing on disk");
+}
