@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use lab::clients::Totals;
-use lab::facts::{DAMAGE, Effect, Facts, Finding, FindingKey, Harm, LOST_WRITES, Rank, SERVING, TROUBLE};
+use lab::facts::{CALLOUT, DAMAGE, Effect, Facts, Finding, FindingKey, Harm, LOST_WRITES, Rank, SERVING, TROUBLE};
 use lab::predicate::{FactSource, Predicate};
 use view::scene::Headline;
 
@@ -184,6 +184,8 @@ impl Analysis<'_> {
                         failures(twin).saturating_sub(failures(before)),
                     )
             }
+            // A stopped node can keep a callout up that the twin has moved on from.
+            CALLOUT => is_exclusive() && before.finding(key).is_none(),
             SERVING => is_exclusive() && successes(&real.totals) > successes(&before.totals),
             _ => is_exclusive(),
         }
@@ -306,8 +308,11 @@ impl Analysis<'_> {
         let mut clauses: Vec<(Range<u64>, String)> = Vec::new();
         for (index, pair) in self.samples.windows(2).enumerate() {
             let is_avoided = |finding: &&Finding| {
+                // One kind of trouble in place of another is not avoided.
+                let is_replaced = finding.key.id == TROUBLE && pair[0].real.has_finding(TROUBLE, None);
                 finding.counterfactual.is_some()
                     && !(finding.key.id == TROUBLE && self.has_only_old_failures(&pair[0].twin))
+                    && !is_replaced
                     && pair[1].twin.finding(finding.key).is_some()
                     && self.is_exclusive(finding.key, index, |sample| [&sample.twin, &sample.real])
             };

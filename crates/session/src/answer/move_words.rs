@@ -84,10 +84,11 @@ impl Session {
     /// The label of the guide's button that gave a request, or several commands. It says more than they do.
     fn button_of(&self, whole: Move<'_, Value>) -> Option<&'static str> {
         let is_button = |button: &lab::bands::Button| button.commands.iter().eq(whole.commands());
-        if let Some(button) = self.request_buttons().into_iter().find(is_button) {
+        let label = self.goal().pressed;
+        // Two steps may give the same commands under different labels.
+        if let Some(button) = self.request_buttons().into_iter().filter(is_button).min_by_key(|it| it.label != label) {
             return Some(button.label);
         }
-        let label = self.goal().pressed;
         (whole.only().is_none() && !label.is_empty() && !self.is_free_play()).then_some(label)
     }
 

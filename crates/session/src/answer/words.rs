@@ -1,7 +1,7 @@
 //! Chooses the result of a move that matters most now, and puts it into words.
 
 use lab::cmd::Resolver;
-use lab::facts::{self, Effect, Explanation, Facts, Finding, REQUEST, Rank, SERVING};
+use lab::facts::{self, Effect, Explanation, Facts, Finding, REQUEST, Rank, SERVING, TROUBLE};
 use lab::params::Setting;
 use lab::predicate::FactSource;
 use sim::{Command, NodeId};
@@ -19,6 +19,8 @@ const NO_EFFECT_SECONDS: u64 = 1;
 const QUIET_SECONDS: u64 = 4;
 /// A result is left out if the guide's next hint follows within this many seconds on screen, and would cut it short.
 const HINT_SECONDS: u64 = 4;
+/// The findings that every lab has, apart from its callout and its leader.
+const COMMON_FINDINGS: [&str; 6] = [REQUEST, SERVING, TROUBLE, facts::DAMAGE, facts::LOST_WRITES, "node-trouble"];
 /// The longest smaller line that still gets a counterfactual, in characters.
 const TEXT_LENGTH_MAX: usize = 130;
 
@@ -127,8 +129,20 @@ impl Wording<'_> {
         }
     }
 
+    /// In free play, hints are still reached but not shown.
     fn is_hint_ahead(&self) -> bool {
-        self.effects.next_hint_us.is_some_and(|hint_us| self.facts.time_us < hint_us)
+        !self.session.is_free_play() && self.effects.next_hint_us.is_some_and(|hint_us| self.facts.time_us < hint_us)
+    }
+
+    /// Each result delays the next hint by its reading time. So on the way to a hint, only a lab's own findings are shown, and
+    /// its callouts if the button does not say what to watch.
+    fn is_left_to_hint(&self, difference: &Difference) -> bool {
+        self.is_hint_ahead()
+            && match difference.change {
+                Change::Finding(key) if key.id == facts::CALLOUT => self.session.has_watch_text(),
+                Change::Finding(key) => COMMON_FINDINGS.contains(&key.id),
+                Change::Latency { .. } | Change::Figure { .. } => true,
+            }
     }
 
     fn is_cut_short(&self, from_us: u64) -> bool {
@@ -138,7 +152,9 @@ impl Wording<'_> {
 
     /// The highest-ranked difference that holds. Among equals, it is the first of the present findings.
     fn present_result(&self) -> Option<&Difference> {
-        let is_shown = |it: &&Difference| it.span_at(self.facts).is_some_and(|span| !self.is_cut_short(span.from_us));
+        let is_shown = |it: &&Difference| {
+            it.span_at(self.facts).is_some_and(|span| !self.is_cut_short(span.from_us)) && !self.is_left_to_hint(it)
+        };
         let position = |difference: &Difference| match difference.change {
             Change::Finding(key) => self.facts.findings.iter().position(|finding| finding.key == key),
             Change::Latency { .. } | Change::Figure { .. } => None,
@@ -158,7 +174,10 @@ impl Wording<'_> {
         let has_ended = |difference: &&Difference| {
             let was_seen =
                 |(seen_us, _): &(u64, String)| *seen_us <= self.facts.time_us && !self.is_cut_short(*seen_us);
-            difference.past.as_ref().is_some_and(was_seen) && !difference.predicate.holds(self.facts)
+            // Trouble that has turned into another kind has not ended.
+            let is_trouble = matches!(difference.change, Change::Finding(key) if key.id == TROUBLE);
+            let goes_on = difference.predicate.holds(self.facts) || is_trouble && self.facts.has_finding(TROUBLE, None);
+            difference.past.as_ref().is_some_and(was_seen) && !goes_on && !self.is_left_to_hint(difference)
         };
         self.effects.differences.iter().filter(has_ended).rev().max_by_key(|difference| difference.rank)
     }
@@ -301,6 +320,8 @@ impl Wording<'_> {
             (_, 0) => return None,
             (1, 1) => format!("One {unit} has succeeded since."),
             (0, 1) => format!("One {unit} has ended since, without success."),
+            (2, 2) => format!("Two {unit}s have succeeded since."),
+            (1, _) => format!("1 of the {ended} {unit}s that have ended since has succeeded."),
             _ if succeeded == ended => format!("All {ended} {unit}s that have ended since have succeeded."),
             _ => format!("{succeeded} of the {ended} {unit}s that have ended since have succeeded."),
         })
