@@ -75,7 +75,7 @@ fn offered(playground: Playground) -> Vec<Action> {
     let mut actions = Vec::from_iter(next.or(is_missed.then_some(Action::TryAgain)));
     for (label, commands) in &step.goal.actions {
         // A disabled button is worth its room only while it is the next thing to do.
-        if step.is_pending && !is_missed || has_effect(playground, commands) {
+        if step.is_pending && !is_missed || step.underway != Some(*label) && has_effect(playground, commands) {
             actions.push(Action::Step(label));
         }
     }

@@ -33,6 +33,8 @@ pub(crate) struct Answers {
     comparison: Comparison,
     facts: Option<Facts>,
     answer: Option<Answer>,
+    /// The harm as of the previous move's last update. It stands in until the experiment has its own figure.
+    previous_harm: Option<Harm>,
 }
 
 impl Answers {
@@ -55,12 +57,19 @@ impl Answers {
         self.latest.is_some() && !matches!(self.comparison, Comparison::Done(_))
     }
 
+    /// Forgets the move and its experiment.
+    pub fn reset(&mut self) {
+        let previous_harm = self.facts.take().map(|facts| facts.harm).or(self.previous_harm.take());
+        *self = Self { previous_harm, ..Self::default() };
+    }
+
     /// Follows the session to its present moment.
     pub fn update(&mut self, session: &Session, mode: CaptionMode) {
         let latest = if mode.has_guide() { session.latest_move() } else { None };
         let latest = latest.filter(|latest| is_answered(latest, session, mode));
         if latest != self.latest {
-            *self = Self { latest, ..Self::default() };
+            self.reset();
+            self.latest = latest;
         }
 
         let Some(latest) = &self.latest else { return };
@@ -99,7 +108,7 @@ impl Answers {
             Comparison::Running(experiment) => experiment.before().map(|facts| &facts.harm),
             Comparison::Done(effects) => Some(effects.harm_before()),
         };
-        Some(match before {
+        Some(match before.or(self.previous_harm.as_ref()) {
             _ if *harm == Harm::default() => HarmAge::None,
             Some(before) if before == harm => HarmAge::Earlier,
             _ => HarmAge::New,

@@ -132,9 +132,13 @@ impl CaptionSelector {
 
     /// The highest factor on `speed` at which the answer that is shown stays true until it has been read.
     pub fn pace_factor_max(&self, shown_us: f64, speed: f64) -> f64 {
+        if self.caption.source != CaptionSource::Answer {
+            return f64::INFINITY;
+        }
+
         let unread_ms = self.reading_ms() - self.age_ms.unwrap_or(0.0);
         match self.true_until_us {
-            _ if self.caption.source != CaptionSource::Answer || unread_ms <= 0.0 => f64::INFINITY,
+            _ if unread_ms <= 0.0 => f64::INFINITY,
             Some(until_us) => ((until_us as f64 - shown_us) / 1e3 / unread_ms / speed).clamp(READING_FACTOR_MIN, 1.0),
             None => 1.0,
         }

@@ -13,6 +13,8 @@ pub struct GuideStep {
     pub is_free_play: bool,
     /// Whether it offers an action that the reader has yet to take.
     pub is_pending: bool,
+    /// The label of its only button, from the press until the next hint is due. A second press would do the same thing again.
+    pub underway: Option<&'static str>,
     /// The step of the run at which it appeared.
     pub(super) shown_step: u64,
     /// The fact that its conclusion rests on.
@@ -66,14 +68,30 @@ impl GuideStep {
         let is_pending = has_button && goal.pressed.is_empty() && !session.is_free_play();
         // A step with two buttons still has the other to explain. Otherwise its text would ask for what was just done.
         let is_text_current = session.has_watch_text() || goal.actions.len() > 1 && !goal.pressed.is_empty();
+        let is_underway = goal.actions.len() == 1
+            && !goal.pressed.is_empty()
+            && goal.done.len() + 1 < goal.count
+            && session.time_us() < session.goal_deadline_us();
         Self {
+            underway: is_underway.then_some(goal.pressed),
             after_move: if is_text_current { goal.text.clone() } else { String::new() },
             goal,
             is_free_play,
             is_pending,
             shown_step: progress.shown_step,
-            evidence: progress.evidence(),
+            evidence: progress.evidence().map(with_margin),
             has_hints,
         }
+    }
+}
+
+/// Widens a figure's range by a quarter. A noisy figure often falls back just after it has crossed a threshold, and the
+/// conclusion would flicker.
+const fn with_margin(evidence: Predicate) -> Predicate {
+    match evidence {
+        Predicate::Figure { headline, least, most } => {
+            Predicate::Figure { headline, least: least - least / 4, most: most.saturating_add(most / 4) }
+        }
+        other => other,
     }
 }

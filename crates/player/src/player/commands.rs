@@ -7,7 +7,6 @@ use serde_json::Value;
 use session::{BoardEffect, Contrast, Edit, Session};
 
 use super::Player;
-use crate::caption::Answers;
 use crate::event::Output;
 
 impl Player {
@@ -38,7 +37,7 @@ impl Player {
 
     pub(super) fn on_run_changed(&mut self) {
         // The same positions may now hold other commands.
-        self.first.captions.answers = Answers::default();
+        self.first.captions.answers.reset();
         self.refresh();
         self.outputs.push(Output::RunChanged);
     }
