@@ -85,10 +85,11 @@ fn transfer_group(transfer: Option<&TransferState>) -> Group {
     let Some(TransferState { tx, parts, .. }) = transfer else {
         return Group { tier: BANK_TIER, ..Group::default() };
     };
-    let (payers, payees): (Vec<NodeId>, Vec<NodeId>) = parts.keys().partition(|bank| parts[bank] < 0);
-    let label = match (&payers[..], &payees[..]) {
-        (&[from], &[to]) => format!("T{tx}: {} pays {}", owner(from), owner(to)),
-        (&[from], &[first, second]) => format!("T{tx}: {} pays {} and {}", owner(from), owner(first), owner(second)),
+    let mut payers = parts.iter().filter(|(_, change)| **change < 0).map(|(&bank, _)| owner(bank));
+    let mut payees = parts.iter().filter(|(_, change)| **change >= 0).map(|(&bank, _)| owner(bank));
+    let label = match (parts.len(), payers.next(), payees.next(), payees.next()) {
+        (2, Some(from), Some(to), None) => format!("T{tx}: {from} pays {to}"),
+        (3, Some(from), Some(first), Some(second)) => format!("T{tx}: {from} pays {first} and {second}"),
         _ => format!("T{tx}: a transfer among {} banks", parts.len()),
     };
     Group { label, tier: BANK_TIER, members: parts.keys().map(|bank| bank.index()).collect(), hue: hue(*tx) }

@@ -49,7 +49,7 @@ pub(super) fn bank(bank: NodeId, in_focus: Option<&TransferState>, context: Cont
             pending(bank, account),
             tx.map_or_else(|| Row::new("State", ""), |tx| state(bank, tx, context)),
         ],
-        token: prepared_tx.map(|tx| padlock(tx, is_locked(bank, context.world))),
+        token: prepared_tx.map(|tx| padlock(tx, account.is_some_and(is_locked))),
         status: prepared_tx.and_then(|tx| wait_status(Waiter { tx, node: bank }, context)),
         ..base_card(bank, BANK_TIER, context.world)
     }
@@ -60,9 +60,9 @@ pub(super) fn stalled_on(world: &World<Node>) -> Option<Tx> {
     world.node(COORDINATOR)?.coordinator()?.stalled_on()
 }
 
-pub(super) fn is_locked(bank: NodeId, world: &World<Node>) -> bool {
-    // An account that has let a second transfer in is not locked.
-    account(bank, world).is_some_and(|account| account.prepared.len() == 1)
+/// An account that has let a second transfer in is not locked.
+pub(super) fn is_locked(account: &Account) -> bool {
+    account.prepared.len() == 1
 }
 
 /// Returns whether a bank has waited for a decision for longer than its timeout.
@@ -74,10 +74,8 @@ pub(super) fn is_overdue(lock: &Lock, context: Context<'_>) -> bool {
 fn pending(bank: NodeId, account: Option<&Account>) -> Row {
     let Some(account) = account.filter(|account| !account.prepared.is_empty()) else { return Row::new("Pending", "") };
     let change: i64 = account.prepared.values().filter_map(|parts| parts.get(&bank)).sum();
-    let plus = if change > 0 { "+" } else { "" };
-    Row::new("Pending", format!("{plus}{}", dollars(change)))
-        .hue(account.locked_by().and_then(hue))
-        .mark_if(account.prepared.len() > 1, Mark::Wrong)
+    let text = if change > 0 { format!("+${change}") } else { dollars(change) };
+    Row::new("Pending", text).hue(account.locked_by().and_then(hue)).mark_if(account.prepared.len() > 1, Mark::Wrong)
 }
 
 /// A bank in doubt is *blocked* if it can reach no node that could tell it the decision. Otherwise it is only waiting.

@@ -59,8 +59,12 @@ impl SceneModel<CommitLab<Node>> for BankScene {
         if record.noted().any(|noted| matches!(noted, (COORDINATOR, Note::Decided { commit: true, .. }))) {
             self.commits.set(record.time_us, self.commits.get() + 1);
         }
-        let locked = banks(context.world).filter(|&bank| cards::is_locked(bank, context.world)).count();
-        self.locked_accounts.set(record.time_us, locked as u64);
+
+        // The coordinator's steps change no account.
+        if record.event.node() != Some(COORDINATOR) {
+            let accounts = banks(context.world).filter_map(|bank| scene::cards::account(bank, context.world));
+            self.locked_accounts.set(record.time_us, accounts.filter(|it| cards::is_locked(it)).count() as u64);
+        }
     }
 
     fn identity(&self, node: NodeId, names: &Names) -> Identity {
@@ -70,7 +74,8 @@ impl SceneModel<CommitLab<Node>> for BankScene {
     fn scene(&self, context: Context<'_>) -> Scene {
         let world = context.world;
         let transfer = self.transfers.in_focus();
-        let mut cards = vec![cards::coordinator(&self.transfers, context)];
+        let mut cards = Vec::with_capacity(1 + self.banks);
+        cards.push(cards::coordinator(&self.transfers, context));
         cards.extend(banks(world).map(|bank| cards::bank(bank, transfer, context)));
         Scene {
             cards,
