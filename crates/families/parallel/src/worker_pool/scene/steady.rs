@@ -39,7 +39,9 @@ fn callout(pool: &Pool, config: &Config, tally: &Tally, measurements: &Measureme
     // The smallest pool that keeps the store busy.
     let knee = (config.fetch_us + config.store_us).div_ceil(config.store_us.max(1));
     let (size, is_saturated) = (pool.size as u64, tally.is_store_saturated(config));
-    let (title, text) = if size > knee && is_saturated {
+    let (title, text) = if size > knee && is_saturated && !measurements.points.contains_key(&size) {
+        ("Workers line up at the store.", "It is already saturated. Will the throughput still rise?".to_owned())
+    } else if size > knee && is_saturated {
         (
             "More workers only wait longer.",
             "The store is already saturated. Each extra worker adds latency, not throughput.".to_owned(),

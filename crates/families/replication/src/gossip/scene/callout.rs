@@ -51,9 +51,13 @@ impl GossipScene {
             } else {
                 "Every running node has the rumor."
             };
-            let plural = if rounds == 1 { "" } else { "s" };
-            let text = format!("It took {rounds} round{plural}, and no node had to track who had heard it.");
-            return (up > 1 && rounds > 0).then(|| callout_at(writer, title, text));
+            let time = match rounds {
+                0 => "less than a round".to_owned(),
+                1 => "1 round".to_owned(),
+                _ => format!("{rounds} rounds"),
+            };
+            let text = format!("It took {time}, and no node had to track who had heard it.");
+            return (up > 1 && self.has_spread).then(|| callout_at(writer, title, text));
         };
 
         if can_spread {

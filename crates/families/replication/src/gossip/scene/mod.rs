@@ -53,6 +53,8 @@ pub(super) struct GossipScene {
     rounds: RoundCounter,
     /// Whether the rumor has died out. Rounds do not count until something revives it.
     is_dormant: bool,
+    /// Whether any node has heard the rumor since the count began.
+    has_spread: bool,
     /// The next time to recompute `is_dormant`, in µs. That visits every node, so it is not done in every step.
     next_check_us: u64,
     /// The round in which each node first had the rumor.
@@ -71,6 +73,7 @@ impl GossipScene {
         Self {
             rumor: None,
             is_dormant: false,
+            has_spread: false,
             next_check_us: 0,
             rounds: RoundCounter { rounds_before: 0, since_us: 0, round_us: config.round_us() },
             heard_in: Map::new(),
@@ -186,6 +189,7 @@ impl SceneModel<GossipLab> for GossipScene {
             self.rumor = oracle.newest;
             self.rounds = RoundCounter { rounds_before: 0, since_us: now_us, round_us };
             self.notice = None;
+            self.has_spread = false;
             self.history.clear();
             // If a crash destroyed the newest value, the count starts again from the holders of the newest surviving
             // value.
@@ -221,6 +225,7 @@ impl SceneModel<GossipLab> for GossipScene {
         if self.has_rumor(node) && self.heard_in.get(&id).is_none() {
             let round = self.rounds.at(now_us);
             self.heard_in.insert(id, round);
+            self.has_spread = true;
             match self.history.back_mut() {
                 Some((last_round, informed)) if *last_round == round => *informed = oracle.informed,
                 _ => {

@@ -81,12 +81,13 @@ impl ReplicationScene {
             _ if job.is_some_and(|job| job.attempts > 1) => Some(Status::new(StatusKind::Blocked, "Retrying")),
             _ => None,
         };
-        let lost = if author.lost > 0 { format!("{} lost", author.lost) } else { "none lost".to_owned() };
+        let lost = match author.lost {
+            0 => Row::new("Posts", "none lost"),
+            count if author.lost_epoch < self.epoch => Row::new("Lost earlier", count.to_string()),
+            count => Row { mark: Mark::Wrong, ..Row::new("Posts", format!("{count} lost")) },
+        };
         Card {
-            rows: vec![
-                Row::new("Last saved", saved).hue(hue(author.saved_epoch)).mark_if(is_lost, Mark::Wrong),
-                Row::new("Posts", lost).mark_if(author.lost > 0, Mark::Wrong),
-            ],
+            rows: vec![Row::new("Last saved", saved).hue(hue(author.saved_epoch)).mark_if(is_lost, Mark::Wrong), lost],
             status,
             outcomes: Some(
                 author.outcomes.iter().copied().chain(author.waiting.map(|_| CallOutcome::Waiting)).collect(),

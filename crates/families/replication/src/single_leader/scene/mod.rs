@@ -38,6 +38,8 @@ struct Author {
     saved_epoch: u64,
     /// The number of its acknowledged posts that were lost.
     lost: u64,
+    /// The epoch in which the latest of them was lost.
+    lost_epoch: u64,
     /// The latest post of its own that a read lacked although it was not lost, and the time of that read.
     unseen: Option<(Post, u64)>,
 }
@@ -129,7 +131,9 @@ impl ReplicationScene {
     }
 
     fn lose(&mut self, post: Post, now_us: u64) {
-        self.authors.entry(post.origin.client).or_default().lost += 1;
+        let author = self.authors.entry(post.origin.client).or_default();
+        author.lost += 1;
+        author.lost_epoch = self.epoch;
         self.lost_us = Some(now_us);
         self.lost.push(post);
         self.lost_count.set(now_us, self.lost_count.get() + 1);

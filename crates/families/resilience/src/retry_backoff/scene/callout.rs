@@ -188,7 +188,8 @@ fn explain_amplification(peak: &Fanout) -> Option<Callout> {
     };
     Some(match peak.outcome {
         Some(Outcome::Failed) => at_database(format!("One request became {calls} calls."), text),
-        _ if peak.is_multiplied() => at_database("Retries multiply at every layer.", text),
+        Some(_) if peak.is_multiplied() => at_database(format!("One request caused {calls} calls."), text),
+        None if peak.is_multiplied() => at_database("Retries multiply at every layer.", text),
         _ => at_database("A call was retried.", text),
     })
 }

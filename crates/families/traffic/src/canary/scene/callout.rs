@@ -50,7 +50,7 @@ fn explain_flip(scene: &CanaryScene, world: &World<Node>, oracle: &CanaryOracle)
         "The router picks a version per request instead of per user. ± marks a mix."
     };
     is_recent(oracle.last_flip_us, world)
-        .then(|| Callout::new(FIRST_BUCKET, format!("A user just flipped back to v{}.", scene.plan.release - 1), text))
+        .then(|| Callout::new(FIRST_BUCKET, format!("A user just flipped back to v{}.", scene.old_release), text))
 }
 
 fn explain_errors(scene: &CanaryScene, world: &World<Node>) -> Option<Callout> {
@@ -82,7 +82,7 @@ fn explain_share(scene: &CanaryScene, config: &Config, oracle: &CanaryOracle) ->
     } else {
         (
             format!("{share} % of users are on the canary, v{release}."),
-            format!("A hash pins each user to one cell. Everyone else stays on v{}.", release - 1),
+            format!("A hash pins each user to one cell. Everyone else stays on v{}.", scene.old_release),
         )
     };
     Some(Callout::new(FIRST_BUCKET, title, text))

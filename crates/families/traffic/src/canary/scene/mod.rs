@@ -38,6 +38,8 @@ pub(super) struct CanaryScene {
     /// The router's latest plan, which stays on the stage while it is down.
     plan: Plan,
     buckets: Buckets,
+    /// The latest earlier release that was not rolled back.
+    old_release: u32,
     /// Whether every request so far has gone to the version of its user's bucket.
     follows_buckets: bool,
     /// The largest share of this release.
@@ -132,6 +134,7 @@ impl CanaryScene {
         Self {
             plan,
             buckets: Buckets::new(plan.release, config),
+            old_release: plan.release - 1,
             follows_buckets: config.strategy != Strategy::Rolling,
             peak_share: plan.share,
             failed_share: 0,
@@ -144,6 +147,9 @@ impl CanaryScene {
     fn follow_plan(&mut self, plan: Plan, now_us: u64, config: &Config) {
         if plan.release != self.plan.release {
             self.buckets = Buckets::new(plan.release, config);
+            if !self.plan.stopped {
+                self.old_release = self.plan.release;
+            }
             (self.peak_share, self.errors_us) = (0, [None; SERVERS]);
         }
         if plan.stopped != self.plan.stopped {
@@ -188,7 +194,7 @@ impl CanaryScene {
         } else {
             self.is_failing(server, world).then(|| Status::new(StatusKind::Trouble, "Failing"))
         };
-        let release = format!("v{}", self.plan.release - u32::from(!new));
+        let release = format!("v{}", if new { self.plan.release } else { self.old_release });
         let row = Row::new(if new { "New version" } else { "Old version" }, release).hue(version_hue(new));
         let routed_as_new = world.node(ROUTER).and_then(Node::router).map(|router| router.plan.new[server]);
         let serving = world.timers(node).filter(|it| matches!(it.timer, Timer::Serve { .. }));

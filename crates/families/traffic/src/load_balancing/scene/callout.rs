@@ -3,7 +3,7 @@
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::cards::{fails_open, in_rotation, load_percent, none_passes_check, server_name, server_state};
+use super::cards::{fails_open, in_rotation, is_connected, load_percent, none_passes_check, server_name, server_state};
 use super::hotspot::Hotspots;
 use crate::load_balancing::lab::PACE;
 use crate::load_balancing::oracle::Loss;
@@ -20,6 +20,7 @@ pub(super) fn explain(hotspots: &Hotspots, recent_loss: Option<Loss>, world: &Wo
     no_healthy_server(world)
         .or_else(|| failing_server(world))
         .or_else(|| lost_sessions(recent_loss?, world.config()))
+        .or_else(|| silent_server(world))
         .or_else(|| ejected_server(world))
         .or_else(|| overload(world))
         .or_else(|| ignored_weights(world))
@@ -76,6 +77,16 @@ fn failing_server(world: &World<Node>) -> Option<Callout> {
         "The check is only a ping, so the balancer keeps sending it requests."
     };
     Some(Callout::new(target, format!("{name} fails, but passes its check."), text))
+}
+
+/// A server that cannot answer, and that the health checks have not caught yet. Its empty queue is no good news.
+fn silent_server(world: &World<Node>) -> Option<Callout> {
+    let is_silent = |number: usize| !is_connected(Config::server(number), world);
+    let number =
+        (0..world.config().servers as usize).find(|&number| is_silent(number) && in_rotation(number, world))?;
+    let title = format!("{} is silent, but still in rotation.", server_name(number));
+    let text = "The balancer finds out only from missed health checks.";
+    Some(Callout::new(Target::Node(Config::server(number).index()), title, text))
 }
 
 fn ejected_server(world: &World<Node>) -> Option<Callout> {

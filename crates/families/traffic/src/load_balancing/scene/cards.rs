@@ -7,7 +7,7 @@ use super::REQUEST_HUE;
 use crate::load_balancing::lab::ROOMY;
 use crate::load_balancing::oracle::BalanceOracle;
 use crate::load_balancing::{BALANCER, Config, Health, Node, Server, Sessions, Strategy, Timer};
-use crate::serving::lab as serving;
+use crate::serving::{CLIENTS, lab as serving};
 
 const CLIENT_TIER: usize = 0;
 const BALANCER_TIER: usize = 1;
@@ -53,9 +53,11 @@ const fn policy_name(policy: Strategy) -> &'static str {
     }
 }
 
-pub(super) fn server(number: usize, rate: u64, oracle: &BalanceOracle, world: &World<Node>) -> Card {
+pub(super) fn server(number: usize, rate: Option<u64>, oracle: &BalanceOracle, world: &World<Node>) -> Card {
     let config = world.config();
-    let mut rows = vec![running("Gets", format!("{rate}/s"))];
+    // An ejected server gets nothing now, whatever it got earlier in the window.
+    let rate = if in_rotation(number, world) { rate } else { Some(0) };
+    let mut rows = vec![running("Gets", rate.map(|rate| format!("{rate}/s")).unwrap_or_default())];
     if config.sessions != Sessions::Off {
         rows.insert(0, running("Sessions", oracle.servers[number].sessions.to_string()));
     }
@@ -124,7 +126,13 @@ fn passes_check(number: usize, world: &World<Node>) -> bool {
     world.node(BALANCER).and_then(Node::dispatcher).is_none_or(|dispatcher| dispatcher.balancer.servers()[number].up)
 }
 
-/// Returns the request rate as a percentage of the capacity of the servers in rotation, if there are any.
+/// Returns whether a node runs, and has a link to the balancer in both directions.
+pub(super) fn is_connected(node: NodeId, world: &World<Node>) -> bool {
+    world.is_up(node) && !world.is_paused(node) && world.link_up(node, BALANCER) && world.link_up(BALANCER, node)
+}
+
+/// Returns the rate of the requests that reach the balancer, as a percentage of the capacity of the servers in rotation, if there
+/// are any.
 pub(super) fn load_percent(world: &World<Node>) -> Option<u64> {
     const PPM: u64 = 1_000_000;
     let config = world.config();
@@ -132,6 +140,11 @@ pub(super) fn load_percent(world: &World<Node>) -> Option<u64> {
         Some(Health::Slow(times)) => u64::from(config.speed(number)) * PPM / times.max(1),
         _ => u64::from(config.speed(number)) * PPM,
     };
-    let capacity_ppm = (0..config.servers as usize).filter(|&number| in_rotation(number, world)).map(speed_ppm).sum();
-    (config.arrivals_per_s * config.service_us * 100).checked_div(capacity_ppm)
+    let capacity_ppm: u64 =
+        (0..config.servers as usize).filter(|&number| in_rotation(number, world)).map(speed_ppm).sum();
+
+    let is_sending =
+        |&client: &NodeId| world.is_up(client) && !world.is_paused(client) && world.link_up(client, BALANCER);
+    let senders = (1..=CLIENTS).map(|number| NodeId(config.servers + number)).filter(is_sending).count() as u64;
+    (config.arrivals_per_s * config.service_us * 100 * senders).checked_div(capacity_ppm * u64::from(CLIENTS))
 }

@@ -60,9 +60,9 @@ impl Traffic {
         }
     }
 
-    /// Returns the number of requests per second that a server gets.
-    pub fn rate(&self, number: usize, window: Window) -> u64 {
-        self.picks[number].rate(window).unwrap_or(0)
+    /// Returns the number of requests per second that a server gets, unless the window has only just begun.
+    pub fn rate(&self, number: usize, window: Window) -> Option<u64> {
+        self.picks[number].rate(window)
     }
 
     /// Returns the cause of the last lost session, while it is news.
