@@ -24,7 +24,8 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
       for (let hints = 0; hints < 3; hints += 1) {
         await expect(page.locator(".caption p")).toBeInViewport({ ratio: 1 });
         await page.locator(".caption .acts button").first().click();
-        await wait(page, 100_000);
+        // The next hint waits until the rumor has settled.
+        await wait(page, 10_000_000);
         expect(await sceneBox(page)).toEqual(before);
       }
       await page.locator(".caption").getByRole("button", { name: "Take the tour" }).click();

@@ -43,7 +43,7 @@ test("cap: after waiting until the tickets are sold", async ({ page }) => {
 });
 
 for (const [lab, presses, title, settings = ""] of [
-  ["physical-clocks", 1, /corrects its clock/, "&set.scheme=ntp&set.latency-ms=8..14"],
+  ["physical-clocks", 1, /steers a clock to the wrong time/, "&set.scheme=ntp&set.latency-ms=8..14"],
   ["consistency-models", 1, /sees an answer but no question/],
 ]) {
   test(`${lab}: not while a slow hint is on its way`, async ({ page }) => {
@@ -53,7 +53,7 @@ for (const [lab, presses, title, settings = ""] of [
       await actions(page).getByRole("button").first().click();
     }
     const heading = page.locator(".caption h1");
-    for (let waits = 0; waits < 25 && !title.test(await heading.textContent()); waits += 1) {
+    for (let waits = 0; waits < 30 && !title.test(await heading.textContent()); waits += 1) {
       expect(await button(page, "Try again").count()).toBe(0);
       await wait(page, 200_000);
     }

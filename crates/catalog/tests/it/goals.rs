@@ -45,7 +45,7 @@ fn way(lab: &str) -> Vec<Try> {
         "physical-clocks" => vec![Press(0), Watch],
         "hash-ring" => vec![Press(0), Press(0), Press(0)],
         "chord" => vec![Press(0), Press(0), Press(0), Press(0)],
-        "sharding" => vec![Press(0), Press(0), Press(0)],
+        "sharding" => vec![Press(0), Press(0), Watch, Press(0)],
         "vector-clocks" => vec![Press(0), Do(post_once_the_network_is_quiet), Press(0), Press(0)],
         "global-transaction-clock" => vec![Press(0), Press(0), Watch, Press(0), Press(0)],
         "two-phase-commit" => vec![Press(0), Press(0), Press(0)],
@@ -59,7 +59,7 @@ fn way(lab: &str) -> Vec<Try> {
         "work-queue" => vec![Do(crash_under_a_short_lease), Press(0), Press(0)],
         "service-mesh" => vec![Do(crash_after_enabling_ejection), Press(0), Press(0)],
         "pub-sub" => vec![Press(0), Watch, Press(0)],
-        "timeouts-and-fallbacks" => vec![Do(slow_down_without_protections), Press(0), Press(0), Press(0)],
+        "timeouts-and-fallbacks" => vec![Press(0), Press(0), Press(0), Press(0)],
         "load-balancing" => vec![Press(0), Press(0), Press(0)],
         "capacity" => vec![Press(0), Press(0)],
         "service-discovery" => vec![Press(0), Watch, Press(0)],
@@ -70,7 +70,7 @@ fn way(lab: &str) -> Vec<Try> {
         "bulkhead" => vec![Press(0), Press(0)],
         "retry-backoff" => vec![Press(0), Press(0), Press(0), Press(0)],
         "cache" => vec![Press(0), Press(0), Watch, Press(0)],
-        "gossip" => vec![Press(0), Press(0), Press(0)],
+        "gossip" => vec![Do(let_the_rumor_spread), Do(let_the_rumor_spread), Press(0)],
         "event-sourcing" => vec![Do(withdraw_twice_from_120), Press(0)],
         "cqrs" => vec![Press(0), Press(0), Press(0)],
         "tracing" => vec![Press(0), Press(0)],
@@ -106,6 +106,12 @@ fn press(session: &mut Session, button: usize) {
     assert_eq!(session.is_free_play(), was_free_play, "a button leaves the guide: {goal:?}");
 }
 
+/// Presses the button, and waits for a while. By default, a round of gossip takes up to five seconds.
+fn let_the_rumor_spread(session: &mut Session) {
+    press(session, 0);
+    session.advance(session.time_us() + 7_000_000, u32::MAX);
+}
+
 /// Presses the button once the abort has reached the other banks.
 fn pay_again_once_unlocked(session: &mut Session) {
     session.advance(session.time_us() + 50_000, u32::MAX);
@@ -128,14 +134,6 @@ fn crash_an_asynchronous_primary(session: &mut Session) {
 fn crash_under_a_short_lease(session: &mut Session) {
     session.apply(&json!({"do": "set", "key": "ack-timeout-ms", "value": 1_400})).unwrap();
     session.advance(session.time_us() + 500_000, u32::MAX);
-    press(session, 0);
-}
-
-/// Presses the button with the four protections off, as the page opens.
-fn slow_down_without_protections(session: &mut Session) {
-    for key in ["deadline", "bulkhead", "breaker", "fallback"] {
-        session.apply(&json!({"do": "set", "key": key, "value": "off"})).unwrap();
-    }
     press(session, 0);
 }
 
@@ -201,10 +199,11 @@ fn each_goal_comes_true_and_is_taken_back_by_going_back() {
         }
         for seed in 1..=6 {
             // These prompts are about the settings that the page opens with.
-            let is_puzzle = matches!(
-                entry.info.id,
-                "race" | "dining-philosophers" | "work-stealing" | "mvcc" | "cqrs" | "three-phase-commit"
-            ) || matches!(entry.info.id, "broadcast" | "snapshot" | "true-time");
+            let is_puzzle =
+                matches!(
+                    entry.info.id,
+                    "race" | "dining-philosophers" | "work-stealing" | "mvcc" | "cqrs" | "three-phase-commit"
+                ) || matches!(entry.info.id, "broadcast" | "snapshot" | "true-time" | "timeouts-and-fallbacks");
             let start = if is_puzzle { Run::of_opening(entry).unwrap() } else { Run::of_entry(entry) };
             let mut session = Run { seed, ..start }.open().unwrap();
             // Where somebody is in charge, the invitation is about him.

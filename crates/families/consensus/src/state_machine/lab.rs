@@ -47,6 +47,7 @@ static INFO: LabInfo = LabInfo {
             "The clock is an input outside the log.",
             "Compare the times that the replicas store. Would replaying the log repair one?",
         )
+        .once(Predicate::figure_at_least(0, 1))
         .expecting_violation()
         .with_actions(&[action("Restart Replica B", || vec![cmd::crash("n2"), cmd::restart("n2")])]),
         hint(

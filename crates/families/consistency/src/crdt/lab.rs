@@ -70,24 +70,28 @@ static INFO: LabInfo = LabInfo {
             "The network is partitioned.",
             "Both sides accept edits, but each sees only its own. Whose will survive?",
         )
-        .with_actions(&[action("Heal the partition", || vec![cmd::heal_all()])]),
+        .with_actions(&[action("Heal the partition", || vec![cmd::heal_all()])
+            .then_watch("The replicas exchange their edits. Watch the three lists.")]),
         hint(
             Predicate::Note("merged"),
             "Concurrent edits merge.",
             "No leader, no vote, and no edit is lost. Does that work for a single value too?",
         )
+        .once(Predicate::figure_at_most(0, 0))
         .with_actions(&[action("Write red and blue", || {
             vec![
                 cmd::set(Config::TYPE, Type::Register),
                 cmd::request("n1", Op::Write("red".into())),
                 cmd::request("n2", Op::Write("blue".into())),
             ]
-        })]),
+        })
+        .then_watch("Alice writes red while Bob writes blue. Watch which value the replicas keep.")]),
         hint(
             Predicate::Note("replaced"),
             "A register keeps only one write.",
             "With last write wins, the replicas converge by silently dropping the other one.",
         )
+        .once(Predicate::figure_at_least(1, 1))
         .leads_to("equal-without-asking"),
     ],
     variants: &[

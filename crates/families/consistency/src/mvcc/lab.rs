@@ -103,7 +103,8 @@ pub(super) static INFO: LabInfo = LabInfo {
             "The auditor found nobody on call.",
             "That is write skew. Bring both back, and have them lock the rows that they count.",
         )
-        .with_actions(&[action("Retry with FOR UPDATE", retry_with_locks)]),
+        .with_actions(&[action("Retry with FOR UPDATE", retry_with_locks)
+            .then_watch("Both come back on call. Then each tries to leave again, and locks the rows first.")]),
         hint(
             Predicate::Note("lock-wait"),
             "One transaction waits for a row lock.",

@@ -52,7 +52,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Given("delete"),
             "The row is gone from the table.",
-            "The log records a delete; a poll cannot see one. Now try a slow transaction.",
+            "A polled copy keeps it, because only the log records a delete. Now try a slow transaction.",
         )
         .with_actions(&[action("Commit late", || vec![cmd::request("n1", Op::CommitLate)])])
         .expecting_violation(),

@@ -50,9 +50,11 @@ static INFO: LabInfo = LabInfo {
             "No: the answer was stale.",
             "The read model was behind the store. Let the query wait for the write’s version.",
         )
+        .once(Predicate::figure_at_least(0, 1))
         .with_actions(&[action("Wait, and deposit again", || {
             vec![cmd::set(Config::WAIT_FOR_VERSION, true), cmd::request("c1", Op::Deposit(100))]
-        })]),
+        })
+        .then_watch("The query now names the version that it needs. Watch the read model catch up.")]),
         hint(
             Predicate::Note("released"),
             "The query had to wait for the write.",

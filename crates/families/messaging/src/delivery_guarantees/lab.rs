@@ -65,7 +65,8 @@ pub(super) static INFO: LabInfo = LabInfo {
         )
         .with_actions(&[action("Ack first, then crash", || {
             crash_under(Guarantee::AtMostOnce, CrashPoint::BeforeEffect)
-        })]),
+        })
+        .then_watch("The worker acks the next event, and crashes before the charge. Watch that event.")]),
         hint(
             Predicate::Note("dropped"),
             "At most once can mean never.",
@@ -73,7 +74,8 @@ pub(super) static INFO: LabInfo = LabInfo {
         )
         .with_actions(&[action("Deduplicate, then crash", || {
             crash_under(Guarantee::Deduplicated, CrashPoint::AfterEffect)
-        })]),
+        })
+        .then_watch("The worker crashes after its next charge again. Watch Payments get the repeat.")]),
         hint(
             Predicate::Note("deduplicated"),
             "That is exactly-once processing.",

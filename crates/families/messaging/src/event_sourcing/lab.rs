@@ -31,8 +31,10 @@ static INFO: LabInfo = LabInfo {
     actions: &[
         action("Withdraw 100 twice", || {
             vec![cmd::request("c1", Op::Withdraw(100)), cmd::request("c2", Op::Withdraw(100))]
-        }),
-        action("Deposit 100", || vec![cmd::request("c1", Op::Deposit(100))]),
+        })
+        .then_watch("Both clients read the same version, and each tries to append the next."),
+        action("Deposit 100", || vec![cmd::request("c1", Op::Deposit(100))])
+            .then_watch("A deposit is one more event in the stream. Now withdraw twice at once."),
     ],
     hints: &[
         hint(
@@ -40,7 +42,7 @@ static INFO: LabInfo = LabInfo {
             "Only one append got the next version.",
             "The other client starts over. No event is overwritten, so you can also read the past.",
         )
-        .with_actions(&[action("Read version 2", || vec![cmd::request("c1", Op::ReadAt(2))])]),
+        .with_actions(&[action("Read version 3", || vec![cmd::request("c1", Op::ReadAt(3))])]),
         hint(
             Predicate::Note("read"),
             "The balance is a fold over the events.",

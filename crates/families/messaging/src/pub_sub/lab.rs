@@ -48,7 +48,8 @@ pub(super) static INFO: LabInfo = LabInfo {
         "What if a consumer crashes?",
         "Billing reads every order, and commits its offsets now and then. Crash a reader.",
     ),
-    actions: &[action("Crash Billing 1", || vec![cmd::crash("c1")])],
+    actions: &[action("Crash Billing 1", || vec![cmd::crash("c1")])
+        .then_watch("The broker notices only when the heartbeats stop. Watch the lag of its partitions.")],
     hints: &[
         hint(
             Predicate::Note("session-expired"),

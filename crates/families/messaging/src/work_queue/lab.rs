@@ -51,7 +51,8 @@ static INFO: LabInfo = LabInfo {
             "The broker took back an unfinished job.",
             "Its lease ran out, so it was offered again. But what if a job can never succeed?",
         )
-        .with_actions(&[action("Send a poison job", || vec![cmd::request("p1", Op::Poison)])]),
+        .with_actions(&[action("Send a poison job", || vec![cmd::request("p1", Op::Poison)])
+            .then_watch("This job fails on every attempt. Watch it return to the queue until the broker gives up.")]),
         hint(
             Predicate::Note("dead-lettered"),
             "The broker gave up on a job.",

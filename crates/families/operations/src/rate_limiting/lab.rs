@@ -52,13 +52,15 @@ static INFO: LabInfo = LabInfo {
             "Far more than the limit got through.",
             "The count reset between the bursts. What if the window moved with the clock?",
         )
-        .with_actions(&[action("Try a sliding log", || straddle(Algorithm::SlidingLog))]),
+        .with_actions(&[action("Try a sliding log", || straddle(Algorithm::SlidingLog))
+            .then_watch("The same two bursts come again. Count the requests that get through.")]),
         hint(
             Predicate::Note("log-held"),
             "The sliding log held the limit.",
             "But it stores a timestamp per request. A token bucket needs just two numbers.",
         )
-        .with_actions(&[action("Try a token bucket", || straddle(Algorithm::TokenBucket))]),
+        .with_actions(&[action("Try a token bucket", || straddle(Algorithm::TokenBucket))
+            .then_watch("The same two bursts come again. Watch the tokens.")]),
         hint(
             Predicate::Note("bucket-drained"),
             "One burst, then a steady drip.",

@@ -50,14 +50,17 @@ static INFO: LabInfo = LabInfo {
         "Linkerd",
     ],
     prompt: ("What if the control plane dies?", "It configures the sidecar proxies that every request passes through."),
-    actions: &[action("Crash it", || vec![cmd::crash("m1")])],
+    actions: &[
+        action("Crash it", || vec![cmd::crash("m1")]).then_watch("Watch whether the calls between the sidecars go on.")
+    ],
     hints: &[
         hint(
             Predicate::Note("disconnected"),
             "Calls go on without the control plane.",
             "The sidecars use their last config. Can they also handle a bad instance alone?",
         )
-        .with_actions(&[action("Break Instance 2", || vec![cmd::request("n2", Op::Fails)])]),
+        .with_actions(&[action("Break Instance 2", || vec![cmd::request("n2", Op::Fails)])
+            .then_watch("Instance 2 now fails every call. Watch the caller’s sidecar count the errors.")]),
         hint(
             Predicate::Note("ejected"),
             "The sidecar ejected an instance.",
@@ -73,7 +76,8 @@ static INFO: LabInfo = LabInfo {
             ];
             commands.extend(INSTANCES.map(|instance| cmd::request(instance, Op::Fails)));
             commands
-        })]),
+        })
+        .then_watch("Every instance fails now. Count the calls that one request causes.")]),
         hint(
             Predicate::Note("amplified"),
             "Retries multiply.",

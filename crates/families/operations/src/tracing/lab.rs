@@ -4,6 +4,7 @@
 mod tests;
 
 use lab::info::ExportInfo;
+use lab::predicate::Constraint;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
 
@@ -44,14 +45,17 @@ static INFO: LabInfo = LabInfo {
         "Can you find a request that failed?",
         "Only some requests are traced. Make three fail, and look for their traces.",
     ),
-    actions: &[action("Fail 3 requests", || fail_under(Sampling::Head))],
+    actions: &[action("Fail 3 requests", || fail_under(Sampling::Head))
+        .then_watch("The next three requests fail. Watch for their traces.")],
     hints: &[
         hint(
             Predicate::Note("error-not-sampled"),
             "A failed request left no trace.",
             "Head sampling decides before the outcome is known. Let the collector decide afterward.",
         )
-        .with_actions(&[action("Retry with tail sampling", || fail_under(Sampling::Tail))]),
+        .once(Predicate::Metric { metric: "errors", constraint: Constraint::Within(1, i64::MAX) })
+        .with_actions(&[action("Retry with tail sampling", || fail_under(Sampling::Tail))
+            .then_watch("Three more requests fail. The collector now sees each outcome before it decides.")]),
         hint(
             Predicate::Note("error-kept"),
             "Tail sampling kept the failed request.",

@@ -43,14 +43,16 @@ static INFO: LabInfo = LabInfo {
         "Are twice the workers twice as fast?",
         "Workers join fragments of a genome, then merge their results in pairs.",
     ),
-    actions: &[action("Use 16 workers", || run_on(16))],
+    actions: &[action("Use 16 workers", || run_on(16))
+        .then_watch("The job runs again. Watch the busy workers halve at each level of merges.")],
     hints: &[
         hint(
             Predicate::Note("done"),
             "More workers need more merges.",
             "Each gets fewer fragments, but the levels of merges run one after the other.",
         )
-        .with_actions(&[action("Use 64 workers", || run_on(64))]),
+        .with_actions(&[action("Use 64 workers", || run_on(64))
+            .then_watch("The job runs again, with two more levels of merges. Will it end sooner?")]),
         hint(
             Predicate::Note("done"),
             "Compare the times.",

@@ -60,20 +60,21 @@ static INFO: LabInfo = LabInfo {
             "One reducer gets most of the work.",
             "This is data skew. A combiner adds up each word before the shuffle.",
         )
-        .with_actions(&[action("Use a combiner", || run_with(&[("combiner", "on")]))]),
+        .with_actions(&[action("Use a combiner", || run_with(&[("combiner", "on")]))
+            .then_watch("The job runs again. Count the pairs that the maps send.")]),
         hint(
             Predicate::Note("combined"),
             "Each map now sends each key only once.",
             "The reducers have similar loads again. But what if a machine is slow?",
         )
         .with_actions(&[action("Slow down Worker 4", || run_with(&[("straggler", SLOWDOWN), ("backups", "off")]))]),
-        // Setting the slowdown back to 1 triggers this too, so it does not claim that a worker is slow now.
         hint(
             Predicate::Given("straggler"),
-            "One slow worker can hold up the job.",
-            "While such a straggler runs, the others sit idle. They could run a copy of its task.",
+            "Worker 4 is a straggler now.",
+            "Watch the others finish and sit idle. They could run a copy of its task.",
         )
-        .with_actions(&[action("Use backup tasks", || run_with(&[("straggler", SLOWDOWN), ("backups", "on")]))]),
+        .with_actions(&[action("Use backup tasks", || run_with(&[("straggler", SLOWDOWN), ("backups", "on")]))
+            .then_watch("The job runs again. Watch an idle worker copy the straggler’s task.")]),
         hint(
             Predicate::Note("backup-won"),
             "A backup task finished first.",

@@ -51,7 +51,8 @@ pub(super) static INFO: LabInfo = LabInfo {
         "Three stages work at the same time.",
         "Channels connect them. What happens upstream if the last one slows down?",
     ),
-    actions: &[action("Slow down stage 3", || vec![cmd::set(Config::STAGE_3_MS, 60)])],
+    actions: &[action("Slow down stage 3", || vec![cmd::set(Config::STAGE_3_MS, 60)])
+        .then_watch("Stage 3 now takes 60 ms per item. Watch the channels before it fill up.")],
     hints: &[
         hint(
             Predicate::Note("backpressure"),
@@ -64,12 +65,14 @@ pub(super) static INFO: LabInfo = LabInfo {
             "One more worker to wait in line.",
             "Throughput is set by the slowest stage, the bottleneck. Try a worker there.",
         )
-        .with_actions(&[action("Double stage 3", || vec![cmd::set(Config::WORKERS_3, 2)])]),
+        .with_actions(&[action("Double stage 3", || vec![cmd::set(Config::WORKERS_3, 2)])
+            .then_watch("Stage 3 now has two workers. Watch the items per second.")]),
         hint(
             Predicate::Given("workers-3"),
             "Workers help only at the bottleneck.",
             "Use + and − on each stage. Can you get back to 50 items per second?",
         )
+        .once(Predicate::figure_at_least(0, 28))
         .leads_to("pipelines-and-backpressure"),
     ],
     variants: &[

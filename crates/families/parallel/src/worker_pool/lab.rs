@@ -50,12 +50,14 @@ static INFO: LabInfo = LabInfo {
         "A pool of workers shares one store.",
         "Each job fetches, then writes to the store. Will more workers help?",
     ),
-    actions: &[action("Use 28 workers", || vec![cmd::set(Config::WORKERS, 28)])],
+    actions: &[action("Use 28 workers", || vec![cmd::set(Config::WORKERS, 28)])
+        .then_watch("The new pool warms up, and then one round of jobs is measured. Watch the store.")],
     hints: &[hint(
         Predicate::Note("congested"),
-        "Find the right pool size.",
-        "Drag Workers. Each size leaves a dot. Which is the smallest that keeps the store busy?",
+        "More workers only wait longer.",
+        "The store is the limit. Drag Workers: which is the smallest pool that keeps it busy?",
     )
+    .once(Predicate::figure_at_least(1, 1_000_000))
     .allowing(&["workers"])
     .leads_to("worker-pools")],
     variants: &[

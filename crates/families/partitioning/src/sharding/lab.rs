@@ -51,7 +51,8 @@ static INFO: LabInfo = LabInfo {
     ),
     actions: &[action("Use timestamp keys", || {
         vec![cmd::set(Config::STRATEGY, Strategy::KeyRange), cmd::set(Config::KEY_PATTERN, KeyPattern::Timestamp)]
-    })],
+    })
+    .then_watch("Each new key is now larger than the last. Watch where the writes go.")],
     prompt_allows: &["request"],
     hints: &[
         hint(
@@ -59,18 +60,23 @@ static INFO: LabInfo = LabInfo {
             "The router sends the writes to a hot shard.",
             "Can you cool it down? Drag a boundary, or add a shard.",
         )
-        .with_actions(&[action("Go to 5 shards", || vec![cmd::request("r1", Op::Reshard(5))])]),
+        .with_actions(&[action("Go to 5 shards", || vec![cmd::request("r1", Op::Reshard(5))])
+            .then_watch("The old owners copy keys to their new shards, and keep taking writes meanwhile.")]),
+        hint(Predicate::Note("switched"), "The router uses the new shards.", "Watch where the writes go now."),
         hint(
             Predicate::Note("hot-shard"),
             "One shard still takes every write.",
             "Wherever the boundaries are, the newest key is in the last range.",
         )
-        .with_actions(&[action("Shard by hash", || vec![cmd::set(Config::STRATEGY, Strategy::HashRange)])]),
+        .once(Predicate::figure_at_least(0, 90))
+        .with_actions(&[action("Shard by hash", || vec![cmd::set(Config::STRATEGY, Strategy::HashRange)])
+            .then_watch("Most keys have to move first. Then watch the busiest shard’s share of the writes.")]),
         hint(
             Predicate::Note("rehashed"),
             "Hashing scatters neighboring keys.",
             "That spreads the writes, but a range scan must now ask every shard. Try Scan.",
         )
+        .once(Predicate::figure_at_most(0, 55))
         .leads_to("choosing-a-shard-key"),
     ],
     variants: &[

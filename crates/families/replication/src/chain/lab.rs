@@ -52,7 +52,7 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Predicate::Given("crash"),
-            "One crash stalls every write.",
+            "{who} is down. Watch the writes stall.",
             "The config service removes a silent server only after its lease has expired.",
         ),
         hint(
@@ -60,7 +60,8 @@ static INFO: LabInfo = LabInfo {
             "The config service cut out the dead server.",
             "No committed write was lost. Requests resume once everyone knows the new chain.",
         )
-        .with_actions(&[action("Restart Server D", || vec![cmd::restart("n4")])]),
+        .with_actions(&[action("Restart Server D", || vec![cmd::restart("n4")])
+            .then_watch("Watch it catch up before it takes a place in the chain.")]),
         hint(
             Predicate::Note("joined"),
             "The server has rejoined as the tail.",

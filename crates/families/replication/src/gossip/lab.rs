@@ -20,6 +20,9 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 /// The commands that the user may give at any step without leaving the guide.
 const RUMORS_AND_CUTS: &[&str] = &["write", "cut", "partition", "heal", "heal-all"];
 
+/// The scene has no callout while a rumor spreads, and reports the outcome once it has reached every node or died out.
+const RUMOR_HAS_SETTLED: Predicate = Predicate::finding(lab::facts::CALLOUT);
+
 static INFO: LabInfo = LabInfo {
     id: "gossip",
     title: "Gossip protocols",
@@ -48,30 +51,37 @@ static INFO: LabInfo = LabInfo {
         "Will a rumor reach every node?",
         "Click any node, then start a rumor there. Each round, nodes pass it to a random peer.",
     ),
-    actions: &[action("Start a rumor", || vec![cmd::request(cmd::NodeRef::SelectedOr("n4"), Op::Write)])],
+    actions: &[action("Start a rumor", || vec![cmd::request(cmd::NodeRef::SelectedOr("n4"), Op::Write)])
+        .then_watch("A new rumor is out. Watch how far it gets.")],
     prompt_allows: RUMORS_AND_CUTS,
     hints: &[
         hint(
             Predicate::Given("write"),
-            "A new rumor is out.",
-            "If nodes stop once it is old news, they save messages, but some peers may never hear it.",
+            "The rumor has stopped spreading.",
+            "Nodes that stop once it is old news save messages, but some peers may never hear it.",
         )
+        .once(RUMOR_HAS_SETTLED)
         .allowing(RUMORS_AND_CUTS)
         .with_actions(&[action("Tell 3 peers per round", || {
-            vec![cmd::set(Config::FANOUT, 3), cmd::request(cmd::TRIGGERING_NODE, Op::Write)]
-        })]),
+            // The setting triggers the next hint, so it comes last. Otherwise the old rumor would count as evidence.
+            vec![cmd::request(cmd::TRIGGERING_NODE, Op::Write), cmd::set(Config::FANOUT, 3)]
+        })
+        .then_watch("A second rumor is out. Count its rounds.")]),
         hint(
             Predicate::Given("fanout"),
             "Fan-out trades messages for speed.",
             "More peers per round means fewer rounds, but a rumor that stops can still miss a node.",
         )
+        .once(RUMOR_HAS_SETTLED)
         .allowing(RUMORS_AND_CUTS)
-        .with_actions(&[action("Add anti-entropy", || vec![cmd::set(Config::ANTI_ENTROPY_EVERY_MS, 2_000)])]),
+        .with_actions(&[action("Add anti-entropy", || vec![cmd::set(Config::ANTI_ENTROPY_EVERY_MS, 2_000)])
+            .then_watch("Nodes now compare values with random peers. Watch those that missed the rumor.")]),
         hint(
             Predicate::Given("anti-entropy-every-ms"),
             "Anti-entropy fills the gaps.",
             "Nodes keep comparing values with random peers, so all that are connected catch up.",
         )
+        .once(RUMOR_HAS_SETTLED)
         .allowing(RUMORS_AND_CUTS)
         .leads_to("the-newest-value-dies-out"),
     ],

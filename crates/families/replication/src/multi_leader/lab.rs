@@ -66,6 +66,7 @@ static INFO: LabInfo = LabInfo {
             "A new write replaces the titles it has seen.",
             "Could the servers resolve the next conflict by themselves?",
         )
+        .once(Predicate::figure_at_most(0, 0))
         .with_actions(&[action("Merge two edits", || {
             vec![
                 cmd::set(Config::CONFLICTS, Conflicts::Merge),
@@ -79,6 +80,7 @@ static INFO: LabInfo = LabInfo {
             "The edits were merged.",
             "That takes code that understands the data. Many databases just pick a winner.",
         )
+        .once(Predicate::figure_at_most(0, 0))
         .with_actions(&[action("Let the last write win", || {
             vec![
                 cmd::set(Config::CONFLICTS, Conflicts::LastWriteWins),

@@ -88,7 +88,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Given("mode"),
             "Now the primary waits for a copy.",
-            "Saving a post takes an extra round trip. Crash the primary again.",
+            "Watch the time to save a post grow by a round trip. Then crash the primary again.",
         )
         .with_actions(&[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])])
         .expecting_violation(),

@@ -48,8 +48,10 @@ static INFO: LabInfo = LabInfo {
         "Checkout calls Payments and Shipping from separate thread pools. Watch both pools.",
     ),
     actions: &[
-        action("Slow down Shipping", || vec![cmd::request("n3", SLOW_DOWN)]),
-        action("Send 18 shipments", || vec![cmd::request("c1", Op::Call(SHIPPING_SERVICE, 18))]),
+        action("Slow down Shipping", || vec![cmd::request("n3", SLOW_DOWN)])
+            .then_watch("Each call now holds its thread for longer. Watch both pools."),
+        action("Send 18 shipments", || vec![cmd::request("c1", Op::Call(SHIPPING_SERVICE, 18))])
+            .then_watch("The burst needs more threads than one pool has. Watch both pools."),
     ],
     hints: &[
         hint(
@@ -61,8 +63,8 @@ static INFO: LabInfo = LabInfo {
         .with_actions(&[action("Make Shipping fast", || vec![cmd::request("n3", Op::SetMode(Service::Works))])]),
         hint(
             Predicate::Note("works"),
-            "{who} answers new calls quickly.",
-            "What would have happened if all calls shared one thread pool?",
+            "{who} is fast again.",
+            "Its pool recovers once the slow calls have ended. What if all calls shared one pool?",
         )
         .leads_to("full-compartment"),
     ],

@@ -76,8 +76,8 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Predicate::Note("failed"),
-            "Retries could not save that request.",
-            "They only added load. What if the database is just slow, and nothing limits retries?",
+            "One request became many calls, and still failed.",
+            "Three layers with three tries each make up to 27. What if the database is just slow?",
         )
         .within_ms(5_000)
         .with_actions(&[action("Make it slow", provoke_storm)]),
@@ -94,12 +94,14 @@ static INFO: LabInfo = LabInfo {
             "It works on calls that have timed out, while their retries queue up behind them.",
         )
         .expecting_violation()
-        .with_actions(&[action("Shed load", || vec![cmd::set(Config::SHEDDING, true)])]),
+        .with_actions(&[action("Shed load", || vec![cmd::set(Config::SHEDDING, true)])
+            .then_watch("The database now rejects excess calls at once. Watch the successful requests.")]),
         hint(
             Predicate::Note("shed"),
-            "The database is shedding load.",
-            "It rejects calls it cannot answer in time. Callers can help too: try the retry budget.",
+            "Load shedding ended the outage.",
+            "The database rejects calls it cannot answer in time. Next, try the retry budget.",
         )
+        .once(Predicate::figure_at_least(1, 70))
         .expecting_violation()
         .leads_to("twenty-seven-calls"),
     ],

@@ -57,22 +57,26 @@ static INFO: LabInfo = LabInfo {
         )
         .with_actions(&[action("Turn both on", || {
             vec![cmd::set(Config::BULKHEAD, true), cmd::set(Config::FALLBACK, true)]
-        })]),
+        })
+        .then_watch("The pages that already wait still hold their threads. Watch what new shoppers get.")]),
         hint(
             Predicate::Note("partial"),
             "A partial page beats an error.",
             "Next, a deadline bounds each page’s wait, and a breaker stops calls that keep failing.",
         )
+        .once(Predicate::figure_at_most(0, 50))
         .with_actions(&[action("Turn those on too", || {
             vec![cmd::set(Config::DEADLINE, true), cmd::set(Config::BREAKER, true)]
-        })]),
+        })
+        .then_watch("New calls to Reviews now fail at the deadline. Watch its breaker count the failures.")]),
         hint(
             Predicate::Note("open"),
             "The circuit breaker has opened.",
             "New pages skip the failing service. Every two seconds, the breaker probes it.",
         )
         .within_ms(6_000)
-        .with_actions(&[action("Repair Reviews", || vec![cmd::request("n4", Op::SetMode(Service::Works))])]),
+        .with_actions(&[action("Repair Reviews", || vec![cmd::request("n4", Op::SetMode(Service::Works))])
+            .then_watch("Reviews must first work off its queue. Watch the breaker’s probes.")]),
         hint(
             Predicate::Note("closed"),
             "The breaker closed by itself.",

@@ -45,7 +45,8 @@ pub(super) static INFO: LabInfo = LabInfo {
             "Each post was shown as soon as it arrived.",
         )
         .allowing(&["broadcast", "message"])
-        .with_actions(&[action("Use causal order", || vec![cmd::set(Config::ORDER, Order::Causal), slow_link()])]),
+        .with_actions(&[action("Use causal order", || vec![cmd::set(Config::ORDER, Order::Causal), slow_link()])
+            .then_watch("The same link is slow again. Watch what Carol does with the next answer.")]),
         hint(
             Predicate::Note("released"),
             "{who} held the answer back.",

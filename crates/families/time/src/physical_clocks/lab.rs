@@ -10,7 +10,7 @@ use super::client_model::SyncClients;
 use super::clock::difference_us;
 use super::config::towards_server;
 use super::oracle::{PhysicalMetrics, PhysicalOracle, hardware_clock, reference_us};
-use super::scene::ClockScene;
+use super::scene::{ClockScene, MISLED};
 use super::words::{narrate_event, narrate_notes, topic};
 use super::{Bugs, Config, ErrorEstimate, HardwareClock, Msg, Node, Op, SERVER, Scheme, Timer, panes};
 
@@ -42,10 +42,11 @@ static INFO: LabInfo = LabInfo {
         ),
         hint(
             Predicate::Note("slewing"),
-            "{who} corrects its clock.",
+            "Syncing now steers a clock to the wrong time.",
             "An asymmetric round trip skews the result by half the difference. No client can tell.",
         )
-        .within_ms(5_000)
+        .once(Predicate::finding(MISLED))
+        .within_ms(6_000)
         .leads_to("perfectly-in-sync"),
     ],
     variants: &[

@@ -4,12 +4,16 @@ mod ruler;
 #[cfg(test)]
 mod tests;
 
+use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 use lab::scene::*;
 
 use super::lab::{PACE, PhysicalClocksLab, TOWARDS, error_and_estimate};
 use super::words::{plain_ms, short_ms, signed_ms, time_of_day};
 use super::{Config, Correction, ErrorEstimate, Msg, Node, Note, SERVER, Scheme, TIMEOUT_US};
+
+/// The id of the finding that syncing steers a clock away from the server’s time.
+pub(super) const MISLED: &str = "misled";
 
 /// An error of this size or more is shown as wrong.
 const WRONG_US: u64 = 10_000;
@@ -338,6 +342,18 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
 
         let is_unaware = readings(world).any(|client| client.is_wrong_and_unaware());
         self.unaware_since_us = is_unaware.then_some(self.unaware_since_us.unwrap_or(at_us));
+    }
+
+    fn findings(&self, context: LabContext<'_, PhysicalClocksLab>) -> Vec<Finding> {
+        let world = context.world;
+        let clients: Vec<Reading> = readings(world).collect();
+        if !clients.iter().any(Reading::is_misled) || self.fault_callout(world).is_some() {
+            return Vec::new();
+        }
+
+        let Some(Callout { title, text, target }) = clock_callout(world, &clients) else { return Vec::new() };
+        let explanation = Explanation { subject: Some(target), ..Explanation::new(title, text) };
+        vec![Finding::new(MISLED, Rank::Service, explanation)]
     }
 
     fn identity(&self, node: NodeId, _: &Names) -> Identity {

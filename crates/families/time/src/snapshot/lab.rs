@@ -40,14 +40,10 @@ pub(super) static INFO: LabInfo = LabInfo {
         .with_actions(&[action("Try it with busy banks", || {
             vec![cmd::set(Config::TRANSFER_EVERY_MS, 100), cmd::request("n2", Op::Snapshot)]
         })]),
-        hint(
-            Predicate::Given("transfer-every-ms"),
-            "No bank has to stop.",
-            "Take a snapshot at any moment, and it adds up.",
-        )
-        .allowing(&["transfer", "snapshot", "transfer-every-ms"])
-        .with_actions(&[action("Take another snapshot", || vec![cmd::request("n1", Op::Snapshot)])])
-        .leads_to("snapshots-explained"),
+        hint(Predicate::Note("finished"), "No bank has to stop.", "Take a snapshot at any moment, and it adds up.")
+            .allowing(&["transfer", "snapshot", "transfer-every-ms"])
+            .with_actions(&[action("Take another snapshot", || vec![cmd::request("n1", Op::Snapshot)])])
+            .leads_to("snapshots-explained"),
     ],
     variants: &[
         correct("A bank records its balance at the first marker, and each FIFO channel until that channel’s marker."),

@@ -77,12 +77,14 @@ static INFO: LabInfo = LabInfo {
             "No fills, so more misses, so a long queue. Break the loop with one query per key.",
         )
         .within_ms(QUEUE_WAIT_MS)
-        .with_actions(&[action("Turn on single-flight", || vec![cmd::set(Config::SINGLE_FLIGHT, true)])]),
+        .with_actions(&[action("Turn on single-flight", || vec![cmd::set(Config::SINGLE_FLIGHT, true)])
+            .then_watch("One client now fetches each key, and the others share its reply. Watch the queue drain.")]),
         hint(
             Predicate::Note("filled"),
             "The cache is warming up.",
-            "A reply came in time and filled an entry. Each hit now spares the database a query.",
+            "Replies come in time again, and fill the entries. Each hit spares the database a query.",
         )
+        .once(Predicate::figure_at_least(0, 20))
         .within_ms(QUEUE_WAIT_MS)
         .leads_to("everybody-at-once"),
     ],

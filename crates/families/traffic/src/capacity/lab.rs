@@ -52,15 +52,17 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Predicate::Given("arrivals-per-s"),
-            "Latency is not linear in load.",
+            "Watch the latency: it is not linear in load.",
             "At 90 % it triples in the long run, though short samples vary widely. What about 110 %?",
         )
-        .with_actions(&[action("Send 110 per second", || vec![cmd::set(Config::ARRIVALS_PER_S, 110)])]),
+        .with_actions(&[action("Send 110 per second", || vec![cmd::set(Config::ARRIVALS_PER_S, 110)])
+            .then_watch("Requests now arrive faster than the worker can answer them. Watch the queue.")]),
         hint(
             Predicate::Given("arrivals-per-s"),
             "Above 100 %, the queue keeps growing.",
             "Only less load or more capacity stops it. Try the two sliders.",
         )
+        .once(Predicate::figure_at_least(1, 50))
         .leads_to("the-last-percents"),
     ],
     variants: &[

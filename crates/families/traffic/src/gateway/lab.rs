@@ -76,7 +76,8 @@ static INFO: LabInfo = LabInfo {
         )
         .with_actions(&[action("Slow Ratings, add timeout", || {
             vec![cmd::set(Config::TIMEOUT_MS, 140), cmd::request("n4", Op::Slow), cmd::request("c2", Op::Request)]
-        })]),
+        })
+        .then_watch("Every call to Ratings is slow now. Watch the page at 140 ms.")]),
         hint(
             Predicate::Note("partial"),
             "A partial page beats a late page.",

@@ -43,13 +43,15 @@ static INFO: LabInfo = LabInfo {
         "Why are some queues so long?",
         "The balancer picks a server at random. Let it pick two and use the less busy one.",
     ),
-    actions: &[action("Compare two servers", || vec![cmd::set(Config::POLICY, Strategy::P2c)])],
+    actions: &[action("Compare two servers", || vec![cmd::set(Config::POLICY, Strategy::P2c)])
+        .then_watch("Each request goes to the less busy of two. Watch the queues and the response time.")],
     hints: &[
         hint(
             Predicate::Given("policy"),
-            "Watch the queues and the response time.",
-            "Then see how the balancer copes with a broken server.",
+            "One comparison keeps the queues short.",
+            "This is the power of two choices. How does the balancer cope with a broken server?",
         )
+        .once(Predicate::figure_at_most(0, 400_000))
         .with_actions(&[action("Break Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Fails))])]),
         hint(
             Predicate::Note("down"),

@@ -52,7 +52,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Given("crash"),
             "An instance crashed without deregistering.",
-            "The registry sees only silence. Watch the TTL bar drain, and watch the clients' calls.",
+            "The registry sees only silence. Calls to it time out until its TTL bar has drained.",
         ),
         hint(
             Predicate::Note("expired"),
@@ -60,12 +60,14 @@ static INFO: LabInfo = LabInfo {
             "A planned shutdown does not have to wait for a timeout. Try one.",
         )
         .within_ms(8_000)
-        .with_actions(&[action("Shut down Instance D", || vec![cmd::request("n5", Op::Stop)])]),
+        .with_actions(&[action("Shut down Instance D", || vec![cmd::request("n5", Op::Stop)])
+            .then_watch("The figure still includes any recent calls to the crashed instance. Do new ones fail?")]),
         hint(
             Predicate::Note("deregistered"),
             "It deregistered, with no wait for the TTL.",
             "A graceful shutdown leaves the list first, then drains the remaining calls, then exits.",
         )
+        .once(Predicate::figure_at_most(0, 0))
         .leads_to("the-registry-lists-the-dead"),
     ],
     variants: &[

@@ -60,12 +60,14 @@ static INFO: LabInfo = LabInfo {
             "The key made the retry safe.",
             "The server found the key in its table and charged nothing more. What if there is no key?",
         )
-        .with_actions(&[action("Turn keys off", || vec![cmd::set(Config::KEY, false)])]),
+        .with_actions(&[action("Turn keys off", || vec![cmd::set(Config::KEY, false)])
+            .then_watch("Alice is still retrying. Watch her card statement.")]),
         hint(
             Predicate::Note("no-key"),
-            "A request arrived without a key.",
-            "Every retry now looks like a new purchase. Watch Alice’s card statement.",
+            "Without a key, a retry is charged again.",
+            "To the server, every retry now looks like a new purchase. See Alice’s card statement.",
         )
+        .once(Predicate::figure_at_least(0, 1))
         .expecting_violation()
         .with_actions(&[action("Heal and use keys", || vec![cmd::set(Config::KEY, true), cmd::heal_all()])]),
         hint(

@@ -40,7 +40,8 @@ static INFO: LabInfo = LabInfo {
     prompt: ("Undo half an order.", "An order charges a card, reserves an item and ships it. What if shipping fails?"),
     actions: &[action("Make shipping fail", || {
         vec![cmd::set(Config::HOLD_ORDERS, true), cmd::request("n1", Op::FailingOrder(3))]
-    })],
+    })
+    .then_watch("The next order reaches Shipping after its card is charged. Watch the money.")],
     hints: &[
         hint(
             Predicate::Note("declined"),
@@ -63,6 +64,7 @@ static INFO: LabInfo = LabInfo {
             "There was something to undo after all.",
             "A timeout means unknown, not failed. Always compensate the step that timed out.",
         )
+        .once(Predicate::figure_at_most(0, 0))
         .leads_to("failed-but-charged"),
     ],
     variants: &[

@@ -54,12 +54,14 @@ static INFO: LabInfo = LabInfo {
             "The banks have voted yes again.",
             "Now cut Alice and Bob off from the rest, and let the coordinator continue.",
         )
-        .with_actions(&[action("Partition the network", || vec![partition(), cmd::set(Config::STALL, false)])]),
+        .with_actions(&[action("Partition the network", || vec![partition(), cmd::set(Config::STALL, false)])
+            .then_watch("Each side times out and decides without the other. Will they agree?")]),
         hint(
             Predicate::Note("aborted"),
-            "{who} aborts. Did the others?",
-            "A partition looks like a crash, so each side decides alone, and they can disagree.",
+            "One side committed, and the other aborted.",
+            "A partition looks like a crash, so each side decided alone. Count the money in all banks.",
         )
+        .once(Predicate::finding(lab::facts::DAMAGE))
         .leads_to("half-committed"),
     ],
     variants: &[

@@ -48,7 +48,7 @@ static INFO: LabInfo = LabInfo {
         .with_actions(&[action("Crash the coordinator", || vec![cmd::crash("n1")])]),
         hint(
             Predicate::Given("crash"),
-            "{who} is down.",
+            "The coordinator is down.",
             "The locks stay until the banks get a decision. Will it be commit or abort?",
         )
         .with_actions(&[action("Restart it", || {
@@ -56,8 +56,8 @@ static INFO: LabInfo = LabInfo {
         })]),
         hint(
             Predicate::Note("ended"),
-            "The banks have their decision.",
-            "Only the coordinator could give it. That is why two-phase commit is called blocking.",
+            "The coordinator had logged no decision, so it aborted.",
+            "Until then, the banks could only wait. That is why two-phase commit is called blocking.",
         )
         .leads_to("nobody-may-move"),
     ],

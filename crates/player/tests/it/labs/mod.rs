@@ -4,6 +4,7 @@ mod answers;
 mod caption;
 mod consensus_answers;
 mod core_lessons;
+mod evidence;
 mod first_press;
 mod moves;
 mod status;

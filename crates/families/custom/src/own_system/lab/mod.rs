@@ -57,6 +57,7 @@ static INFO: LabInfo = LabInfo {
         "The shop now turns browsers away too.",
         "Click the call to Payments, and allow six calls at once.",
     )
+    .once(Predicate::figure_at_most(0, 90))
     .expecting_violation()
     .leads_to("grow-a-shop")],
     variants: &[

@@ -1,0 +1,168 @@
+//! A guide's conclusion appears with the figure that shows it, and stays. Captions and cards agree with moves that no guide foresaw.
+
+use std::ops::RangeInclusive;
+
+use netsplit_player::{CaptionSource, Event};
+use serde_json::{Value, json};
+
+use super::entry;
+use crate::page::Page;
+
+fn open(lab: &str) -> Page {
+    let mut page = Page::of_lab(entry(lab));
+    page.frame_ms = 100.0;
+    page.wait(4_000);
+    page
+}
+
+/// Presses each button as soon as its step has been read, until the caption shows the hint with this number, counted from 1.
+fn follow_guide(lab: &str, hint: usize) -> Page {
+    let mut page = open(lab);
+    for reached in 1..=hint {
+        if reached > 1 {
+            page.wait(5_000);
+        }
+        if page.session().goal().done.len() < reached {
+            page.press();
+        }
+        let is_shown =
+            |page: &Page| page.session().goal().done.len() >= reached && page.caption().source == CaptionSource::Guide;
+        assert!(page.watch(20_000.0, is_shown) < 20_000.0, "{lab}, hint {reached}: {:?}", page.caption());
+    }
+    page
+}
+
+fn row(page: &Page, node: &str, label: &str) -> Option<String> {
+    let index = page.stage().nodes.iter().position(|it| it.id == node)?;
+    let card = page.stage().scene.as_ref()?.cards.iter().find(|card| card.node == index)?;
+    Some(card.rows.iter().find(|row| row.label == label)?.value.clone())
+}
+
+/// The titles that the caption shows in the ten seconds after a command.
+fn titles_after(page: &mut Page, command: Value) -> Vec<String> {
+    page.send(Event::ExecuteJson(command));
+    let mut titles = Vec::new();
+    page.watch(10_000.0, |page| {
+        titles.push(page.caption().title.clone());
+        false
+    });
+    titles.dedup();
+    titles
+}
+
+#[test]
+fn a_conclusion_appears_with_its_figure_and_stays() {
+    let cases: [(&str, usize, usize, RangeInclusive<u64>); 8] = [
+        ("cqrs", 1, 0, 1..=1),
+        ("worker-pool", 1, 1, 1_000_000..=2_000_000),
+        ("sharding", 4, 0, 0..=60),
+        ("load-balancing", 1, 0, 0..=450_000),
+        ("service-discovery", 3, 0, 0..=0),
+        ("cache", 4, 0, 15..=100),
+        ("pipeline", 3, 0, 25..=35),
+        ("retry-backoff", 4, 1, 60..=100),
+    ];
+    for (lab, hint, headline, range) in cases {
+        let mut page = follow_guide(lab, hint);
+        let figure = page.stage().scene.as_ref().unwrap().headlines[headline].figure();
+        assert!(figure.is_some_and(|figure| range.contains(&figure)), "{lab}: {figure:?}");
+
+        let title = page.caption().title.clone();
+        page.watch(7_000.0, |page| page.caption().title != title);
+        assert_eq!(page.caption().title, title, "{lab}");
+    }
+}
+
+#[test]
+fn a_pressed_button_is_withdrawn_until_its_hint_is_due() {
+    let mut page = follow_guide("sharding", 1);
+    assert_eq!(page.run().guide_step().underway, None);
+    page.press();
+    assert_eq!(page.run().guide_step().underway, Some("Go to 5 shards"));
+
+    // A withdrawal that is refused causes no conflict, and this step has another button for that case.
+    let mut page = open("event-sourcing");
+    page.press();
+    assert_eq!(page.run().guide_step().underway, None);
+}
+
+#[test]
+fn no_common_answer_replaces_the_watch_text_on_the_way_to_a_hint() {
+    let mut page = open("circuit-breaker");
+    page.press();
+    let named = page.caption().clone();
+    page.watch(10_000.0, |page| *page.caption() != named);
+    assert_eq!(page.caption().title, "The breaker has tripped.");
+}
+
+#[test]
+fn a_crashed_server_is_no_good_news_for_the_load_balancer() {
+    let mut page = open("load-balancing");
+    page.press();
+    let titles = titles_after(&mut page, json!({"do": "crash", "node": "n4"}));
+    let results = ["Server C is silent, but still in rotation.", "Health checks ejected Server C."];
+    assert_eq!(titles[1..], results);
+}
+
+#[test]
+fn the_load_balancers_cards_count_only_requests_that_flow() {
+    let mut page = follow_guide("load-balancing", 2);
+    assert_eq!(row(&page, "n3", "Gets").unwrap(), "0/s");
+    assert_eq!(row(&page, "n1", "Load").unwrap(), "108 %");
+
+    page.send(Event::ExecuteJson(json!({"do": "crash", "node": "c1"}))).wait(200);
+    assert_eq!(row(&page, "n1", "Load").unwrap(), "72 %");
+}
+
+#[test]
+fn a_failover_without_losses_marks_the_lost_posts_as_earlier() {
+    assert_eq!(row(&follow_guide("single-leader", 1), "c1", "Posts").unwrap(), "2 lost");
+    assert_eq!(row(&follow_guide("single-leader", 3), "c1", "Lost earlier").unwrap(), "2");
+}
+
+#[test]
+fn a_release_that_was_rolled_back_does_not_become_the_old_version() {
+    let page = follow_guide("canary", 2);
+    assert_eq!(row(&page, "n2", "Old version").unwrap(), "v2");
+    assert_eq!(row(&page, "n5", "New version").unwrap(), "v4");
+}
+
+#[test]
+fn an_outage_that_goes_on_is_not_told_in_the_past_tense() {
+    let mut page = open("state-machine");
+    page.send(Event::ExecuteJson(json!({"do": "pause", "node": "n1"})));
+    page.send(Event::ExecuteJson(json!({"do": "pause", "node": "n3"}))).wait(4_000);
+    let titles = titles_after(&mut page, json!({"do": "cut", "from": "n2", "to": "log"}));
+    assert_eq!(page.run().status().unwrap().brief, "No command succeeds");
+    assert!(titles.iter().all(|title| !title.contains("for a while")), "{titles:?}");
+}
+
+#[test]
+fn the_status_marks_harm_from_an_earlier_step_as_earlier() {
+    let brief = |page: &Page| page.run().status().unwrap().brief;
+    assert_eq!(brief(&follow_guide("cqrs", 2)), "Earlier: 1 stale read");
+
+    let mut page = follow_guide("rate-limiting", 2);
+    assert_eq!(brief(&page), "Earlier: 20 requests got past a limit of 10");
+    page.press();
+    assert_eq!(brief(&page), "Earlier: 20 requests got past a limit of 10", "before the twin has run");
+
+    let mut page = follow_guide("pub-sub", 3);
+    page.wait(12_000).send(Event::ExecuteJson(json!({"do": "crash", "node": "n1"}))).wait(8_000);
+    assert!(brief(&page).starts_with("No "), "{}", brief(&page));
+}
+
+#[test]
+fn slow_evidence_arrives_before_the_guide_offers_to_try_again() {
+    let mut run = catalog::opening_run(entry("physical-clocks")).unwrap().into_plain().unwrap();
+    // NTP trusts the fastest of its last eight samples.
+    for (key, value) in [("scheme", "ntp"), ("latency-ms", "8..14")] {
+        run.settings.set(run.entry.info.params, key, value).unwrap();
+    }
+    let mut session = run.open().unwrap();
+    session.seek(session.opening_us() + 300_000);
+    session.execute_all(&session.goal().actions[0].1).unwrap();
+
+    session.seek(session.goal_deadline_us() - 200_000);
+    assert_eq!(session.goal().title, "Syncing now steers a clock to the wrong time.");
+}
