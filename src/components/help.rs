@@ -50,6 +50,10 @@ const CLUSTER_GESTURES: [(&str, &str); 6] = [
     ("Drag a node", "moves it, also across a partition"),
 ];
 
+/// The gesture and the keys that stretch links, in a run that has them.
+const DISTANCE_GESTURE: (&str, &str) = ("Drag a node away", "slows its links; its dashed outline takes it back");
+const DISTANCE_KEY: (&str, &str) = ("on a node: hold an arrow", "drag it; its links change when you stop");
+
 /// The gestures that every lab has.
 const NODE_GESTURES: [(&str, &str); 2] =
     [("Click a node", "shows its actions"), ("Double-click a node", "crashes or restarts it")];
@@ -84,6 +88,11 @@ fn inputs() -> [Vec<(&'static str, &'static str)>; 2] {
     } else {
         gestures.extend(CLUSTER_GESTURES);
         keys.push(CLUSTER_KEY);
+    }
+    let has_fixed_nodes = is(|playground| playground.stage.with(|stage| stage.overlay().is_some()));
+    if is(|playground| playground.read(session::Session::has_drag_latency)) && !has_fixed_nodes {
+        gestures.push(DISTANCE_GESTURE);
+        keys.push(DISTANCE_KEY);
     }
     gestures.extend(NODE_GESTURES);
     match untrack(|| use_app().current_run().map(|playground| playground.picture.get())) {

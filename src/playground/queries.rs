@@ -5,6 +5,7 @@ use lab::command::NamedCommand;
 use lab::params::{ParamInfo, Setting};
 use lab::summary::SummaryLine;
 use player::{Player, Side};
+use render::distance::DistanceMarks;
 use render::{Layout, Rect, Viewport};
 use view::scene::Scene;
 use view::{Sentence, Stage};
@@ -51,6 +52,12 @@ impl Playground {
             Some((run.stage().clone(), run.layout()?.clone()))
         })?;
         Some(read(&stage, &layout))
+    }
+
+    /// The marks of a moved node, if the stage has any.
+    pub fn distance_marks(self) -> Option<DistanceMarks> {
+        self.stage.track();
+        self.query(|player| player.run(self.side).distance_marks().cloned())
     }
 
     pub fn with_scene<T>(self, read: impl FnOnce(&Scene) -> T) -> Option<T> {

@@ -1,15 +1,18 @@
 //! All checks of a run: the lab's oracle, and the client ledger with its judge.
 
 use std::borrow::Cow;
+use std::rc::Rc;
 
 use check::works::Backlogs;
 use check::{At, Oracle, Status, Verdict};
 use sim::{ClusterConfig, Command, DiskMode, Event, NodeId, Observer, Outcome, Protocol, Record, World};
 
 use crate::clients::{
-    CLIENTS_SERVED, Cause, ClientFlow, ClientLedger, ClientState, Faults, Health, Judge, ServiceReport, Traffic,
+    CLIENTS_SERVED, Cause, ClientFlow, ClientLedger, ClientState, Faults, Health, Judge, ServiceLimits, ServiceReport,
+    Traffic,
 };
 use crate::definition::{ClientModel, Lab, LabContext};
+use crate::distance::{CommandRole, Distances};
 use crate::info::LabInfo;
 use crate::names::Names;
 use crate::pace::Pace;
@@ -33,6 +36,8 @@ struct Sources<L: Lab> {
     has_backlog: bool,
     /// The time of the latest command that may have delayed a message, in µs.
     delayed_until_us: Option<u64>,
+    /// Sweeps drag no node, and leave it empty.
+    distances: Rc<Distances>,
 }
 
 /// The part of a flow's work for which a cause is wanted.
@@ -44,9 +49,14 @@ enum Extent {
 
 impl<L: Lab> Clone for Checks<L> {
     fn clone(&self) -> Self {
-        let Sources { oracle, model, backlogs, .. } = &self.sources;
-        let sources =
-            Sources { oracle: oracle.clone(), model: model.clone(), backlogs: backlogs.clone(), ..self.sources };
+        let Sources { oracle, model, backlogs, distances, .. } = &self.sources;
+        let sources = Sources {
+            oracle: oracle.clone(),
+            model: model.clone(),
+            backlogs: backlogs.clone(),
+            distances: Rc::clone(distances),
+            ..self.sources
+        };
         Self {
             sources,
             traffic: self.traffic.clone(),
@@ -62,7 +72,23 @@ impl<L: Lab> Sources<L> {
     /// The cause that would explain some failures of a flow, or with [`Extent::Outage`] the failure of all its work.
     fn find_cause(&self, flow: ClientFlow, extent: Extent, world: &World<L::Protocol>) -> Option<Cause> {
         let disk = |node| self.check_disk(node, world);
-        let health = Health::new(world.net(), &disk);
+        self.find_cause_by(Health::new(world.net(), &disk).allowing(&self.distances), flow, extent, world)
+    }
+
+    /// Distance as the cause, if a flow depends on a long link. Call it only if there is no other cause.
+    fn find_far_node(&self, flow: ClientFlow, extent: Extent, world: &World<L::Protocol>) -> Option<Cause> {
+        let node = self.distances.farthest(world.net())?;
+        let disk = |node| self.check_disk(node, world);
+        self.find_cause_by(Health::new(world.net(), &disk), flow, extent, world).map(|_| Cause::Far(node))
+    }
+
+    fn find_cause_by(
+        &self,
+        health: Health<'_>,
+        flow: ClientFlow,
+        extent: Extent,
+        world: &World<L::Protocol>,
+    ) -> Option<Cause> {
         let served = health.node(flow.client).and_then(|()| self.model.can_serve(flow, health, world, &self.oracle));
         match served {
             Err(cause) if extent == Extent::Failures || !self.model.serves_part(flow, health, world) => Some(cause),
@@ -71,7 +97,17 @@ impl<L: Lab> Sources<L> {
     }
 
     fn outage_cause(&self, world: &World<L::Protocol>) -> impl Fn(ClientFlow) -> Option<Cause> {
-        move |flow| self.find_cause(flow, Extent::Outage, world)
+        move |flow| {
+            self.find_cause(flow, Extent::Outage, world).or_else(|| self.find_far_node(flow, Extent::Outage, world))
+        }
+    }
+
+    /// The limits of the service. Clients of a far node wait longer, and that is as usual.
+    fn limits(&self, world: &World<L::Protocol>) -> ServiceLimits {
+        if self.distances.farthest(world.net()).is_none() {
+            return self.model.limits(world.config(), world.cluster());
+        }
+        self.model.limits(world.config(), &self.distances.widen(world.cluster()))
     }
 
     fn check_disk(&self, node: NodeId, world: &World<L::Protocol>) -> Result<(), Cause> {
@@ -113,8 +149,14 @@ impl<L: Lab> Checks<L> {
     ) -> Self {
         let model = L::Clients::default();
         let ledger = ClientLedger::new(model.limits(config, cluster), Pace::of(info).window_us);
-        let sources =
-            Sources { oracle, model, backlogs: Backlogs::default(), has_backlog: false, delayed_until_us: None };
+        let sources = Sources {
+            oracle,
+            model,
+            backlogs: Backlogs::default(),
+            has_backlog: false,
+            delayed_until_us: None,
+            distances: Rc::default(),
+        };
         Self {
             sources,
             keeps_ledger: L::Clients::HAS_WORKLOAD,
@@ -138,6 +180,11 @@ impl<L: Lab> Checks<L> {
         &self.sources.oracle
     }
 
+    /// The lengths of the links.
+    pub fn distances(&self) -> &Distances {
+        &self.sources.distances
+    }
+
     /// The view from which the lab builds its displays.
     pub const fn context<'a>(&'a self, world: &'a World<L::Protocol>, names: &'a Names) -> LabContext<'a, L> {
         LabContext { world, oracle: self.oracle(), ledger: &self.ledger, names }
@@ -150,7 +197,8 @@ impl<L: Lab> Checks<L> {
             let ledger = self.ledger_at(at.time_us);
             let miss = self.judge.miss_at(&ledger, at, &self.sources.outage_cause(world));
             let find_cause = |flow| self.sources.find_cause(flow, Extent::Failures, world);
-            ServiceReport::new(&ledger, at.time_us, L::Clients::UNIT, miss, &find_cause).with_faults(|flow| {
+            let report = ServiceReport::new(&ledger, at.time_us, L::Clients::UNIT, miss, &find_cause);
+            report.or_cause(&|flow| self.sources.find_far_node(flow, Extent::Failures, world)).with_faults(|flow| {
                 let bystanders: Vec<_> = ledger.clients().filter(|&client| client != flow.client).collect();
                 self.faults(world, &bystanders)
             })
@@ -178,7 +226,8 @@ impl<L: Lab> Checks<L> {
     /// The present faults, except those of `bystanders` and of unused links.
     pub(crate) fn faults(&self, world: &World<L::Protocol>, bystanders: &[NodeId]) -> Faults {
         let disk = |node| self.sources.check_disk(node, world);
-        self.traffic.faults(Health::new(world.net(), &disk), world.net(), bystanders)
+        let health = Health::new(world.net(), &disk).allowing(self.distances());
+        self.traffic.faults(health, world.net(), bystanders).with_far(self.distances().farthest(world.net()))
     }
 
     /// The number of acknowledged writes that are lost, if the lab stores data.
@@ -222,7 +271,7 @@ impl<L: Lab> Checks<L> {
                 | Command::HealAll
                 | Command::Link { .. }
         );
-        if is_on_links && record.outcomes.is_empty() {
+        if is_on_links && record.outcomes.is_empty() && self.sources.distances.role() == CommandRole::Own {
             self.ledger.disturb();
         } else {
             self.observe_other_command(record, world);
@@ -242,8 +291,8 @@ impl<L: Lab> Checks<L> {
             Command::Disk { .. } => sources.has_backlog = true,
             _ => {}
         }
-        if matches!(command, Command::Set { .. } | Command::Request { .. }) {
-            ledger.set_limits(sources.model.limits(world.config(), world.cluster()));
+        if matches!(command, Command::Set { .. } | Command::Request { .. }) || sources.distances.role().is_implied() {
+            ledger.set_limits(sources.limits(world));
         }
         if !matches!(command, Command::Request { .. }) || wanted(ledger) == wanted_before {
             ledger.disturb();
@@ -251,7 +300,10 @@ impl<L: Lab> Checks<L> {
     }
 
     #[inline(never)]
-    fn observe_for_displays(&mut self, record: &Record<L::Protocol>) {
+    fn observe_for_displays(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
+        if let Event::Command(command) = &record.event {
+            Rc::make_mut(&mut self.sources.distances).observe(command, world.net());
+        }
         if matches!(record.event, Event::Command(Command::Set { .. })) {
             self.ledger.restart_window(record.time_us);
         }
@@ -283,7 +335,7 @@ impl<L: Lab> Observer<L::Protocol> for Checks<L> {
     fn observe(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
         self.sources.oracle.observe(record, world);
         if self.ledger.keeps_history {
-            self.observe_for_displays(record);
+            self.observe_for_displays(record, world);
         }
         if !self.keeps_ledger {
             return;

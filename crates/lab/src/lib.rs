@@ -13,6 +13,7 @@ pub mod command;
 pub mod command_text;
 pub mod definition;
 pub mod derived;
+pub mod distance;
 pub mod entry;
 pub mod erased;
 pub mod error;

@@ -162,6 +162,8 @@ fn service_line(
         |text: &str, why: &str| format!("{text}: {}", damage.faults.describe(names).as_deref().unwrap_or(why));
     // Once clients have work, their results say more than a suspended check does.
     let held_up = match eventually().find_map(|it| Some((it.name, it.suspended?))) {
+        // A long link suspends deadlines, but holds nothing up.
+        _ if damage.faults.only_far().is_some() => None,
         Some((name, why))
             if !service.is_some_and(ServiceReport::has_work) && eventually().all(|it| it.suspended.is_some()) =>
         {

@@ -185,7 +185,7 @@ pub enum Event {
     CancelDrag,
     /// Shows the replicas of this node's component in place of their stacked card, and stacks all others.
     OpenStack(Option<String>),
-    /// Moves a node as a short drag would.
+    /// Moves a node as a short drag would. If that changes latencies, the node is dropped once no further step follows.
     NudgeNode {
         node: String,
         dx: i32,
@@ -282,6 +282,10 @@ pub struct Timer(pub(crate) Task);
 #[derive(Clone, Debug)]
 pub(crate) enum Task {
     CatchUp(CatchUp),
+    /// Drops a node that keys have moved, unless one has been pressed since.
+    EndNudge {
+        pressed_ms: f64,
+    },
     /// Updates a story, unless there has been another jump since this one.
     EndScrub {
         side: Side,

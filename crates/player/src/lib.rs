@@ -10,6 +10,7 @@ mod caption;
 mod catch_up;
 mod comparison;
 mod display;
+mod distance;
 mod event;
 pub mod gesture;
 mod history;

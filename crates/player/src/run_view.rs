@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use lab::state::VerdictState;
 use lab::{InputError, Violation};
+use render::distance::DistanceMarks;
 use render::emphasis::Emphasis;
 use render::hit::Messages;
 use render::{Layout, Viewport, svg};
@@ -56,6 +57,7 @@ pub struct RunView {
     pub(crate) captions: CaptionSelector,
     stage: Arc<Stage>,
     layout: Option<Rc<Layout>>,
+    distance_marks: Option<DistanceMarks>,
     verdicts: Vec<VerdictState>,
     branch: String,
     shown_step: u64,
@@ -78,6 +80,7 @@ impl RunView {
             captions: CaptionSelector::default(),
             stage: Arc::default(),
             layout: None,
+            distance_marks: None,
             verdicts: Vec::new(),
             branch: String::new(),
             shown_step: 0,
@@ -98,6 +101,16 @@ impl RunView {
 
     pub const fn layout(&self) -> Option<&Rc<Layout>> {
         self.layout.as_ref()
+    }
+
+    /// The home and the latencies of the node that is dragged, is selected, or was dragged last.
+    pub const fn distance_marks(&self) -> Option<&DistanceMarks> {
+        self.distance_marks.as_ref()
+    }
+
+    /// Whether drags have changed latencies.
+    pub(crate) fn has_moved_nodes(&self) -> bool {
+        self.session.has_drag_latency() && self.stage.nodes.iter().any(|node| node.moved)
     }
 
     pub fn verdicts(&self) -> &[VerdictState] {
@@ -186,6 +199,13 @@ impl RunView {
         if has_labels || self.labeled_commands != self.session.applied() {
             return self.update_labels(surface, now_ms);
         }
+        if surface.lags_behind_drag() {
+            self.rebuild_stage(surface);
+            if self.changes.caption {
+                self.update_labels(surface, now_ms);
+            }
+            return;
+        }
         if self.shown_step == self.session.step_count() {
             self.changes.stage = StageChange::Motion;
             return;
@@ -202,6 +222,7 @@ impl RunView {
     pub(crate) fn rebuild_stage(&mut self, surface: &mut Surface) {
         let (mut stage, layout) = surface.build(&self.session, Some(&mut self.emphasis));
         self.captions.answers.mark_headlines(&mut stage);
+        self.distance_marks = layout.as_ref().and_then(|layout| surface.measure(&self.session, &stage, layout));
         (self.stage, self.layout, self.shown_step) = (Arc::new(stage), layout, self.session.step_count());
         self.changes.stage = StageChange::Everything;
         self.update_caption(surface);

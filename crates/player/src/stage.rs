@@ -3,21 +3,44 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use render::distance::DistanceMarks;
 use render::emphasis::Emphasis;
 use render::ring::{self, RingArranger};
-use render::{Arranger, Glide, Layout, Viewport};
+use render::{Arranger, Glide, Layout, Spread, Viewport};
 use session::Session;
 use view::Stage;
 use view::layout::{HEIGHT, Point, WIDTH};
 use view::lens::ring::{Query, Ring};
 
 use crate::display::Selection;
+use crate::distance;
+
+/// The means by which a node is held.
+#[derive(Clone, Copy)]
+pub(crate) enum Grip {
+    Pointer,
+    Keys {
+        /// The real time of the latest press.
+        pressed_ms: f64,
+    },
+}
+
+impl Grip {
+    /// The distance from its home within which a node returns there, in stage units. One press of a key must get further.
+    const fn home_reach(self) -> f64 {
+        match self {
+            Self::Pointer => 24.0,
+            Self::Keys { .. } => 12.0,
+        }
+    }
+}
 
 /// A node that is being dragged.
 pub(crate) struct DraggedNode {
     pub id: String,
     /// The position in the run's units.
     pub position: Point,
+    pub grip: Grip,
 }
 
 /// The place on screen where one side is drawn. It outlives the runs that it shows.
@@ -25,6 +48,10 @@ pub(crate) struct Surface {
     pub viewport: Viewport,
     pub is_visible: bool,
     pub dragged: Option<DraggedNode>,
+    /// The lengths of the links, while a drag stretches them.
+    pub drag_spread: Option<Spread>,
+    /// Whether the dragged node has moved since the stage was last shown.
+    is_drag_pending: bool,
     pub selected: Option<Selection>,
     /// Set while the stage is shown as a ring.
     pub ring: Option<ring::Input>,
@@ -42,6 +69,8 @@ impl Default for Surface {
             viewport: Viewport::new(WIDTH.into(), HEIGHT.into()),
             is_visible: true,
             dragged: None,
+            drag_spread: None,
+            is_drag_pending: false,
             selected: None,
             ring: None,
             glide_ms: None,
@@ -72,6 +101,16 @@ impl Surface {
         self.glide.is_active()
     }
 
+    /// Holds a node at a new position, which the next stage that is shown will have.
+    pub fn hold(&mut self, node: DraggedNode) {
+        self.dragged = Some(node);
+        self.is_drag_pending = true;
+    }
+
+    pub const fn lags_behind_drag(&self) -> bool {
+        self.is_drag_pending
+    }
+
     /// Builds and lays out a session's stage. A moment that is only inspected, and not shown, has no `emphasis`.
     pub fn build(&mut self, session: &Session, emphasis: Option<&mut Emphasis>) -> (Stage, Option<Rc<Layout>>) {
         let (mut stage, viewport) = (session.revealed_stage(), self.viewport.for_reveal(session.reveal()));
@@ -79,6 +118,7 @@ impl Surface {
         self.arranger.selected = self.selected.as_ref().and_then(|it| it.node_on(&stage));
         let is_shown = emphasis.is_some();
         if let Some(emphasis) = emphasis {
+            self.is_drag_pending = false;
             emphasis.observe(&stage);
             if let Some(scene) = &mut stage.scene {
                 emphasis.apply(scene);
@@ -88,6 +128,41 @@ impl Surface {
         let now_ms = if self.dragged.is_some() { None } else { self.glide_ms };
         let layout = layout.map(|it| if is_shown { self.glide.follow(&mut stage, it, now_ms) } else { it });
         (stage, layout)
+    }
+
+    /// Measures the links of the stage that was just built, and returns the marks to show on it.
+    pub fn measure(&mut self, session: &Session, stage: &Stage, layout: &Layout) -> Option<DistanceMarks> {
+        self.drag_spread = None;
+        if !session.has_drag_latency() || layout.custom.is_some() || stage.architecture().is_some() {
+            return None;
+        }
+
+        let Some((node, dragged)) = self.arranger.held.zip(self.dragged.as_ref()) else {
+            if self.is_gliding() || stage.nodes.iter().all(|node| !node.moved) {
+                return None;
+            }
+            let latest = || stage.nodes.iter().position(|node| Some(&*node.id) == session.dragged_node());
+            let node = self.arranger.selected.or_else(latest)?;
+            return Some(distance::resting_marks(
+                session,
+                stage,
+                &self.arranger.spread(&session.default_positions())?,
+                node,
+            ));
+        };
+
+        let mut spread = self.arranger.spread(&session.default_positions())?;
+        if spread.displacement(node) < dragged.grip.home_reach() {
+            spread.points[node] = spread.homes[node].center();
+        }
+        let mut marks = distance::held_marks(session, stage, &spread, node);
+        // A drop on another side of a partition changes sides, and no latency.
+        let Point { x, y } = stage.nodes[node].position;
+        if layout.side_at((x.into(), y.into())).is_some_and(|side| Some(side) != stage.sides.of(node)) {
+            marks.latencies_us.clear();
+        }
+        self.drag_spread = Some(spread);
+        Some(marks)
     }
 
     /// The ring that the stage shows, if it shows one.

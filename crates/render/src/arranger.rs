@@ -3,10 +3,11 @@
 use std::rc::Rc;
 
 use view::Stage;
+use view::layout::Point;
 
 use crate::layout::arranger::FlowArranger;
 use crate::layout::diagram::{DiagramArranger, NewArranger, Options};
-use crate::layout::{Layout, Viewport};
+use crate::layout::{Layout, Spread, Viewport};
 use crate::ring::overlay::OverlayArranger;
 
 /// Lays out stages, reusing its last result as far as it can.
@@ -40,5 +41,11 @@ impl Arranger {
         };
         layout.place_nodes(stage);
         Some(layout)
+    }
+
+    /// Measures the latest layout by flow against the one in which all nodes have their `default_positions`.
+    #[must_use]
+    pub fn spread(&self, default_positions: &[Point]) -> Option<Spread> {
+        self.flow.spread(default_positions)
     }
 }

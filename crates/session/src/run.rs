@@ -55,6 +55,8 @@ pub struct Run {
     pub commands: Vec<Stamped<Value>>,
     /// The positions of nodes that the user has moved.
     pub layout: sim::Map<NodeId, Point>,
+    /// Whether dragging a node on the page changes the latency of its links. It has no effect on a replay.
+    pub drag_latency: bool,
     /// The names that an author has given to nodes.
     pub custom_names: CustomNames,
     /// The point at which the recording ended.
@@ -83,6 +85,7 @@ impl Run {
             settings: Settings::default(),
             commands: Vec::new(),
             layout: sim::Map::new(),
+            drag_latency: false,
             custom_names: CustomNames::default(),
             end: None,
             engine: ENGINE_VERSION,
@@ -100,7 +103,7 @@ impl Run {
         Ok(run)
     }
 
-    /// Adds the settings and names of a [plain opening](lab::info::LabInfo::plain_settings).
+    /// Adds the settings and names of a [plain opening](lab::info::LabInfo::plain_settings), and makes drags change latency.
     ///
     /// # Errors
     ///
@@ -114,6 +117,7 @@ impl Run {
         for (index, name) in info.plain_names.iter().enumerate() {
             self.custom_names.set(&ids, &format!("n{}", index + 1), name)?;
         }
+        self.drag_latency = ids.len() > 1 && info.picture != view::Picture::Ring && !info.takes_system();
         Ok(self)
     }
 
@@ -299,6 +303,10 @@ impl Run {
         if let Some(layout) = fields.get("layout") {
             run.layout = read_layout(layout, &run.names()).map_err(|error| error.within("layout"))?;
         }
+        if let Some(value) = fields.get("drag_latency") {
+            let expected = || InputError::expected("drag_latency", "true or false", kind_of(value));
+            run.drag_latency = value.as_bool().ok_or_else(expected)?;
+        }
         if let Some(names) = fields.get("names") {
             run.custom_names = CustomNames::from_json(&run.names(), names)?;
         }
@@ -340,6 +348,9 @@ impl Run {
             let layout =
                 self.layout.iter().map(|(&node, point)| (names.of(node).to_owned(), json!([point.x, point.y])));
             map.insert("layout".into(), Value::Object(layout.collect()));
+        }
+        if self.drag_latency {
+            map.insert("drag_latency".into(), true.into());
         }
         if has_names {
             map.insert("names".into(), self.custom_names.to_json(&names));

@@ -1,7 +1,6 @@
 //! The items of the More menu.
 
 use catalog::address::Chrome;
-use lab::params::DISTANCE;
 use leptos::prelude::*;
 
 use crate::app::{use_app, use_router};
@@ -25,7 +24,7 @@ pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     let has_header = router.chrome == Chrome::Full && !router.present.get_untracked();
     let has_settings = lab.params.iter().any(|param| settings::is_offered(playground, param));
     let in_cluster = !untrack(|| playground.is_one_machine());
-    let has_distance = lab.params.iter().any(|param| param.key == DISTANCE.key);
+    let has_distance = untrack(|| distance::exists(playground));
     let close = move |event: leptos::ev::MouseEvent| {
         if events::target_matches(&event, "button") && !events::target_matches(&event, ".opens-form, .zoom") {
             closer.close();

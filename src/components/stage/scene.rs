@@ -35,7 +35,14 @@ pub fn Backdrop() -> impl IntoView {
                 if layout.custom.is_some() && stage.overlay().is_none() { Vec::new() } else { draw(stage, layout) }
             })
         };
-    (figures("sides", unless_custom(draw::sides)), figures("backdrop", unless_custom(draw::backdrop)))
+    let playground = use_playground();
+    let home =
+        move |stage: &Stage, _: &Layout| playground.distance_marks().map(|it| it.ghost(stage)).unwrap_or_default();
+    (
+        figures("sides", unless_custom(draw::sides)),
+        figures("backdrop", unless_custom(draw::backdrop)),
+        figures("node-home", Box::new(home)),
+    )
 }
 
 /// Makes a part follow each step that changes the board.
@@ -76,6 +83,10 @@ pub fn Annotations() -> impl IntoView {
     });
     let halo = move |stage: &Stage, layout: &Layout| {
         playground.board_revision.track();
+        // A halo measures the whole picture, which is too slow for each frame of a drag.
+        if gestures.dragging.get() {
+            return Vec::new();
+        }
         subject.get().map(|subject| draw::halo(stage, layout, subject)).unwrap_or_default()
     };
     let plate = move |stage: &Stage, layout: &Layout| {
@@ -91,6 +102,9 @@ pub fn Annotations() -> impl IntoView {
             _ => Vec::new(),
         }
     };
+    let latencies = move |stage: &Stage, layout: &Layout| {
+        playground.distance_marks().map(|marks| marks.labels(stage, layout)).unwrap_or_default()
+    };
     let tours = use_router().tours();
     let hint = Memo::new(move |_| {
         let gesture = tours.pending_gesture()?;
@@ -99,6 +113,7 @@ pub fn Annotations() -> impl IntoView {
     view! {
         {move || hint.get().as_deref().map(ghost_finger)}
         {figures("halo", Box::new(halo))}
+        {figures("latencies", Box::new(latencies))}
         {figures("node-details", Box::new(plate))}
     }
     .into_any()

@@ -56,9 +56,20 @@ pub struct Faults {
     isolated: Vec<NodeId>,
     cut: Vec<(NodeId, NodeId)>,
     others: Vec<Cause>,
+    /// The node that is farthest away, if any link is long. That is no fault.
+    far: Option<NodeId>,
 }
 
 impl Faults {
+    pub(crate) fn with_far(self, far: Option<NodeId>) -> Self {
+        Self { far, ..self }
+    }
+
+    /// The node that is far away, if there is no fault that could explain trouble instead.
+    pub(crate) fn only_far(&self) -> Option<NodeId> {
+        if *self == Self::default().with_far(self.far) { self.far } else { None }
+    }
+
     /// The faults as a clause, if there are any: "n2 and n3 are down".
     pub(crate) fn describe(&self, names: &Names) -> Option<String> {
         let nodes = |nodes: &[NodeId], state: &str| match nodes.len() {

@@ -5,6 +5,7 @@ use check::works::Bounds;
 use sim::{Net, NodeId, Presence};
 
 use super::limits::one_way_us;
+use crate::distance::Distances;
 
 /// A fault or a load beyond what a lab tolerates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,6 +20,8 @@ pub enum Cause {
     Held(NodeId, NodeId),
     Lossy(NodeId, NodeId),
     SlowLink(NodeId, NodeId),
+    /// A node has been dragged away. That is no fault, but it may break a timeout.
+    Far(NodeId),
     /// The effect of several faults, as a clause. The status names them before it: "n2 and n3 are down, so no majority is left".
     Consequence(&'static str),
     /// Any other cause, as a clause: "all servers are down".
@@ -40,6 +43,7 @@ impl Cause {
             Self::Held(..) => "a link is held",
             Self::Lossy(..) => "a link loses messages",
             Self::SlowLink(..) => "a link is slow",
+            Self::Far(_) => "a node is far away",
             Self::Consequence(clause) | Self::Other(clause) => clause,
         }
     }
@@ -60,6 +64,7 @@ impl Cause {
             Self::Held(a, b) => link(a, b, "is held"),
             Self::Lossy(a, b) => link(a, b, "loses messages"),
             Self::SlowLink(a, b) => link(a, b, "is slow"),
+            Self::Far(id) => node(id, " is far away"),
             Self::Consequence(clause) | Self::Other(clause) => clause.to_owned(),
         }
     }
@@ -72,11 +77,24 @@ impl Cause {
 pub struct Health<'a> {
     net: &'a Net,
     disk: &'a dyn Fn(NodeId) -> Result<(), Cause>,
+    /// Set if links that are only long count as healthy.
+    distances: Option<&'a Distances>,
 }
 
 impl<'a> Health<'a> {
     pub(crate) fn new(net: &'a Net, disk: &'a dyn Fn(NodeId) -> Result<(), Cause>) -> Self {
-        Self { net, disk }
+        Self { net, disk, distances: None }
+    }
+
+    /// Counts links that are only long as healthy.
+    pub(crate) const fn allowing(self, distances: &'a Distances) -> Self {
+        Self { distances: Some(distances), ..self }
+    }
+
+    fn is_too_slow(self, from: NodeId, to: NodeId) -> bool {
+        let limit_us = one_way_us(self.net.cluster());
+        self.net.longest_way_us(from, to) > limit_us
+            && !self.distances.is_some_and(|distances| distances.is_only_long(self.net, (from, to), limit_us))
     }
 
     /// Checks that a node runs and keeps time, and that none of its writes is stuck on a full or slow disk.
@@ -109,7 +127,7 @@ impl<'a> Health<'a> {
                 return Err(Cause::Lossy(a, b));
             } else if profile.bandwidth_bps > 0
                 || profile.reorder_ppm > self.net.cluster().link.reorder_ppm
-                || self.net.longest_way_us(from, to) > one_way_us(self.net.cluster())
+                || self.is_too_slow(from, to)
             {
                 return Err(Cause::SlowLink(a, b));
             }

@@ -62,6 +62,11 @@ impl ServiceReport {
         Self { faults: self.trouble.as_ref().map(|trouble| find_faults(trouble.flow)).unwrap_or_default(), ..self }
     }
 
+    /// Gives trouble that has no cause so far the one that `find_cause` returns.
+    pub(crate) fn or_cause(self, find_cause: FindCause<'_>) -> Self {
+        Self { cause: self.cause.or_else(|| find_cause(self.trouble.as_ref()?.flow)), ..self }
+    }
+
     fn condition(&self) -> Option<&Condition> {
         self.trouble.as_ref().map(|trouble| &trouble.condition)
     }
@@ -173,6 +178,11 @@ impl ServiceReport {
     pub fn describe_cause(&self, names: &Names) -> Option<String> {
         match (self.cause, self.faults.describe(names)) {
             (Some(Cause::Consequence(effect)), Some(faults)) => Some(format!("{faults}, so {effect}")),
+            (Some(Cause::Other(clause) | Cause::Consequence(clause)), None)
+                if let Some(node) = self.faults.only_far() =>
+            {
+                Some(format!("{}, and {clause}", Cause::Far(node).describe(names)))
+            }
             (Some(cause), _) => Some(cause.describe(names)),
             (None, None) if matches!(self.condition(), Some(Condition::Backlog { is_growing: true, .. })) => {
                 Some("the system is overloaded".to_owned())

@@ -33,7 +33,7 @@ pub const FAR: i64 = 100_000;
 
 const PPM_MAX: u64 = 1_000_000;
 const OFFSET_US_MAX: i64 = TIME_US_MAX as i64;
-const SPAN_US_MAX: u64 = 3_600 * 1_000_000;
+pub(crate) const SPAN_US_MAX: u64 = 3_600 * 1_000_000;
 const BANDWIDTH_BPS_MAX: u64 = 1_000_000_000_000;
 
 /// The valid values of a command's `do` field.

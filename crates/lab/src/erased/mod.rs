@@ -190,6 +190,10 @@ pub trait Core {
     /// Returns a node's snapshot, now or right after `step` on this branch. Returns `None` if the step has not been
     /// simulated or the node does not exist.
     fn snapshot(&self, step: Option<u64>, node: NodeId, names: &Names) -> Option<NodeSnapshot>;
+    /// Returns the present lengths of the links.
+    fn distances(&self) -> &crate::distance::Distances;
+    /// Returns the role of each of this branch's commands.
+    fn command_roles(&self) -> Vec<crate::distance::CommandRole>;
     /// Returns the engine's statistics.
     fn engine_stats(&self) -> EngineStats;
     /// Returns the facts of the present moment.

@@ -131,6 +131,7 @@ impl<L: Lab> Clone for Observers<L> {
 impl<L: Lab> Observer<L::Protocol> for Observers<L> {
     fn observe(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
         self.checks.observe(record, world);
+        self.tracker.role = self.checks.distances().role();
         self.tracker.observe_adherence(record, world.net(), self.info, &self.names);
         self.tracker.observe(record, world);
         self.model.observe(record, self.checks.context(world, &self.names));

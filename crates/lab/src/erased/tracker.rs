@@ -12,6 +12,7 @@ use crate::cast::Cast;
 use crate::cmd::ErasedOp;
 use crate::command;
 use crate::definition::Lab;
+use crate::distance::CommandRole;
 use crate::hints::{Departure, Progress};
 use crate::info::LabInfo;
 use crate::names::Names;
@@ -28,6 +29,8 @@ pub(super) struct Tracker<L: Lab> {
     losses: Losses,
     /// The number of messages that have been lost.
     pub(super) lost_messages: u64,
+    /// The role of the latest command.
+    pub(super) role: CommandRole,
     progress: Progress,
     adherence: Adherence,
     /// Cached records. The story shows them after every seek, however old they are, and each would otherwise need its
@@ -43,6 +46,7 @@ impl<L: Lab> Clone for Tracker<L> {
             adherence: self.adherence.clone(),
             losses: self.losses.clone(),
             lost_messages: self.lost_messages,
+            role: self.role,
             turning_points: self.turning_points.clone(),
         }
     }
@@ -56,6 +60,7 @@ impl<L: Lab> Tracker<L> {
             adherence: Adherence::default(),
             losses: Losses::default(),
             lost_messages: 0,
+            role: CommandRole::Own,
             turning_points: Vec::new(),
         }
     }
@@ -76,7 +81,7 @@ impl<L: Lab> Tracker<L> {
     pub(super) fn observe_adherence(&mut self, record: &Record<L::Protocol>, net: &Net, info: &LabInfo, names: &Names) {
         let Event::Command(command) = &record.event else { return };
         // Dragging a node contradicts no hint.
-        if self.progress.hints.is_empty() || matches!(command, Command::Move { .. }) {
+        if self.progress.hints.is_empty() || self.role != CommandRole::Own {
             return;
         }
         let Ok(command) = command.clone().try_map_op(|op| Ok::<_, Infallible>(ErasedOp::of(&op)));
@@ -159,7 +164,7 @@ impl<L: Lab> Observer<L::Protocol> for Tracker<L> {
         };
         let noted_changes = record.noted().filter_map(|(node, note)| Some((node, L::role_change(note)?)));
         let changes: Vec<_> = ends.into_iter().chain(noted_changes).collect();
-        if command || !changes.is_empty() {
+        if command && !self.role.is_implied() || !changes.is_empty() {
             if self.turning_points.len() == TURNING_POINTS_MAX {
                 self.turning_points.remove(0);
             }
@@ -168,7 +173,7 @@ impl<L: Lab> Observer<L::Protocol> for Tracker<L> {
         self.spans.enter((record.step, record.time_us), changes, command);
         self.spans.noted = record.noted().last().map(|(node, note)| (record.step, node, note.name()));
         // Dragging a node is not an answer to a hint.
-        if command && !matches!(record.event, Event::Command(Command::Move { .. })) {
+        if command && self.role == CommandRole::Own {
             self.progress.record_command();
         }
         if let Some(trigger) = self.progress.awaits()
@@ -198,6 +203,7 @@ impl<L: Lab> FactSource for StepFacts<'_, L> {
 
     fn was_given(&self, name: &str) -> bool {
         match &self.record.event {
+            Event::Command(_) if self.tracker.role.is_implied() => false,
             // A stroke that separates nodes cuts their links with a partition.
             Event::Command(Command::Partition(_)) if name == "cut" => true,
             Event::Command(command) => command::is_called(command, name),

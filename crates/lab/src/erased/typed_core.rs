@@ -26,6 +26,7 @@ use crate::clients::{CLIENTS_SERVED, Faults, ServiceReport};
 use crate::cmd::Reaction;
 use crate::command::ADDED_MAX;
 use crate::definition::{Lab, LabContext, RunConfig, Selected, SelectionAction, Setup};
+use crate::distance::{self, CommandRole, Distances};
 use crate::error::InputError;
 use crate::facts::node::NodeSources;
 use crate::facts::{Effect, Explanation, Facts, Move};
@@ -336,6 +337,14 @@ impl<L: Lab> Core for TypedCore<L> {
         (node.index() < world.net().machine_count()).then(|| snapshot_of::<L>(world, node, names))
     }
 
+    fn distances(&self) -> &Distances {
+        self.checks().distances()
+    }
+
+    fn command_roles(&self) -> Vec<CommandRole> {
+        distance::roles(self.timeline.commands())
+    }
+
     fn engine_stats(&self) -> EngineStats {
         self.timeline.facts()
     }
@@ -351,12 +360,13 @@ impl<L: Lab> Core for TypedCore<L> {
     }
 
     fn name_move(&self, commands: Range<usize>, names: &Names) -> Option<String> {
-        self.timeline.observer().model.name_move(Move(&self.timeline.commands()[commands]), self.context(names))
+        let commands = distance::without_upkeep(self.timeline.commands(), commands);
+        self.timeline.observer().model.name_move(Move(&commands), self.context(names))
     }
 
     fn explain_move(&self, commands: Range<usize>, effect: Effect, names: &Names) -> Option<Explanation> {
-        let commands = Move(&self.timeline.commands()[commands]);
-        self.timeline.observer().model.explain_move(commands, effect, self.context(names))
+        let commands = distance::without_upkeep(self.timeline.commands(), commands);
+        self.timeline.observer().model.explain_move(Move(&commands), effect, self.context(names))
     }
 
     fn explain_node(&self, node: NodeId, peers: Vec<NodeId>, names: Vocabulary<'_>) -> Explanation {

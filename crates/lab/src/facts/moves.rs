@@ -2,6 +2,8 @@
 
 use sim::{Command, NodeId, Stamped};
 
+use crate::distance::{self, CommandRole};
+
 /// The commands of one instant. A gesture or a button may give several.
 pub struct Move<'a, Op>(pub &'a [Stamped<Op>]);
 
@@ -46,7 +48,7 @@ impl<'a, Op> Move<'a, Op> {
     /// The node that was dragged, if the move changed nothing but its position and the latency of links.
     #[must_use]
     pub fn dragged(self) -> Option<NodeId> {
-        let is_drag = self.commands().all(|command| matches!(command, Command::Move { .. } | Command::Link { .. }));
+        let is_drag = !distance::roles(self.0).contains(&CommandRole::Own);
         let moved = self.commands().rev().find(|command| matches!(command, Command::Move { .. }));
         if is_drag { moved?.node() } else { None }
     }

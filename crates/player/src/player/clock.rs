@@ -103,6 +103,8 @@ impl Player {
                     self.catch_up(replay);
                 }
             }
+            // Other events end it too, so `end_nudge` has seen to it.
+            Task::EndNudge { .. } => {}
             Task::EndScrub { side, jumped_ms } => {
                 if let Some((run, _)) = self.side_mut(side)
                     && run.story.ends_scrub(jumped_ms)
@@ -129,6 +131,9 @@ impl Player {
         }
         for (run, surface) in self.sides_mut().filter(|(_, surface)| surface.is_gliding()) {
             run.rebuild_stage(surface);
+        }
+        for side in [Side::First, Side::Second] {
+            self.show_dragged(side);
         }
     }
 

@@ -4,6 +4,7 @@ mod caption;
 mod clock;
 mod commands;
 mod compare;
+mod drag;
 mod open;
 mod ring;
 mod stage;
@@ -84,7 +85,7 @@ impl Player {
                 surface.request_glide();
             }
         }
-        let result = self.dispatch(side, event);
+        let result = self.end_nudge(&event).and(self.dispatch(side, event));
         self.sync_selection();
         self.sync_caption_modes();
         let first = self.first.take_changes();

@@ -19,6 +19,7 @@ use view::{Link, Stage};
 pub(crate) use halo::parallel;
 pub use headline::{HEADLINE_HEIGHT, headline};
 pub use legend::{NodeSign, message_legend, message_sign, node_sign, outcome_legend};
+pub(crate) use link::cut_box;
 pub(crate) use motion::{label_boxes, message_places};
 
 use crate::board::Surroundings;

@@ -8,12 +8,12 @@ use view::scene::Flow;
 use view::side_summary::SideSummary;
 use view::sides::Sides;
 
-use super::nudge::{Wish, footprint};
+use super::nudge::{self, Wish, footprint};
 use super::plan::Plan;
 use super::regions::gather::SplitSpec;
 use super::regions::{Regions, headings};
 use super::spec::Spec;
-use super::{Layout, Viewport, search};
+use super::{Layout, Spread, Viewport, search};
 
 /// Lays out scenes by their flow, reusing its last result as far as it can.
 #[derive(Default)]
@@ -69,11 +69,30 @@ impl FlowArranger {
         self.latest = Some((input, Rc::clone(&layout)));
         Some(layout)
     }
+
+    /// Measures the latest layout against the one in which all nodes have their `default_positions`.
+    pub fn spread(&self, default_positions: &[Point]) -> Option<Spread> {
+        let (input, layout) =
+            self.latest.as_ref().filter(|(input, _)| input.positions.len() == default_positions.len())?;
+        let mut plan = self.plans.as_ref()?.plan_of(layout).0.clone();
+        let wishes = input.wishes(&plan);
+
+        let positions = default_positions.iter().map(|&position| (position, false)).collect();
+        let unmoved = Input { positions, held: None, sides: input.sides.clone(), summaries: Vec::new() }.wishes(&plan);
+        nudge::seat_all(&mut plan, &unmoved);
+        let homes: Vec<_> = plan.seats.iter().map(|seat| seat.body).collect();
+
+        let points = wishes.iter().zip(&homes).map(|(wish, home)| match *wish {
+            Wish::Held(point) | Wish::Dropped(point) => point,
+            Wish::Planned | Wish::Default(_) => home.center(),
+        });
+        Some(Spread { points: points.collect(), homes, diagonal: plan.nodes_area.width.hypot(plan.nodes_area.height) })
+    }
 }
 
 impl Plans {
     fn lay_out(&mut self, input: &Input) -> Layout {
-        let (mut layout, sides) = (input.seat(&self.spec, &self.whole), &input.sides);
+        let (mut layout, sides) = (input.seat(&self.spec, &self.whole, None), &input.sides);
         if sides.count() == 0 {
             return layout;
         }
@@ -96,18 +115,22 @@ impl Plans {
             let viewport = Viewport { scale_max: layout.scale.max(self.viewport.scale_min), ..self.viewport };
             (sides.clone(), search::best_plan(&spec, viewport))
         });
-        let mut layout = input.seat(&self.spec, gathered);
+        let mut layout = input.seat(&self.spec, gathered, None);
         input.add_headings(&mut layout);
         layout
     }
 
-    /// Follows the held node, and keeps the regions of the previous layout.
-    fn drag(&self, input: &Input, previous: &Layout) -> Layout {
-        let plan = match &self.gathered {
-            Some((_, gathered)) if gathered.0.regions == previous.plan.regions => gathered,
+    /// The plan that a layout was made from.
+    fn plan_of(&self, layout: &Layout) -> &(Plan, f64) {
+        match &self.gathered {
+            Some((_, gathered)) if gathered.0.regions == layout.plan.regions => gathered,
             _ => &self.whole,
-        };
-        let mut layout = input.seat(&self.spec, plan);
+        }
+    }
+
+    /// Follows the held node. It keeps the regions of the previous layout, and the routes of the other nodes' links.
+    fn drag(&self, input: &Input, previous: &Layout) -> Layout {
+        let mut layout = input.seat(&self.spec, self.plan_of(previous), Some(previous));
         layout.plan.regions.clone_from(&previous.plan.regions);
         layout.headings.clone_from(&previous.headings);
         layout
@@ -115,7 +138,11 @@ impl Plans {
 }
 
 impl Input {
-    fn seat(&self, spec: &Spec, (plan, scale): &(Plan, f64)) -> Layout {
+    fn seat(&self, spec: &Spec, (plan, scale): &(Plan, f64), previous: Option<&Layout>) -> Layout {
+        Layout::new(plan.clone(), *scale, spec, &self.wishes(plan), previous)
+    }
+
+    fn wishes(&self, plan: &Plan) -> Vec<Wish> {
         let placement = plan.placement();
         let wish = |(node, &(position, is_moved)): (usize, &(Point, bool))| {
             let point = placement.to_stage(position);
@@ -127,7 +154,7 @@ impl Input {
                 _ => Wish::Planned,
             }
         };
-        Layout::new(plan.clone(), *scale, spec, &self.positions.iter().enumerate().map(wish).collect::<Vec<_>>())
+        self.positions.iter().enumerate().map(wish).collect()
     }
 
     fn add_headings(&self, layout: &mut Layout) {

@@ -24,6 +24,7 @@ pub(crate) mod routes;
 mod search;
 pub(crate) mod shelf_window;
 pub(crate) mod spec;
+mod spread;
 mod tiers;
 mod viewport;
 
@@ -43,6 +44,7 @@ use regions::headings::Heading;
 use routes::GateSeat;
 use shelf_window::ShelfWindow;
 use spec::Spec;
+pub use spread::Spread;
 pub use viewport::Viewport;
 
 /// The places of a scene's parts.
@@ -126,8 +128,9 @@ impl Layout {
         taken
     }
 
-    /// Seats the nodes that have a position of their own, and routes the links.
-    fn new(mut plan: Plan, scale: f64, spec: &Spec, wishes: &[Wish]) -> Self {
+    /// Seats the nodes that have a position of their own, and routes the links. Links whose ends are where they were in
+    /// the `previous` layout keep their routes.
+    fn new(mut plan: Plan, scale: f64, spec: &Spec, wishes: &[Wish], previous: Option<&Self>) -> Self {
         nudge::seat_all(&mut plan, wishes);
         for seat in &mut plan.seats {
             // A node's position is a whole number.
@@ -145,7 +148,13 @@ impl Layout {
             mesh::size_badges(&mut plan.seats, plan.bounds);
         }
         let gates = routes::gates(&plan, &spec.gates);
-        let placement = Arc::new(Placement { routes: routes::all(&plan, &gates), ..plan.placement() });
+        let known_route = |a: usize, b: usize| {
+            let previous = previous.filter(|previous| previous.gates == gates)?;
+            let stays = |node: usize| previous.plan.seats.get(node).is_some_and(|it| it.body == plan.seats[node].body);
+            (stays(a) && stays(b)).then(|| previous.placement.route(a, b).unwrap_or_default())
+        };
+        let routes = routes::reusing(&plan, &gates, &known_route);
+        let placement = Arc::new(Placement { routes, ..plan.placement() });
         Self { scale, custom: None, diagram: None, plan, gates, headings: Vec::new(), placement }
     }
 

@@ -72,6 +72,15 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
 
 /// Routes every pair of nodes, in the order of [`view::placement::Placement::routes`].
 pub fn all(plan: &Plan, gates: &[GateSeat]) -> Vec<((usize, usize), Vec<Spot>)> {
+    reusing(plan, gates, &|_, _| None)
+}
+
+/// Like [`all`], but takes the routes that are `known`. An empty one stands for a straight line.
+pub fn reusing<'a>(
+    plan: &Plan,
+    gates: &[GateSeat],
+    known: &dyn Fn(usize, usize) -> Option<&'a [Spot]>,
+) -> Vec<((usize, usize), Vec<Spot>)> {
     let count = plan.seats.len();
     let mut routes = Vec::new();
     if count > if plan.flow == Flow::Mesh { MESH_ROUTED_MAX } else { ROUTED_MAX } {
@@ -79,6 +88,12 @@ pub fn all(plan: &Plan, gates: &[GateSeat]) -> Vec<((usize, usize), Vec<Spot>)> 
     }
     for a in 0..count {
         for b in a + 1..count {
+            if let Some(route) = known(a, b) {
+                if !route.is_empty() {
+                    routes.push(((a, b), route.to_vec()));
+                }
+                continue;
+            }
             if plan.flow == Flow::Mesh {
                 let is_gated = gates.iter().any(|gate| gate.ends == (a, b) || gate.ends == (b, a));
                 if !is_gated && let Some(points) = mesh_routes::between(plan, a, b) {

@@ -48,7 +48,7 @@ impl Session {
 
     pub(super) fn commands_of(&self, latest: &LatestMove) -> Vec<sim::Stamped<Value>> {
         let (commands, _) = self.core().course(self.core().position().branch, &self.names().with_added(ADDED_MAX));
-        commands[latest.commands.clone()].to_vec()
+        lab::distance::without_upkeep(&commands, latest.commands.clone())
     }
 
     fn name_in_common_words(&self, latest: &LatestMove) -> String {
@@ -56,7 +56,7 @@ impl Session {
         let whole = Move(&commands);
         let names = self.vocabulary().shown;
         if let Some(node) = whole.dragged() {
-            return format!("You moved {}.", names.of(node));
+            return format!("You moved {}{}.", names.of(node), self.drag_direction());
         }
         if let Some(node) = changed_side(whole) {
             return format!("You moved {} to another side.", names.of(node));
@@ -70,7 +70,8 @@ impl Session {
         }
 
         let mut clauses: Vec<Clause> = Vec::new();
-        for clause in whole.commands().map(|command| self.clause(command)) {
+        let named = whole.commands().zip(lab::distance::roles(&commands)).filter(|(_, role)| !role.is_implied());
+        for clause in named.map(|(command, _)| self.clause(command)) {
             match clauses.last_mut() {
                 Some(last) if last.takes(&clause) => last.add(clause),
                 _ => clauses.push(clause),

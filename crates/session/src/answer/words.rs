@@ -39,7 +39,7 @@ impl Session {
         let commands = self.commands_of(latest);
         let subject = commands.iter().rev().find_map(|stamped| stamped.command.node());
         let subject = self.stage_target(subject.map(|node| Target::Node(node.index())));
-        Answer { title: named, subject, ..Answer::default() }
+        Answer { title: named, text: self.describe_drag().unwrap_or_default(), subject, ..Answer::default() }
     }
 
     /// Says what a node waits for, and why. `peers` are the ids of the nodes with which it exchanges messages.

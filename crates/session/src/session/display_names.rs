@@ -58,6 +58,7 @@ impl Session {
     pub fn sentence(&self, step: u64) -> Option<Sentence> {
         let mut record = self.core.look(step, self.sentence_names(), self.run.entry.info)?;
         self.name_all_sides(&mut record);
+        self.demote_implied(&mut record);
         let mut sentence = record.into_sentence();
         let Sentence { text, statement, .. } = &mut sentence;
         self.renames.edit(text);

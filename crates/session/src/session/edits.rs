@@ -9,6 +9,7 @@ use super::Session;
 use crate::catalog::Catalog;
 use crate::run::Run;
 use lab::command::{self, ADDED_MAX, COMMANDS_MAX, TIME_US_MAX};
+use lab::distance::CommandRole;
 use lab::error::InputError;
 use lab::json::{Fields, kind_of};
 use lab::plain::{PlainEvent, PlainRecord};
@@ -69,9 +70,12 @@ impl Session {
     /// Returns the current branch's applied and scheduled commands, in time order.
     #[must_use]
     pub fn commands(&self) -> Vec<ListedCommand> {
+        let mut roles = self.core.command_roles().into_iter();
         let line = |(stamped, muted): (Stamped<Value>, bool)| {
             let words = self.words(&stamped.command);
-            ListedCommand { at_us: stamped.at_us, text: self.with_names(&words.action()), kind: words.kind, muted }
+            let is_implied = !muted && roles.next().is_some_and(CommandRole::is_implied);
+            let kind = if is_implied { MarkKind::Request } else { words.kind };
+            ListedCommand { at_us: stamped.at_us, text: self.with_names(&words.action()), kind, muted }
         };
         self.listed().into_iter().map(line).collect()
     }

@@ -64,7 +64,7 @@ impl Session {
         let (first, before) = (self.applied(), self.position(id));
         commands.iter().try_for_each(|command| self.execute(command))?;
         self.place(node, at)?;
-        self.record_gesture(first, Some((id, before)));
+        self.record_gesture(first, (at != before).then_some((id, before)));
         Ok(())
     }
 
@@ -80,8 +80,11 @@ impl Session {
         // An undo shifts the positions of later commands, so their gestures are forgotten too.
         let affected: Vec<Gesture> =
             self.gestures.extract_if(.., |it| it.branch == branch && it.commands.end >= applied).collect();
-        let Some(gesture) = affected.into_iter().find(|it| it.commands.end == applied) else {
-            return self.undo_command();
+        let gesture = match (affected.into_iter().find(|it| it.commands.end == applied), self.implied_count()) {
+            (Some(gesture), _) => gesture,
+            (None, 0) => return self.undo_command(),
+            // A drag is known by its commands, so it stays one step after a reload.
+            (None, implied) => Gesture { branch, commands: applied.saturating_sub(implied + 1)..applied, moved: None },
         };
         // Each undo replays up to the present, so go back to the gesture first.
         let at_us = self.core.command_times_us()[gesture.commands.start];

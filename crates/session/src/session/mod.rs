@@ -11,6 +11,7 @@ mod diagram;
 #[cfg(not(target_family = "wasm"))]
 pub mod diff;
 mod display_names;
+mod distance;
 mod edits;
 mod gestures;
 mod guide;
@@ -270,6 +271,12 @@ impl Session {
     }
 
     fn execute_resolved(&mut self, command: Command<Value>) -> Result<(), InputError> {
+        let may_change_links = matches!(command, Command::Link { .. } | Command::Set { .. } | Command::AddNode(_));
+        self.execute_alone(command)?;
+        if may_change_links && !self.core.distances().role().is_implied() { self.keep_distances() } else { Ok(()) }
+    }
+
+    fn execute_alone(&mut self, command: Command<Value>) -> Result<(), InputError> {
         self.check_capacity(1)?;
         if let Command::AddNode(node) = command {
             let more = (node.index() + 1).saturating_sub(self.names.len());
@@ -300,7 +307,9 @@ impl Session {
     /// Whether a command is valid and would change anything now.
     #[must_use]
     pub fn has_effect(&self, command: &NamedCommand) -> bool {
-        !self.run.is_recording() && self.resolve(command).is_ok_and(|command| self.core.would_change(&command))
+        let changes =
+            |command: Command<Value>| self.core.would_change(&command) && !self.resets_only_distance(&command);
+        !self.run.is_recording() && self.resolve(command).is_ok_and(changes)
     }
 
     /// Whether a command in JSON would change anything now.
@@ -347,7 +356,9 @@ impl Session {
             return self.execute(&NamedCommand::Move { node: node.to_owned(), x: at.x, y: at.y });
         }
         let node = self.names.find(node)?;
-        self.layout.insert(node, at);
+        if at != self.position(node) {
+            self.layout.insert(node, at);
+        }
         Ok(())
     }
 
@@ -491,11 +502,12 @@ impl Session {
     }
 
     /// Returns a machine's position. With distance-based latency it is part of the simulation. Otherwise the user's
-    /// layout takes precedence over `move` commands and the default.
+    /// layout takes precedence over the default, and over `move` commands unless drags give those.
     fn position(&self, node: NodeId) -> Point {
         let net = self.core.net();
         let (x, y) = net.place(node);
         match self.layout.get(&node) {
+            Some(_) if self.run.drag_latency && net.position(node).is_some() => Point { x, y },
             Some(&here) if net.distance_us() == 0 => here,
             _ => Point { x, y },
         }

@@ -139,7 +139,9 @@ impl Session {
         let courses: Vec<Course> = self.core.branches().into_iter().map(course).collect();
         let commands = &courses[shown.0 as usize].commands;
         let words = |command: &_| self.words(command);
-        let mut marks = bands::command_marks(commands, &spans.command_steps(), words, &self.request_buttons());
+        let marked = self.without_implied(commands.iter().cloned());
+        let steps = self.without_implied(spans.command_steps());
+        let mut marks = bands::command_marks(&marked, &steps, words, &self.request_buttons());
         for mark in &mut marks {
             (mark.short, mark.text) = (self.with_names(&mark.short), self.with_names(&mark.text));
         }
@@ -169,7 +171,8 @@ impl Session {
     /// Returns the time in µs and a description of the first fault, or else of the first command, if any.
     #[must_use]
     pub fn first_fault(&self) -> Option<(u64, String)> {
-        let (at_us, text) = command_text::first_fault(&self.run().commands, |command| self.words(command))?;
+        let commands = self.without_implied(self.run().commands);
+        let (at_us, text) = command_text::first_fault(&commands, |command| self.words(command))?;
         Some((at_us, self.with_names(&text)))
     }
 

@@ -28,7 +28,9 @@ impl Session {
             }
         }
         if keeps_nodes {
-            run.commands.extend(commands.into_iter().take(self.applied()).filter(|it| is_replayed(&it.command)));
+            let is_drag = |command: &Command<_>| self.has_drag_latency() && matches!(command, Command::Move { .. });
+            let past = commands.into_iter().take(self.applied());
+            run.commands.extend(past.filter(|it| is_replayed(&it.command) || is_drag(&it.command)));
             run.layout = layout;
         }
         run

@@ -1,16 +1,23 @@
-//! The switch that makes a link's latency grow with its length.
+//! The switch that makes a link's latency grow with its length, in runs whose drags do not change latency by themselves.
 
 use lab::params::DISTANCE;
 use leptos::prelude::*;
+use session::Session;
 use view::Picture;
 
 use crate::components::icons::{Glyph, Icon};
 use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::Memo;
 
+/// Whether the open run has the switch. Tracks the run.
+pub fn exists(playground: Playground) -> bool {
+    playground.lab.get().params.iter().any(|param| param.key == DISTANCE.key)
+        && !playground.read(Session::has_drag_latency)
+}
+
 /// Whether the switch is offered below the stage, which it is once a node has been dragged. Tracks the stage.
 pub fn is_offered(playground: Playground) -> bool {
-    playground.lab.get().params.iter().any(|param| param.key == DISTANCE.key)
+    exists(playground)
         && playground.picture.get() == Picture::Network
         && playground.stage.with(|stage| stage.nodes.iter().any(|node| node.moved))
 }

@@ -61,7 +61,11 @@ impl ClientModel<MapReduceLab> for TaskClients {
         let Err(reason) = oracle.count_impaired(world, Bounds::configured(world)) else { return Ok(()) };
         let running: Vec<NodeId> = world.node_ids().filter(|&node| node == flow.client || world.is_up(node)).collect();
         health.mesh(&running)?;
-        Err(Cause::Other(reason))
+
+        // `health` has accepted the links, so any that exceed the bounds are only long.
+        let any_length = Bounds { way_us: u64::MAX, ..Bounds::configured(world) };
+        let is_only_far = world.distance_us() == 0 && oracle.count_impaired(world, any_length).is_ok();
+        if is_only_far { Ok(()) } else { Err(Cause::Other(reason)) }
     }
 }
 

@@ -5,6 +5,7 @@ mod caption;
 mod consensus_answers;
 mod core_lessons;
 mod evidence;
+mod distance;
 mod first_press;
 mod moves;
 mod status;
