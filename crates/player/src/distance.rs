@@ -6,7 +6,7 @@
 use lab::distance::Stretch;
 use render::Spread;
 use render::distance::DistanceMarks;
-use session::Session;
+use session::{Session, measured_peers};
 use view::Stage;
 
 /// The growth at which a link has the most stretch, as a share of the picture's diagonal.
@@ -25,14 +25,14 @@ pub(crate) fn stretch_of(spread: &Spread, a: usize, b: usize) -> Stretch {
         none * length / usual
     } else {
         let share = ((length - usual) / (FULL_GROWTH * spread.diagonal)).min(1.0);
-        none + (Stretch::MAX.0 as f64 - none) * share * (2.0 - share)
+        none + (Stretch(1_000).0 as f64 - none) * share * (2.0 - share)
     };
     Stretch(((percent / STRETCH_STEP).round() * STRETCH_STEP) as u64).max(Stretch::MIN)
 }
 
 /// The marks of a node that is being dragged: the latencies that its links would get.
 pub(crate) fn held_marks(session: &Session, stage: &Stage, spread: &Spread, node: usize) -> DistanceMarks {
-    let stretches = labeled_peers(stage, node).map(|peer| (peer, stretch_of(spread, node, peer)));
+    let stretches = measured_peers(stage, node).into_iter().map(|peer| (peer, stretch_of(spread, node, peer)));
     let latencies_us = latencies_us(session, stage, node, stretches);
     DistanceMarks { node, home: Some(spread.homes[node]), latencies_us, is_held: true }
 }
@@ -40,21 +40,10 @@ pub(crate) fn held_marks(session: &Session, stage: &Stage, spread: &Spread, node
 /// The marks of a node at rest: the latencies of those links that do not have their usual length.
 pub(crate) fn resting_marks(session: &Session, stage: &Stage, spread: &Spread, node: usize) -> DistanceMarks {
     let stretch = |peer: usize| Some((peer, session.stretch(&stage.nodes[node].id, &stage.nodes[peer].id)?));
-    let stretches = labeled_peers(stage, node).filter_map(stretch).filter(|&(_, stretch)| stretch != Stretch::NONE);
+    let stretches =
+        measured_peers(stage, node).into_iter().filter_map(stretch).filter(|&(_, stretch)| stretch != Stretch::NONE);
     let latencies_us = latencies_us(session, stage, node, stretches);
     DistanceMarks { node, home: stage.nodes[node].moved.then_some(spread.homes[node]), latencies_us, is_held: false }
-}
-
-/// The nodes on its side that a node has a link to. The links of a large cluster come and go, so there it is all of them.
-fn labeled_peers(stage: &Stage, node: usize) -> impl Iterator<Item = usize> {
-    let is_large = stage.nodes.len() > 2 * LABELS_MAX;
-    let has_link = move |peer: usize| {
-        let ends = (node.min(peer), node.max(peer));
-        stage.links.iter().any(|link| (link.a, link.b) == ends && stage.shows_link(link))
-    };
-    stage
-        .shown_nodes()
-        .filter(move |&peer| peer != node && !stage.sides.separate(node, peer) && (is_large || has_link(peer)))
 }
 
 /// The latencies, slowest first. Of too many, it keeps the slowest, the median and the fastest.

@@ -28,4 +28,6 @@ pub use contrast::Contrast;
 pub use run::{ENGINE_VERSION, End, FORMAT_VERSION, Run};
 #[cfg(not(target_family = "wasm"))]
 pub use session::diff;
-pub use session::{BoardEffect, Divergence, Edit, EngineStats, Handled, LabAction, ListedCommand, Session, compare};
+pub use session::{
+    BoardEffect, Divergence, Edit, EngineStats, Handled, LabAction, ListedCommand, Session, compare, measured_peers,
+};

@@ -5,10 +5,30 @@ use lab::error::InputError;
 use lab::plain::{PlainEvent, PlainRecord};
 use serde_json::Value;
 use sim::{Command, NodeId};
+use view::Stage;
 use view::layout::Point;
 use view::narration::Weight;
+use view::scene::NodeKind;
 
 use super::Session;
+
+/// The links of a cluster with more nodes than this come and go.
+const STEADY_NODES_MAX: usize = 16;
+
+/// The nodes whose distance from a node is worth showing: those on its side to which a link is drawn. Clients pick other servers
+/// from one request to the next, so in a row of cards all links that they may use count too.
+#[must_use]
+pub fn measured_peers(stage: &Stage, node: usize) -> Vec<usize> {
+    let has_cards = stage.scene.as_ref().is_some_and(|scene| scene.flow != view::scene::Flow::Mesh);
+    let is_client = |index: usize| stage.nodes[index].identity.kind == NodeKind::Client;
+    let is_measured = |peer: usize| {
+        let ends = (node.min(peer), node.max(peer));
+        let link = stage.links.iter().find(|link| (link.a, link.b) == ends);
+        stage.nodes.len() > STEADY_NODES_MAX
+            || link.is_some_and(|link| stage.shows_link(link) || has_cards && is_client(node) != is_client(peer))
+    };
+    stage.shown_nodes().filter(|&peer| peer != node && !stage.sides.separate(node, peer) && is_measured(peer)).collect()
+}
 
 impl Session {
     /// Whether a drag stretches the node's links. The setting `distance-us` takes precedence.
@@ -100,9 +120,11 @@ impl Session {
 
     /// The direction of the latest drag, as words that follow the node's name. They are empty if its links changed both ways.
     pub(crate) fn drag_direction(&self) -> &'static str {
+        // The counts include links that the lab never uses.
+        let has_long_link = || self.dragged_links().iter().any(|&(_, stretch)| stretch > Stretch::NONE);
         match self.core.distances().latest_drag() {
             Some(Drag { node, .. }) if self.position(node) == self.default_position(node) => " back",
-            Some(Drag { longer, shorter, .. }) if longer > 2 * shorter => " away",
+            Some(Drag { longer, shorter, .. }) if longer > 2 * shorter && has_long_link() => " away",
             Some(Drag { longer, shorter, .. }) if shorter > 2 * longer => " closer",
             _ => "",
         }
@@ -110,16 +132,25 @@ impl Session {
 
     /// A sentence about the latencies that the latest move has led to, if it was a drag.
     pub(crate) fn describe_drag(&self) -> Option<String> {
-        let distances = self.core.distances();
-        let node = distances.latest_drag().filter(|_| self.has_drag_latency())?.node;
-        let peers = self.core.net().node_ids().filter(|&peer| peer != node);
-        let means_us: Vec<u64> =
-            peers.map(|peer| self.mean_between_us(node, peer, distances.stretch(node, peer))).collect();
+        let node = self.core.distances().latest_drag().filter(|_| self.has_drag_latency())?.node;
+        let links = self.dragged_links().into_iter();
+        let means_us: Vec<u64> = links.map(|(peer, stretch)| self.mean_between_us(node, peer, stretch)).collect();
 
         let least = view::duration(*means_us.iter().min()?);
         let most = view::duration(*means_us.iter().max()?);
         let range = if least == most { most } else { format!("{least} to {most}") };
         Some(format!("Its messages now take {range}."))
+    }
+
+    /// The [measured peers](measured_peers) of the node that the latest move has dragged, each with the stretch of its link.
+    fn dragged_links(&self) -> Vec<(NodeId, Stretch)> {
+        let distances = self.core.distances();
+        let ids: Vec<NodeId> = self.core.net().node_ids().collect();
+        let Some(index) = distances.latest_drag().and_then(|drag| ids.binary_search(&drag.node).ok()) else {
+            return Vec::new();
+        };
+        let peers = measured_peers(&self.stage_without_custom_names(), index).into_iter();
+        peers.map(|peer| (ids[peer], distances.stretch(ids[index], ids[peer]))).collect()
     }
 
     /// Makes a command that only accompanies another one routine, so that the story has one line for a drag.

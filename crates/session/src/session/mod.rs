@@ -22,6 +22,7 @@ mod restart;
 mod stage;
 
 pub use board::BoardEffect;
+pub use distance::measured_peers;
 pub use handled::Handled;
 pub use lab_actions::LabAction;
 

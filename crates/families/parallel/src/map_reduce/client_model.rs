@@ -62,9 +62,9 @@ impl ClientModel<MapReduceLab> for TaskClients {
         let running: Vec<NodeId> = world.node_ids().filter(|&node| node == flow.client || world.is_up(node)).collect();
         health.mesh(&running)?;
 
-        // `health` has accepted the links, so any that exceed the bounds are only long.
-        let any_length = Bounds { way_us: u64::MAX, ..Bounds::configured(world) };
-        let is_only_far = world.distance_us() == 0 && oracle.count_impaired(world, any_length).is_ok();
+        // `health` has accepted the links, so any that exceed the bounds are only long. That is harmless while heartbeats arrive in time.
+        let in_time = Bounds { way_us: world.config().dead_after_us / 2, ..Bounds::configured(world) };
+        let is_only_far = world.distance_us() == 0 && oracle.count_impaired(world, in_time).is_ok();
         if is_only_far { Ok(()) } else { Err(Cause::Other(reason)) }
     }
 }

@@ -89,7 +89,7 @@ fn a_drag_is_one_move_with_one_mark_one_line_and_one_undo() {
     assert_eq!(kinds[0], "move");
     assert_eq!(kinds[1..], vec![json!("link"); page.stage().nodes.len() - 1]);
     assert_eq!(page.run().distance_marks().unwrap().latencies_us, previewed);
-    assert!((900..=1_100).contains(&page.stretch("n3", "n4")), "{}", page.stretch("n3", "n4"));
+    assert!((800..=Stretch::MAX.0).contains(&page.stretch("n3", "n4")), "{}", page.stretch("n3", "n4"));
     assert_eq!(page.link_command("n3", "n4")["latency_us"], delayed(5, 15, page.stretch("n3", "n4")));
     assert_eq!(page.stage().size(), size);
 
@@ -120,6 +120,17 @@ fn a_node_that_is_dropped_near_its_home_gets_the_labs_latency_back() {
         let resets = page.commands().into_iter().filter(|it| it["at_us"] == 1_200_000 && it["do"] == "link");
         assert_eq!(resets.filter(|it| it["latency_us"].is_null()).count(), page.stage().nodes.len() - 1);
     }
+}
+
+#[test]
+fn the_caption_gives_the_latencies_that_the_stage_shows() {
+    let mut page = Page::paused_at("two-phase-commit", 1_000_000);
+    page.drag("n2", (page.stage().size().0, 0.0));
+    let [(_, latency_us)] = page.run().distance_marks().unwrap().latencies_us[..] else { panic!("one link") };
+    assert_eq!(page.caption().text, format!("Its messages now take {}.", view::duration(latency_us)));
+
+    let mut page = Page::paused_at("quorum", 1_000_000);
+    assert_eq!(page.hold("c1", (0.0, 0.0)).run().distance_marks().unwrap().latencies_us.len(), 5);
 }
 
 #[test]
@@ -271,7 +282,7 @@ fn a_far_follower_costs_nothing_and_a_far_leader_slows_every_write() {
             page.send(Event::ExecuteJson(json!({"do": "request", "node": "c1", "op": {"put": ["x", 1]}})));
         }
         page.send(Event::Seek(12_000_000));
-        assert_eq!(page.leader(), leader);
+        assert_eq!(page.leader(), leader, "{:#?}", page.story());
         assert_eq!(page.run().status().unwrap().severity, Severity::Ok);
         page.session().facts().request.unwrap().result.unwrap().latency_us
     };
@@ -280,6 +291,29 @@ fn a_far_follower_costs_nothing_and_a_far_leader_slows_every_write() {
     let follower = |page: &Page| Some(if page.leader() == "n1" { "n5" } else { "n1" }.to_owned());
     assert!(write_us(follower) < usual_us * 3 / 2);
     assert!(write_us(|page| Some(page.leader())) > usual_us * 4);
+}
+
+/// The delay rises at once, so one heartbeat is late by as much. That must stay below the election timeout.
+#[test]
+fn a_drag_of_a_follower_starts_no_election() {
+    let elections = (1..=40).filter(|&seed| {
+        let run = catalog::opening_run(entry("raft-election")).unwrap().into_plain().unwrap();
+        let mut session = session::Run { seed, ..run }.open().unwrap();
+        session.seek(2_000_000 + 1_300 * seed);
+        let leader = |session: &session::Session| session.stage().nodes.iter().position(|node| node.in_charge);
+        let before = leader(&session);
+
+        let ids = session.processes();
+        let stretches: Vec<_> = ids.iter().map(|id| (&**id, Stretch(1_000))).collect();
+        let follower = if before == Some(0) { "n2" } else { "n1" };
+        session.drag(follower, Some(view::layout::Point { x: -500, y: 1 }), &stretches).unwrap();
+        let step = session.step_count();
+        session.seek(3_000_000);
+        (step..=session.step_count())
+            .flat_map(|step| session.sentence(step))
+            .any(|it| it.text.contains("starts an election"))
+    });
+    assert_eq!(elections.collect::<Vec<u64>>(), [0; 0]);
 }
 
 /// Drags some nodes of each lab as far as they go, then as near, then back.
@@ -319,7 +353,7 @@ fn distance_causes_no_violation_and_is_named_when_clients_suffer() {
                     undisturbed.checks_summary().service.is_none_or(|it| it.severity == Severity::Ok);
                 if let Some(line) = line.filter(|_| is_usually_served && stretch == Stretch::MAX) {
                     let is_card = session.facts().has_finding(SERVING, None) && !line.text.contains("on hold");
-                    if !is_card && !line.text.contains("is far away") || line.text.contains("may fail") {
+                    if !is_card && !line.text.contains("is far away") {
                         problems.push(format!("{place}: {}", line.text));
                     }
                 }
