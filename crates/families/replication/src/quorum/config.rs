@@ -65,6 +65,12 @@ pub(super) struct Config {
     /// With `nearest_first`, the number of the replica that every read includes, from 1; 0 for no preference.
     #[param(title = "Server that clients ask (0 = any)", default = 0, bounds = 0..=9, live)]
     pub contact: u32,
+    /// With `nearest_first`, a client times the replicas' replies, and takes the fastest for the nearest.
+    #[param(title = "Prefer the replicas that answer fastest", default = false)]
+    pub prefer_fastest: bool,
+    /// The time for which a client that generates writes stays idle after a user's write or delete, in µs.
+    #[param("hold-back-ms", title = "Writer’s pause after your write", default = 0, bounds = 0..=60_000, live)]
+    pub hold_back_us: u64,
     pub bugs: Bugs,
 }
 
@@ -93,6 +99,11 @@ impl Config {
         (self.n..self.servers()).map(NodeId)
     }
 
+    /// The clients that a run starts with.
+    pub fn initial_clients(&self) -> impl Iterator<Item = NodeId> + Clone + use<> {
+        (self.servers()..self.servers() + self.clients).map(NodeId)
+    }
+
     /// The number of replicas that must answer a read: R, but at most N.
     pub fn read_quorum(&self) -> usize {
         self.r.min(self.n) as usize
@@ -116,6 +127,11 @@ impl Config {
     /// The client that does the writing in [`WorkloadMix::Turns`].
     pub const fn first_client(&self) -> NodeId {
         NodeId(self.servers())
+    }
+
+    /// Whether clients choose their replicas by measured latency.
+    pub const fn measures_latency(&self) -> bool {
+        self.prefer_fastest && self.is_enabled(self.nearest_first)
     }
 
     /// Whether a feature that needs `spread`, such as read repair, is in effect. `switch` is the feature's own setting.

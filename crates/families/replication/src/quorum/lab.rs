@@ -112,8 +112,12 @@ static INFO: LabInfo = LabInfo {
         params::DISTANCE,
         param(Config::DYNAMO),
         param(Config::CONTACT),
+        param(Config::PREFER_FASTEST),
+        param(Config::HOLD_BACK_MS),
     ],
     plain_names: CITIES,
+    // The pause lasts twenty seconds on screen.
+    plain_settings: &[("prefer-fastest", "on"), ("hold-back-ms", "1200")],
     opens_with: &[
         ("nearest-first", "on"),
         ("spares", "0"),
@@ -125,9 +129,9 @@ static INFO: LabInfo = LabInfo {
     ],
     scenario: super::scenario::SCENARIO,
     ops: &[
-        op("write", "Write", "A client sets a key.").with(&[KEY, ops::number("Value", 7, (-NUMBER_MAX, NUMBER_MAX))]).for_any_node(),
-        op("read", "Read", "A client reads a key.").with(&[KEY]).for_any_node(),
-        op("delete", "Delete", "A client deletes a key, which leaves a tombstone.").with(&[KEY]).for_any_node(),
+        op("write", "Write", "A client sets a key. Key 1 is x.").with(&[KEY, ops::number("Value", 7, (-NUMBER_MAX, NUMBER_MAX))]).for_any_node(),
+        op("read", "Read", "A client reads a key. Key 1 is x.").with(&[KEY]).for_any_node(),
+        op("delete", "Delete", "A client deletes a key, which leaves a tombstone. Key 1 is x.").with(&[KEY]).for_any_node(),
     ],
     metrics: QuorumMetrics::IDS,
     speed: 0.06,
@@ -202,10 +206,10 @@ impl Lab for QuorumLab {
         let hue = |stored: &Versioned| version_hue(stored.version);
         match msg {
             Msg::Read { .. } => (MessageShape::Triangle, READ_HUE),
-            Msg::Restore => (MessageShape::Triangle, None),
+            Msg::Restore | Msg::Ping { .. } => (MessageShape::Triangle, None),
             Msg::Answer { stored, .. } => (MessageShape::Diamond, stored.as_ref().and_then(hue)),
             Msg::Store { stored, .. } | Msg::Hint { stored, .. } => (MessageShape::Circle, hue(stored)),
-            Msg::Ack { .. } => (MessageShape::Ring, None),
+            Msg::Ack { .. } | Msg::Pong { .. } => (MessageShape::Ring, None),
             Msg::Compare(_) | Msg::Keys { .. } | Msg::Copy(_) | Msg::Push(_) => (MessageShape::Circle, None),
             Msg::Put { siblings, .. } => (MessageShape::Circle, siblings.first().and_then(writer_hue)),
             Msg::Siblings { .. } => (MessageShape::Diamond, READ_HUE),

@@ -42,6 +42,12 @@ pub(super) enum Msg {
     Siblings { origin: Origin, siblings: Vec<Sibling> },
     /// A replica's whole table, for anti-entropy.
     Push(SiblingTable),
+
+    // Latency measurement.
+    /// Asks a replica for a reply. `sent_us` is the time on the client's clock.
+    Ping { sent_us: u64 },
+    /// The reply to a ping. Like an answer, it waits for the disk.
+    Pong { sent_us: u64 },
 }
 
 /// The reason why a value is sent to a replica.

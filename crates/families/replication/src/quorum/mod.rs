@@ -8,7 +8,7 @@
 //! products skip the write-back, and are not linearizable: a read may see a write that the next read misses.
 //!
 //! A client sends each request to all replicas. With `nearest-first` it contacts just one quorum, and the other
-//! replicas after a timeout.
+//! replicas after a timeout. With `prefer-fastest` it also times their replies, and asks the fastest first.
 //!
 //! Replicas catch up as in Dynamo (DeCandia et al., SOSP 2007, §§4.5–4.7): by *read repair*; by *hinted handoff*, where
 //! a spare server keeps a write for a replica that does not answer; and by *anti-entropy*, which compares Merkle trees.
@@ -19,7 +19,8 @@
 //! (§4.4).
 //!
 //! The page opens with `nearest-first`: the writer starts from one end of the row of replicas and the reader from the
-//! other, so their quorums overlap as little as W + R − N allows.
+//! other, so their quorums overlap as little as W + R − N allows. A plain opening adds `prefer-fastest`, so that dragging
+//! a node moves the quorums, and `hold-back-ms`, so that the writer does not overwrite a user's value at once.
 //!
 //! Tolerates: any fault of machines, disks, clocks and links. Clients wait as long as there is no quorum. Dynamo mode
 //! keeps acknowledged writes but is not linearizable: a write does not first ask for the latest version. Left out:
@@ -30,7 +31,7 @@
 //! | --- | --- |
 //! | `client/query` | phase 1 of ABD: find the newest version, and read repair |
 //! | `client/propagate` | phase 2 of ABD: store a write or a write-back on W replicas |
-//! | `client/selection` | the choice of replicas to contact |
+//! | `client/selection`, `client/latency` | the choice of replicas to contact |
 //! | `replica` | storage of values and hints |
 //! | `replica/anti_entropy`, `merkle` | background repair with Merkle trees |
 //! | `dynamo` | the client and replica of Dynamo mode |

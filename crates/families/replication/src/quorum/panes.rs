@@ -52,7 +52,7 @@ pub(super) fn replicas(context: LabContext<'_, QuorumLab>) -> Pane {
     let grid = Grid {
         caption: "Values by key, and the root of each Merkle tree".into(),
         corner: "Server".into(),
-        columns: keys.iter().map(|key| key_name(*key)).chain(["tree".to_owned()]).collect(),
+        columns: keys.iter().map(|key| key_name(*key).into_owned()).chain(["tree".to_owned()]).collect(),
         rows: (0..config.servers()).map(NodeId).map(row).collect(),
         legend: vec![
             Cell::new(sample("out of date").pattern(Pattern::Tentative)),
@@ -75,7 +75,7 @@ fn siblings(LabContext { world, names, .. }: LabContext<'_, QuorumLab>) -> Pane 
     Pane::of([Block::Grid(Grid {
         caption: "The siblings of each key on disk".into(),
         corner: "Server".into(),
-        columns: keys.iter().map(|&key| key_name(key)).collect(),
+        columns: keys.iter().map(|&key| key_name(key).into_owned()).collect(),
         rows: config.replicas().map(row).collect(),
         legend: Vec::new(),
     })])

@@ -22,7 +22,7 @@ pub(super) fn stored(node: &Node) -> Option<Values> {
         replica
             .table
             .iter()
-            .filter_map(|(key, stored)| Some((words::key_name(*key), stored.value?.to_string())))
+            .filter_map(|(key, stored)| Some((words::key_name(*key).into_owned(), stored.value?.to_string())))
             .collect(),
     )
 }

@@ -1,5 +1,7 @@
 //! Narration, and the wording of keys and values.
 
+use std::borrow::Cow;
+
 use lab::prelude::*;
 
 use super::dynamo::Sibling;
@@ -17,12 +19,12 @@ pub(super) fn values(siblings: &[Sibling]) -> String {
 }
 
 /// A key's display name: x, y, z, k4, k5 and so on.
-pub(super) fn key_name(key: u64) -> String {
+pub(super) fn key_name(key: u64) -> Cow<'static, str> {
     match key {
         1 => "x".into(),
         2 => "y".into(),
         3 => "z".into(),
-        _ => format!("k{key}"),
+        _ => format!("k{key}").into(),
     }
 }
 
@@ -30,7 +32,7 @@ pub(super) fn key_name(key: u64) -> String {
 pub(super) fn operand(op: Op) -> String {
     match op {
         Op::Write(key, value) => format!("{}={value}", key_name(key)),
-        Op::Read(key) | Op::Delete(key) => key_name(key),
+        Op::Read(key) | Op::Delete(key) => key_name(key).into_owned(),
     }
 }
 
@@ -104,6 +106,8 @@ fn narrate_delivery(msg: &Msg, from: &str, me: &str) -> Narration {
         }
         Msg::Hint { key, .. } => routine(format!("already has this hint for {}", key_name(*key))),
         Msg::Ack { key, .. } => routine(format!("tells {me} that {} is on its disk", key_name(*key))).by(from),
+        Msg::Ping { .. } => routine(format!("pings {me} to measure its latency")).by(from),
+        Msg::Pong { .. } => routine(format!("answers {me}’s ping")).by(from),
 
         Msg::Compare(_) => routine(format!("compares its Merkle tree with {from}’s")),
         Msg::Keys { .. } => routine(format!("already has the keys that {from} sends")),

@@ -22,7 +22,13 @@ pub(super) fn start(fx: &mut Fx<'_, Node>) {
     }
 }
 
-fn schedule_request(fx: &mut Fx<'_, Node>) {
+/// Whether a client's generated operations include writes.
+pub(super) fn generates_writes(me: NodeId, config: &Config) -> bool {
+    makes_load(me, config) && (config.workload == WorkloadMix::Mixed || me == config.first_client())
+}
+
+/// Sets the timer for the next generated operation.
+pub(super) fn schedule_request(fx: &mut Fx<'_, Node>) {
     let config = fx.config();
     if config.workload == WorkloadMix::Mixed {
         workload(config).arm(Timer::Request, draw::WORKLOAD, fx);

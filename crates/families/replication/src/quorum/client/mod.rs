@@ -3,16 +3,23 @@
 //! The client coordinates its own operations. Each operation runs a [`query`] phase, and then a [`propagate`] phase
 //! unless it is a read that needs no write-back.
 
+mod latency;
 mod propagate;
 mod query;
 mod selection;
 
+use std::hash::{Hash, Hasher};
+
 use algorithms::client::{self, Origin};
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set, bug};
 
+use self::latency::RoundTrips;
 use self::propagate::Propagation;
 use self::query::ReadResult;
 use super::{Config, Msg, Node, Note, Op, Ret, Timer, Versioned, draw, workload};
+
+pub(super) use self::latency::with_jitter_us;
+pub(super) use self::selection::default_order;
 
 /// Each server's answer to a query.
 pub(super) type Answers = Map<NodeId, Option<Versioned>>;
@@ -42,6 +49,21 @@ pub(super) struct Client {
     last_read: Option<ReadResult>,
     /// The last completed operation and its value, for display.
     pub last_result: Option<(Op, Option<Versioned>)>,
+    round_trips: OptIn<RoundTrips>,
+    /// The time until which the client generates no operations, in µs on its own clock.
+    held_until_us: OptIn<u64>,
+}
+
+/// State that only a setting brings into use. It adds nothing to a digest while it has its default value.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct OptIn<T>(T);
+
+impl<T: Default + PartialEq + Hash> Hash for OptIn<T> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if self.0 != T::default() {
+            self.0.hash(state);
+        }
+    }
 }
 
 impl Actor<Node> for Client {
@@ -55,6 +77,8 @@ impl Actor<Node> for Client {
             propagations: Map::new(),
             last_read: None,
             last_result: None,
+            round_trips: OptIn::default(),
+            held_until_us: OptIn::default(),
         }
     }
 
@@ -65,6 +89,7 @@ impl Actor<Node> for Client {
                 self.read_repair(from, stored, fx);
             }
             Msg::Ack { origin, .. } => self.on_ack(from, origin, fx),
+            Msg::Pong { sent_us } => self.round_trips.0.measure(from, sent_us, fx),
             // Late answers, and messages for servers.
             _ => {}
         }
@@ -79,6 +104,7 @@ impl Actor<Node> for Client {
                     self.on_query_timeout(fx);
                 }
             }
+            Timer::Request if self.is_holding_back(fx.monotonic_us()) => workload::schedule_request(fx),
             Timer::Request => {
                 workload::on_request_timer(&mut self.requests, fx);
                 self.start(fx);
@@ -110,6 +136,13 @@ impl Client {
         self.start_query(fx);
     }
 
+    /// Sets the current operation's timeout, after its requests have gone to these servers.
+    fn await_replies(&mut self, servers: &[NodeId], fx: &mut Fx<'_, Node>) {
+        self.round_trips.0.on_send(servers, fx);
+        let timeout_us = self.round_trips.0.timeout_us(servers, fx.config());
+        fx.set_timer(Timer::Timeout(self.requests.number()), timeout_us);
+    }
+
     /// Completes the current operation with this value, which the servers in `by` are known to have.
     fn finish(&mut self, stored: Option<Versioned>, by: Set<NodeId>, fx: &mut Fx<'_, Node>) {
         let origin = self.requests.origin();
@@ -123,9 +156,25 @@ impl Client {
             let value = stored.and_then(|stored| stored.value);
             fx.reply(id, if op.is_read() { Ret::Value(value) } else { Ret::Done });
         }
+        if request.is_some() && !op.is_read() {
+            self.hold_back(fx);
+        }
         self.last_result = Some((op, stored));
 
         self.start_next(fx);
+    }
+
+    /// Suspends this client's generated writes, so that they do not overwrite the user's value at once.
+    fn hold_back(&mut self, fx: &Fx<'_, Node>) {
+        let config = fx.config();
+        if config.hold_back_us > 0 && workload::generates_writes(fx.me(), config) {
+            self.held_until_us.0 = fx.monotonic_us() + config.hold_back_us;
+        }
+    }
+
+    /// Whether the client skips its generated operations at this time on its own clock.
+    pub const fn is_holding_back(&self, now_us: u64) -> bool {
+        now_us < self.held_until_us.0
     }
 
     /// Starts the next operation after one has ended.

@@ -69,19 +69,21 @@ impl Client {
         self.propagations.insert(number, Propagation { reason, key, stored, targets, acked });
         keep_last(&mut self.propagations, PROPAGATIONS_MAX);
 
-        self.send_stores(number, fx);
+        self.round_trips.0.begin_phase();
+        self.send_stores(fx);
     }
 
-    /// Sends an operation's value to the targets that have not acknowledged it.
-    fn send_stores(&self, number: u64, fx: &mut Fx<'_, Node>) {
-        let Some(propagation) = self.propagations.get(&number) else { return };
+    /// Sends the current operation's value to the targets that have not acknowledged it.
+    fn send_stores(&mut self, fx: &mut Fx<'_, Node>) {
+        let origin = self.requests.origin();
+        let Some(propagation) = self.propagations.get(&origin.number) else { return };
         let Propagation { reason, key, stored, .. } = *propagation;
-        let origin = self.origin_of(number);
 
-        for to in propagation.missing() {
+        let missing = propagation.missing();
+        for &to in &missing {
             fx.send(to, Msg::Store { reason, origin, key, stored });
         }
-        fx.set_timer(Timer::Timeout(number), fx.config().timeout_us);
+        self.await_replies(&missing, fx);
     }
 
     /// Counts an acknowledgment, and completes the operation once a write quorum has its value.
@@ -91,6 +93,9 @@ impl Client {
         }
         let Some(propagation) = self.propagations.get_mut(&origin.number) else { return };
 
+        if self.requests.waits_for(origin) {
+            self.round_trips.0.on_reply(from, fx);
+        }
         propagation.acked.insert(from);
         let has_quorum = propagation.acks_counted(fx.config()) >= propagation.acks_needed(fx.config());
         let stored = propagation.stored;
@@ -129,12 +134,13 @@ impl Client {
         }
 
         self.requests.retry();
+        self.round_trips.0.on_timeout();
         fx.note(Note::Retried(missing.len() as u32));
         if config.spread {
             // The first attempt may have gone only to the nearest quorum. The retry goes to all replicas.
             propagation.targets = config.replicas().collect();
         }
-        self.send_stores(number, fx);
+        self.send_stores(fx);
     }
 
     /// For the `failed-write-reappears` bug: abandons the current write, and reports it as failed.

@@ -4,7 +4,7 @@ use algorithms::client::Origin;
 use sim::{Fx, NodeId, Set, bug};
 
 use super::{Answers, Client};
-use crate::quorum::{Msg, Node, Note, Op, StoreReason, Timer, Versioned};
+use crate::quorum::{Msg, Node, Note, Op, StoreReason, Versioned};
 
 /// The value that a completed read returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -18,18 +18,21 @@ impl Client {
     pub(super) fn start_query(&mut self, fx: &mut Fx<'_, Node>) {
         self.answers.clear();
         self.queried = self.select_replicas(fx.config().read_quorum(), &Set::new(), fx);
+        self.round_trips.0.begin_phase();
         self.send_query(fx);
+        self.ping_others(fx);
     }
 
     /// Sends the query to the servers that have not answered.
-    fn send_query(&self, fx: &mut Fx<'_, Node>) {
+    fn send_query(&mut self, fx: &mut Fx<'_, Node>) {
         let Some(op) = self.op() else { return };
         let origin = self.requests.origin();
 
-        for to in self.unanswered() {
+        let servers: Vec<NodeId> = self.unanswered().collect();
+        for &to in &servers {
             fx.send(to, Msg::Read { origin, key: op.key() });
         }
-        fx.set_timer(Timer::Timeout(origin.number), fx.config().timeout_us);
+        self.await_replies(&servers, fx);
     }
 
     fn unanswered(&self) -> impl Iterator<Item = NodeId> {
@@ -46,6 +49,7 @@ impl Client {
             return;
         }
 
+        self.round_trips.0.on_reply(from, fx);
         self.answers.insert(from, stored);
         if self.answers.len() < config.read_quorum().min(self.queried.len()) {
             return;
@@ -100,6 +104,7 @@ impl Client {
     pub(super) fn on_query_timeout(&mut self, fx: &mut Fx<'_, Node>) {
         let config = fx.config();
         self.requests.retry();
+        self.round_trips.0.on_timeout();
 
         if config.sloppy {
             self.queried = config.replicas().chain(config.spare_servers()).collect();

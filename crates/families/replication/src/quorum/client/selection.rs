@@ -3,7 +3,17 @@
 use sim::{Fx, NodeId, Set, bug};
 
 use super::Client;
-use crate::quorum::{Node, Op, draw};
+use crate::quorum::{Config, Node, Op, draw};
+
+/// The replicas, nearest first, as a client assumes before it has measured any. The first client is nearest to the first
+/// replica, and the other clients to the last.
+pub(in crate::quorum) fn default_order(client: NodeId, config: &Config) -> Vec<NodeId> {
+    let mut replicas: Vec<NodeId> = config.replicas().collect();
+    if client != config.first_client() {
+        replicas.reverse();
+    }
+    replicas
+}
 
 impl Client {
     /// Selects the replicas to contact for a quorum of `count`. `holders` are known to have the value already.
@@ -12,10 +22,8 @@ impl Client {
         let mut replicas: Vec<NodeId> = config.replicas().collect();
 
         if config.is_enabled(config.nearest_first) && !bug!(fx, waits_for_all) {
-            // The first client is nearest to the first replica, and the other clients to the last.
-            if fx.me() != config.first_client() {
-                replicas.reverse();
-            }
+            replicas = default_order(fx.me(), config);
+            self.round_trips.0.sort(&mut replicas);
             // A replica that has just answered is a better bet than a nearer one that has not.
             replicas.sort_by_key(|replica| (!holders.contains(replica), !self.answers.contains_key(replica)));
             // If `contact` is set, a read includes that replica, and a write goes to all.

@@ -103,6 +103,29 @@ fn nearest_quorums_stay_linearizable_and_available_through_crashes() {
     assert!(run.assert_no_violation().metric("operations-answered") > 100);
 }
 
+#[test]
+fn a_client_that_prefers_fast_replicas_times_out_only_once_on_a_crashed_one() {
+    let mean_ms = |settings: &str| {
+        let scenario = Scenario::<QuorumLab>::opening(&ENTRY).set(settings).at_ms(399, cmd::crash("n3"));
+        scenario.run_until_ms(20_000).assert_no_violation().metric("mean-ms")
+    };
+    let with_timeouts = mean_ms("prefer-fastest=off");
+    let without = mean_ms("prefer-fastest=on");
+    assert!(without + 50 < with_timeouts, "{without} ms instead of {with_timeouts} ms");
+}
+
+#[test]
+fn the_writer_holds_back_after_a_users_write_only_if_it_is_set_to() {
+    let value_read_at_ms = |settings: &str, time_ms| {
+        let write = cmd::request("c1", Op::Write(1, 99));
+        let run = Scenario::<QuorumLab>::opening(&ENTRY).set(settings).at_ms(500, write).run_until_ms(time_ms);
+        run.detail("c2")["value"].clone()
+    };
+    assert_ne!(value_read_at_ms("hold-back-ms=0", 1_700), "99");
+    assert_eq!(value_read_at_ms("hold-back-ms=1200", 1_700), "99");
+    assert_ne!(value_read_at_ms("hold-back-ms=1200", 2_100), "99");
+}
+
 /// Prints notes with the lab's narration, so that a script reads like a log.
 struct QuorumScript;
 

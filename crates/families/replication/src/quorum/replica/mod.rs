@@ -41,6 +41,7 @@ impl Actor<Node> for Replica {
                 self.store_newer(&[(key, stored)], reason, from, fx);
                 fx.send_durable(from, Msg::Ack { origin, key });
             }
+            Msg::Ping { sent_us } => fx.send_durable(from, Msg::Pong { sent_us }),
 
             // Hinted handoff.
             Msg::Hint { replica, origin, key, stored } => {
@@ -64,7 +65,7 @@ impl Actor<Node> for Replica {
             }
             Msg::Copy(keys) => self.store_newer(&keys, StoreReason::AntiEntropy, from, fx),
 
-            Msg::Answer { .. } | Msg::Put { .. } | Msg::Siblings { .. } | Msg::Push(_) => {}
+            Msg::Answer { .. } | Msg::Pong { .. } | Msg::Put { .. } | Msg::Siblings { .. } | Msg::Push(_) => {}
         }
     }
 

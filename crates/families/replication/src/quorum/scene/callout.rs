@@ -3,21 +3,21 @@
 use lab::scene::*;
 use sim::{NodeId, World};
 
-use super::{Anomaly, QuorumScene, Read, has_timed_out, reachable, stored_at};
+use super::{Anomaly, DrawnQuorums, QuorumScene, Read, has_timed_out, reachable, stored_at};
 use crate::quorum::client::Phase;
 use crate::quorum::{Config, Node, Op};
 
 pub(super) const NO_QUORUM: &str = "No quorum, so this client waits.";
 
 impl QuorumScene {
-    pub(super) fn callout(&self, world: &World<Node>) -> Option<Callout> {
+    pub(super) fn callout(&self, drawn: DrawnQuorums<'_>, world: &World<Node>) -> Option<Callout> {
         let anomalies = self.clients.iter().filter_map(|(&client, log)| Some((client, log.anomaly.as_ref()?)));
         // A wrong read says more than the failed write that led to it.
         let worst = anomalies.min_by_key(|(_, anomaly)| matches!(anomaly, Anomaly::WriteFailed));
         worst
             .map(|(client, anomaly)| self.explain_anomaly(world.config(), client, anomaly))
             .or_else(|| self.explain_blocked(world))
-            .or_else(|| self.explain_overlap(world))
+            .or_else(|| self.explain_overlap(drawn, world))
     }
 
     fn explain_anomaly(&self, config: &Config, client: NodeId, anomaly: &Anomaly) -> Callout {
@@ -105,7 +105,7 @@ impl QuorumScene {
         blocked.min_by_key(|callout| callout.title == NO_QUORUM)
     }
 
-    fn explain_overlap(&self, world: &World<Node>) -> Option<Callout> {
+    fn explain_overlap(&self, drawn: DrawnQuorums<'_>, world: &World<Node>) -> Option<Callout> {
         let config = world.config();
         let n = config.n as usize;
         let r = config.read_quorum();
@@ -124,7 +124,7 @@ impl QuorumScene {
             return None;
         }
 
-        let shared = self
+        let shared = drawn
             .shared_servers()?
             .find(|&server| world.is_up(server) && stored_at(world, server, self.key) >= Some(write.stored))?;
         Some(Callout::new(

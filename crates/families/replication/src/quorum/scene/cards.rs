@@ -56,7 +56,7 @@ impl QuorumScene {
             }
             (Some(op @ Op::Write(..)), ..) => {
                 let text = operand(op);
-                Row::new("Writing", if text.len() <= VALUE_CHARS { text } else { key_name(op.key()) })
+                Row::new("Writing", if text.len() <= VALUE_CHARS { text } else { key_name(op.key()).into_owned() })
             }
             (Some(op @ Op::Delete(_)), ..) => Row::new("Deleting", operand(op)),
             _ if matches!(anomaly, Some(Anomaly::WriteFailed)) => {
@@ -80,7 +80,7 @@ impl QuorumScene {
             None => match (last, log) {
                 (Some((op, _)), Some(log)) if !matches!(anomaly, Some(Anomaly::WriteFailed)) => {
                     let label = if op.is_read() { "Answers" } else { "Acks" };
-                    Row::new(label, format!("{0} of {0}", log.last_quorum))
+                    Row::new(label, format!("{0} of {0}", log.quorum.len()))
                 }
                 _ => Row::new("Answers", ""),
             },

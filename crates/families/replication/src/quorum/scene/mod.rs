@@ -1,5 +1,6 @@
 //! The stage: clients above a row of replicas, with the latest write quorum and read quorum drawn around them.
 
+mod answers;
 mod callout;
 mod cards;
 mod siblings;
@@ -8,10 +9,12 @@ mod tests;
 
 use algorithms::bounded::LastN;
 use algorithms::client::Origin;
+use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::{Command, Event, LabContext, Names, Record};
 use lab::scene::*;
 use sim::{Map, NodeId, Set, World, cell};
 
+use self::answers::{Situation, UserRequest, lacks_quorum, name_request};
 use super::lab::{PACE, QuorumLab};
 use super::words::key_name;
 use super::{Cell as DiskCell, Config, Msg, Node, Note, Op, StoreReason, Version, Versioned, WorkloadMix};
@@ -63,6 +66,21 @@ enum Anomaly {
     WriteFailed,
 }
 
+/// The quorums on the stage.
+#[derive(Clone, Copy)]
+struct DrawnQuorums<'a> {
+    write: Option<&'a Write>,
+    /// The client and the quorum of a read.
+    read: Option<(NodeId, &'a Set<NodeId>)>,
+}
+
+impl DrawnQuorums<'_> {
+    /// The servers in both quorums, or `None` unless both are drawn.
+    fn shared_servers(&self) -> Option<impl Iterator<Item = NodeId>> {
+        Some(self.write?.quorum.intersection(self.read?.1).copied())
+    }
+}
+
 /// A client's recent operations.
 #[derive(Clone, Debug, Default)]
 struct ClientLog {
@@ -70,8 +88,8 @@ struct ClientLog {
     reading: Option<Read>,
     /// The last version that was acknowledged before the client's latest write began.
     overwrites: Option<Version>,
-    /// The size of the quorum that completed the client's last successful operation.
-    last_quorum: usize,
+    /// The quorum that completed the client's last successful operation.
+    quorum: Set<NodeId>,
     /// The anomaly in the client's last finished operation.
     anomaly: Option<Anomaly>,
 }
@@ -92,10 +110,11 @@ pub(super) struct QuorumScene {
     /// The ids of the latest writes and deletes, so that their queries are labeled as asking only for versions.
     write_origins: LastN<Origin, 16>,
     failed_writes: LastN<Version, 16>,
-    /// The oracle's count of stale reads after the last step.
-    stale_count: u64,
     stale_reads: Level,
     overlap: Level,
+    /// The client of the latest stale read since a setting last changed.
+    stale_reader: Option<NodeId>,
+    request: Option<UserRequest>,
 }
 
 impl QuorumScene {
@@ -109,9 +128,10 @@ impl QuorumScene {
             read_quorum: None,
             write_origins: LastN::new(),
             failed_writes: LastN::new(),
-            stale_count: 0,
             stale_reads: Level::new(PACE.window_us),
             overlap: Level::new(PACE.window_us),
+            stale_reader: None,
+            request: None,
         }
     }
 
@@ -140,7 +160,7 @@ impl QuorumScene {
             Note::Answered { op, stored: Some(stored), by, .. } => {
                 let quorum: Set<NodeId> =
                     by.iter().copied().filter(|&server| config.counts_for_quorum(server)).collect();
-                self.log(client).last_quorum = quorum.len();
+                self.log(client).quorum.clone_from(&quorum);
 
                 // A write that began after the last one was acknowledged replaces it, even with a lower version from a
                 // skewed clock or a small quorum. Versions decide only between concurrent writes.
@@ -174,11 +194,12 @@ impl QuorumScene {
         self.read_quorum = Some((client, quorum));
     }
 
-    /// Whether the oracle has counted a stale read since the last call.
+    /// Updates the number of stale reads after an operation has ended, and returns whether it has grown.
     fn counts_new_stale_read(&mut self, context: LabContext<'_, QuorumLab>) -> bool {
-        let metrics = context.oracle.metrics();
-        let stale_count = metrics.reads - metrics.fresh_reads;
-        std::mem::replace(&mut self.stale_count, stale_count) < stale_count
+        let stale_count = context.oracle.metrics().stale_reads;
+        let has_grown = stale_count > self.stale_reads.get();
+        self.stale_reads.set(context.world.time_us(), stale_count);
+        has_grown
     }
 
     fn finish_read(&mut self, client: NodeId, stored: Option<Versioned>, context: LabContext<'_, QuorumLab>) {
@@ -186,13 +207,14 @@ impl QuorumScene {
         let is_stale = self.counts_new_stale_read(context);
         let went_back = stored < read.last_read;
 
-        self.log(client).last_quorum = read.quorum.len();
+        self.log(client).quorum.clone_from(&read.quorum);
         if let Some(stored) = stored {
             let newest = self.returned.entry(read.key).or_insert(stored);
             *newest = stored.max(*newest);
         }
 
         let anomaly = if is_stale {
+            self.stale_reader = Some(client);
             Some(Anomaly::Stale(read))
         } else if went_back {
             Some(Anomaly::NonMonotonic(read))
@@ -234,9 +256,17 @@ impl QuorumScene {
         self.stale_read().map(|(client, read)| (client, &read.quorum)).or(latest)
     }
 
-    /// The servers in both quorums, or `None` until there has been a write and a read.
-    fn shared_servers(&self) -> Option<impl Iterator<Item = NodeId>> {
-        Some(self.write()?.quorum.intersection(self.read()?.1).copied())
+    /// The write and the read whose quorums are drawn. A quorum is left out while a cut separates it from its client,
+    /// or while that client has no quorum.
+    fn drawn_quorums(&self, world: &World<Node>) -> DrawnQuorums<'_> {
+        let is_intact = |client: NodeId, quorum: &Set<NodeId>| {
+            let is_connected = |&server: &NodeId| world.link_up(client, server) && world.link_up(server, client);
+            quorum.iter().all(is_connected) && !lacks_quorum(world, client)
+        };
+        DrawnQuorums {
+            write: self.write().filter(|write| is_intact(write.stored.version.writer.client, &write.quorum)),
+            read: self.read().filter(|(client, quorum)| is_intact(*client, quorum)),
+        }
     }
 
     /// Formats a version: `v3`, or a time in seconds if versions come from wall clocks.
@@ -254,12 +284,18 @@ impl QuorumScene {
         let Some(Versioned { version, value }) = stored else { return "nothing".into() };
         let name = key_name(key);
         let version = self.version_text(version);
-        let value = value.map_or_else(|| "del".to_owned(), |value| value.to_string());
-        let forms = [format!("{name}={value} {version}"), format!("{value} {version}")];
-        forms.into_iter().find(|form| form.len() <= VALUE_CHARS).unwrap_or(version)
+        let mut text = match value {
+            Some(value) => format!("{name}={value} {version}"),
+            None => format!("{name}=del {version}"),
+        };
+
+        if text.len() > VALUE_CHARS {
+            text.replace_range(..=name.len(), "");
+        }
+        if text.len() > VALUE_CHARS { version } else { text }
     }
 
-    fn groups(&self, config: &Config) -> Vec<Group> {
+    fn groups(drawn: DrawnQuorums<'_>, config: &Config) -> Vec<Group> {
         let group = |name: &str, quorum: Option<&Set<NodeId>>, hue| {
             let members: Vec<usize> = quorum.into_iter().flatten().map(|server| server.index()).collect();
             let replicas = members.iter().filter(|&&server| server < config.n as usize).count();
@@ -270,18 +306,18 @@ impl QuorumScene {
             Group { label, tier: SERVER_TIER, members, hue }
         };
 
-        let write_hue = self.write().and_then(|write| version_hue(write.stored.version));
+        let write_hue = drawn.write.and_then(|write| version_hue(write.stored.version));
         vec![
-            group("Write", self.write().map(|write| &write.quorum), write_hue),
-            group("Read", self.read().map(|(_, quorum)| quorum), READ_HUE),
+            group("Write", drawn.write.map(|write| &write.quorum), write_hue),
+            group("Read", drawn.read.map(|(_, quorum)| quorum), READ_HUE),
         ]
     }
 
     /// The links from the latest reader and writer to their quorums.
-    fn wires(&self) -> Vec<Wire> {
-        let read = self.read().map(|(client, quorum)| (client, quorum, READ_HUE));
-        let write = self
-            .write()
+    fn wires(drawn: DrawnQuorums<'_>) -> Vec<Wire> {
+        let read = drawn.read.map(|(client, quorum)| (client, quorum, READ_HUE));
+        let write = drawn
+            .write
             .map(|write| (write.stored.version.writer.client, &write.quorum, version_hue(write.stored.version)));
 
         let mut wires: Vec<Wire> = Vec::new();
@@ -296,19 +332,14 @@ impl QuorumScene {
         wires
     }
 
-    fn headlines(&self, world: &World<Node>) -> Vec<Headline> {
-        let now_us = world.time_us();
-        let shared = self.shared_servers().map(Iterator::count);
+    fn headlines(&self, drawn: DrawnQuorums<'_>, now_us: u64) -> Vec<Headline> {
+        let shared = drawn.shared_servers().map(Iterator::count);
         let overlap = self
             .overlap
             .headline("Replicas in both quorums", now_us)
             .showing(shared.map_or_else(|| "–".to_owned(), |count| count.to_string()))
             .warn_if(shared == Some(0));
         vec![overlap, self.stale_headline(now_us)]
-    }
-
-    fn count_stale_reads(&mut self, context: LabContext<'_, QuorumLab>) {
-        self.stale_reads.set(context.world.time_us(), context.oracle.metrics().stale_reads);
     }
 
     fn stale_headline(&self, now_us: u64) -> Headline {
@@ -326,13 +357,18 @@ impl QuorumScene {
             return false;
         }
 
-        let flights = world.flights();
         self.clients.iter().any(|(&id, log)| {
             let Some(read) = &log.reading else { return false };
             let Some(client) = world.node(id).and_then(Node::client) else { return false };
+            let expected = read.last_write.as_ref().map(|write| write.stored).max(read.last_read);
+
+            // Listing the messages in flight is costly, and an answer that has arrived may already settle the matter.
+            if self.failed_writes.is_empty() && client.answers().values().copied().max().flatten() >= expected {
+                return false;
+            }
 
             let mut answers: Vec<(u64, Option<Versioned>)> = Vec::new();
-            for flight in flights.iter().filter(|flight| !flight.held()) {
+            for flight in world.flights().iter().filter(|flight| !flight.held()) {
                 if let Msg::Answer { origin, stored } = *flight.msg
                     && client.requests.waits_for(origin)
                 {
@@ -349,21 +385,26 @@ impl QuorumScene {
             let arriving = answers[..missing].iter().map(|&(_, stored)| stored);
             let result = arriving.chain(client.answers().values().copied()).max().flatten();
 
-            result < read.last_write.as_ref().map(|write| write.stored).max(read.last_read)
-                || result.is_some_and(|stored| self.failed_writes.contains(&stored.version))
+            result < expected || result.is_some_and(|stored| self.failed_writes.contains(&stored.version))
         })
     }
 }
 
 impl SceneModel<QuorumLab> for QuorumScene {
     fn observe(&mut self, record: &Record<Node>, context: LabContext<'_, QuorumLab>) {
-        self.count_stale_reads(context);
-        if let Event::Command(Command::Crash(node) | Command::RemoveNode(node)) = record.event {
-            self.clients.remove(&node);
+        match record.event {
+            Event::Command(Command::Crash(node) | Command::RemoveNode(node)) => _ = self.clients.remove(&node),
+            Event::Command(Command::Set { .. }) => self.stale_reader = None,
+            _ => {}
         }
+        self.follow_command(record, context.world);
+
         for (node, note) in record.noted() {
             self.on_note(node, note, context);
-            let shared = self.shared_servers().map_or(0, Iterator::count);
+            self.follow_note(node, note, record, context.world);
+
+            let latest = DrawnQuorums { write: self.write(), read: self.read() };
+            let shared = latest.shared_servers().map_or(0, Iterator::count);
             self.overlap.set(record.time_us, shared as u64);
         }
     }
@@ -386,14 +427,15 @@ impl SceneModel<QuorumLab> for QuorumScene {
     }
 
     fn scene(&self, LabContext { world, .. }: LabContext<'_, QuorumLab>) -> Scene {
+        let drawn = self.drawn_quorums(world);
         Scene {
             flow: Flow::Down,
             cards: world.node_ids().map(|node| self.card(world, node)).collect(),
-            wires: self.wires(),
-            groups: self.groups(world.config()),
+            wires: Self::wires(drawn),
+            groups: Self::groups(drawn, world.config()),
             quorum: Some(write_quorum(world.config())),
-            callout: self.callout(world),
-            headlines: self.headlines(world),
+            callout: self.callout(drawn, world),
+            headlines: self.headlines(drawn, world.time_us()),
             controls: quorum_sliders(world.config()),
             key_moment: self.is_key_moment(world),
             ..Scene::default()
@@ -425,9 +467,30 @@ impl SceneModel<QuorumLab> for QuorumScene {
             Msg::Ack { .. } => MessageLabel::new("ack"),
             Msg::Copy(_) => into_first_row("full copy".into()).leaves(Slot::Row(0)),
             Msg::Keys { ref keys, .. } if !keys.is_empty() => into_first_row("anti-entropy".into()),
-            Msg::Keys { .. } | Msg::Compare(_) | Msg::Restore => return None,
+            Msg::Keys { .. } | Msg::Compare(_) | Msg::Restore | Msg::Ping { .. } | Msg::Pong { .. } => return None,
             Msg::Put { .. } | Msg::Siblings { .. } | Msg::Push(_) => return None,
         })
+    }
+
+    fn findings(&self, context: LabContext<'_, QuorumLab>) -> Vec<Finding> {
+        Situation::new(self, context.world, context.names).map(|situation| situation.findings()).unwrap_or_default()
+    }
+
+    fn name_move(&self, made: Move<'_, Op>, context: LabContext<'_, QuorumLab>) -> Option<String> {
+        name_request(made, self.request.as_ref(), context.names)
+    }
+
+    fn explain_move(
+        &self,
+        made: Move<'_, Op>,
+        effect: Effect,
+        context: LabContext<'_, QuorumLab>,
+    ) -> Option<Explanation> {
+        Situation::new(self, context.world, context.names)?.explain_move(made, effect)
+    }
+
+    fn explain_node(&self, node: NodeId, context: LabContext<'_, QuorumLab>) -> Option<Explanation> {
+        Situation::new(self, context.world, context.names)?.explain_node(node)
     }
 }
 

@@ -1,6 +1,7 @@
 //! The stage in Dynamo mode: each replica's siblings lie side by side, colored by their writers.
 
 use algorithms::clocks::VectorClock;
+use lab::facts::Move;
 use lab::prelude::{LabContext, Names, Record};
 use lab::scene::*;
 use sim::{NodeId, Set, World};
@@ -63,7 +64,7 @@ impl SiblingScene {
         let client = world.node(node).and_then(Node::dynamo_client);
         let current = client.and_then(|client| client.op());
         let value = match (current, client.and_then(|client| client.last_result.as_ref())) {
-            (Some(op @ Op::Write(..)), _) => Row::new("Writing", fit(operand(op), 12, key_name(op.key()))),
+            (Some(op @ Op::Write(..)), _) => Row::new("Writing", fit(operand(op), 12, key_name(op.key()).into_owned())),
             (Some(op), _) => Row::new(if op.is_read() { "Reading" } else { "Deleting" }, operand(op)),
             (None, Some((op, siblings))) => {
                 let text =
@@ -120,7 +121,6 @@ impl SiblingScene {
 
 impl SceneModel<QuorumLab> for SiblingScene {
     fn observe(&mut self, record: &Record<Node>, context: LabContext<'_, QuorumLab>) {
-        self.base.count_stale_reads(context);
         let world = context.world;
 
         for (client, note) in record.noted() {
@@ -190,6 +190,10 @@ impl SceneModel<QuorumLab> for SiblingScene {
                 && world.flights().iter().any(|flight| !flight.held() && conflicts(flight.id.to, flight.msg)),
             ..Scene::default()
         }
+    }
+
+    fn name_move(&self, made: Move<'_, Op>, context: LabContext<'_, QuorumLab>) -> Option<String> {
+        self.base.name_move(made, context)
     }
 
     fn label(&self, msg: &Msg, names: &Names) -> Option<MessageLabel> {

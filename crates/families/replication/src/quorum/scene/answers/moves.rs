@@ -1,0 +1,82 @@
+//! Names the user's requests, and explains the moves that change nothing for clients.
+
+use lab::facts::{Effect, Explanation, Move};
+use lab::prelude::{Command, Names};
+use sim::{DiskMode, NodeId};
+use view::duration;
+
+use super::reach::lacks_quorum;
+use super::request::noun;
+use super::{Situation, UserRequest, assignment};
+use crate::quorum::Op;
+use crate::quorum::words::key_name;
+
+/// Names a move that is a single request. `followed` is that request's state, if the scene follows it.
+pub(in crate::quorum::scene) fn name_request(
+    made: Move<'_, Op>,
+    followed: Option<&UserRequest>,
+    names: &Names,
+) -> Option<String> {
+    let Command::Request { node, op } = made.only()? else { return None };
+    let name = names.of(*node);
+    Some(match *op {
+        _ if followed.is_none_or(UserRequest::is_refused) => {
+            format!("You sent a {} of {} to {name}.", noun(*op), key_name(op.key()))
+        }
+        Op::Write(key, value) => format!("You wrote {}.", assignment(key, Some(value))),
+        Op::Read(key) => format!("You asked {name} to read {}.", key_name(key)),
+        Op::Delete(key) => format!("You deleted {}.", key_name(key)),
+    })
+}
+
+impl Situation<'_> {
+    pub(in crate::quorum::scene) fn explain_move(&self, made: Move<'_, Op>, effect: Effect) -> Option<Explanation> {
+        if effect != Effect::None {
+            return None;
+        }
+        if let Some(node) = made.dragged() {
+            return self.explain_drag(node);
+        }
+
+        let is_server = |node: &NodeId| node.0 < self.config.servers();
+        match made.only()? {
+            Command::Cut { from, to, .. }
+            | Command::Heal { from, to, .. }
+            | Command::Hold { from, to, .. }
+            | Command::Release { from, to, .. }
+            | Command::Link { from, to, .. }
+                if is_server(from) && is_server(to) =>
+            {
+                Some(Explanation::new(
+                    "No read or write uses that link.",
+                    "Clients contact the replicas directly. Replicas talk only to repair old copies.",
+                ))
+            }
+            Command::HealAll if self.running_clients().all(|client| !lacks_quorum(self.world, client)) => {
+                Some(Explanation::new("Reads and writes go on as before.", "No quorum depended on the cut links."))
+            }
+            Command::Clock { .. } => Some(Explanation::new(
+                "Clocks do not order the writes.",
+                "A version is a counter, one higher than the newest that a quorum reports.",
+            )),
+            Command::Disk { node, .. } if !is_server(node) => {
+                Some(Explanation::new("A client stores nothing on its disk.", "Only the replicas keep the data."))
+            }
+            Command::Disk { mode: DiskMode::LoseUnsynced | DiskMode::Torn, .. } => Some(Explanation::new(
+                "No acknowledged write is at risk.",
+                "A replica replies only once the value is safely on its disk.",
+            )),
+            _ => None,
+        }
+    }
+
+    fn explain_drag(&self, node: NodeId) -> Option<Explanation> {
+        let client = if node.0 < self.config.servers() { self.running_clients().next()? } else { node };
+        let text = format!(
+            "{}’s round trip to the nearest quorum takes {}.",
+            self.names.of(client),
+            duration(self.nearest_quorum_us(client)?)
+        );
+        Some(Explanation::new("Reads and writes take about as long as before.", text).at(node))
+    }
+}
