@@ -141,6 +141,11 @@ impl Customers {
         self.incident.and_then(|(incident, at_us)| (now_us < at_us + PACE.callout_us).then_some(incident))
     }
 
+    /// The incident that happened at exactly this time, if any.
+    pub fn incident_at(&self, time_us: u64) -> Option<Incident> {
+        self.incident.and_then(|(incident, at_us)| (at_us == time_us).then_some(incident))
+    }
+
     pub const fn is_key_moment(&self, now_us: u64) -> bool {
         now_us < self.key_until_us
     }

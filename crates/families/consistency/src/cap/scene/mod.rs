@@ -1,16 +1,19 @@
 //! The lab's scene: the sites, each with its copy of the seat map, and the sides of a partition.
 
+mod answers;
 mod callout;
 mod customers;
 mod last_seat;
 mod seats;
 mod sites;
 
+use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
 use lab::scene::*;
 
 use super::lab::ShopLab;
-use super::{Config, Msg, Seating, Site};
+use super::{Config, Msg, Op, Seating, Site};
+use answers::{History, Situation};
 use customers::Customers;
 
 /// The most sites that stand in one column. More of them form a ring.
@@ -26,6 +29,7 @@ pub(super) struct ShopScene {
     seating: Seating,
     is_last_seat: bool,
     customers: Customers,
+    history: History,
 }
 
 impl ShopScene {
@@ -35,6 +39,7 @@ impl ShopScene {
             seating: config.seating,
             is_last_seat: last_seat::applies(config),
             customers: Customers::new(config),
+            history: History::default(),
         }
     }
 }
@@ -42,6 +47,7 @@ impl ShopScene {
 impl SceneModel<ShopLab> for ShopScene {
     fn observe(&mut self, record: &Record<Site>, context: LabContext<'_, ShopLab>) {
         self.customers.observe(record, context);
+        self.history.observe(record, context.world, self.customers.incident_at(record.time_us));
     }
 
     fn identity(&self, node: NodeId, _: &Names) -> Identity {
@@ -101,5 +107,26 @@ impl SceneModel<ShopLab> for ShopScene {
             Some(text) if self.is_last_seat => MessageLabel::new(text),
             _ => label,
         })
+    }
+
+    fn findings(&self, context: LabContext<'_, ShopLab>) -> Vec<Finding> {
+        Situation::new(&self.history, context).map(|situation| situation.findings()).unwrap_or_default()
+    }
+
+    fn name_move(&self, made: Move<'_, Op>, context: LabContext<'_, ShopLab>) -> Option<String> {
+        answers::name_request(made, context.names)
+    }
+
+    fn explain_move(
+        &self,
+        made: Move<'_, Op>,
+        effect: Effect,
+        context: LabContext<'_, ShopLab>,
+    ) -> Option<Explanation> {
+        Situation::new(&self.history, context)?.explain_move(made, effect)
+    }
+
+    fn explain_node(&self, node: NodeId, context: LabContext<'_, ShopLab>) -> Option<Explanation> {
+        Situation::new(&self.history, context)?.explain_node(node)
     }
 }

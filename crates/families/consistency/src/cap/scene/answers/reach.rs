@@ -1,0 +1,164 @@
+//! Works out which sites can sell, and why the others cannot.
+
+use lab::facts::Explanation;
+use lab::prelude::*;
+use sim::{DiskMode, Presence};
+use view::duration;
+
+use super::Situation;
+use crate::cap::{Config, Site, Store};
+
+const CERTAIN_LOSS_PPM: u32 = 1_000_000;
+
+/// The reason why a running site cannot sell.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Blocker {
+    FullDisk,
+    NoMajority,
+    /// The two round trips of a sale take longer than a customer waits.
+    TooFar,
+}
+
+pub fn is_running(world: &World<Site>, site: NodeId) -> bool {
+    world.is_up(site) && !world.is_paused(site)
+}
+
+/// Whether a site runs, and can write its disk. It sends nothing before its writes are durable.
+pub fn is_working(world: &World<Site>, site: NodeId) -> bool {
+    is_running(world, site) && world.disk_mode(site).0 != DiskMode::Full
+}
+
+/// Whether messages get through in one direction.
+pub fn passes(world: &World<Site>, from: NodeId, to: NodeId) -> bool {
+    world.link_up(from, to) && !world.link_held(from, to) && world.link_profile(from, to).loss_ppm < CERTAIN_LOSS_PPM
+}
+
+pub fn is_linked(world: &World<Site>, a: NodeId, b: NodeId) -> bool {
+    passes(world, a, b) && passes(world, b, a)
+}
+
+pub fn round_trip_us(world: &World<Site>, a: NodeId, b: NodeId) -> u64 {
+    world.longest_way_us(a, b).saturating_add(world.longest_way_us(b, a))
+}
+
+/// The other sites that can vote on a site's proposals.
+pub fn voters(world: &World<Site>, site: NodeId) -> impl Iterator<Item = NodeId> {
+    world
+        .config()
+        .sites()
+        .filter(move |&other| other != site && is_working(world, other) && is_linked(world, site, other))
+}
+
+/// The time of two round trips to a site's nearest majority, if it has one.
+pub fn sale_us(world: &World<Site>, site: NodeId) -> Option<u64> {
+    let mut round_trips_us: Vec<u64> = voters(world, site).map(|other| round_trip_us(world, site, other)).collect();
+    round_trips_us.sort_unstable();
+    // The site's own vote needs no message.
+    round_trips_us.get(world.config().quorum() - 2).map(|round_trip_us| round_trip_us.saturating_mul(2))
+}
+
+pub fn is_sold_out(world: &World<Site>, site: NodeId) -> bool {
+    world.node(site).is_some_and(|site| site.left(world.config()) <= 0)
+}
+
+pub fn blocker(world: &World<Site>, site: NodeId) -> Option<Blocker> {
+    let config = world.config();
+    if world.disk_mode(site).0 == DiskMode::Full {
+        return Some(Blocker::FullDisk);
+    }
+    if config.store == Store::Ap || is_sold_out(world, site) {
+        return None;
+    }
+    match sale_us(world, site) {
+        None => Some(Blocker::NoMajority),
+        Some(sale_us) => (sale_us > config.patience_us).then_some(Blocker::TooFar),
+    }
+}
+
+impl Situation<'_> {
+    /// The running sites that nothing keeps from selling.
+    pub(super) fn sellers(&self) -> Vec<NodeId> {
+        self.running_sites().filter(|&site| blocker(self.world, site).is_none()).collect()
+    }
+
+    /// The working sites whose sales do not reach a site, not even by way of others.
+    pub(super) fn unheard_by(&self, site: NodeId) -> Vec<NodeId> {
+        let mut unheard: Vec<NodeId> =
+            self.config.sites().filter(|&other| other != site && is_working(self.world, other)).collect();
+        let mut listeners = vec![site];
+        while let Some(listener) = listeners.pop() {
+            listeners.extend(unheard.extract_if(.., |other| passes(self.world, *other, listener)));
+        }
+        unheard
+    }
+
+    /// The time of a sale on links that have the lab's own latency.
+    pub(super) fn usual_sale_us(&self) -> u64 {
+        4 * self.world.cluster().link.latency_us.1
+    }
+
+    /// Explains why a site cannot sell, and offers a way out.
+    pub(super) fn explain_blocker(&self, title: impl Into<String>, site: NodeId, blocker: Blocker) -> Explanation {
+        let name = self.names.of(site);
+        let sell_anyway = || vec![cmd::set(Config::STORE, Store::Ap)];
+        let explanation = match blocker {
+            Blocker::FullDisk => Explanation::new(
+                title,
+                format!("{name} confirms a sale only once it is on disk, and the disk is full."),
+            )
+            .offer("Repair the disk", vec![cmd::disk(site, DiskMode::Normal)]),
+            Blocker::NoMajority => {
+                let text = format!(
+                    "A majority is {} of {} sites, but {}.",
+                    self.config.quorum(),
+                    self.config.nodes,
+                    self.describe_missing_voters(site)
+                );
+                Explanation::new(title, text).offer("Sell anyway", sell_anyway())
+            }
+            Blocker::TooFar => {
+                let text = format!(
+                    "Two round trips to a majority take {}, and a customer waits only {}.",
+                    duration(sale_us(self.world, site).unwrap_or(0)),
+                    duration(self.config.patience_us)
+                );
+                Explanation::new(title, text).offer("Sell anyway", sell_anyway())
+            }
+        };
+        explanation.at(site)
+    }
+
+    /// The word for a site that does not work, after "is" or "are".
+    pub(super) fn fault_of(&self, site: NodeId) -> Option<&'static str> {
+        if self.world.presence(site) != Presence::Present {
+            Some("gone")
+        } else if !self.world.is_up(site) {
+            Some("down")
+        } else if self.world.is_paused(site) {
+            Some("paused")
+        } else {
+            (!is_working(self.world, site)).then_some("out of disk space")
+        }
+    }
+
+    /// Describes the sites that cannot vote for a site: "Paris is down, and London cannot reach Madrid".
+    fn describe_missing_voters(&self, site: NodeId) -> String {
+        let others = || self.config.sites().filter(move |&other| other != site);
+        let mut faults: Vec<&str> = others().filter_map(|other| self.fault_of(other)).collect();
+        faults.sort_unstable();
+        faults.dedup();
+
+        let mut clauses = Vec::new();
+        for fault in faults {
+            let sites: Vec<NodeId> = others().filter(|&other| self.fault_of(other) == Some(fault)).collect();
+            clauses.push(format!("{} {fault}", self.subject(&sites, "is", "are")));
+        }
+
+        let is_cut_off = |&other: &NodeId| is_working(self.world, other) && !is_linked(self.world, site, other);
+        let cut_off: Vec<NodeId> = others().filter(is_cut_off).collect();
+        if !cut_off.is_empty() {
+            clauses.push(format!("{} gets no reply from {}", self.names.of(site), self.names.list(&cut_off)));
+        }
+        clauses.join(", and ")
+    }
+}
