@@ -1,9 +1,11 @@
 //! The headlines, callout and controls around the space-time diagram, and the nodes of the network view.
 
+mod answers;
 mod callouts;
 mod misordered;
 
 use algorithms::clocks::Order;
+use lab::facts::{self, Effect, Explanation, Move};
 use lab::prelude::*;
 use lab::scene::*;
 use view::lens::comparison::Clock;
@@ -16,6 +18,7 @@ use crate::clocks::oracle::ClocksOracle;
 use crate::clocks::{EventKind, Msg, Note, Op, Process};
 use crate::common::People;
 use crate::stamp::{EventId, Stamp};
+use answers::{Situation, UserEvents};
 use callouts::{Finding, Reading};
 use misordered::Misordered;
 
@@ -61,6 +64,7 @@ pub struct ClocksScene {
     received_us: u64,
     /// The step that the guide has reached, from 0.
     guide_step: usize,
+    user_events: UserEvents,
 }
 
 impl ClocksScene {
@@ -76,7 +80,12 @@ impl ClocksScene {
             chats: 0,
             received_us: 0,
             guide_step: 0,
+            user_events: UserEvents::default(),
         }
+    }
+
+    const fn situation<'a>(&'a self, context: LabContext<'a, ClocksLab>) -> Situation<'a> {
+        Situation { events: &self.user_events, world: context.world, names: context.names }
     }
 
     /// Returns the event before `stamp` in the same process.
@@ -184,6 +193,8 @@ impl SceneModel<ClocksLab> for ClocksScene {
             self.guide_step += 1;
         }
 
+        self.user_events.observe(record, &self.latest, context.oracle);
+
         let Some((stamp, kind)) = first_event(record) else { return };
         let dot = events(record).last().map_or(stamp, |(last, _)| last);
         let now_us = record.time_us;
@@ -269,6 +280,27 @@ impl SceneModel<ClocksLab> for ClocksScene {
             Msg::Chat { text, .. } => return Some(MessageLabel::new(text.as_str())),
         };
         Some(MessageLabel::new(format!("{kind} @{}", wall_ms(stamp.wall_us))))
+    }
+
+    fn findings(&self, context: LabContext<'_, ClocksLab>) -> Vec<facts::Finding> {
+        self.situation(context).findings()
+    }
+
+    fn name_move(&self, made: Move<'_, Op>, context: LabContext<'_, ClocksLab>) -> Option<String> {
+        self.situation(context).name_move(made)
+    }
+
+    fn explain_move(
+        &self,
+        made: Move<'_, Op>,
+        effect: Effect,
+        context: LabContext<'_, ClocksLab>,
+    ) -> Option<Explanation> {
+        self.situation(context).explain_move(made, effect)
+    }
+
+    fn explain_node(&self, node: NodeId, context: LabContext<'_, ClocksLab>) -> Option<Explanation> {
+        self.situation(context).explain_node(node)
     }
 }
 
