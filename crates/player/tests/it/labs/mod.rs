@@ -8,6 +8,7 @@ mod evidence;
 mod distance;
 mod first_press;
 mod moves;
+mod quorum_cap_clocks;
 mod status;
 mod twin;
 

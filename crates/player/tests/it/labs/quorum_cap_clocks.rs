@@ -1,0 +1,152 @@
+//! The most important answers of `quorum`, `cap` and `clocks`.
+
+use netsplit_player::{CaptionSource, Event, Selection};
+use serde_json::{Value, json};
+use testkit::scene::{headline_values, scene};
+
+use super::entry;
+use crate::page::Page;
+
+fn open(lab: &str) -> Page {
+    let mut page = Page::of_lab(entry(lab));
+    page.frame_ms = 100.0;
+    page.wait(5_000);
+    page
+}
+
+fn make(page: &mut Page, command: Value) {
+    page.send(Event::ExecuteJson(command));
+}
+
+fn request(page: &mut Page, node: &str, op: Value) {
+    make(page, json!({"do": "request", "node": node, "op": op}));
+}
+
+/// Sets the one-way latency of a node's links, as a drag does.
+fn stretch(page: &mut Page, node: &str, latencies_ms: &[(&str, u64)]) {
+    for (other, latency_ms) in latencies_ms {
+        make(page, json!({"do": "link", "from": node, "to": other, "latency_us": latency_ms * 1_000}));
+    }
+}
+
+/// Watches until the caption has this title, and returns its smaller line.
+#[track_caller]
+fn expect(page: &mut Page, title: &str) -> String {
+    page.watch(30_000.0, |it| it.caption().title == title);
+    assert_eq!(page.caption().title, title);
+    page.caption().text.clone()
+}
+
+#[track_caller]
+fn expect_with(page: &mut Page, title: &str, reason: &str) {
+    let text = expect(page, title);
+    assert!(text.contains(reason), "{text}");
+}
+
+/// The members of the write quorum and of the read quorum.
+fn quorums(page: &Page) -> Vec<Vec<usize>> {
+    scene(page.session()).groups.into_iter().map(|group| group.members).collect()
+}
+
+#[test]
+fn a_quorum_moves_to_nearer_replicas_and_back() {
+    let mut page = open("quorum");
+    stretch(&mut page, "c1", &[("n1", 120), ("n2", 80)]);
+    expect_with(&mut page, "Writer’s quorum moved to nearer replicas.", "Tokyo, Oslo and Rome");
+    assert_eq!(quorums(&page)[0], [2, 3, 4]);
+
+    stretch(&mut page, "c1", &[("n1", 21), ("n2", 21)]);
+    page.watch(20_000.0, |it| quorums(it)[0] == [0, 1, 2]);
+    assert_eq!(quorums(&page)[0], [0, 1, 2]);
+}
+
+#[test]
+fn no_quorum_is_drawn_across_a_partition_or_for_a_blocked_client() {
+    let mut page = open("quorum");
+    make(&mut page, json!({"do": "crash", "node": "n3"}));
+    page.wait(8_000);
+    make(&mut page, json!({"do": "partition", "groups": [["c1", "n1", "n2"], ["c2", "n3", "n4", "n5"]]}));
+    assert!(quorums(&page).iter().all(Vec::is_empty));
+
+    expect_with(&mut page, "No quorum: reads and writes wait.", "Tokyo is down, and Oslo and Rome are cut off");
+    assert!(quorums(&page).iter().all(Vec::is_empty));
+    assert_eq!(headline_values(page.session())[0], "–");
+
+    page.send(Event::TakeNextStep);
+    expect(&mut page, "Reader has a quorum again.");
+}
+
+#[test]
+fn the_users_write_is_followed_until_it_is_overwritten() {
+    let mut page = open("quorum");
+    request(&mut page, "c1", json!({"write": [1, 99]}));
+    assert_eq!(page.caption().title, "You wrote x = 99.");
+    expect_with(&mut page, "Reader has read your x = 99.", "Tokyo");
+
+    page.wait(8_000);
+    assert_eq!(page.caption().title, "Reader has read your x = 99.");
+    expect_with(&mut page, "Writer has overwritten your x = 99.", "Reader had read yours");
+}
+
+#[test]
+fn a_replica_says_why_it_refuses_a_write() {
+    let mut page = open("quorum");
+    request(&mut page, "n1", json!({"write": [1, 99]}));
+    expect_with(&mut page, "Paris refused your write.", "Only clients take requests");
+
+    page.send(Event::TakeNextStep);
+    assert_eq!(page.caption().title, "You wrote x = 99.");
+}
+
+#[test]
+fn overselling_leaves_the_caption_after_a_heal_and_a_crash() {
+    let mut page = open("cap");
+    make(&mut page, json!({"do": "set", "key": "store", "value": 1}));
+    expect(&mut page, "Each site now sells at once, from its own copy.");
+    make(&mut page, json!({"do": "partition", "groups": [["n3"], ["n1", "n2"]]}));
+    expect(&mut page, "Madrid keeps selling from its own copy.");
+    page.watch(40_000.0, |it| it.caption().source == CaptionSource::Violation);
+    assert_eq!(page.caption().source, CaptionSource::Violation);
+
+    make(&mut page, json!({"do": "heal-all"}));
+    expect(&mut page, "Merging the copies revealed the double sales.");
+    make(&mut page, json!({"do": "crash", "node": "n2"}));
+    expect_with(&mut page, "Paris is down, and serves no customers.", "London and Madrid keep selling");
+}
+
+#[test]
+fn a_site_without_a_majority_says_why_it_refuses() {
+    let mut page = open("cap");
+    make(&mut page, json!({"do": "partition", "groups": [["n2"], ["n1", "n3"]]}));
+    expect(&mut page, "Paris has no majority, so it cannot sell.");
+    request(&mut page, "n2", json!("buy"));
+    expect_with(&mut page, "Paris turned your customer away.", "Without a majority");
+
+    page.send(Event::Select(Some(Selection::Node("n2".to_owned()))));
+    expect_with(&mut page, "Paris cannot sell a seat.", "no reply from London and Madrid");
+}
+
+#[test]
+fn a_local_event_a_message_and_a_skew_are_explained_by_their_timestamps() {
+    let mut page = open("clocks");
+    request(&mut page, "n3", json!("local"));
+    expect(&mut page, "That event is concurrent with one of Alice’s.");
+
+    request(&mut page, "n1", json!({"say": ["n2", "Ready?"]}));
+    expect_with(&mut page, "By wall clock, Bob’s reply sorts before the question.", "Lamport clocks get it right");
+
+    make(&mut page, json!({"do": "clock", "node": "n2", "offset_us": 70_000}));
+    expect_with(&mut page, "Wall clocks keep Bob’s messages in order.", "20 ms ahead of Bob’s");
+}
+
+#[test]
+fn a_message_that_is_refused_or_lost_gets_its_reason() {
+    let mut page = open("clocks");
+    request(&mut page, "n1", json!({"send": "n1"}));
+    expect_with(&mut page, "Alice refused, so there was no event.", "another process");
+
+    make(&mut page, json!({"do": "partition", "groups": [["n3"], ["n1", "n2"]]}));
+    expect(&mut page, "New events of Alice and Carol are concurrent.");
+    request(&mut page, "n1", json!({"send": "n3"}));
+    expect_with(&mut page, "The message never reached Carol.", "The link was cut");
+}
