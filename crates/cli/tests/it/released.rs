@@ -323,8 +323,9 @@ fn the_link_of_each_variant_opens_and_replays() {
 }
 
 /// Raft's revision 2 changes only runs in which a client is redirected in a loop, or a removed server deposes the leader.
+/// Revision 3 changes only those in which a re-elected leader gets a reply to a heartbeat of its earlier term.
 #[test]
-fn the_raft_links_of_revision_1_keep_their_digests() {
+fn the_raft_links_of_earlier_revisions_keep_their_digests() {
     let mut changed = Vec::new();
     for [lab, variant, link] in links().into_iter().filter(|[lab, ..]| lab.starts_with("raft-")) {
         let mut run = session::link::decode(catalog::catalog(), &link).unwrap();

@@ -10,6 +10,9 @@ use super::{call, folder, id, is_recording};
 
 const FILE: &str = "scenarios.jsonl";
 
+/// The labs whose later revisions change none of the pinned runs.
+const UNAFFECTED_LABS: [&str; 2] = ["raft-election", "raft-log"];
+
 fn read_pins() -> Vec<Value> {
     let text = std::fs::read_to_string(folder().join(FILE)).unwrap();
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
@@ -33,12 +36,15 @@ fn record_missing_runs() {
 fn check_pin(pin: &Value) -> Result<(), String> {
     let text = pin["text"].as_str().unwrap();
     let tour = Tour::read(catalog::catalog(), text).map_err(|error| error.to_string())?;
-    let run = Plan::of(&tour).unwrap().whole_run().unwrap().to_json();
+    let mut run = Plan::of(&tour).unwrap().whole_run().unwrap().to_json();
     let released = &pin["run"];
 
-    // A later revision corrects a wrong result of the lab, so the story only has to play.
+    // A later revision corrects a wrong result of the lab, so a story that it may affect only has to play.
     if run["lab"] == released["lab"] && run["revision"].as_u64() > released["revision"].as_u64() {
-        return Ok(());
+        if !UNAFFECTED_LABS.contains(&id(&run["lab"])) {
+            return Ok(());
+        }
+        run["revision"] = released["revision"].clone();
     }
     for (field, value) in released.as_object().unwrap() {
         if run[field] != *value {
@@ -67,11 +73,15 @@ fn every_released_scenario_keeps_its_run() {
 
 #[test]
 fn a_changed_command_or_digest_is_reported() {
-    let pin = read_pins().into_iter().find(|pin| pin["run"]["commands"][0].is_object()).unwrap();
+    let pins = read_pins();
 
-    for (path, field) in [("/run/commands/0/at_us", "commands"), ("/run/end/digest", "end")] {
-        let mut damaged = pin.clone();
-        *damaged.pointer_mut(path).unwrap() = Value::Null;
-        assert!(check_pin(&damaged).is_err_and(|difference| difference.starts_with(field)), "{path}");
+    // Raft's pins are from an earlier revision.
+    for lab in ["amdahl", "raft-log"] {
+        let pin = pins.iter().find(|pin| pin["run"]["lab"] == lab && pin["run"]["commands"][0].is_object()).unwrap();
+        for (path, field) in [("/run/commands/0/at_us", "commands"), ("/run/end/digest", "end")] {
+            let mut damaged = pin.clone();
+            *damaged.pointer_mut(path).unwrap() = Value::Null;
+            assert!(check_pin(&damaged).is_err_and(|difference| difference.starts_with(field)), "{lab} {path}");
+        }
     }
 }

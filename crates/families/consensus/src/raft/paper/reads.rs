@@ -1,10 +1,10 @@
 //! The claims about reads that bypass the log (§8; diss. §6.4).
 
 use check::Status;
-use sim::Command;
+use sim::{Command, LinkChange};
 
 use super::*;
-use crate::raft::{KvRet, LINEARIZABILITY, RefusalReason};
+use crate::raft::{AppendOutcome, KvRet, LINEARIZABILITY, RefusalReason};
 
 /// Returns the value that a read returned, or `None` if it has not returned one.
 fn value(run: &Run, id: RequestId) -> Option<Option<i64>> {
@@ -91,6 +91,40 @@ fn a_reply_to_an_earlier_heartbeat_does_not_confirm_a_read() {
     }
     run.wait_ms(1_000);
     assert_eq!(run.answer(id), None);
+    run.assert_safe();
+}
+
+/// Diss. §6.4: nor does the rejection of a heartbeat from an earlier leadership, although it carries the current term and
+/// a higher round.
+#[test]
+fn a_reply_to_a_heartbeat_of_an_earlier_term_does_not_confirm_a_read() {
+    let mut run = manual_cluster(3).start();
+    run.elect(N1);
+    run.wait_ms(5_000);
+
+    // Delay a late round of term 1 until n1 leads again, in term 3.
+    let delay = |ms: u64| {
+        let change = LinkChange { latency_us: Some((ms * MS, ms * MS)), ..LinkChange::default() };
+        Command::Link { from: N1, to: N2, both: false, change }
+    };
+    run.apply(&delay(1_000));
+    run.wait_ms(60);
+    run.apply(&delay(10));
+    run.elect(N3);
+    run.elect(N1);
+    run.wait_ms(1_000);
+    let is_late_rejection = |sent: &Sent| {
+        matches!(sent.msg, Msg::AppendEntriesReply { term: 3, round: 100.., outcome: AppendOutcome::OldTerm })
+    };
+    assert!(run.trace().sent.iter().any(is_late_rejection));
+
+    run.partition(&[&[N1], &[N2, N3]]);
+    run.elect(N2);
+    run.put(N2, 7);
+    run.wait_ms(60);
+    let id = run.get(N1);
+    run.wait_ms(1_000);
+    assert_eq!((run.x_at(N2), run.answer(id)), (Some(7), None));
     run.assert_safe();
 }
 

@@ -198,7 +198,10 @@ impl Server {
         let Some(progress) = leader.progress.get_mut(&follower) else { return };
 
         progress.recently_active = true;
-        progress.round = progress.round.max(round);
+        // `OldTerm` answers a request from an earlier leadership of this server, whose rounds were numbered separately.
+        if outcome != AppendOutcome::OldTerm {
+            progress.round = progress.round.max(round);
+        }
 
         match outcome {
             AppendOutcome::Matched(index) => {
