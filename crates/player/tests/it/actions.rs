@@ -1,6 +1,6 @@
 //! The actions that a selected node offers.
 
-use netsplit_player::actions::NodeAction::{Clock, Crash, CutOff, Disk, Pause, Request, RingMembership};
+use netsplit_player::actions::NodeAction::{Clock, Crash, CutOff, Disk, Lab, Pause, Request, RingMembership};
 use netsplit_player::actions::{NodeMenu, node_name};
 use serde_json::json;
 
@@ -12,7 +12,7 @@ fn menu(lab: &str, node: &str, is_narrow: bool) -> NodeMenu {
 
 #[test]
 fn the_first_actions_depend_on_the_lab_and_the_node() {
-    assert_eq!(menu("raft-election", "n1", false).primary, [Crash, CutOff, Request, Pause]);
+    assert_eq!(menu("raft-election", "n1", false).primary, [Crash, Lab(0), CutOff, Request, Pause]);
     assert_eq!(menu("hash-ring", "n1", false).primary, [Crash, RingMembership, CutOff, Request, Pause]);
     assert_eq!(menu("physical-clocks", "n2", true).primary, [Crash, Clock, CutOff]);
     for node in ["c1", "a1"] {

@@ -102,7 +102,7 @@ impl Actor<Raft> for Client {
             }
             Msg::Received { origin } if origin == self.origin(fx) => self.search.0.is_received = true,
             // Follow a redirect at once. Without a hint, wait for the retry timer.
-            Msg::NotLeader { origin, hint: Some(hint) }
+            Msg::NotLeader { origin, hint: Some(hint), .. }
                 if origin == self.origin(fx)
                     && self.current.is_some()
                     && hint != self.leader

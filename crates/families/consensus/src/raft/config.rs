@@ -29,6 +29,8 @@ pub struct Config {
     /// Whether a server with a live leader ignores vote requests and the terms in them. This keeps a removed server,
     /// which gets no more heartbeats, from disrupting the cluster (diss. §4.2.3).
     pub vote_guard: bool,
+    /// Whether the vote guard applies to servers outside the configuration even while it is otherwise off.
+    pub guards_against_non_members: bool,
     /// The way in which a leader confirms its leadership before it answers a read.
     #[param("lease-reads", title = "Lease reads instead of read index", default = false)]
     pub reads: Reads,

@@ -35,7 +35,8 @@
 //!   count.
 //! - `raft-log` enables the vote guard against disruptive servers (diss. §4.2.3), even without check-quorum and leases:
 //!   a server that hears from a leader ignores vote requests and their terms. The variant `no-vote-guard` shows a
-//!   removed server forcing election after election. `raft-election` keeps the paper's basic algorithm.
+//!   removed server forcing election after election. `raft-election` keeps the paper's basic algorithm among
+//!   members, and guards only against servers outside the configuration.
 //! - A forced election (a leadership transfer or `time-out`) bypasses the vote guard. With leases, only a transfer
 //!   does, because the leader gives up its lease first. With pre-vote, `time-out` starts a pre-vote, so a healthy
 //!   leader stays.

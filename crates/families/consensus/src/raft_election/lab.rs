@@ -60,7 +60,7 @@ static INFO: LabInfo = LabInfo {
     plain_names: CITIES,
     opens_with: guide::OPENS_WITH,
     scenario: crate::raft::scenario::SCENARIO,
-    ops: &[raft::TIME_OUT, raft::TRANSFER, raft::PUT, raft::GET, raft::ADD],
+    ops: &[raft::TIME_OUT, raft::TRANSFER, raft::PUT, raft::GET, raft::ADD, raft::ADD_SERVER, raft::REMOVE_SERVER],
     metrics: RaftMetrics::IDS,
     speed: raft::SPEED,
     roles: Some(&raft::ROLES),

@@ -26,9 +26,11 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Predicate::Given("put"),
-            "Your write is submitted.",
-            "It commits once a majority has it on disk. What if the leader cannot reach a majority?",
-        ).allowing(&["cut", "partition", "put"])
+            "Your write is committed.",
+            "The leader replied once a majority had it on disk. What if it cannot reach a majority?",
+        )
+        .once(Predicate::finding(guide::WRITE_COMMITTED))
+        .allowing(&["cut", "partition", "put"])
         .with_actions(&[guide::PARTITION]),
         guide::CUT_OFF,
         guide::TWO_LEADERS,

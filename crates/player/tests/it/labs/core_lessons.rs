@@ -45,7 +45,7 @@ fn raft_never_calls_the_minoritys_write_committed() {
         let mut page = open_and_press("raft-election", 5_000);
         watch_until(&mut page, "Two leaders.", 15_000.0);
         assert!(page.press());
-        watch_until(&mut page, "Tokyo still takes writes, but cannot commit them.", 1_000.0);
+        watch_until(&mut page, "Tokyo still takes writes, but cannot commit them.", 3_000.0);
         page.watch(f64::from(heal_ms), |_| false);
         assert!(page.press());
         page.watch(25_000.0, |it| {

@@ -9,6 +9,7 @@ mod distance;
 mod first_press;
 mod moves;
 mod quorum_cap_clocks;
+mod raft_answers;
 mod status;
 mod twin;
 

@@ -49,3 +49,30 @@ fn a_leader_that_keeps_one_follower_blocks_the_majority_unless_it_checks_its_quo
     assert_eq!(commits(""), 0);
     assert!(commits("check-quorum=on pre-vote=on") > 20);
 }
+
+#[test]
+fn the_liveness_check_is_suspended_by_a_faulty_link_only_while_no_leader_serves() {
+    let delays = |peers: &[&str], latency_ms| {
+        let commands = peers.iter().map(|&peer| cmd::delay(peer, "n3", latency_ms).one_way().at_ms(1_000));
+        cluster("clients=0").commands(commands).run_until_ms(3_000).assert_no_violation().suspended().len()
+    };
+
+    assert_eq!(delays(&["n1"], 5_000), 0);
+    assert_eq!(delays(&["n1", "n2", "n4", "n5"], 100), 0);
+    assert_eq!(delays(&["n1", "n2", "n4"], 5_000), 1, "the followers hear the leader, but it hears no majority");
+}
+
+#[test]
+fn a_leader_that_hands_over_does_not_claim_to_be_no_leader() {
+    let mut session = cluster("write-every-ms=0")
+        .at_ms(1_000, cmd::crash("n1"))
+        .at_ms(1_000, cmd::request("n3", Op::Transfer(NodeId(0))))
+        .at_ms(1_000, super::put("c1", 7))
+        .session_at_ms(1_000);
+    let first_step = session.step_count();
+    session.seek(1_290_000);
+
+    let story: Vec<String> =
+        (first_step..session.step_count()).map(|step| session.sentence(step).unwrap().text).collect();
+    assert!(story.iter().any(|line| line.contains("n3 tells c1 that it is transferring leadership")), "{story:?}");
+}

@@ -9,6 +9,9 @@ use crate::raft::Config;
 /// Two idle clients, so that the reader's writes are the only ones.
 pub const OPENS_WITH: &[(&str, &str)] = &[("clients", "2"), ("write-every-ms", "0"), ("ask-nearest", "on")];
 
+/// The id of the finding that the reader's write has been acknowledged.
+pub const WRITE_COMMITTED: &str = "write-committed";
+
 /// Puts the leader in the largest possible minority, with a client on each side.
 pub const PARTITION: Action = action("Partition", || vec![cmd::partition_around(cmd::LEADER, minority_with)]);
 
@@ -31,7 +34,7 @@ pub const TWO_LEADERS: Hint = hint(
     action("Write to both", || {
         vec![cmd::set(Config::MANUAL_RETRY, true), put(cmd::OLD_LEADER_CLIENT, 7), put(cmd::LEADER_CLIENT, 9)]
     }),
-    action("Heal", || vec![cmd::heal_all()]),
+    action("Heal", || vec![cmd::heal_all()]).then_watch("Watch the old leader as it hears of the newer term."),
 ]);
 
 pub const ONE_LEADER: Hint = hint(

@@ -38,9 +38,9 @@ pub const CORRECT: VariantInfo =
 pub const ROLES: Roles =
     Roles { holder: "leader", holds: "", seeker: "candidate", seeks: "candidate", number: "term", turning: "Election" };
 
-/// Whether the lab is about the replicated log. Only that lab offers membership changes.
+/// Whether the lab is about the replicated log. Only that lab offers joint consensus.
 fn is_log_lab(run: RunConfig<'_>) -> bool {
-    run.info.ops.iter().any(|op| op.id == ADD_SERVER.id)
+    run.info.ops.iter().any(|op| op.id == CHANGE_MEMBERS.id)
 }
 
 /// Returns a message's shape, and the hue of its term.

@@ -2,15 +2,16 @@
 
 use lab::prelude::*;
 
-use super::{CORRECT, RaftLab, is_log_lab};
+use super::{CORRECT, RaftLab};
 use crate::raft::{Bugs, Config, KvOp, Op, RaftOracle};
 
 /// Builds the cluster of a Raft lab.
 pub(super) fn setup(run: RunConfig<'_>) -> Setup<RaftLab> {
-    let has_membership_changes = is_log_lab(run);
+    let is_log_lab = super::is_log_lab(run);
     let config = Config {
         // The paper's basic algorithm has no vote guard, but removing servers needs one.
-        vote_guard: has_membership_changes && run.variant.id != "no-vote-guard",
+        vote_guard: is_log_lab && run.variant.id != "no-vote-guard",
+        guards_against_non_members: !is_log_lab,
         bugs: run.bugs(),
         ..run.config()
     };
@@ -20,14 +21,14 @@ pub(super) fn setup(run: RunConfig<'_>) -> Setup<RaftLab> {
     let oracle = RaftOracle::new(&config, names.clone());
     let layout = layout::circle(servers as usize).into_iter().chain(layout::corners(clients as usize)).collect();
 
-    let mut planned_ops = if has_membership_changes {
+    let mut planned_ops = if is_log_lab {
         vec![MEMBERSHIP_CHANGES, TRANSFERS, DIRECT_REQUESTS]
     } else {
-        // The election lab has no membership changes, so sweeps plan only transfers.
+        // The election lab is not about membership changes, so sweeps plan only transfers.
         vec![TRANSFERS]
     };
     // The other bugs need no joint changes, and sweeps find those bugs sooner without them.
-    if has_membership_changes && [CORRECT.id, Bugs::SKIPS_JOINT.name].contains(&run.variant.id) {
+    if is_log_lab && [CORRECT.id, Bugs::SKIPS_JOINT.name].contains(&run.variant.id) {
         planned_ops.push(JOINT_CHANGES);
     }
 

@@ -29,9 +29,9 @@ fn narrate_event(record: &Record<Raft>, names: &Names) -> Narration {
             let request = |result: &str| event(format!("Request {} to {me} {result}", op.name())).no_subject();
             let failure = record.outcomes.iter().find_map(|outcome| match outcome {
                 Outcome::Replied { ret: Ret::Refused(reason), .. } => {
-                    Some(request("is refused").because(refusal_text(*reason)))
+                    Some(request("is refused").because(request_refusal_text(*reason, op, me, names)))
                 }
-                Outcome::Refused(_) => Some(request("gets no answer").because("the node is down")),
+                Outcome::Refused(_) => Some(request("gets no answer").because("the node is down or paused")),
                 _ => None,
             });
             failure.unwrap_or_else(|| request("starts"))
@@ -267,8 +267,20 @@ fn narrate_delivery(from: &str, receiver: &str, msg: &Msg, resets_timer: bool) -
         Msg::TimeoutNow { .. } => event(format!("tells {receiver} to start an election")).by(from),
         Msg::ClientRequest { op, .. } => arrives(Weight::Routine, op.to_string(), ""),
         Msg::ClientReply { ret, .. } => arrives(Weight::Routine, format!("answer {ret}"), ", which already has it"),
-        Msg::NotLeader { .. } => routine(format!("tells {receiver} that it is not the leader")).by(from),
+        Msg::NotLeader { reason, .. } => routine(format!("tells {receiver} that {}", refusal_text(reason.0))).by(from),
         Msg::Received { .. } => routine(format!("tells {receiver} that it has received the write")).by(from),
+    }
+}
+
+/// Gives the reason for which the node named `me` has refused an operation, as a clause.
+pub(super) fn request_refusal_text(reason: RefusalReason, op: &Op, me: &str, names: &Names) -> String {
+    match (reason, op) {
+        (RefusalReason::NoChange, Op::Transfer(target)) if names.of(*target) == me => "it already leads".to_owned(),
+        (RefusalReason::NoChange, Op::Transfer(node) | Op::RemoveServer(node)) => {
+            format!("{} is not a member", names.of(*node))
+        }
+        (RefusalReason::NoChange, Op::AddServer(node)) => format!("{} is already a member", names.of(*node)),
+        _ => refusal_text(reason).to_owned(),
     }
 }
 
@@ -282,7 +294,7 @@ const fn refusal_text(reason: RefusalReason) -> &'static str {
         RefusalReason::ChangeUnderWay => "another membership change has not committed yet",
         RefusalReason::NothingCommittedYet => "it has not yet committed an entry of its own term",
         RefusalReason::NoChange => "nothing would change",
-        RefusalReason::TooFew => "the cluster would be too small",
+        RefusalReason::TooFew => "the cluster would have fewer than two members",
         RefusalReason::NotAServer => "clients cannot do that",
         RefusalReason::Busy => "too many requests are in progress",
     }

@@ -25,6 +25,7 @@ pub use consistency::LINEARIZABILITY;
 pub use elections::{ELECTION_SAFETY, ONE_VOTE_PER_TERM, SPLIT_VOTE};
 pub use liveness::{EVENTUALLY_A_LEADER, HALF_CONNECTED, NO_MAJORITY, SLOW_MAJORITY};
 pub use logs::{CONFLICT, LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LOG_MATCHING, STATE_MACHINE_SAFETY};
+pub(super) use network::{is_blocked, loses_everything};
 pub use transitions::ServerState;
 
 /// The properties, in display order.
@@ -109,6 +110,12 @@ impl RaftOracle {
         let mut board = self.board.clone();
         self.liveness.check_deadline(&mut board, self.board.moment(now_us));
         board
+    }
+
+    /// Returns the reason for which no leader can be expected now. An existing leader may still be serving.
+    #[must_use]
+    pub const fn leaderless_excuse(&self) -> Option<&'static str> {
+        self.liveness.excuse
     }
 
     /// Returns the number of leaders elected.

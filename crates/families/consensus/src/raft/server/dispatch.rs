@@ -42,7 +42,7 @@ impl Actor<Raft> for Server {
         }
         // The vote guard: while there is a live leader, a disruptive server cannot force a new term (diss. §4.2.3).
         if let Msg::RequestVote { forced: false, .. } = msg
-            && self.ignores_vote_requests(fx)
+            && self.ignores_vote_requests(from, fx)
         {
             let reason = VoteRefusal::HearsLeader;
             fx.note(Note::RefusedVote { term: self.current_term, candidate: from, reason, pre_vote: false });

@@ -2,7 +2,7 @@
 //!
 //! A request comes from a client's session, which retries it, or directly from the user, who sends it once.
 
-use sim::{Fx, NodeId, RequestId};
+use sim::{Aside, Fx, NodeId, RequestId};
 
 use super::{LeaderState, Role, Server};
 use crate::raft::{KvOp, KvRet, Msg, Note, Origin, Payload, Raft, RefusalReason, Ret};
@@ -16,12 +16,12 @@ const READS_MAX: usize = 256;
 impl Server {
     /// Leaders: appends a client's command to the log (§5.3). Other servers redirect the client to the leader (§8).
     pub(super) fn on_client_request(&mut self, client: NodeId, origin: Origin, op: KvOp, fx: &mut Fx<'_, Raft>) {
-        if self.check_accepts_requests().is_err() {
+        if let Err(reason) = self.check_accepts_requests() {
             let hint = match self.role {
                 Role::Follower { leader } => leader,
                 _ => None,
             };
-            return fx.send(client, Msg::NotLeader { origin, hint });
+            return fx.send(client, Msg::NotLeader { origin, hint, reason: Aside(reason) });
         }
 
         if op.is_read() {
@@ -115,7 +115,9 @@ impl LeaderState {
         for origin in pending_reads.chain(early_reads) {
             match origin {
                 // The client retries at another server.
-                Origin::Session { client, .. } => fx.send(client, Msg::NotLeader { origin, hint: None }),
+                Origin::Session { client, .. } => {
+                    fx.send(client, Msg::NotLeader { origin, hint: None, reason: Aside(RefusalReason::NotLeader) });
+                }
                 Origin::Direct(id) => fx.reply(id, Ret::Unknown),
             }
         }

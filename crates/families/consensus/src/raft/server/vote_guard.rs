@@ -9,11 +9,12 @@ use super::Server;
 use crate::raft::{Msg, Raft, Reads};
 
 impl Server {
-    /// Whether the guard is enabled, and this server is the leader or has a live leader.
-    pub(super) fn ignores_vote_requests(&self, fx: &Fx<'_, Raft>) -> bool {
+    /// Whether the guard applies to `sender`, and this server is the leader or has a live leader.
+    pub(super) fn ignores_vote_requests(&self, sender: NodeId, fx: &Fx<'_, Raft>) -> bool {
         let config = fx.config();
         let is_enabled = config.vote_guard || config.check_quorum || config.reads == Reads::Lease;
-        is_enabled && (self.is_leader() || self.has_live_leader(fx))
+        let is_outsider = config.guards_against_non_members && !self.members().contains(&sender);
+        (is_enabled || is_outsider) && (self.is_leader() || self.has_live_leader(fx))
     }
 
     /// Whether this server has booted or heard from a leader within the minimum election timeout.
@@ -28,6 +29,6 @@ impl Server {
         matches!(msg, Msg::PreVoteReply { .. } | Msg::RequestVoteReply { .. } | Msg::AppendEntriesReply { .. })
             && msg.term() > Some(self.current_term)
             && !self.members().contains(&from)
-            && self.ignores_vote_requests(fx)
+            && self.ignores_vote_requests(from, fx)
     }
 }

@@ -108,7 +108,7 @@ impl RaftScene {
 
     pub(super) fn callout(&self, world: &World<Raft>, names: &Names) -> Option<Callout> {
         let Some(Subject { node, number, template }) = self.subject(world) else {
-            return self.retry(world, names).or_else(|| self.commit_rule());
+            return self.commit_rule();
         };
 
         if template == OLD_LEADER
@@ -133,18 +133,6 @@ impl RaftScene {
         let (title, text) = template;
         let fill = |template: &str| template.replace('@', names.of(node)).replace('#', &number.to_string());
         Some(Callout::new(Target::Node(node.index()), fill(title), fill(text)))
-    }
-
-    /// Explains the leader's newest write, if it repeats one that was overwritten.
-    fn retry(&self, world: &World<Raft>, names: &Names) -> Option<Callout> {
-        let leader = self.leader?;
-        let (entry, op) = writes(server(world, leader)?).next_back()?;
-        let client = self.writes.retrying_client(entry).filter(|&client| world.is_up(client))?;
-        let title =
-            format!("{}'s {} was lost, and had to be sent again.", self.identity(client, names).name, short_text(op));
-        let text =
-            format!("The old leader's entry was overwritten. {} has the retry as a new entry.", names.of(leader));
-        Some(Callout::new(Target::Node(client.index()), title, text))
     }
 
     /// Explains the logs while nothing else is happening.

@@ -3,9 +3,11 @@
 use lab::prelude::*;
 use lab::scene::*;
 
+use super::membership::MemberState;
 use super::writes::{SHORT_CHARS, short_text};
-use super::{RaftScene, reaches, reaches_quorum, server};
+use super::{RaftScene, is_active, reach_count, reaches, reaches_quorum, server};
 use crate::raft::common::role_name;
+use crate::raft::oracles::is_blocked;
 use crate::raft::{Client, KvOp, Origin, Raft, Role, Server, Timer};
 
 /// The number of characters reserved for a card's row. It fits a client's longest row: "Write x=128".
@@ -29,19 +31,21 @@ impl RaftScene {
                 client_card(client, was_lost, card)
             }
             Some(Raft::Server(server)) => {
-                let election =
-                    world.timers(node).find(|pending| pending.timer == Timer::Election && !server.is_leader());
+                let state = self.member_state(node, world);
+                let may_campaign = !server.is_leader() && server.members().contains(&node);
+                let election = world.timers(node).find(|pending| pending.timer == Timer::Election && may_campaign);
                 Card {
                     role: role_name(&server.role),
                     title: Some(self.title(server)),
                     label: format!("term {}", server.current_term),
                     remark: remark(node, server, world, names),
-                    hue: hue(server.current_term),
+                    hue: if state.is_outside() && !server.is_leader() { None } else { hue(server.current_term) },
                     in_charge: server.is_leader(),
                     contends: matches!(server.role, Role::Candidate { .. } | Role::PreCandidate { .. }),
                     timer_us: election.map(|timer| (timer.set_us, timer.due_us)),
-                    tally: self.tally(node, server),
-                    status: self.status(node, server, world),
+                    // A tally would hide the status.
+                    tally: if state == MemberState::Member { self.tally(node, server) } else { None },
+                    status: state.status().or_else(|| status(node, server, world)),
                     token: server.is_leader().then(|| Token {
                         kind: TokenKind::Crown,
                         label: format!("term {}", server.current_term),
@@ -82,27 +86,29 @@ impl RaftScene {
         };
         row.unwrap_or_else(|| plain(String::new()))
     }
+}
 
-    fn status(&self, node: NodeId, own: &Server, world: &World<Raft>) -> Option<Status> {
-        // A server may never learn that it was removed, so use the leader's configuration.
-        let members = self.leader.and_then(|leader| server(world, leader)).unwrap_or(own).members();
-        if !members.contains(&node) {
-            return Some(Status::new(StatusKind::Idle, "Non-member"));
-        }
-
-        if matches!(own.role, Role::Follower { .. }) {
-            return None;
-        }
-        if own.log.members().new_members().is_some() {
-            return Some(Status::new(StatusKind::Blocked, "Joint consensus"));
-        }
-        if reaches_quorum(world, node) {
-            return None;
-        }
-
-        let reached = own.members().iter().filter(|&&peer| reaches(world, node, peer)).count();
-        Some(Status::new(StatusKind::Trouble, format!("Isolated: {reached} of {}", own.members().len())))
+/// Returns the status of a member that cannot make progress.
+fn status(node: NodeId, own: &Server, world: &World<Raft>) -> Option<Status> {
+    if is_blocked(world, node) {
+        return Some(Status::new(StatusKind::Trouble, "Disk full"));
     }
+    if matches!(own.role, Role::Follower { .. }) {
+        return None;
+    }
+    if own.log.members().is_joint() {
+        return Some(Status::new(StatusKind::Blocked, "Joint consensus"));
+    }
+    if reaches_quorum(world, node) {
+        return None;
+    }
+
+    let is_cut_off = own.members().iter().any(|&peer| is_active(world, peer) && !reaches(world, node, peer));
+    let word = if is_cut_off { "Isolated" } else { "Minority" };
+    Some(Status::new(
+        StatusKind::Trouble,
+        format!("{word}: {} of {}", reach_count(world, node, own), own.members().len()),
+    ))
 }
 
 /// Returns a short note on a server's situation, if it needs one.

@@ -3,7 +3,7 @@
 use lab::prelude::*;
 
 use super::{ROUNDS_KEPT, RaftScene};
-use crate::raft::{AppendOutcome, KvOp, KvRet, Msg, Payload};
+use crate::raft::{AppendOutcome, KvOp, KvRet, Msg, Payload, RefusalReason};
 
 /// The maximum length of a label.
 const LABEL_CHARS: usize = 18;
@@ -37,7 +37,11 @@ impl RaftScene {
             Msg::ClientReply { ret: KvRet::Done, .. } => "ok",
             Msg::ClientReply { ret, .. } => return Some(ret.to_string()),
             Msg::NotLeader { hint: Some(leader), .. } => return Some(format!("ask {}", names.of(*leader))),
-            Msg::NotLeader { .. } => "not leader",
+            Msg::NotLeader { reason, .. } => match reason.0 {
+                RefusalReason::Transferring => "handing over",
+                RefusalReason::Busy => "busy",
+                _ => "not leader",
+            },
             Msg::Received { .. } => return None,
         };
         Some(text.into())

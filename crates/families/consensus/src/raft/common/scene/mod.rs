@@ -1,8 +1,10 @@
 //! The stage of both Raft labs: a mesh of servers and clients and, in the log lab, each server's log.
 
+mod answers;
 mod callouts;
 mod cards;
 mod labels;
+mod membership;
 mod shelves;
 mod tally;
 #[cfg(test)]
@@ -11,14 +13,19 @@ mod writes;
 
 use std::ops::Range;
 
+use lab::definition::{Selected, SelectionAction};
+use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
 use lab::scene::*;
 
+use self::answers::{Cluster, History};
 use self::callouts::Moment;
+use self::membership::Membership;
 use self::writes::WriteTracker;
 use super::{RaftLab, is_log_lab};
 use crate::raft::common::PACE;
-use crate::raft::{AppendEntries, Bugs, Config, Msg, Note, Origin, Raft, Server, Term};
+use crate::raft::oracles::{is_blocked, loses_everything};
+use crate::raft::{AppendEntries, Bugs, Config, Msg, Note, Op, Origin, Raft, Server, Term};
 
 /// The number of replication rounds whose acknowledgments get a label.
 const ROUNDS_KEPT: usize = 8;
@@ -43,6 +50,8 @@ pub struct RaftScene {
     /// Each server's last applied index. A crashed server's log is shown as committed up to this index.
     applied: Vec<u64>,
     writes: WriteTracker,
+    membership: Membership,
+    history: History,
     /// Whether a server has lost its disk, after which even a committed entry can be overwritten.
     has_lost_disk: bool,
     leaders: Level,
@@ -65,6 +74,8 @@ impl RaftScene {
             rounds: [(0, 0); ROUNDS_KEPT],
             applied: Vec::new(),
             writes: WriteTracker::default(),
+            membership: Membership::new(servers),
+            history: History::default(),
             has_lost_disk: false,
             leaders: Level::new(PACE.window_us),
             elections: Level::new(PACE.window_us),
@@ -104,6 +115,7 @@ impl RaftScene {
                 if entry.index > self.commits.get() {
                     self.slow_until_us = 0;
                     self.commits.set(record.time_us, entry.index);
+                    self.membership.on_commit(entry);
                 }
             }
             _ => {}
@@ -165,6 +177,8 @@ impl RaftScene {
 impl SceneModel<RaftLab> for RaftScene {
     fn observe(&mut self, record: &Record<Raft>, context: LabContext<'_, RaftLab>) {
         let world = context.world;
+        self.history.observe(record, self.leader, world);
+
         let Some(node) = record.event.node() else { return };
         for note in record.notes() {
             self.observe_note(node, note, record, world);
@@ -207,6 +221,36 @@ impl SceneModel<RaftLab> for RaftScene {
     fn label(&self, msg: &Msg, names: &Names) -> Option<MessageLabel> {
         self.message_text(msg, names).map(MessageLabel::new)
     }
+
+    fn actions(&self, selected: Selected, context: LabContext<'_, RaftLab>) -> Vec<SelectionAction> {
+        let Selected::Node(node) = selected else { return Vec::new() };
+        self.membership_actions(node, context.world)
+    }
+
+    fn cluster_actions(&self, context: LabContext<'_, RaftLab>) -> Vec<SelectionAction> {
+        self.add_server_action(context.world).into_iter().collect()
+    }
+
+    fn findings(&self, context: LabContext<'_, RaftLab>) -> Vec<Finding> {
+        Cluster::new(self, context).findings()
+    }
+
+    fn name_move(&self, made: Move<'_, Op>, context: LabContext<'_, RaftLab>) -> Option<String> {
+        answers::name_move(made, context.names)
+    }
+
+    fn explain_move(
+        &self,
+        made: Move<'_, Op>,
+        effect: Effect,
+        context: LabContext<'_, RaftLab>,
+    ) -> Option<Explanation> {
+        if effect == Effect::None { Cluster::new(self, context).explain_no_effect(made) } else { None }
+    }
+
+    fn explain_node(&self, node: NodeId, context: LabContext<'_, RaftLab>) -> Option<Explanation> {
+        Cluster::new(self, context).explain_node(node)
+    }
 }
 
 fn server(world: &World<Raft>, node: NodeId) -> Option<&Server> {
@@ -217,10 +261,24 @@ fn running_servers(world: &World<Raft>) -> impl Iterator<Item = (NodeId, &Server
     world.node_ids().filter_map(|node| Some((node, server(world, node)?)))
 }
 
+/// Whether a node can act: it is up, not paused, and not waiting for a full disk.
+fn is_active(world: &World<Raft>, node: NodeId) -> bool {
+    world.is_up(node) && !world.is_paused(node) && !is_blocked(world, node)
+}
+
+/// Whether messages get from one node to another.
+fn passes(world: &World<Raft>, from: NodeId, to: NodeId) -> bool {
+    world.link_up(from, to) && !world.link_held(from, to) && !loses_everything(world, from, to)
+}
+
 /// Whether `node` can send a request to `peer` and get a reply.
 fn reaches(world: &World<Raft>, node: NodeId, peer: NodeId) -> bool {
-    let passes = |from, to| world.link_up(from, to) && !world.link_held(from, to);
-    node == peer || (world.is_up(peer) && !world.is_paused(peer) && passes(node, peer) && passes(peer, node))
+    node == peer || (is_active(world, peer) && passes(world, node, peer) && passes(world, peer, node))
+}
+
+/// Returns the number of members that a server reaches in its own configuration, including itself.
+fn reach_count(world: &World<Raft>, node: NodeId, own: &Server) -> usize {
+    own.members().iter().filter(|&&peer| reaches(world, node, peer)).count()
 }
 
 /// Whether a running server can reach a majority of the members in its own configuration.

@@ -48,12 +48,6 @@ impl WriteTracker {
         self.lost().chain(self.newest.values()).any(|entry| is_earlier_copy(entry, origin, term))
     }
 
-    /// Returns an entry's client, if the entry repeats an overwritten one in a later term.
-    pub(super) fn retrying_client(&self, entry: &Entry) -> Option<NodeId> {
-        let (origin @ Origin::Session { client, .. }, _) = request(entry)? else { return None };
-        self.lost().any(|lost| is_earlier_copy(lost, origin, entry.term)).then_some(client)
-    }
-
     /// Whether a server has dropped an entry with this request.
     pub(super) fn was_lost(&self, origin: Origin) -> bool {
         self.lost().any(|lost| is_earlier_copy(lost, origin, Term::MAX))

@@ -1,0 +1,342 @@
+//! The findings about who leads, who follows, and why nobody does.
+
+use lab::facts::{Explanation, Finding, Rank};
+use lab::prelude::*;
+use view::duration;
+
+use super::super::membership::REMOVE_FROM_CLUSTER;
+use super::super::{is_active, reach_count, reaches, reaches_quorum, running_servers, server};
+use super::history::Disruption;
+use super::{Cluster, differs_clearly, quorum_ping_us, role_finding};
+use crate::raft::{Op, Reads, Role, Server};
+
+impl Cluster<'_> {
+    pub(super) fn add_leadership(&self, findings: &mut Vec<Finding>) {
+        // These only supply "Without that, Tokyo would still lead", for as long as it is not true of this run too.
+        let history = &self.scene.history;
+        let still = if history.elected_us > history.command_us && history.leader_count > 1 { "" } else { "still " };
+        for (node, own) in running_servers(self.world).filter(|(_, own)| own.is_leader()) {
+            let name = self.name(node);
+            let explanation = Explanation::new(format!("{name} acts as the leader."), "");
+            let finding = Finding::new("acting-leader", Rank::Tolerated, explanation).about(node);
+            let verb = if self.scene.is_deposed(own) { "think that it leads" } else { "lead" };
+            findings.push(finding.in_twin(format!("{name} would {still}{verb}")));
+        }
+
+        if let Some(explanation) = self.standstill() {
+            // Each further fault changes the words, and so gets its own answer.
+            let words = explanation.text.clone();
+            let finding = Finding::new("standstill", Rank::Service, explanation).keyed_by_text(&words);
+            return findings.push(finding.in_past("For a while, no leader could work."));
+        }
+
+        let disruption = self.scene.history.disruption;
+        findings.extend(disruption.map(|disruption| self.disruption(disruption)));
+        match self.leader {
+            Some((leader, own)) => self.add_working_cluster(leader, own, findings),
+            None if disruption.is_some() => {}
+            None => findings.push(self.vacancy().in_past("For a while, no leader had a majority.")),
+        }
+    }
+
+    /// Explains a state in which no leader can last until the user repairs something.
+    pub(super) fn standstill(&self) -> Option<Explanation> {
+        if let Some((node, own)) = self.closest_without_majority() {
+            return Some(if own.is_leader() {
+                self.shortage(format!("{} still leads, but cannot commit.", self.name(node)), node, own).at(node)
+            } else {
+                self.shortage("No leader can be elected.".to_owned(), node, own)
+            });
+        }
+        if self.leader.is_none() && !self.members.all().iter().any(|&member| is_active(self.world, member)) {
+            return Some(Explanation::new("No member is working.", format!("A leader needs {}.", self.quorum_text())));
+        }
+
+        if let Some(explanation) = self.lost_logs() {
+            return Some(explanation);
+        }
+
+        let config = self.world.config();
+        (config.heartbeat_us >= config.election_timeout_us.0).then(|| {
+            let mut text = format!(
+                "Followers wait only {}, so a gap of {} can depose a healthy leader.",
+                self.timeout_text(),
+                duration(config.heartbeat_us)
+            );
+            let members = self.members.all();
+            let working = members.iter().filter(|&&member| is_active(self.world, member)).count();
+            if working < members.len() {
+                text += &format!(" {working} of {} members are working.", members.len());
+            }
+            Explanation::new("Heartbeats are too far apart.", text)
+        })
+    }
+
+    /// Explains a leader whose majority depends on followers that have lost entries which they had acknowledged.
+    pub(super) fn lost_logs(&self) -> Option<Explanation> {
+        let (leader, own) = self.leader?;
+        let has_log = |peer| {
+            let last_index = server(self.world, peer).map(|other| other.log.last_index());
+            reaches(self.world, leader, peer) && last_index >= own.match_index_of(leader, peer)
+        };
+        (!self.members.quorum().is_met_by(has_log)).then(|| {
+            let text = "A leader never resends what was acknowledged. A new leader would.";
+            Explanation::new("Too many followers have lost their logs to commit.", text).at(leader)
+        })
+    }
+
+    fn disruption(&self, Disruption { follower, leader, term, has_returned }: Disruption) -> Finding {
+        let name = self.name(follower);
+        let title = if has_returned {
+            format!("{name} came back with a higher term, and deposed {}.", self.name(leader))
+        } else {
+            format!("{name} heard no heartbeats, so it forced an election.")
+        };
+        let text = match self.leader {
+            Some((successor, _)) if successor != follower => format!("{} leads now.", self.name(successor)),
+            _ => String::new(),
+        };
+
+        let mut explanation = Explanation::new(title, text);
+        if !self.world.config().pre_vote {
+            explanation = explanation.offer_replay("Replay with pre-vote", "pre-vote", 1);
+        }
+        role_finding("disruption", follower, explanation).keyed(term)
+    }
+
+    /// Explains why there is no working leader, although some member reaches a majority.
+    fn vacancy(&self) -> Finding {
+        let world = self.world;
+        let newest = self.scene.leader.and_then(|leader| Some((leader, server(world, leader)?)));
+        let (id, explanation) = match newest {
+            Some((leader, own)) if is_active(world, leader) => ("leader-cut-off", self.cut_off_leader(leader, own)),
+            Some((leader, _)) => {
+                let name = self.name(leader);
+                let cause = if world.is_paused(leader) { "is paused" } else { "waits for its full disk" };
+                let title = format!("{name} {cause}, so its heartbeats stop.");
+                ("leader-silent", Explanation::new(title, "To its followers, that looks like a crash.").at(leader))
+            }
+            None => ("no-leader", Explanation::new("The cluster has no leader.", self.election_text())),
+        };
+        Finding::new(id, Rank::Service, explanation)
+    }
+
+    /// Says how the next leader will come about.
+    pub(super) fn election_text(&self) -> String {
+        let pings_us = self.members.all().iter().filter_map(|&member| quorum_ping_us(self.world, member));
+        match pings_us.min() {
+            Some(ping_us) if ping_us > self.world.config().election_timeout_us.1 => {
+                format!("Votes take {} to return, which is longer than any election lasts.", duration(ping_us))
+            }
+            _ => format!("A server whose timer runs out asks for votes, and needs {}.", self.quorum_text()),
+        }
+    }
+
+    /// Explains the newest leader while it reaches no majority, but another member does.
+    fn cut_off_leader(&self, leader: NodeId, own: &Server) -> Explanation {
+        let world = self.world;
+        let config = world.config();
+        let name = self.name(leader);
+        let is_guarded = config.vote_guard || config.pre_vote || config.reads == Reads::Lease;
+        let can_win = |&node: &NodeId| {
+            let would_vote = |peer| reaches(world, node, peer) && !(is_guarded && self.hears(peer, leader));
+            is_active(world, node) && !self.hears(node, leader) && self.members.quorum().is_met_by(would_vote)
+        };
+        if config.check_quorum || self.members.all().iter().any(can_win) {
+            return self.shortage(format!("{name} cannot reach a majority."), leader, own).at(leader);
+        }
+
+        let text = "Too many followers still hear it to elect another leader.";
+        Explanation::new(format!("{name} cannot commit, and nobody takes over."), text).at(leader).offer_replay(
+            "Replay with check-quorum",
+            "check-quorum",
+            1,
+        )
+    }
+
+    fn add_working_cluster(&self, leader: NodeId, own: &Server, findings: &mut Vec<Finding>) {
+        let world = self.world;
+        let name = self.name(leader);
+        let servers = || running_servers(world).filter(|&(node, _)| node != leader && is_active(world, node));
+
+        for (node, old) in servers().filter(|(node, old)| old.is_leader() && !reaches_quorum(world, *node)) {
+            let count = reach_count(world, node, old) as u64;
+            findings.push(role_finding("old-leader", node, self.old_leader(node, old)).keyed(count));
+        }
+        findings.push(self.leader_finding(leader, own));
+        findings.extend(self.latency_finding(leader));
+
+        if let Some(mut explanation) = self.missing_members() {
+            let words = explanation.title.clone();
+            explanation.text = format!("Until the leader removes a member, a commit needs {}.", self.quorum_text());
+            findings.push(role_finding("missing-members", leader, explanation).keyed_by_text(&words));
+        }
+
+        // An old leader that rejoins says more than the followers that come with it.
+        let first_server = findings.len();
+        for (node, other) in servers() {
+            let Some(finding) = self.server_finding(node, other, leader, own) else { continue };
+            let is_old_leader = self.scene.history.stepped_down == Some(node);
+            findings.insert(if is_old_leader { first_server } else { findings.len() }, finding);
+        }
+
+        let reached = reach_count(world, leader, own);
+        if reached < own.members().len() {
+            let title = format!("{name} carries on with {reached} of {} members.", own.members().len());
+            findings.push(
+                role_finding("reduced", leader, Explanation::new(title, self.margin_text(reached)))
+                    .keyed(reached as u64),
+            );
+        }
+
+        for client in world.node_ids().filter(|&node| world.config().is_client(node) && is_active(world, node)) {
+            let (id, verb, text) = if reaches(world, client, leader) {
+                ("client-connected", "can", "That is the only link that a client needs.")
+            } else {
+                ("client-cut-off", "cannot", "Followers do not forward requests, so a write would wait.")
+            };
+            let title = format!("{} {verb} reach the leader.", self.name(client));
+            findings.push(role_finding(id, client, Explanation::new(title, text)));
+        }
+    }
+
+    /// Names the members that have no machine, with a button that removes the first. The text is left to the caller.
+    pub(super) fn missing_members(&self) -> Option<Explanation> {
+        let missing: Vec<NodeId> = self.scene.missing_members(self.world).collect();
+        let remove = self.scene.ask_leader(Op::RemoveServer(*missing.first()?), self.world)?;
+        let predicate =
+            if missing.len() == 1 { "is missing, but still counts" } else { "are missing, but still count" };
+        let title = format!("{} {predicate}.", self.names.list(&missing));
+        Some(Explanation::new(title, "").offer(REMOVE_FROM_CLUSTER, vec![remove]))
+    }
+
+    /// Says how many more failures a leader survives that reaches this many members.
+    pub(super) fn margin_text(&self, reached: usize) -> String {
+        let needed = self.needed();
+        match reached.saturating_sub(needed) {
+            _ if self.members.is_joint() => format!("A commit needs {}.", self.quorum_text()),
+            0 => format!("A majority is {needed}, so one more failure would stop all writes."),
+            spare => format!("A majority is {needed}, so {spare} more can fail."),
+        }
+    }
+
+    /// Explains a leader that has not heard of its successor.
+    pub(super) fn old_leader(&self, node: NodeId, own: &Server) -> Explanation {
+        let text = format!(
+            "Term {} has elected another. With {} of {} members, {} cannot commit.",
+            self.scene.leader_term,
+            reach_count(self.world, node, own),
+            own.members().len(),
+            self.name(node)
+        );
+        Explanation::new(format!("{} still thinks it is the leader.", self.name(node)), text)
+    }
+
+    fn leader_finding(&self, leader: NodeId, own: &Server) -> Finding {
+        let history = &self.scene.history;
+        let name = self.name(leader);
+        let explanation = if history.elected_us > history.command_us {
+            let title = format!("{name} won the election for term {}.", own.current_term);
+            Explanation::new(title, format!("Winning takes the votes of {}.", self.quorum_text()))
+        } else {
+            let reached = reach_count(self.world, leader, own);
+            let text = format!("A commit needs {}, and {name} reaches {reached}.", self.quorum_text());
+            Explanation::new(format!("{name} leads, and can commit writes."), text)
+        };
+        role_finding("leader", leader, explanation)
+    }
+
+    /// Reports that the leader's round trip to a majority has changed since just before the latest move.
+    fn latency_finding(&self, leader: NodeId) -> Option<Finding> {
+        let earlier_us = self.scene.history.earlier_ping_us?;
+        let now_us = quorum_ping_us(self.world, leader)?;
+        if !differs_clearly(earlier_us, now_us) {
+            return None;
+        }
+
+        let title = if now_us > earlier_us {
+            "The majority is farther away, so every write is slower."
+        } else {
+            "The majority is nearer, so every write is faster."
+        };
+        let text = format!(
+            "{} waits about {} for {} to have a write, instead of {}.",
+            self.name(leader),
+            duration(now_us),
+            self.quorum_text(),
+            duration(earlier_us)
+        );
+        Some(role_finding("commit-latency", leader, Explanation::new(title, text)).keyed(now_us))
+    }
+
+    /// Describes how another server relates to the working leader.
+    fn server_finding(&self, node: NodeId, own: &Server, leader: NodeId, leading: &Server) -> Option<Finding> {
+        if let Some(explanation) = self.outsider(node) {
+            return Some(role_finding("outsider", node, explanation));
+        }
+        if own.is_leader() {
+            return None;
+        }
+        let is_campaigning = own.current_term > leading.current_term || matches!(own.role, Role::PreCandidate { .. });
+        if is_campaigning || !self.hears(node, leader) {
+            let (id, explanation) = self.unreached_follower(node, own, leader, leading);
+            return Some(role_finding(id, node, explanation));
+        }
+        if !reaches(self.world, leader, node) {
+            return None;
+        }
+        if self.scene.history.stepped_down == Some(node) {
+            let text = format!("The higher term wins: {} leads term {}.", self.name(leader), leading.current_term);
+            return Some(role_finding(
+                "follower",
+                node,
+                Explanation::new(format!("{} has stepped down.", self.name(node)), text),
+            ));
+        }
+        if own.role != (Role::Follower { leader: Some(leader) }) {
+            return None;
+        }
+
+        let title = format!("{} now follows {}.", self.name(node), self.name(leader));
+        let reached = reach_count(self.world, leader, leading);
+        let text = format!(
+            "The leader of term {} has {reached} of {} members.",
+            leading.current_term,
+            leading.members().len()
+        );
+        Some(role_finding("follower", node, Explanation::new(title, text)))
+    }
+
+    /// Explains a member that gets no heartbeats from the working leader, with an id for each stage.
+    pub(super) fn unreached_follower(
+        &self,
+        node: NodeId,
+        own: &Server,
+        leader: NodeId,
+        leading: &Server,
+    ) -> (&'static str, Explanation) {
+        let config = self.world.config();
+        let name = self.name(node);
+        let leader_name = self.name(leader);
+        let is_pre_candidate = matches!(own.role, Role::PreCandidate { .. });
+        let has_campaigned = is_pre_candidate || own.current_term > leading.current_term;
+        let is_guarded = config.vote_guard || config.check_quorum || config.reads == Reads::Lease;
+
+        if has_campaigned && !reaches_quorum(self.world, node) {
+            let title = format!("{name} asks for votes in vain, and {leader_name} still leads.");
+            ("minority-candidate", self.shortage(title, node, own))
+        } else if is_pre_candidate {
+            let text = format!("The others still hear {leader_name}, so they refuse, and the term stays.");
+            (
+                "pre-vote-refused",
+                Explanation::new(format!("{name} loses its pre-vote, so {leader_name} still leads."), text),
+            )
+        } else if has_campaigned && is_guarded {
+            let text = format!("Servers that hear a leader ignore vote requests, so {name} cannot win.");
+            ("vote-ignored", Explanation::new(format!("{name} calls elections, but {leader_name} still leads."), text))
+        } else {
+            let text = format!("After {} of silence, a follower asks for votes.", self.timeout_text());
+            ("no-heartbeats", Explanation::new(format!("{name} gets no heartbeats from {leader_name}."), text))
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! Names the user's requests, and explains why a move has changed nothing.
+
+use lab::facts::{Explanation, Move};
+use lab::prelude::*;
+use view::duration;
+
+use super::super::{is_active, reach_count, reaches};
+use super::{Cluster, differs_clearly, ping_us, quorum_ping_us};
+use crate::raft::{Config, KvOp, Op};
+
+const NOTHING_CHANGES: &str = "Nothing changes.";
+
+/// Names the requests of a move, if it has any.
+pub(in super::super) fn name_move(made: Move<'_, Op>, names: &Names) -> Option<String> {
+    let mut clauses = Vec::new();
+    for command in made.commands() {
+        let Command::Request { node, op } = command else { continue };
+        let name = names.of(*node);
+        let follows_write = clauses.last().is_some_and(|clause: &String| clause.starts_with("wrote"));
+        clauses.push(match op {
+            Op::Kv(KvOp::Put { key, value }) if follows_write => format!("{key} = {value}"),
+            Op::Kv(KvOp::Put { key, value }) => format!("wrote {key} = {value}"),
+            Op::Kv(KvOp::Get { key }) => format!("read {key}"),
+            Op::Kv(KvOp::Add { key, by }) => format!("added {by} to {key}"),
+            Op::TimeOut => format!("made {name} time out"),
+            Op::Transfer(target) => format!("told {name} to hand over to {}", names.of(*target)),
+            Op::AddServer(server) => format!("asked to add {}", names.of(*server)),
+            Op::RemoveServer(server) => format!("asked to remove {}", names.of(*server)),
+            Op::ChangeMembers(_) => "asked for other members".to_owned(),
+            Op::WipeDisk => format!("wiped {name}'s disk"),
+        });
+    }
+    matches!(clauses.len(), 1 | 2).then(|| format!("You {}.", clauses.join(" and ")))
+}
+
+impl Cluster<'_> {
+    /// Gives the reason that the cluster tolerates a move. A cluster in trouble has its findings instead.
+    pub(in super::super) fn explain_no_effect(&self, made: Move<'_, Op>) -> Option<Explanation> {
+        let (leader, own) = self.leader.filter(|_| self.standstill().is_none())?;
+        let config = self.world.config();
+        if let Some(node) = made.dragged() {
+            return self.explain_distance(node, leader);
+        }
+
+        let reason = match *made.commands().next_back()? {
+            Command::Cut { from, to, .. }
+            | Command::Heal { from, to, .. }
+            | Command::Hold { from, to, .. }
+            | Command::Release { from, to, .. }
+            | Command::Link { from, to, .. }
+                if let Some(reason) = self.unused_link_reason([from, to], leader) =>
+            {
+                reason
+            }
+            Command::Link { from, to, change, .. }
+                if change.loss_ppm > Some(0) && (config.is_client(from) || config.is_client(to)) =>
+            {
+                "A client repeats its request until it gets an answer."
+            }
+            Command::Link { change, .. } if change.loss_ppm > Some(0) => {
+                "Raft repeats what is lost. Only a long gap in the heartbeats starts an election."
+            }
+            Command::Link { from, to, change, .. } if change.latency_us.is_some() => {
+                return self.explain_distance(if from == leader { to } else { from }, leader);
+            }
+            Command::Message { .. } => "Raft tolerates lost, late and repeated messages.",
+            Command::Clock { drift_ppm: 0, .. } => "Raft orders events by terms, not by the time of day.",
+            Command::Clock { .. } => "A drifting clock only makes timers run out sooner or later.",
+            Command::Request { op: Op::TimeOut, .. } if config.pre_vote => {
+                "With pre-vote, servers that hear a leader refuse to start an election."
+            }
+            ref command if command.node().is_some_and(|node| config.is_client(node)) => {
+                "Clients do not vote, and hold no data."
+            }
+            Command::Disk { .. } => "A server needs its disk only for a new term, vote or entry.",
+            Command::Set { key, .. } if key == Config::HEARTBEAT_MS.into() => {
+                let text = format!(
+                    "A heartbeat every {} still comes before the shortest timeout, {}.",
+                    duration(config.heartbeat_us),
+                    duration(config.election_timeout_us.0)
+                );
+                return Some(Explanation::new(format!("{} stays the leader.", self.name(leader)), text));
+            }
+            _ => {
+                let reached = reach_count(self.world, leader, own);
+                let text = format!("A commit needs {}, and it reaches {reached}.", self.quorum_text());
+                return Some(Explanation::new(format!("{} stays the leader.", self.name(leader)), text).at(leader));
+            }
+        };
+        Some(Explanation::new(NOTHING_CHANGES, reason))
+    }
+
+    /// Says why a link carries nothing that matters, if that is so.
+    fn unused_link_reason(&self, ends: [NodeId; 2], leader: NodeId) -> Option<&'static str> {
+        let has_client = ends.iter().any(|&end| self.world.config().is_client(end));
+        if !has_client && !ends.iter().all(|end| self.members.all().contains(end)) {
+            Some("A server outside the cluster does not count.")
+        } else if ends.contains(&leader) {
+            None
+        } else if has_client {
+            Some("A client needs only its link to the leader.")
+        } else {
+            Some("Followers only talk to the leader.")
+        }
+    }
+
+    /// Explains a change in a node's latency that has left the leader's round trip to a majority as it was.
+    fn explain_distance(&self, node: NodeId, leader: NodeId) -> Option<Explanation> {
+        let world = self.world;
+        let quorum_us = quorum_ping_us(world, leader)?;
+        let own_us = ping_us(world, node, leader);
+        let is_connected = is_active(world, node) && reaches(world, leader, node);
+
+        let explanation = if world.config().is_client(node) && is_connected {
+            let text = format!("A round trip to the leader takes about {}.", duration(own_us));
+            Explanation::new(format!("Only {}'s own requests feel that.", self.name(node)), text)
+        } else {
+            let is_far = is_connected && own_us > quorum_us && differs_clearly(own_us, quorum_us);
+            let title = if is_far { "A far follower costs nothing." } else { "Writes take about as long as before." };
+            let text =
+                format!("A write waits only for the nearest {}: about {}.", self.quorum_text(), duration(quorum_us));
+            Explanation::new(title, text)
+        };
+        Some(explanation.at(node))
+    }
+}

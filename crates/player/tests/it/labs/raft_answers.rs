@@ -1,0 +1,213 @@
+//! The answers of the Raft labs. Tokyo (n3) is the first leader.
+
+use netsplit_player::{Event, Selection};
+use serde_json::{Value, json};
+use testkit::scene::card;
+
+use super::entry;
+use crate::page::Page;
+
+/// Opens a lab, and waits for its first leader.
+fn open(lab: &str) -> Page {
+    let mut page = Page::of_lab(entry(lab));
+    page.frame_ms = 100.0;
+    page.wait(5_000);
+    page
+}
+
+fn apply(page: &mut Page, command: Value) {
+    page.send(Event::ExecuteJson(command));
+}
+
+fn on_nodes(page: &mut Page, command: &str, nodes: &[&str]) {
+    for node in nodes {
+        apply(page, json!({"do": command, "node": node}));
+    }
+}
+
+fn request(page: &mut Page, node: &str, op: Value) {
+    apply(page, json!({"do": "request", "node": node, "op": op}));
+}
+
+/// Gives the commands of a drag, which set the one-way latency of a server's links.
+fn drag(page: &mut Page, node: &str, latency_ms: u64) {
+    apply(page, json!({"do": "move", "node": node, "x": 990, "y": 300}));
+    for peer in ["n1", "n2", "n3", "n4", "n5", "c1", "c2"].into_iter().filter(|&peer| peer != node) {
+        apply(page, json!({"do": "link", "from": node, "to": peer, "latency_us": latency_ms * 1_000}));
+    }
+}
+
+fn add_server(page: &mut Page) {
+    let action = page.session().cluster_actions().swap_remove(0);
+    assert_eq!(action.label, "Add a server");
+    page.send(Event::ExecuteAll(action.commands));
+}
+
+fn press_on(page: &mut Page, node: &str, label: &str) {
+    let action = page.session().lab_actions(node).into_iter().find(|action| action.label == label).unwrap();
+    page.send(Event::ExecuteAll(action.commands));
+}
+
+/// Watches until the caption has this title, and a text that contains this one.
+#[track_caller]
+fn expect(page: &mut Page, title: &str, text: &str) {
+    let is_shown = |page: &Page| page.caption().title == title && page.caption().text.contains(text);
+    page.watch(30_000.0, is_shown);
+    assert!(is_shown(page), "{:?}", page.caption());
+}
+
+#[track_caller]
+fn take_next_step(page: &mut Page, label: &str) {
+    assert_eq!(page.caption().next_step.as_ref().map(|step| step.label), Some(label));
+    page.send(Event::TakeNextStep);
+}
+
+fn ask(page: &mut Page, node: &str) -> String {
+    page.send(Event::Select(Some(Selection::Node(node.to_owned()))));
+    format!("{} {}", page.caption().title, page.caption().text)
+}
+
+fn status(page: &Page) -> String {
+    page.run().status().unwrap().brief
+}
+
+fn card_status(page: &Page, node: &str) -> Option<String> {
+    card(page.session(), node).status.map(|status| status.text)
+}
+
+#[test]
+fn a_follower_without_heartbeats_forces_an_election_unless_it_needs_a_pre_vote() {
+    let mut page = open("raft-election");
+    apply(&mut page, json!({"do": "cut", "from": "n3", "to": "n4"}));
+    expect(&mut page, "Oslo heard no heartbeats, so it forced an election.", "Without that, Tokyo would still lead.");
+
+    take_next_step(&mut page, "Replay with pre-vote");
+    expect(&mut page, "Oslo loses its pre-vote, so Tokyo still leads.", "You cut Tokyo – Oslo.");
+    assert_eq!(status(&page), "Checks hold");
+}
+
+#[test]
+fn a_fault_between_followers_changes_nothing() {
+    for command in [
+        json!({"do": "cut", "from": "n1", "to": "n2"}),
+        json!({"do": "link", "from": "n1", "to": "n2", "latency_us": 400_000}),
+        json!({"do": "link", "from": "n1", "to": "n2", "loss_ppm": 500_000}),
+    ] {
+        let mut page = open("raft-election");
+        apply(&mut page, command);
+        expect(&mut page, "Nothing changes.", "Followers only talk to the leader.");
+        assert_eq!(status(&page), "Checks hold");
+    }
+}
+
+#[test]
+fn a_far_follower_costs_nothing_and_a_far_leader_slows_every_write() {
+    let mut page = open("raft-election");
+    drag(&mut page, "n1", 60);
+    expect(&mut page, "A far follower costs nothing.", "nearest 3 of 5 members: about 20 ms");
+
+    request(&mut page, "c2", json!({"put": ["x", 7]}));
+    expect(&mut page, "x = 7 is committed.", "You wrote x = 7.");
+
+    drag(&mut page, "n3", 50);
+    expect(&mut page, "The majority is farther away, so every write is slower.", "about 100 ms");
+    assert!(page.caption().text.ends_with("instead of 20 ms."), "{:?}", page.caption());
+
+    request(&mut page, "c2", json!({"put": ["x", 8]}));
+    expect(&mut page, "x = 8 is committed.", "and the one before it");
+}
+
+#[test]
+fn caption_and_status_agree_after_a_node_changes_sides() {
+    let mut page = open("raft-election");
+    apply(&mut page, json!({"do": "partition", "groups": [["n2", "n3", "c2"], ["n1", "n4", "n5", "c1"]]}));
+    expect(&mut page, "Two leaders.", "Rome");
+
+    apply(&mut page, json!({"do": "partition", "groups": [["n1"], ["n4", "n5", "c1"]]}));
+    for peer in ["n2", "n3", "c2"] {
+        apply(&mut page, json!({"do": "heal", "from": "n1", "to": peer}));
+    }
+    expect(&mut page, "Rome still thinks it is the leader.", "With 2 of 5 members");
+    assert_eq!(status(&page), "Rome: Isolated: 2 of 5");
+}
+
+#[test]
+fn a_write_without_a_majority_says_what_it_waits_for_and_commits_after_the_repair() {
+    const SHORTAGE: &str = "only 2 of 5 members: Paris, Lima and Oslo are down.";
+    let mut page = open("raft-log");
+    on_nodes(&mut page, "crash", &["n1", "n2", "n4"]);
+    expect(&mut page, "Tokyo still leads, but cannot commit.", SHORTAGE);
+    assert!(!page.caption().text.contains("would still lead"));
+
+    request(&mut page, "c1", json!({"put": ["x", 7]}));
+    expect(&mut page, "Tokyo still takes writes, but cannot commit them.", "Retries add copies");
+    for node in ["c1", "n5", "n3"] {
+        assert!(ask(&mut page, node).contains(SHORTAGE), "{node}");
+    }
+
+    take_next_step(&mut page, "Restart");
+    expect(&mut page, "x = 7 is committed.", "");
+}
+
+#[test]
+fn a_refusal_gives_its_reason() {
+    let mut page = open("raft-election");
+    request(&mut page, "n1", json!({"transfer": "c1"}));
+    expect(&mut page, "Paris refused the request.", "Only a leader can do that.");
+
+    take_next_step(&mut page, "Ask the leader");
+    expect(&mut page, "Tokyo refused the request.", "Alice is not a member.");
+}
+
+#[test]
+fn one_press_adds_or_removes_a_server_and_the_leader_stays() {
+    for lab in ["raft-election", "raft-log"] {
+        let mut page = open(lab);
+        add_server(&mut page);
+        assert_eq!(card_status(&page, "n6").as_deref(), Some("Joining"));
+        expect(&mut page, "Cairo is a member now.", "4 of 6 members");
+        assert_eq!(card_status(&page, "n6"), None);
+
+        press_on(&mut page, "n2", "Remove from cluster");
+        assert_eq!(card_status(&page, "n2").as_deref(), Some("Leaving"));
+        expect(&mut page, "Lima no longer counts.", "asks for votes in vain");
+        page.wait(20_000);
+        assert_eq!((card_status(&page, "n2").as_deref(), card(page.session(), "n2").tally), (Some("Removed"), None));
+        assert_eq!(ask(&mut page, "n3").split_once(". ").unwrap().0, "Tokyo leads term 1");
+
+        press_on(&mut page, "n2", "Add to cluster");
+        expect(&mut page, "Lima is a member now.", "4 of 6 members");
+    }
+}
+
+#[test]
+fn removed_machines_still_count_until_the_leader_drops_them() {
+    let mut page = open("raft-election");
+    on_nodes(&mut page, "remove-node", &["n1", "n2"]);
+    expect(&mut page, "Paris and Lima are missing, but still count.", "3 of 5 members");
+
+    on_nodes(&mut page, "crash", &["n4"]);
+    add_server(&mut page);
+    expect(&mut page, "The change cannot commit yet.", "only 3 of 6 members: Paris and Lima are missing");
+
+    take_next_step(&mut page, "Restart");
+    expect(&mut page, "Cairo is a member now.", "Paris and Lima are missing");
+    take_next_step(&mut page, "Remove from cluster");
+    expect(&mut page, "Paris no longer counts.", "Lima is missing");
+    press_on(&mut page, "n3", "Remove missing member");
+    expect(&mut page, "Lima no longer counts.", "3 of 4 members");
+}
+
+#[test]
+fn a_server_that_could_not_join_is_reused_by_the_next_press() {
+    let mut page = open("raft-election");
+    on_nodes(&mut page, "crash", &["n1", "n2", "n3"]);
+    add_server(&mut page);
+    expect(&mut page, "Cairo was not added.", "Paris, Lima and Tokyo are down.");
+    assert_eq!(card_status(&page, "n6").as_deref(), Some("Non-member"));
+
+    take_next_step(&mut page, "Restart");
+    page.watch(30_000.0, |it| it.caption().title.contains("won the election"));
+    add_server(page.wait(2_000));
+    expect(&mut page, "Cairo is a member now.", "4 of 6 members");
+}
