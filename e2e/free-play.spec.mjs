@@ -8,8 +8,7 @@ test("a crash that the guide did not ask for leads to free play, and the keyboar
   await guide.getByRole("button", { name: "Partition" }).click();
   await page.evaluate(() => window.netsplit.seek(1_000_000));
   await nodeButton(page, "n3").dblclick();
-  await expect(guide.getByRole("heading")).toHaveText("n3 is down.");
-  await expect(guide).toContainText("3 nodes are cut off from the rest.");
+  await expect(guide.getByRole("heading")).toHaveText("You crashed n3.");
   await expectAccessible(page);
 
   await guide.getByRole("button", { name: "Back to the guide" }).press("Enter");

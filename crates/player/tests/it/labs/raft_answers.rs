@@ -101,6 +101,14 @@ fn a_fault_between_followers_changes_nothing() {
 }
 
 #[test]
+fn a_lossy_link_to_the_leader_is_answered_before_it_causes_an_election() {
+    let mut page = open("raft-log");
+    apply(&mut page, json!({"do": "link", "from": "n2", "to": "n3", "loss_ppm": 500_000}));
+    expect(&mut page, "Lima can miss some of Tokyo's heartbeats.", "Raft repeats what is lost");
+    assert_eq!(status(&page), "Checks hold");
+}
+
+#[test]
 fn a_far_follower_costs_nothing_and_a_far_leader_slows_every_write() {
     let mut page = open("raft-election");
     drag(&mut page, "n1", 60);

@@ -243,7 +243,7 @@ impl Cluster<'_> {
             let text = format!("A commit needs {}, and {name} reaches {reached}.", self.quorum_text());
             Explanation::new(format!("{name} leads, and can commit writes."), text)
         };
-        role_finding("leader", leader, explanation)
+        role_finding("leader", leader, self.with_missing_members(explanation))
     }
 
     /// Reports that the leader's round trip to a majority has changed since just before the latest move.
@@ -284,6 +284,11 @@ impl Cluster<'_> {
         }
         if !reaches(self.world, leader, node) {
             return None;
+        }
+        if self.world.link_profile(leader, node).loss_ppm > 0 {
+            let title = format!("{} can miss some of {}'s heartbeats.", self.name(node), self.name(leader));
+            let text = format!("Raft repeats what is lost, but {} of silence starts an election.", self.timeout_text());
+            return Some(role_finding("lossy-follower", node, Explanation::new(title, text)));
         }
         if self.scene.history.stepped_down == Some(node) {
             let text = format!("The higher term wins: {} leads term {}.", self.name(leader), leading.current_term);
