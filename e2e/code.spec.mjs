@@ -47,7 +47,7 @@ test("it follows the picked node, through a crash and a restart", async ({ page 
   await expect(lit(lens(page), "Op::TimeOut =>")).toBeVisible();
   await apply({ do: "crash", node: "c1" });
   await page.getByRole("button", { name: /^c1, / }).click();
-  await expect(lens(page)).toContainText(/Following c1.*on_requestraft\/client\.rs/);
+  await expect(lens(page)).toContainText(/Following Alice.*on_requestraft\/client\.rs/);
   await apply({ do: "restart", node: "c1" });
   await expect(lit(lens(page), "fn boot")).toBeVisible();
 });

@@ -159,6 +159,16 @@ test("the inspector follows what is chosen and marks what a step changed", async
   await expect(inspector).toContainText("+2.0 ms, +100 ppm");
 });
 
+test("a chosen lens comes into view, with the stage's names", async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await open(page, "?lab=raft-log&paused=1&t=1s&lens=log");
+  await lensButton(page, "Inspector").click();
+  await expect(region(page, "Inspector").getByRole("heading", { level: 2 })).toBeInViewport({ ratio: 1 });
+  await page.getByRole("combobox", { name: "Node" }).selectOption({ label: "Alice" });
+  await lensButton(page, "Code").click();
+  await expect(page.getByText("Following Alice")).toBeInViewport();
+});
+
 test("operations are bars whose answers can be read", async ({ page }) => {
   await open(page, "?lab=raft-log&variant=correct&paused=1&set.write-every-ms=0&seed=4");
   await show(page, "Operations");

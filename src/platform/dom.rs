@@ -1,6 +1,11 @@
 //! Changes to the document outside of components: its title, attributes for style sheets, scrolling and full screen.
 
+use wasm_bindgen::JsCast;
+
 use super::window;
+
+/// The number of frames for which [`scroll_to_child`] follows its element.
+const SCROLL_FRAMES_MAX: u32 = 180;
 
 /// Sets the document title.
 pub fn set_title(title: &str) {
@@ -50,6 +55,30 @@ pub fn scroll_within(id: &'static str, to_end: bool) {
             element.set_scroll_top(if to_end { element.scroll_height() } else { 0 });
         }
     });
+}
+
+/// Scrolls the element that matches a selector to the top of its offset parent. It may still be loading, and may grow afterward.
+pub fn scroll_to_child(selector: String) {
+    fn attempt(selector: String, frames_left: u32, scrolled_to: Option<i32>) {
+        let found = window().document().and_then(|document| document.query_selector(&selector).ok().flatten());
+        let child = found.and_then(|found| found.dyn_into::<web_sys::HtmlElement>().ok());
+        let mut scrolled_to = scrolled_to;
+        if let Some((parent, child)) = child.and_then(|child| child.offset_parent().zip(Some(child))) {
+            // The reader's own scrolling takes precedence.
+            if scrolled_to.is_some_and(|top| top != parent.scroll_top()) {
+                return;
+            }
+            parent.set_scroll_top(child.offset_top());
+            scrolled_to = Some(parent.scroll_top());
+        } else if scrolled_to.is_some() {
+            return;
+        }
+
+        if frames_left > 0 {
+            leptos::prelude::request_animation_frame(move || attempt(selector, frames_left - 1, scrolled_to));
+        }
+    }
+    leptos::prelude::request_animation_frame(move || attempt(selector, SCROLL_FRAMES_MAX, None));
 }
 
 /// Enters or leaves full screen.

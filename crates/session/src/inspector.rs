@@ -184,6 +184,30 @@ fn one_line(value: &Value) -> String {
     }
 }
 
+/// Replaces the value of the field with this name.
+pub(crate) fn set_value(groups: &mut [Group], name: &str, value: &str) {
+    if let Some(field) = groups.iter_mut().flat_map(|group| &mut group.fields).find(|field| field.name == name) {
+        value.clone_into(&mut field.value);
+    }
+}
+
+/// Replaces the node ids in all values, and in the names of parts. `with_names` does so for one text.
+pub(crate) fn put_names(groups: &mut [Group], with_names: &dyn Fn(&str) -> String) {
+    let edit = |text: &mut String| {
+        // Names may contain spaces, so a list of them needs commas.
+        let is_list = text.split(' ').all(|word| with_names(word) != word);
+        *text = if is_list { text.split(' ').map(with_names).collect::<Vec<_>>().join(", ") } else { with_names(text) };
+    };
+
+    for field in groups.iter_mut().flat_map(|group| &mut group.fields) {
+        edit(&mut field.value);
+        for part in &mut field.parts {
+            edit(&mut part.name);
+            edit(&mut part.value);
+        }
+    }
+}
+
 /// Marks the fields that differ from `before`. Groups and fields are matched by name.
 pub(crate) fn mark_changes(now: &mut [Group], before: &[Group]) {
     for group in now {

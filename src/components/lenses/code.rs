@@ -44,7 +44,7 @@ pub fn CodeLens() -> impl IntoView {
             <netsplit-code
                 data-source=move || playground.lab.get().id
                 data-variant=move || playground.variant.get().id
-                data-picked=picked
+                data-picked=move || picked().map(|id| playground.read(|session| session.with_names(&id)))
                 data-actor=field(|last| last.actor.to_owned())
                 data-handler=field(|last| last.handler.to_owned())
                 data-event=field(|last| last.event.clone())

@@ -40,7 +40,8 @@ pub fn InspectorLens() -> impl IntoView {
     let options = move || {
         let option = move |name: String| {
             let chosen = name.clone();
-            view! { <option value=name.clone() selected=move || node.get() == chosen>{playground.renamed(&name)}</option> }
+            let label = playground.read(|session| session.with_names(&name));
+            view! { <option value=name selected=move || node.get() == chosen>{label}</option> }
         };
         names.get().into_iter().map(option).collect_view()
     };

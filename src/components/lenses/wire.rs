@@ -31,7 +31,7 @@ struct Row {
 fn rows(stage: &Stage, most: usize) -> Vec<Row> {
     let mut messages: Vec<_> = stage.messages.iter().collect();
     messages.sort_by(|a, b| (a.due_us, &a.id).cmp(&(b.due_us, &b.id)));
-    let name = |index: usize| stage.nodes[index].short_name();
+    let name = |index: usize| stage.name(index);
     let row = |message: &&view::Message| Row {
         id: message.id.clone(),
         way: format!("{} → {}", name(message.from), name(message.to)),

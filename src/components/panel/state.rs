@@ -220,6 +220,7 @@ impl PanelState {
             self.playground.send(Event::CloseLens(kind));
         } else {
             self.playground.send(Event::OpenLens(kind));
+            dom::scroll_to_child(format!(".lens-list .lens-{}", kind.id()));
         }
     }
 

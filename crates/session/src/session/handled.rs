@@ -42,7 +42,13 @@ impl Session {
             let actor = actors.get(&id).copied().or_else(|| self.actor_at(step, id))?;
             actors.insert(id, actor);
             let (event, notes) = (event.to_owned(), record.notes().collect());
-            Some(Handled { actor, handler, event, notes, sentence: record.narration.statement.text() })
+            Some(Handled {
+                actor,
+                handler,
+                event,
+                notes,
+                sentence: self.with_names(&record.narration.statement.text()),
+            })
         })
     }
 

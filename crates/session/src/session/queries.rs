@@ -267,12 +267,22 @@ impl Session {
     pub fn inspector(&self, node: &str, changes: bool) -> Option<Inspector> {
         let net = self.core.net();
         let id = self.names.find(node).ok().filter(|&id| net.presence(id) == Presence::Present)?;
-        let mut groups = inspector::groups(&self.node_snapshot(None, id)?);
+        let snapshot = self.node_snapshot(None, id)?;
+        let mut groups = inspector::groups(&snapshot);
         let before = self.step_count().checked_sub(1).filter(|_| changes);
         let before = before.and_then(|step| self.node_snapshot(Some(step), id));
         if let Some(before) = before.filter(|before| before.presence == Presence::Present) {
             inspector::mark_changes(&mut groups, &inspector::groups(&before));
         }
+
+        // A leader's state names no leader, because that is the node itself.
+        if let Some(roles) = self.run.entry.info.roles
+            && snapshot.detail.get(roles.holder).is_some_and(Value::is_null)
+            && self.stage().nodes.iter().any(|it| it.id == node && it.role == roles.holder)
+        {
+            inspector::set_value(&mut groups, roles.holder, "itself");
+        }
+        inspector::put_names(&mut groups, &|text| self.with_names(text));
         Some(Inspector { node: node.to_owned(), groups })
     }
 
