@@ -8,7 +8,8 @@ test("a crash that the guide did not ask for leads to free play, and the keyboar
   await guide.getByRole("button", { name: "Partition" }).click();
   await page.evaluate(() => window.netsplit.seek(1_000_000));
   await nodeButton(page, "n3").dblclick();
-  await expect(guide.getByRole("heading")).toHaveText("You crashed n3.");
+  await expect(guide).toHaveAttribute("data-source", "answer");
+  await expect(guide).toContainText("You crashed n3");
   await expectAccessible(page);
 
   await guide.getByRole("button", { name: "Back to the guide" }).press("Enter");

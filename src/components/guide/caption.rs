@@ -12,6 +12,9 @@ use crate::reactive::Memo;
 /// The id of the caption's words, which take the focus when a button beside them disappears.
 pub const CAPTION_ID: &str = "caption";
 
+/// An answer with a longer title may take two lines, so it is set more tightly.
+const SHORT_TITLE_CHARS_MAX: usize = 46;
+
 /// A sentence, a smaller line and at most two buttons.
 #[component]
 pub fn CaptionView(has_actions: bool) -> impl IntoView {
@@ -35,8 +38,12 @@ pub fn CaptionView(has_actions: bool) -> impl IntoView {
         }
     };
     let text = Memo::new(move |_| caption.with(|caption| caption.text.clone()));
+    let is_long = Memo::new(move |_| {
+        matches!(source.get(), CaptionSource::Answer | CaptionSource::Selection)
+            && caption.with(|caption| caption.title.chars().count() > SHORT_TITLE_CHARS_MAX)
+    });
     view! {
-        <section class="caption" aria-label="Caption" data-source=move || source_name(source.get())>
+        <section class="caption" class:long=move || is_long.get() aria-label="Caption" data-source=move || source_name(source.get())>
             <EarlierSteps />
             // A long text scrolls, so the keyboard must reach it.
             <div id=CAPTION_ID class="caption-words" tabindex="0">

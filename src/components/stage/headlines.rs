@@ -33,7 +33,7 @@ pub fn Headlines() -> impl IntoView {
         let class = describe(|it| if it.warning { "warning".to_owned() } else { String::new() });
         // A small window shows the paragraph in place of the drawing.
         view! {
-            <p class=move || class.get()><span>{move || label.get()}</span>" "{move || before.get()}<b>{move || value.get()}</b></p>
+            <p class=move || class.get()><span>{move || label.get()}</span>" "<span class="value">{move || before.get()}<b>{move || value.get()}</b></span></p>
             <svg role="img" aria-label=move || name.get() viewBox=format!("0 0 {WIDTH} {HEIGHT}") inner_html=move || markup.get()></svg>
         }
     };
