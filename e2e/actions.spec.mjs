@@ -1,24 +1,26 @@
-// The stage's foot: a selection's actions, undo, and the gestures that depend on the browser.
+// The stage's tools: a selection's menu, settings, undo, and the gestures that depend on the browser.
 import { use } from "./controls.mjs";
 import { expect, expectAccessible, open, openWithClock, settled, test } from "./fixtures.mjs";
-import { dragFinger, dragMouse, nodeButton, onLink } from "./stage.mjs";
+import { dragFinger, dragMouse, nodeButton, onLink, progress } from "./stage.mjs";
 
 const commands = (page) => page.evaluate(() => window.netsplit.run().commands);
 const tools = (page) => page.getByRole("toolbar", { name: "Actions" });
+const LAPTOP = { width: 1366, height: 650 };
 const PHONE = { width: 390, height: 664 };
 
-/** The texts of the selection's buttons that are on the picture, outside the window or too small for their text. */
+/** The texts of the toolbar's buttons that are on a node, outside the window or too small for their text. */
 const misplaced = (page) =>
   tools(page).getByRole("button").evaluateAll((buttons) => {
-    const picture = document.querySelector(".viewport").getBoundingClientRect();
+    const nodes = [...document.querySelectorAll(".node .reach")].map((node) => node.getBoundingClientRect());
     const isMisplaced = (button) => {
-      const { top, right, bottom } = button.getBoundingClientRect();
-      return top < picture.bottom - 1 || right > innerWidth || bottom > innerHeight || button.scrollWidth > button.clientWidth;
+      const { top, right, bottom, left } = button.getBoundingClientRect();
+      const isOnNode = nodes.some((node) => left < node.right && node.left < right && top < node.bottom && node.top < bottom);
+      return isOnNode || right > innerWidth || bottom > innerHeight || button.scrollWidth > button.clientWidth;
     };
     return buttons.filter(isMisplaced).map((button) => button.textContent);
   });
 
-for (const viewport of [{ width: 1366, height: 650 }, PHONE]) {
+for (const viewport of [LAPTOP, PHONE]) {
   test(`a node's actions cover no node and move nothing, at ${viewport.width} px`, async ({ page }) => {
     await page.setViewportSize(viewport);
     await open(page, "?lab=hash-ring&paused=1");
@@ -28,7 +30,7 @@ for (const viewport of [{ width: 1366, height: 650 }, PHONE]) {
     await nodeButton(page, "n1").click();
     await nodeButton(page, "n3").press("Enter");
     await expect(page.getByRole("button", { name: /^Deselect / })).toBeFocused();
-    await expect(tools(page).getByRole("button"), "with the name and More").toHaveCount(viewport === PHONE ? 5 : 7);
+    await expect(page.locator(".selection").getByRole("button"), "with the name and More").toHaveCount(viewport === PHONE ? 5 : 7);
     expect(await misplaced(page)).toEqual([]);
     await expectAccessible(page);
     await use(page, "Increase weight", (button) => button.press("Enter"));
@@ -53,16 +55,76 @@ test("Ctrl+Z and Cmd+Z undo, except in a text field, and Reset undoes everything
   expect(await commands(page)).toEqual([]);
 });
 
-test("a click on a link cuts it while heartbeats pass", async ({ page }) => {
-  await openWithClock(page, "?lab=raft-log&set.write-every-ms=0&t=1s&speed=0.05");
-  const { nodes } = await page.evaluate(() => window.netsplit.getState());
-  const [from, to] = ["leader", "follower"].map((role) => nodes.find((node) => node.role === role).id);
+test("a node's menu stands beside it, stays through a crash, and leaves Undo and the slider visible", async ({ page }) => {
+  await page.setViewportSize(LAPTOP);
+  await open(page, "?lab=raft-election&paused=1&t=1s");
+  await nodeButton(page, "n2").click();
+  await settled(page);
+  const [menu, node] = [await page.locator(".selection").boundingBox(), await nodeButton(page, "n2").boundingBox()];
+  expect(Math.abs(menu.x - node.x - node.width)).toBeLessThan(40);
+  await use(page, "Crash");
+  await settled(page);
+  expect(await page.locator(".selection").boundingBox()).toEqual(menu);
+  expect(await misplaced(page)).toEqual([]);
+  await expect(page.getByRole("slider", { name: /Heartbeat/ })).toBeVisible();
+  await expectAccessible(page);
+  await tools(page).getByRole("button", { name: "Undo" }).click();
+  expect(await commands(page)).toEqual([]);
+});
+
+for (const viewport of [LAPTOP, PHONE]) {
+  test(`a client writes a typed value, and keeps an invalid one, at ${viewport.width} px`, async ({ page }) => {
+    await page.setViewportSize(viewport);
+    await open(page, "?lab=raft-log&paused=1&t=1s&set.write-every-ms=0");
+    await nodeButton(page, "c1").press("Enter");
+    await expect(page.getByRole("button", { name: "Deselect Alice" })).toBeFocused();
+    await page.keyboard.press("Tab");
+    await page.keyboard.type("ten\n");
+    const field = page.getByRole("textbox", { name: "x =" });
+    await expect(field).toHaveAccessibleDescription("Enter a whole number.");
+    await expect(field).toHaveValue("ten");
+    await expectAccessible(page, ".tools");
+    await field.fill("42");
+    await field.press("Enter");
+    expect(await commands(page)).toMatchObject([{ do: "request", node: "c1", op: { put: ["x", 42] } }]);
+    await expect(page.locator(".caption")).not.toHaveAttribute("data-source", "selection");
+    await expect(tools(page).getByRole("button", { name: "Undo" })).toBeInViewport({ ratio: 1 });
+    expect(await misplaced(page)).toEqual([]);
+  });
+}
+
+test("Settings restarts the run for a setting that needs it, and applies nothing while a field is invalid", async ({ page }) => {
+  await open(page, "?lab=raft-log&paused=1&t=1s");
+  await use(page, "Settings");
+  const restarting = page.getByRole("group", { name: "These restart the run" });
+  await restarting.getByRole("spinbutton", { name: "Servers" }).fill("3");
+  await restarting.getByRole("spinbutton", { name: "Election timeout, minimum, ms" }).fill("400");
+  await page.getByRole("button", { name: "Set and restart" }).click();
+  await expect(page.getByRole("alert")).toHaveText("Election timeout: 400..300 is empty; the smaller number comes first");
+  await expect(page.locator(".node")).toHaveCount(7);
+  await restarting.getByRole("spinbutton", { name: "Election timeout, maximum, ms" }).fill("600");
+  await page.getByRole("button", { name: "Set and restart" }).click();
+  await expect(page.locator(".node")).toHaveCount(5);
+  expect(Object.values(await page.evaluate(() => window.netsplit.run().set))).toEqual(expect.arrayContaining([3, "400..600"]));
+});
+
+test("a click on a message in flight cuts its link, and the run plays on", async ({ page }) => {
+  await openWithClock(page, "?lab=paxos&paused=1");
   await page.evaluate(() => window.netsplit.play());
-  for (let round = 0; round < 8; round += 1) {
-    await page.clock.runFor(176);
-    await page.mouse.click(...(await onLink(page, from, to, 0.5)));
+  const midway = ({ in_flight: flights, time_us: now }) => flights.find((flight) => Math.abs(progress(flight, now) - 0.5) < 0.25);
+  for (let round = 0; round < 6; round += 1) {
+    let moment;
+    do {
+      await page.clock.runFor(48);
+      moment = await page.evaluate(() => window.netsplit.getState());
+    } while (!midway(moment));
+    const flight = midway(moment);
+    await page.mouse.click(...(await onLink(page, flight.from, flight.to, progress(flight, moment.time_us))));
     expect(await commands(page)).toMatchObject([{ do: "cut" }]);
+    await expect(tools(page).getByRole("button", { name: "Heal", exact: true })).toBeVisible();
+    expect(await page.evaluate(() => window.netsplit.getState().playing)).toBe(true);
     await page.keyboard.press("Control+z");
+    await page.getByRole("button", { name: /^Deselect / }).click();
   }
 });
 

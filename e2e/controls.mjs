@@ -10,8 +10,8 @@ const branchesButton = (page) => page.getByRole("button", { name: /^\d+ branches
 const diagramToolsButton = (page) => page.getByRole("button", { name: "Diagram tools" });
 const moreActionsButton = (page) => page.getByRole("button", { name: "More actions" });
 
-/** The foot's controls, which a selection's actions replace. */
-const FOOT = /^(Heal all|Undo|Add a server)$/;
+/** The foot's controls, which a docked menu may replace. */
+const FOOT = /^(Heal all|Add a server)$/;
 
 /** The buttons that open menus, by the names of the controls inside. */
 const MENUS = [

@@ -1,7 +1,7 @@
 // What hands do on the stage: by mouse, by touch, and the same by keyboard. Every gesture ends in ordinary commands.
 import { openLens, openTab, statusChip, use } from "./controls.mjs";
-import { expect, expectAccessible, open, openWithClock, runUntil, settled, test } from "./fixtures.mjs";
-import { besideLink, dragFinger, dragMouse, linkPointer, onLink, progress, runToWindow } from "./stage.mjs";
+import { expect, expectAccessible, open, openWithClock, settled, test } from "./fixtures.mjs";
+import { besideLink, dragFinger, dragMouse, onLink, progress, runToWindow } from "./stage.mjs";
 
 const state = (page) => page.evaluate(() => window.netsplit.getState());
 const seek = (page, us) => page.evaluate((us) => window.netsplit.seek(us), us);
@@ -148,7 +148,7 @@ test("a clock, a disk and a link are set with values", async ({ page }) => {
   const link = page.getByRole("switch", { name: "Link n1–n2" });
   await link.click();
   await expect(link).toHaveAttribute("aria-checked", "false");
-  await page.getByRole("button", { name: "Heal n2 → n1" }).click();
+  await use(page, "Heal n2 → n1");
   await page.getByRole("button", { name: "Link conditions" }).click();
   await page.getByRole("spinbutton", { name: "Loss, %" }).fill("2.5");
   await page.getByRole("button", { name: "Set the link" }).click();
@@ -163,74 +163,24 @@ test("a clock, a disk and a link are set with values", async ({ page }) => {
   await expectAccessible(page);
 });
 
-/**
- * Presses and lets go where a message was `late` ms ago, as a hand does that has seen it there. It happens within the page:
- * the way through the browser's protocol takes a time of its own.
- */
-const pressLate = (pointOnLink, late) =>
-  pointOnLink.evaluate(async (pointOnLink, late) => {
-    const frame = () => new Promise(requestAnimationFrame);
-    const progress = (flight, now) => 1 - (flight.due_us - now) / (flight.due_us - flight.sent_us);
-    for (;;) {
-      await frame();
-      const { in_flight: flights, time_us: now } = window.netsplit.getState();
-      const flight = flights.find((flight) => progress(flight, now) > 0.2 && progress(flight, now) < 0.8);
-      if (!flight) continue;
-      const [x, y] = pointOnLink(flight.from, flight.to, progress(flight, now));
-      await new Promise((then) => setTimeout(then, late));
-      const target = document.elementFromPoint(x, y);
-      const how = { bubbles: true, clientX: x, clientY: y, isPrimary: true, pointerType: "mouse", detail: 1 };
-      for (const kind of ["pointermove", "pointerdown", "pointerup"]) target.dispatchEvent(new PointerEvent(kind, how));
-      target.dispatchEvent(new MouseEvent("click", how));
-      window.pressed = true;
-      return flight.id;
-    }
-  }, late);
-
 const letGo = (page) => page.getByRole("button", { name: /^Deselect .+ → / });
 
-test("a hand that is 200 ms late catches labeled messages as they fly, and cuts nothing", async ({ page }) => {
-  await openWithClock(page, "?lab=raft-election&t=1s&speed=0.05");
-  const pointOnLink = await linkPointer(page);
-  for (let round = 0; round < 10; round += 1) {
-    // The first election's requests for votes, from another moment each time.
-    await seek(page, 150_000 + round * 700);
-    await page.evaluate(() => window.netsplit.play());
-    await page.evaluate(() => (window.pressed = false));
-    const pressing = pressLate(pointOnLink, 200);
-    while (!(await page.evaluate(() => window.pressed))) await page.clock.runFor(112);
-    await pressing;
-    await expect(letGo(page), `round ${round}`).toBeVisible();
-    await expect(page.getByRole("button", { name: "Play", exact: true })).toBeVisible();
-    expect(await commands(page), "to catch is not to cut").toEqual([]);
-    await letGo(page).click();
-  }
-  expect((await state(page)).branches, "nothing was done").toHaveLength(1);
-});
-
-test("play slows while the pointer is near a message, says so, and goes on when it leaves", async ({ page }) => {
-  await openWithClock(page, "?lab=raft-election&t=165ms&paused=1&speed=0.05");
-  const map = await runToWindow(page);
-  const [{ from, to }] = (await state(page)).in_flight;
-  await page.mouse.move(...(await onLink(page, from, to, 0.65)));
+test("a pointer over a message slows nothing, and a long press picks the message without cutting its link", async ({ page }) => {
+  await openWithClock(page, "?lab=raft-election&t=165ms&paused=1&speed=0.02");
+  const { in_flight: [flight], time_us: now } = await state(page);
+  await page.mouse.move(...(await onLink(page, flight.from, flight.to, progress(flight, now))));
+  await expect(page.locator(".hover-words")).toHaveText(/^n\d → n\d · [a-z ]+ · lands in [\d.]+ ms$/);
   await page.evaluate(() => window.netsplit.play());
-  await page.mouse.move(...(await onLink(page, from, to, 0.68)));
-  const words = page.locator(".hover-words");
-  await page.clock.runFor(16);
-  await runUntil(page, words, { stride: 16, most: 4_000 });
-  await expect(words).toHaveText(/^n\d → n\d · [a-z ]+ · lands in [\d.]+ ms$/);
-  // A label may appear right under the pointer. Playback then slows in the next frame.
-  await runUntil(page, page.getByRole("button", { name: "Speed: 1/200×" }), { stride: 16, most: 32 });
-  expect((await state(page)).speed, "what was chosen stays chosen").toBe(0.05);
-  // On a node it means the node.
-  await page.mouse.move(...map(await place(page, "n1")));
-  await page.clock.runFor(1_000);
-  await expect(page.getByRole("button", { name: "Speed: 1/200×" })).toHaveCount(0);
+  await page.clock.runFor(48);
   await expect(page.locator(".hover-words")).toHaveCount(0);
-  const from_us = (await state(page)).time_us;
-  await page.clock.runFor(640);
-  const rate = ((await state(page)).time_us - from_us) / 640_000;
-  expect(rate, "simulated seconds per second").toBeCloseTo(0.05, 2);
+  await expect(page.getByRole("button", { name: "Speed: 1/200×" })).toHaveCount(0);
+
+  await page.mouse.down();
+  await page.clock.runFor(560);
+  await page.mouse.up();
+  await expect(letGo(page)).toBeVisible();
+  await expect(page.getByRole("button", { name: "Play", exact: true })).toBeVisible();
+  expect(await commands(page)).toEqual([]);
 });
 
 test("what a leader sends into a cut link bursts at the cut", async ({ page }) => {
@@ -285,7 +235,7 @@ test("a request goes to a running node by default, and the form says why a crash
   await use(page, "Request");
   const form = page.getByRole("dialog", { name: "Request" });
   await expect(form.getByRole("button", { name: "Transfer" })).toBeEnabled();
-  await form.getByRole("combobox", { name: "Send to" }).selectOption({ label: "Coordinator (n1)" });
+  await form.getByRole("combobox", { name: "Send to" }).selectOption({ label: "Coordinator" });
   await expect(form.getByRole("button", { name: "Transfer" })).toBeDisabled();
   await expect(form).toContainText("This node is down.");
 });
@@ -349,7 +299,7 @@ test.describe("by touch", () => {
     await page.evaluate(() => window.netsplit.play());
     const session = await page.context().newCDPSession(page);
     await session.send("Input.dispatchTouchEvent", { type: "touchStart", touchPoints: [{ x, y }] });
-    await page.clock.runFor(480);
+    await page.clock.runFor(560);
     await expect(letGo(page)).toBeVisible();
     await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
     await expect(letGo(page), "it stays when the finger goes").toBeVisible();

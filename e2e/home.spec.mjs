@@ -1,5 +1,6 @@
 // The home page: its subjects, the index of labs, the search, the lists in its header, and the header's lab picker.
-import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { expect, expectAccessible, open, settled, test } from "./fixtures.mjs";
+import { onLink } from "./stage.mjs";
 
 const PHONE = { width: 390, height: 664 };
 const LAPTOP = { width: 1366, height: 650 };
@@ -110,6 +111,18 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
 
   test.describe(name, () => {
     test.use({ viewport, hasTouch: viewport === PHONE });
+    test("the caption answers a click on a link, and fits", async ({ page }) => {
+      await open(page, "?paused=1");
+      await page.evaluate(() => window.netsplit.seek(1_000_000));
+      await settled(page);
+      const spot = await onLink(page, "n3", "n4", 0.5);
+      await (viewport === PHONE ? page.touchscreen.tap(...spot) : page.mouse.click(...spot));
+      await page.evaluate(() => window.netsplit.seek(2_200_000));
+      await expect(page.locator(".caption[data-source=answer] p")).toContainText(/You cut \w+ – \w+/);
+      await expect(page.getByRole("button", { name: "Heal", exact: true })).toBeInViewport({ ratio: 1 });
+      expect(await page.locator(".caption-words").evaluate((words) => words.scrollHeight - words.clientHeight)).toBeLessThanOrEqual(1);
+    });
+
     for (const reducedMotion of ["no-preference", "reduce"]) {
       test(`a link is cut within two presses, without scrolling: motion ${reducedMotion}`, async ({ page }) => {
         await page.emulateMedia({ reducedMotion });

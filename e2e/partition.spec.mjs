@@ -41,7 +41,7 @@ test.describe("on a phone", () => {
   test("a finger draws a partition and drags a node across it", ({ page }) => dragAcrossAndUndo(page, dragFinger));
 });
 
-test("a node changes sides by keyboard, and Escape brings back the settings and Heal all", async ({ page }) => {
+test("a node changes sides by keyboard, and Heal all ends the partition", async ({ page }) => {
   await split(page, dragMouse);
   await expect(page.locator(".sides-text")).toContainText("Majority: 3 of 5 (n1, n4, n5, Alice). Minority: 2 of 5 (n2, n3, Bob).");
   await nodeButton(page, "n1").press("Enter");

@@ -198,7 +198,7 @@ test("servers join, get weight, crash and leave", async ({ page }) => {
   await seek(page, 3_500_000);
   await expect(tools).toContainText("weight 2");
   expect((await state(page)).nodes.find((node) => node.id === "n6").detail.weight).toBe(2);
-  await tools.getByRole("button", { name: "Crash" }).click();
+  await use(page, "Crash");
   await expect(server(page, "n6")).toHaveAccessibleName(/^n6, Server, crashed/);
   await expect(page.locator(".ring-names")).toContainText("Crashed");
   await tools.getByRole("button", { name: "Restart" }).click();
@@ -501,7 +501,7 @@ test("the headlines are whole in a figure on a small phone", async ({ page }) =>
   await apply(page, { do: "request", node: "a1", op: { "remove-server": "n2" } });
   await seek(page, 1_000_000);
   await expect(page.locator(".headlines p").last()).toContainText("54%");
-  const labels = page.locator(".headlines p span");
+  const labels = page.locator(".headlines p > span:first-child");
   await expect(labels.first()).toBeVisible();
   expect(await labels.evaluateAll((all) => all.map((it) => it.scrollWidth - it.clientWidth))).toEqual([0, 0]);
 });

@@ -152,6 +152,7 @@ test("selecting a node, Heal all and Undo do not move the picture", async ({ pag
     await page.getByRole("button", { name: /^n1,/ }).press("Enter");
     await page.getByRole("toolbar", { name: "Actions" }).getByRole("button", { name: "Cut off", exact: true }).click();
     expect(await sizes()).toEqual(before);
+    await expect(page.getByRole("button", { name: "Undo" })).toBeVisible();
     await page.getByRole("button", { name: "Deselect n1" }).click();
     for (const name of ["Heal all", "Undo"]) await expect(page.getByRole("button", { name })).toBeVisible();
     expect(await sizes()).toEqual(before);

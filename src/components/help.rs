@@ -45,8 +45,8 @@ const CLUSTER_GESTURES: [(&str, &str); 6] = [
     ("Draw across links", "cuts them"),
     ("Draw around nodes", "splits them off"),
     ("Click a link", "cuts or heals it"),
-    ("Point at a message", "slows the run"),
-    ("Click a message", "selects it: drop, hold, duplicate. For a dot, pause first"),
+    ("Press and hold a message", "pauses and selects it: drop, hold, duplicate"),
+    ("Click a message", "selects it while the run is paused"),
     ("Drag a node", "moves it, also across a partition"),
 ];
 

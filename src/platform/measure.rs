@@ -1,6 +1,6 @@
 //! Conversions between viewport pixels, element pixels and stage units.
 
-use render::Viewport;
+use render::{Rect, Viewport};
 use view::zoom::Zoom;
 
 use super::events::target_element;
@@ -13,6 +13,31 @@ pub fn stage_spot(element: &web_sys::Element, (width, height): (f64, f64), clien
     let fit = (rect.width() / width).min(rect.height() / height).max(f64::MIN_POSITIVE);
     let (left, top) = ((rect.width() - width * fit) / 2.0, (rect.height() - height * fit) / 2.0);
     ((client_x - rect.left() - left) / fit, (client_y - rect.top() - top) / fit)
+}
+
+/// The box of an element, in viewport pixels.
+pub fn client_box(element: &web_sys::Element) -> Rect {
+    let rect = element.get_bounding_client_rect();
+    Rect::new(rect.left(), rect.top(), rect.width(), rect.height())
+}
+
+/// Moves an element whose style takes its offsets from `--x` and `--y` to a viewport position. It also sets `--room-right` and
+/// `--room-below` to the distances from there to the edges of `bounds`.
+pub fn move_to(element: &web_sys::HtmlElement, (x, y): (f64, f64), bounds: Rect) {
+    let now = client_box(element);
+    // The CSS property `zoom` scales the lengths in the element's own style.
+    let zoom = (now.width / f64::from(element.offset_width())).max(0.1);
+    let style = element.style();
+    let length =
+        |name| style.get_property_value(name).ok().and_then(|it| it.trim_end_matches("px").parse::<f64>().ok());
+
+    let left = length("--x").unwrap_or(0.0) + (x - now.x) / zoom;
+    let top = length("--y").unwrap_or(0.0) + (y - now.y) / zoom;
+    let room_right = (bounds.right() - x) / zoom;
+    let room_below = (bounds.bottom() - y) / zoom;
+    for (name, px) in [("--x", left), ("--y", top), ("--room-right", room_right), ("--room-below", room_below)] {
+        let _ = style.set_property(name, &format!("{px:.0}px"));
+    }
 }
 
 /// The room that an element offers a scene, unless the element is hidden.

@@ -5,7 +5,7 @@ use lab::ops::{OpInfo, OpTarget};
 use lab::predicate::Predicate;
 use view::{Node, Picture, Stage};
 
-use crate::{Player, Side};
+use crate::{Player, QuickRequest, Side};
 
 /// The most actions outside *More*, in a wide and in a narrow window.
 const PRIMARY_MAX: usize = 5;
@@ -22,6 +22,9 @@ pub enum NodeAction {
     Pause,
     /// A pause that ends by itself.
     TimedPause,
+    /// The node's [`QuickRequest`].
+    QuickRequest,
+    /// The form with all operations.
     Request,
     Clock,
     Disk,
@@ -50,6 +53,7 @@ impl NodeMenu {
             return Self { primary: vec![NodeAction::Replicas], more: vec![NodeAction::Move] };
         }
         let (node, component) = (&stage.nodes[index], stage.architecture().and_then(|it| it.component_of(index)));
+        let quick = QuickRequest::of(player, id);
         let applies = |action: &NodeAction| match action {
             NodeAction::CutOff | NodeAction::MoveOrRemove => !player.is_one_machine(),
             NodeAction::ChangeSide => player.display().picture == Picture::Network && stage.sides.count() > 0,
@@ -71,10 +75,38 @@ impl NodeMenu {
         primary.extend([NodeAction::CutOff, NodeAction::Request, NodeAction::Pause, NodeAction::ChangeSide]);
         primary.retain(applies);
         rare.extend([NodeAction::RingWeight, NodeAction::MoveOrRemove]);
-        let limit = if is_narrow { NARROW_PRIMARY_MAX } else { PRIMARY_MAX };
+
+        let has_field = quick.as_ref().is_some_and(|quick| quick.field.is_some());
+        if quick.is_some()
+            && let Some(position) = primary.iter().position(|action| *action == NodeAction::Request)
+        {
+            rare.insert(0, primary.remove(position));
+            primary.insert(if has_field || node.small { 0 } else { position }, NodeAction::QuickRequest);
+        }
+
+        // A field takes the room of several buttons.
+        let limit = match (is_narrow, has_field) {
+            (true, true) => NARROW_PRIMARY_MAX - 1,
+            (true, false) => NARROW_PRIMARY_MAX,
+            (false, true) => PRIMARY_MAX - 2,
+            (false, false) => PRIMARY_MAX,
+        };
         let mut more = primary.split_off(limit.min(primary.len()));
         more.extend(rare.into_iter().filter(applies));
         Self { primary, more }
+    }
+
+    /// Keeps the menu that is already shown if the lab has withdrawn one of its buttons, so that the others stay in place.
+    #[must_use]
+    pub fn following(self, shown: Option<&Self>) -> Self {
+        match shown {
+            Some(shown) if shown.lab_buttons() > self.lab_buttons() => shown.clone(),
+            _ => self,
+        }
+    }
+
+    fn lab_buttons(&self) -> usize {
+        self.primary.iter().chain(&self.more).filter(|action| matches!(action, NodeAction::Lab(_))).count()
     }
 }
 

@@ -7,7 +7,7 @@ use view::zoom::Zoom;
 use view::{Picture, Stage};
 
 /// The selected item on the stage, by id.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Selection {
     Node(String),
     /// A link, by its ends in the order of the stage.

@@ -18,6 +18,7 @@ use crate::caption::CaptionMode;
 use crate::catch_up::CatchUp;
 use crate::comparison::Side;
 use crate::display::Selection;
+use crate::pointer::PressKind;
 use crate::run_view::Changes;
 
 /// The state of the host at the time of an event.
@@ -193,13 +194,16 @@ pub enum Event {
     },
     /// Moves a node to the next side of the partition.
     ChangeSide(String),
-    /// Sets the position of a pointer that is not dragging. Playback slows while it is near a message.
+    /// Cuts the link between the nodes with these indices, or heals it if either direction is cut, and selects it.
+    ToggleLink(usize, usize),
+    /// Sets the position of a pointer that is not pressed.
     Hover(Option<Spot>),
+    /// Begins a press that may become a long one. Until the next `Hover`, playback slows while a message is near it.
+    RestPress(Spot),
     /// Looks for the message that a press is aimed at.
     AimAtMessage {
         spot: Spot,
-        /// A long press reaches further, and never means a link.
-        is_long_press: bool,
+        kind: PressKind,
     },
     /// Pauses and selects that message. If it has arrived since, the run rewinds to when it was in flight.
     CatchMessage,

@@ -180,7 +180,7 @@ impl Gesture {
 
     fn finish(&mut self, mut actions: Vec<Action>) -> Vec<Action> {
         self.stroke.clear();
-        // The result plays at full speed until the pointer moves again.
+        // Ends the slowdown of a long press.
         actions.push(Action::Send(Event::Hover(None)));
         actions
     }

@@ -1,25 +1,37 @@
-//! Helps the pointer catch a moving message: playback slows near one, and a click allows for reaction time.
+//! Decides when a press means a message. While the run plays, a click belongs to the link below, and only a long press picks a
+//! message. It allows for reaction time, and playback slows while it rests near one.
 
 use render::Rect;
-use render::hit::{self, Messages};
+use render::hit::Messages;
 use view::geometry::Spot;
 use view::pointer::{self, MessageHit};
 use view::shapes::hits;
 
-use crate::gesture::{CLICK_SLACK, LINK_REACH};
+use crate::gesture::CLICK_SLACK;
 
 /// The distance within which a pointer hits a message, in stage units.
 const REACH: f64 = 16.0;
-/// The same for a long press.
-const LONG_PRESS_REACH: f64 = 44.0;
+/// The same for a finger that rests.
+const LONG_TOUCH_REACH: f64 = 44.0;
 /// The distance within which a message slows playback.
 const SLOWDOWN_REACH: f64 = 34.0;
-/// Human reaction time: a click is aimed at what was on screen up to this long ago.
+/// Human reaction time: a press is aimed at what was on screen up to this long ago.
 const REACTION_MS: f64 = 300.0;
 /// If more simulated time than this passed within the reaction time, messages were too fast to aim at.
 const BLUR_US: f64 = 300_000.0;
-/// A pointer that has not moved for this long no longer slows playback.
-const IDLE_MS: f64 = 4_000.0;
+/// A press slows playback only after this long, so that a click does not.
+const SLOWDOWN_DELAY_MS: f64 = 200.0;
+
+/// The way in which a pointer presses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PressKind {
+    /// A click or a tap.
+    Click,
+    /// A mouse button or a pen that stays down.
+    LongClick,
+    /// A finger that stays down. It reaches further.
+    LongTouch,
+}
 
 /// The message under the pointer.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,27 +47,31 @@ pub struct HoveredMessage {
 pub(crate) struct Aim {
     pub spot: Spot,
     pub is_paused: bool,
-    pub is_long_press: bool,
+    pub kind: PressKind,
 }
 
 impl Aim {
+    /// Whether the press can pick a message at all. Traffic would otherwise take most clicks on a busy link.
+    pub fn may_pick(self) -> bool {
+        self.is_paused || self.kind != PressKind::Click
+    }
+
     /// The message that the press means, among those that passed it during a span of simulated time.
     fn message<'a>(self, messages: &Messages<'a>, span_us: [f64; 2]) -> Option<MessageHit<'a>> {
+        if !self.may_pick() {
+            return None;
+        }
+
         let (spot, stage, now_us) = (self.spot, messages.stage, span_us[1]);
         if let Some(node) = stage.nodes.iter().rfind(|node| hits(node, spot)) {
             return self.message_on_node(messages, (node.position.x.into(), node.position.y.into()), now_us);
         }
-        if self.is_long_press {
-            return messages.passing(spot, span_us, LONG_PRESS_REACH);
+        match self.kind {
+            // While the run is paused, a link keeps its midpoint.
+            PressKind::Click if pointer::on_link_midpoint(stage, spot) && !messages.on_label(spot, now_us) => None,
+            PressKind::Click | PressKind::LongClick => messages.passing(spot, span_us, REACH),
+            PressKind::LongTouch => messages.passing(spot, span_us, LONG_TOUCH_REACH),
         }
-        // Routine traffic would take most clicks on a busy link. While the run is paused, the link keeps only its midpoint.
-        if !self.is_paused && hit::nearest_wire(stage, spot, LINK_REACH).is_some() {
-            return messages.passing_where(spot, span_us, REACH, |it| it.label.is_some() || it.held_at_ppm.is_some());
-        }
-        if self.is_paused && pointer::on_link_midpoint(stage, spot) && !messages.on_label(spot, now_us) {
-            return None;
-        }
-        messages.passing(spot, span_us, REACH)
     }
 
     /// A message that has just left overlaps its node. In a paused run it takes a press that is nearer to it than to the
@@ -97,7 +113,8 @@ struct ShownFrame {
 #[derive(Default)]
 pub(crate) struct Pointer {
     spot: Option<Spot>,
-    moved_ms: f64,
+    /// The real time at which a press came down at the spot, while it rests there.
+    pressed_ms: Option<f64>,
     is_near_message: bool,
     /// How far playback is slowed, from 0 to 1.
     slowdown: f64,
@@ -106,8 +123,14 @@ pub(crate) struct Pointer {
 }
 
 impl Pointer {
-    pub fn move_to(&mut self, spot: Option<Spot>, now_ms: f64) {
-        (self.spot, self.moved_ms) = (spot, now_ms);
+    pub const fn move_to(&mut self, spot: Option<Spot>) {
+        self.spot = spot;
+        self.pressed_ms = None;
+    }
+
+    pub const fn press(&mut self, spot: Spot, now_ms: f64) {
+        self.spot = Some(spot);
+        self.pressed_ms = Some(now_ms);
     }
 
     pub fn on_pause(&mut self) {
@@ -115,12 +138,17 @@ impl Pointer {
         self.recent.clear();
     }
 
-    /// Records a frame, and checks for a message that is near the pointer or will be before playback has slowed.
+    /// Records a frame, and checks for a message that is near a resting press or will be before playback has slowed.
     pub fn on_frame(&mut self, messages: &Messages<'_>, shown_us: f64, speed: f64, now_ms: f64) {
-        self.recent.retain(|frame| now_ms - frame.at_ms <= REACTION_MS);
-        self.recent.push(ShownFrame { at_ms: now_ms, time_us: shown_us });
+        // A long press is aimed at what was on screen when it began.
+        if self.pressed_ms.is_none() {
+            self.recent.retain(|frame| now_ms - frame.at_ms <= REACTION_MS);
+            self.recent.push(ShownFrame { at_ms: now_ms, time_us: shown_us });
+        }
+
+        let is_resting = self.pressed_ms.is_some_and(|pressed_ms| now_ms - pressed_ms >= SLOWDOWN_DELAY_MS);
         let braking_us = pointer::EASE_MS / 3.0 * 1_000.0 * speed * (1.0 - self.slowdown);
-        self.is_near_message = now_ms - self.moved_ms < IDLE_MS
+        self.is_near_message = is_resting
             && self.spot.is_some_and(|spot| {
                 !pointer::on_node(messages.stage, spot)
                     && messages.passing(spot, [shown_us, shown_us + braking_us], SLOWDOWN_REACH).is_some()
@@ -138,7 +166,7 @@ impl Pointer {
         self.is_near_message && speed > pointer::HOVER_SPEED_MAX
     }
 
-    /// The earliest simulated time that a click now may be aimed at.
+    /// The earliest simulated time that a press may be aimed at.
     pub fn aimed_from_us(&self, shown_us: f64) -> f64 {
         match self.recent.first() {
             Some(frame) if (0.0..BLUR_US).contains(&(shown_us - frame.time_us)) => frame.time_us,
@@ -148,7 +176,7 @@ impl Pointer {
 
     pub fn hovered(&self, messages: &Messages<'_>, shown_us: f64, is_paused: bool) -> Option<HoveredMessage> {
         let pointer = self.spot?;
-        let aim = Aim { spot: pointer, is_paused, is_long_press: false };
+        let aim = Aim { spot: pointer, is_paused, kind: PressKind::Click };
         let message = aim.message(messages, [shown_us; 2])?.message;
         let bounds = messages.bounds(&message.id, shown_us)?;
         Some(HoveredMessage { pointer, bounds, text: pointer::tooltip(messages.stage, message, shown_us) })

@@ -1,9 +1,9 @@
 //! Finds the message or link under a pointer, as it is drawn. In a scene, a message's label counts as the message.
 
+use view::Stage;
 use view::geometry::{Spot, distance_to_segment};
 use view::pointer::{self, MessageHit};
 use view::shapes;
-use view::{Message, Stage};
 
 use crate::draw;
 use crate::layout::Layout;
@@ -49,32 +49,19 @@ impl<'a> Messages<'a> {
 
     /// The message that comes within `reach` of a spot between two times, in simulated µs. Later times take precedence.
     #[must_use]
-    pub fn passing(self, spot: Spot, span_us: [f64; 2], reach: f64) -> Option<MessageHit<'a>> {
-        self.passing_where(spot, span_us, reach, |_| true)
-    }
-
-    /// Like [`Messages::passing`], for the messages that pass a filter.
-    #[must_use]
-    pub fn passing_where(
-        self,
-        spot: Spot,
-        [from_us, until_us]: [f64; 2],
-        reach: f64,
-        filter: fn(&Message) -> bool,
-    ) -> Option<MessageHit<'a>> {
-        let on_path =
-            || pointer::find_message(self.stage, spot, [from_us, until_us], reach).filter(|it| filter(it.message));
+    pub fn passing(self, spot: Spot, [from_us, until_us]: [f64; 2], reach: f64) -> Option<MessageHit<'a>> {
+        let on_path = || pointer::find_message(self.stage, spot, [from_us, until_us], reach);
         if self.layout.is_none() {
             return on_path();
         }
-        let at = |at_us| self.nearest(spot, at_us, reach, filter);
+        let at = |at_us| self.nearest(spot, at_us, reach);
         if self.still || from_us == until_us {
             return at(until_us);
         }
         at(until_us).or_else(on_path).or_else(|| at(f64::midpoint(from_us, until_us))).or_else(|| at(from_us))
     }
 
-    fn nearest(self, spot: Spot, at_us: f64, reach: f64, filter: fn(&Message) -> bool) -> Option<MessageHit<'a>> {
+    fn nearest(self, spot: Spot, at_us: f64, reach: f64) -> Option<MessageHit<'a>> {
         let to = |(x, y): Spot| (x - spot.0).hypot(y - spot.1);
         let distance = |(center, label): (Spot, Option<Rect>)| match label {
             Some(label) if label.contains(spot) => 0.0,
@@ -82,8 +69,7 @@ impl<'a> Messages<'a> {
             None => to(center),
         };
         let messages = self.stage.messages.iter().zip(self.places(at_us).into_iter().map(distance));
-        let near = messages
-            .filter(|(message, distance)| *distance <= reach && message.sent_us as f64 <= at_us && filter(message));
+        let near = messages.filter(|(message, distance)| *distance <= reach && message.sent_us as f64 <= at_us);
         near.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(message, _)| MessageHit { message, at_us })
     }
 }
@@ -109,7 +95,7 @@ mod tests {
     use std::rc::Rc;
 
     use view::scene::{Card, MessageLabel, Scene, Wire};
-    use view::{Link, MessageShape, Node};
+    use view::{Link, Message, MessageShape, Node};
 
     use super::*;
     use crate::{Arranger, Viewport};

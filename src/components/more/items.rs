@@ -8,6 +8,7 @@ use crate::components::dialogs::{Dialog, HelpOpen};
 use crate::components::icons::{Glyph, Icon};
 use crate::components::popover::Closer;
 use crate::components::stage::picture::PictureSwitch;
+use crate::components::stage::tools::cluster::{self, ClusterButton};
 use crate::components::stage::tools::distance::{self, DistanceSwitch};
 use crate::components::stage::tools::{CutOffLeader, Reseed, ask, settings};
 use crate::components::stage::zoom::ZoomButtons;
@@ -22,7 +23,8 @@ pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     let lab = playground.lab.get_untracked();
     let at_home = router.home.get_untracked();
     let has_header = router.chrome == Chrome::Full && !router.present.get_untracked();
-    let has_settings = lab.params.iter().any(|param| settings::is_offered(playground, param));
+    let has_settings = lab.params.iter().any(|param| settings::is_offered(playground, router, param));
+    let has_cluster_action = untrack(|| !router.in_lesson() && !cluster::is_in_foot(playground, router));
     let in_cluster = !untrack(|| playground.is_one_machine());
     let has_distance = untrack(|| distance::exists(playground));
     let close = move |event: leptos::ev::MouseEvent| {
@@ -69,6 +71,7 @@ pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
                 {has_settings.then(|| view! { <FormItem form opens=Dialog::Settings icon=Icon::Sliders /> })}
                 {ask::any_request(playground).then(|| view! { <FormItem form opens=Dialog::Request icon=Icon::Ask /> })}
                 <FormItem form opens=Dialog::Compare icon=Icon::Beside />
+                {has_cluster_action.then(|| view! { <ClusterButton /> })}
             </div>
             {in_cluster.then(network_group)}
             {(!at_home).then(view_group)}

@@ -35,7 +35,7 @@ pub fn SelectedToken() -> impl IntoView {
     let moved = Memo::new(move |_| state.hand.with(|hand| hand.as_ref().is_some_and(super::Hand::moved)));
     let buttons = move || {
         view! {
-            <div class="selection ring-held" role="group" aria-label="Virtual node">
+            <div class="selection docked ring-held" role="group" aria-label="Virtual node">
                 <b>{name}</b>
                 <button aria-label="Move counterclockwise" on:click=move |_| state.nudge(false)>"↺"</button>
                 <button aria-label="Move clockwise" on:click=move |_| state.nudge(true)>"↻"</button>

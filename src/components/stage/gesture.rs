@@ -3,8 +3,8 @@
 use leptos::ev::PointerEvent;
 use leptos::html;
 use leptos::prelude::*;
-use player::Player;
 use player::gesture::{Action, Gesture, LINK_REACH, Target};
+use player::{Player, PressKind};
 use render::hit;
 use view::Stage;
 use view::cut::CutPreview;
@@ -16,8 +16,8 @@ use crate::platform::{events, measure, timers};
 use crate::playground::{Event, Playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
-/// A finger that rests for this long catches a message nearby.
-const LONG_PRESS_MS: f64 = 400.0;
+/// A press that rests for this long catches a message nearby.
+const LONG_PRESS_MS: f64 = 500.0;
 
 /// A handle to the gestures of one stage.
 #[derive(Clone, Copy)]
@@ -92,8 +92,9 @@ impl Gestures {
             self.ring.grip(true);
         }
         self.gesture.update(|gesture| gesture.press(target, spot));
-        if event.pointer_type() == "touch" && self.gesture.with_untracked(Gesture::is_resting) {
-            self.await_long_press(spot);
+        if self.gesture.with_untracked(Gesture::is_resting) {
+            let kind = if event.pointer_type() == "touch" { PressKind::LongTouch } else { PressKind::LongClick };
+            self.await_long_press(spot, kind);
         }
     }
 
@@ -102,7 +103,7 @@ impl Gestures {
         let node = self.playground.stage.with_untracked(|stage| stage.nodes.iter().rfind(|it| hits(it, spot)).cloned());
         let is_fixed = is_one_machine || self.playground.stage.with_untracked(|stage| stage.overlay().is_some());
         match node {
-            _ if !is_one_machine && self.aim_at_message(spot, false) => Target::Message,
+            _ if !is_one_machine && self.aim_at_message(spot, PressKind::Click) => Target::Message,
             Some(node) if self.ring.hold_server(&node.id, spot) => Target::Token { server: Some(node.id) },
             Some(node) if is_fixed || self.ring.keeps_seat(&node.id) => Target::FixedNode(node.id),
             Some(node) => Target::Node { id: node.id, center: (node.position.x.into(), node.position.y.into()) },
@@ -112,19 +113,19 @@ impl Gestures {
         }
     }
 
-    fn aim_at_message(self, spot: Spot, is_long_press: bool) -> bool {
-        self.playground.send(Event::AimAtMessage { spot, is_long_press });
+    fn aim_at_message(self, spot: Spot, kind: PressKind) -> bool {
+        self.playground.send(Event::AimAtMessage { spot, kind });
         self.playground.query(Player::has_aimed_message)
     }
 
-    /// Slows playback for a message near a finger, and catches one if the finger stays.
-    fn await_long_press(self, spot: Spot) {
-        self.playground.send(Event::Hover(Some(spot)));
+    /// Slows playback for a message near a press, and catches one if the press stays.
+    fn await_long_press(self, spot: Spot, kind: PressKind) {
+        self.playground.send(Event::RestPress(spot));
         let press = self.presses.get_value();
         timers::after_ms(LONG_PRESS_MS, move || {
             if self.presses.try_with_value(|latest| *latest == press) == Some(true)
                 && self.gesture.with_untracked(Gesture::is_resting)
-                && (self.playground.query(Player::has_aimed_message) || self.aim_at_message(spot, true))
+                && (self.playground.query(Player::has_aimed_message) || self.aim_at_message(spot, kind))
             {
                 self.playground.send(Event::CatchMessage);
                 self.cancel();

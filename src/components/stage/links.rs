@@ -1,6 +1,5 @@
 //! Links: a click or a key cuts or heals, and picks the link for whatever else can be done to it.
 
-use lab::command::{LinkRef, NamedCommand};
 use leptos::prelude::*;
 use player::gesture::LINK_REACH;
 use render::{Rect, draw, svg};
@@ -74,16 +73,6 @@ fn band(route: &[Spot]) -> String {
     points(left.chain((0..route.len()).rev().map(|index| side(index, -LINK_REACH))))
 }
 
-/// Cuts or heals a link, and selects it.
-fn toggle(playground: Playground, (a, b): (usize, usize)) {
-    if let Some(look) = untrack(|| look(playground, a, b)) {
-        let command = if look.forward && look.backward { NamedCommand::Cut } else { NamedCommand::Heal };
-        let [from, to] = look.names;
-        playground.send(Event::Execute(command(LinkRef::between(&from, &to))));
-        playground.send(Event::Select(Some(Selection::Link(from, to))));
-    }
-}
-
 #[component]
 fn LinkView(a: usize, b: usize) -> impl IntoView {
     let playground = use_playground();
@@ -149,13 +138,14 @@ fn LinkView(a: usize, b: usize) -> impl IntoView {
                 if !gestures.takes_click() {
                     // Where bands overlap, a pointer means the nearest link, not the topmost.
                     let nearest = if event.detail() > 0 { gestures.wire.get_untracked() } else { None };
-                    toggle(playground, nearest.unwrap_or((a, b)));
+                    let (a, b) = nearest.unwrap_or((a, b));
+                    playground.send(Event::ToggleLink(a, b));
                 }
             }
             on:keydown=move |event| {
                 if matches!(event.key().as_str(), "Enter" | " ") {
                     event.prevent_default();
-                    toggle(playground, (a, b));
+                    playground.send(Event::ToggleLink(a, b));
                 }
             }
         >

@@ -1,13 +1,16 @@
 //! Changes the run: commands, edits of the past, undo and branches.
 
 use lab::InputError;
-use lab::command::NamedCommand;
+use lab::command::{LinkRef, NamedCommand};
 use lab::params::{ParamInfo, Setting, distance_on_us};
 use serde_json::Value;
 use session::{BoardEffect, Contrast, Edit, Session};
 
 use super::Player;
+use crate::comparison::Side;
+use crate::display::Selection;
 use crate::event::Output;
+use crate::stacks;
 
 impl Player {
     /// Changes the session at the present moment. Playback continues.
@@ -44,6 +47,25 @@ impl Player {
 
     pub(super) fn execute(&mut self, command: &NamedCommand) -> Result<(), InputError> {
         self.change(|session| session.execute(command))
+    }
+
+    /// Executes a command, on all replicas if it names a stack.
+    pub(super) fn execute_on_stacks(&mut self, command: NamedCommand) -> Result<(), InputError> {
+        match &stacks::expand(self.first.stage(), command)[..] {
+            [command] => self.execute(command),
+            commands => self.execute_all(commands),
+        }
+    }
+
+    pub(super) fn toggle_link(&mut self, side: Side, a: usize, b: usize) -> Result<(), InputError> {
+        let stage = self.run(side).stage();
+        let Some(link) = stage.links.iter().find(|link| (link.a, link.b) == (a, b)) else { return Ok(()) };
+        let command = if link.up() { NamedCommand::Cut } else { NamedCommand::Heal };
+        let [from, to] = [a, b].map(|end| stage.nodes[end].id.clone());
+
+        self.execute_on_stacks(command(LinkRef::between(&from, &to)))?;
+        self.display.selected = Some(Selection::Link(from, to));
+        Ok(())
     }
 
     pub(super) fn execute_all(&mut self, commands: &[NamedCommand]) -> Result<(), InputError> {

@@ -24,7 +24,6 @@ use crate::history::History;
 use crate::playback::{Playback, STEPS_PER_FRAME};
 use crate::pointer::{AimedMessage, Pointer};
 use crate::run_view::{RunView, open_session};
-use crate::stacks;
 use crate::stage::Surface;
 
 /// The open run, and everything about how it is played and shown.
@@ -121,10 +120,7 @@ impl Player {
             Event::Linger => self.playback.linger(),
             Event::SetCaptionMode(mode) => self.caption_mode = mode,
 
-            Event::Execute(command) => match &stacks::expand(self.first.stage(), command)[..] {
-                [command] => self.execute(command)?,
-                commands => self.execute_all(commands)?,
-            },
+            Event::Execute(command) => self.execute_on_stacks(command)?,
             Event::ExecuteAt { command, at_us: None } => self.execute(&command)?,
             Event::ExecuteAll(commands) => self.execute_all(&commands)?,
             Event::ExecuteAt { command, at_us: Some(at_us) } => self.edit_past(|it| it.insert(&[command], at_us))?,
@@ -176,10 +172,14 @@ impl Player {
             Event::OpenStack(node) => self.open_stack(node.as_slice()),
             Event::NudgeNode { node, dx, dy } => self.nudge_node(side, node, dx, dy)?,
             Event::ChangeSide(node) => self.change_side(&node)?,
+            Event::ToggleLink(a, b) => self.toggle_link(side, a, b)?,
             // Commands go to the first run, so only its messages can be caught.
-            Event::Hover(_) | Event::AimAtMessage { .. } if side == Side::Second => self.aimed = None,
-            Event::Hover(spot) => self.pointer.move_to(spot, self.host.now_ms),
-            Event::AimAtMessage { spot, is_long_press } => self.aimed = self.find_message(spot, is_long_press),
+            Event::Hover(_) | Event::RestPress(_) | Event::AimAtMessage { .. } if side == Side::Second => {
+                self.aimed = None;
+            }
+            Event::Hover(spot) => self.pointer.move_to(spot),
+            Event::RestPress(spot) => self.pointer.press(spot, self.host.now_ms),
+            Event::AimAtMessage { spot, kind } => self.aimed = self.find_message(spot, kind),
             Event::CatchMessage => self.catch_message(),
 
             Event::Select(selection) => self.display.selected = selection,

@@ -10,7 +10,7 @@ use super::Player;
 use crate::comparison::Side;
 use crate::display::Selection;
 use crate::playback::STEPS_PER_FRAME;
-use crate::pointer::{Aim, AimedMessage};
+use crate::pointer::{Aim, AimedMessage, PressKind};
 
 /// The number of past moments that are searched for a message that arrived within the reaction time.
 const PAST_SAMPLES: u32 = 5;
@@ -76,10 +76,14 @@ impl Player {
     }
 
     /// Finds the nearest message that is at a spot, or was there within the reaction time.
-    pub(super) fn find_message(&mut self, spot: Spot, is_long_press: bool) -> Option<AimedMessage> {
+    pub(super) fn find_message(&mut self, spot: Spot, kind: PressKind) -> Option<AimedMessage> {
+        let aim = Aim { spot, is_paused: !self.playback.is_playing(), kind };
+        if !aim.may_pick() {
+            return None;
+        }
+
         let (still, now_us) = (self.host.prefers_reduced_motion, self.playback.shown_us());
         let (messages, from_us) = (self.first.messages(still), self.pointer.aimed_from_us(now_us));
-        let aim = Aim { spot, is_paused: !self.playback.is_playing(), is_long_press };
         let in_flight = AimedMessage::find(&messages, aim, [from_us, now_us]);
         if in_flight.is_some() || from_us == now_us || on_node(messages.stage, spot) {
             return in_flight;

@@ -82,7 +82,7 @@ impl Player {
         self.playback.is_fast_forward(self.lab().speed)
     }
 
-    /// Whether playback is slowed because the pointer is near a message.
+    /// Whether playback is slowed because a press rests near a message.
     pub fn is_slowed(&self) -> bool {
         self.pointer.is_slowing(self.playback.speed())
     }

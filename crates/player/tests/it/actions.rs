@@ -1,10 +1,10 @@
 //! The actions that a selected node offers.
 
-use netsplit_player::actions::NodeAction::{Clock, Crash, CutOff, Disk, Lab, Pause, Request, RingMembership};
+use netsplit_player::actions::NodeAction::{Clock, Crash, CutOff, Disk, Lab, Pause, QuickRequest, Request, RingMembership};
 use netsplit_player::actions::{NodeMenu, node_name};
 use serde_json::json;
 
-use crate::page::Page;
+use crate::page::{Page, crash};
 
 fn menu(lab: &str, node: &str, is_narrow: bool) -> NodeMenu {
     NodeMenu::new(&Page::open(&json!({"lab": lab})).player, node, is_narrow)
@@ -12,7 +12,9 @@ fn menu(lab: &str, node: &str, is_narrow: bool) -> NodeMenu {
 
 #[test]
 fn the_first_actions_depend_on_the_lab_and_the_node() {
-    assert_eq!(menu("raft-election", "n1", false).primary, [Crash, Lab(0), CutOff, Request, Pause]);
+    assert_eq!(menu("raft-election", "n1", false).primary, [Crash, Lab(0), CutOff, QuickRequest, Pause]);
+    assert_eq!(menu("raft-log", "c1", true).primary, [QuickRequest, Crash]);
+    assert!(menu("raft-log", "c1", false).more.contains(&Request));
     assert_eq!(menu("hash-ring", "n1", false).primary, [Crash, RingMembership, CutOff, Request, Pause]);
     assert_eq!(menu("physical-clocks", "n2", true).primary, [Crash, Clock, CutOff]);
     for node in ["c1", "a1"] {
@@ -27,6 +29,15 @@ fn a_narrow_window_moves_actions_under_more_and_loses_none() {
         assert!(wide.primary.len() <= 5 && narrow.primary.len() == 3 && wide.more.contains(&Disk), "{lab}");
         assert_eq!([wide.primary, wide.more].concat(), [narrow.primary, narrow.more].concat(), "{lab}");
     }
+}
+
+#[test]
+fn a_menu_keeps_its_order_when_the_lab_withdraws_a_button() {
+    let mut page = Page::open(&json!({"lab": "classic-election"}));
+    let shown = NodeMenu::new(&page.player, "n1", false);
+    let after_crash = NodeMenu::new(&page.send(crash("n1")).player, "n1", false);
+    assert_ne!(after_crash, shown);
+    assert_eq!(after_crash.following(Some(&shown)), shown);
 }
 
 #[test]

@@ -1,11 +1,11 @@
 //! Catching a message in flight.
 
-use netsplit_player::{Event, Selection, Side};
+use netsplit_player::{Event, PressKind, Selection, Side};
 use render::Viewport;
 use serde_json::json;
 use view::Message;
 use view::geometry::Spot;
-use view::shapes::point_on_link;
+use view::shapes::message_position;
 
 use crate::page::Page;
 
@@ -32,20 +32,17 @@ fn labeled_in_flight(share: f64) -> (Page, Message, Spot) {
 }
 
 fn click_catches(page: &mut Page, spot: Spot) -> bool {
-    page.send(Event::AimAtMessage { spot, is_long_press: false }).player.has_aimed_message()
+    page.send(Event::AimAtMessage { spot, kind: PressKind::Click }).player.has_aimed_message()
 }
 
 #[test]
-fn passing_heartbeats_take_no_click_from_their_link() {
-    let (mut page, message, _) = in_flight(0.35);
-    page.play();
-    for frame in 0..60 {
-        for share in [0.3, 0.5, 0.7] {
-            let spot = point_on_link(page.stage(), (message.from, message.to), share);
-            assert!(!click_catches(&mut page, spot), "frame {frame}, at {share}");
-        }
-        page.frame();
-    }
+fn a_labeled_message_takes_no_click_or_hover_while_the_run_plays() {
+    let (mut page, _, spot) = labeled_in_flight(0.35);
+    assert!(page.send(Event::Hover(Some(spot))).player.hovered_message().unwrap().text.contains("lands in"));
+
+    let start_us = page.play().time_us();
+    assert!(!click_catches(&mut page, spot) && page.player.hovered_message().is_none());
+    assert_eq!(page.wait(400).time_us() - start_us, 40_000, "playback keeps its speed");
 }
 
 #[test]
@@ -53,7 +50,7 @@ fn a_dot_is_caught_while_paused_or_by_a_long_press() {
     let (mut page, _, spot) = in_flight(0.35);
     assert!(click_catches(&mut page, spot));
     assert!(page.play().send(Event::Hover(Some(spot))).player.hovered_message().is_none());
-    assert!(page.send(Event::AimAtMessage { spot, is_long_press: true }).player.has_aimed_message());
+    assert!(page.send(Event::AimAtMessage { spot, kind: PressKind::LongClick }).player.has_aimed_message());
 }
 
 #[test]
@@ -78,31 +75,26 @@ fn a_message_that_overlaps_its_sender_is_caught_while_paused() {
 }
 
 #[test]
-fn playback_slows_near_a_message_and_recovers_when_the_pointer_leaves() {
-    let (mut page, _, spot) = in_flight(0.35);
-    assert!(page.send(Event::Hover(Some(spot))).player.hovered_message().unwrap().text.contains("lands in"));
-    let start_us = page.time_us();
-    assert!(page.play().wait(20).player.is_slowed());
-    assert!(page.time_us() - start_us < 1_000, "2,000 at full speed");
+fn playback_slows_while_a_press_rests_near_a_message() {
+    let (mut page, message, _) = in_flight(0.35);
+    let spot = message_position(page.stage(), &message, page.time_us() as f64 + 1_200.0);
+    page.send(Event::SetSpeed(Some(0.006))).play().send(Event::RestPress(spot));
+    assert!(!page.wait(100).player.is_slowed(), "a click is over by now");
+    assert!(page.wait(120).player.is_slowed());
+
     let recovered_us = page.send(Event::Hover(None)).wait(200).time_us();
-    assert_eq!(page.wait(100).time_us() - recovered_us, 10_000);
+    assert!(!page.player.is_slowed() && page.wait(100).time_us() - recovered_us >= 599);
 }
 
 #[test]
-fn an_idle_pointer_slows_nothing() {
-    let (mut page, _, spot) = in_flight(0.35);
-    assert!(!page.send(Event::Hover(Some(spot))).wait(4_000).play().player.is_slowed());
-}
-
-#[test]
-fn a_late_click_rewinds_to_a_message_that_has_just_arrived() {
+fn a_long_press_rewinds_to_a_message_that_has_arrived_meanwhile() {
     let (mut page, message, spot) = labeled_in_flight(0.5);
-    page.play();
-    while page.time_us() <= message.due_us {
-        page.frame();
-    }
+    page.send(Event::SetSpeed(Some(0.04))).play().frame();
+    page.send(Event::RestPress(spot)).wait(500);
+    assert!(page.time_us() > message.due_us);
+
     let before = (page.time_us(), page.session().digest());
-    page.send(Event::AimAtMessage { spot, is_long_press: false });
+    page.send(Event::AimAtMessage { spot, kind: PressKind::LongClick });
     assert_eq!((page.time_us(), page.session().digest()), before, "aiming leaves the run alone");
     page.send(Event::CatchMessage);
     assert_eq!(page.player.display().selected, Some(Selection::Message(message.id)));
@@ -114,7 +106,7 @@ fn the_second_stage_catches_nothing() {
     let (mut page, _, spot) = in_flight(0.35);
     page.send(Event::CompareWith("commits-old-terms".into()));
     for (side, catches) in [(Side::First, true), (Side::Second, false)] {
-        page.handle(side, Event::AimAtMessage { spot, is_long_press: false });
+        page.handle(side, Event::AimAtMessage { spot, kind: PressKind::Click });
         assert_eq!(page.player.has_aimed_message(), catches);
     }
 }

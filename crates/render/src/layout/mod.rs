@@ -119,8 +119,8 @@ impl Layout {
         stage.placement = Some(Arc::clone(&self.placement));
     }
 
-    /// The rectangles of everything that a label must not cover, except groups.
-    pub(crate) fn taken(&self) -> Vec<Rect> {
+    /// The rectangles of everything that a label or a menu must not cover, except groups.
+    pub fn taken(&self) -> Vec<Rect> {
         let mut taken: Vec<Rect> = self.plan.seats.iter().flat_map(Seat::rooms).collect();
         taken.extend(self.custom.iter().flat_map(|custom| &custom.taken));
         taken.extend(self.gates.iter().flat_map(|gate| [gate.switch].into_iter().chain(gate.text)));

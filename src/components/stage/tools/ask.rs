@@ -47,13 +47,11 @@ fn is_down(node: &Node) -> bool {
     node.condition == Condition::Crashed
 }
 
-/// Pairs node ids with their labels in a menu: "Coordinator (n1)".
+/// Pairs node ids with their names on the stage. [`Choice`] itself puts a custom name in place of an id.
 fn node_options(playground: Playground, ids: Vec<String>) -> Vec<(String, String)> {
     let label = |id: &str| {
-        playground.stage.with_untracked(|stage| match stage.nodes.iter().find(|node| node.id == id) {
-            Some(node) if !node.is_renamed && !node.identity.name.is_empty() => {
-                format!("{} ({id})", node.identity.name)
-            }
+        playground.stage.with_untracked(|stage| match stage.nodes.iter().position(|node| node.id == id) {
+            Some(index) if !stage.nodes[index].is_renamed => stage.name(index).to_owned(),
             _ => id.to_owned(),
         })
     };
@@ -139,11 +137,15 @@ pub fn AskForm(of: Option<String>) -> impl IntoView {
             });
             fields.collect_view()
         });
+        // The selected node is the only target.
+        let targets = of.is_none().then(|| {
+            view! { <Choice name="Send to" value=whom options=Signal::stored(node_options(playground, nodes)) /> }
+        });
         view! {
             <form on:submit=on_submit(command)>
                 <div class="fields">
                     {fields}
-                    <Choice name="Send to" value=whom options=Signal::stored(node_options(playground, nodes)) />
+                    {targets}
                 </div>
                 <p class="small">{move || summary().to_owned()}</p>
                 <div class="row">

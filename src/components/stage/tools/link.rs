@@ -12,7 +12,7 @@ use super::selection::{Act, MoreActions, SelectionName, node_name};
 
 /// Cut and heal in one direction or both, hold and release, how it treats messages.
 #[component]
-pub fn LinkTools(a: String, b: String, is_narrow: bool) -> impl IntoView {
+pub fn LinkTools(a: String, b: String) -> impl IntoView {
     let playground = use_playground();
     let look = {
         let (a, b) = (a.clone(), b.clone());
@@ -49,8 +49,8 @@ pub fn LinkTools(a: String, b: String, is_narrow: bool) -> impl IntoView {
     view! {
         <SelectionName name=name />
         {whole}
-        {still}
-        <MoreActions has_room=!is_narrow>
+        <MoreActions>
+            {still}
             {way(forth, true)}
             {way(back, false)}
             <Popover name="Link conditions">

@@ -1,13 +1,16 @@
-//! The tools at the foot of the stage: the actions of the selected node, link or message, and the few buttons that apply to the
-//! whole cluster right now. The others are in the More menu.
+//! The stage's tools: the menu of the selected node, link or message, and at the foot the few buttons that apply to the whole
+//! cluster right now. The others are in the More menu.
 
 pub mod ask;
+pub mod cluster;
 pub mod compare;
 pub mod distance;
 mod fields;
 mod link;
 mod message;
 mod node;
+mod placement;
+mod quick_request;
 mod selection;
 pub mod settings;
 pub mod split;
@@ -41,7 +44,7 @@ pub fn Tools() -> impl IntoView {
     let (app, playground, router, ring) = (use_app(), use_playground(), use_router(), use_ring());
     let tours = router.tours();
     keyboard::on_undo(move || playground.send(Event::Undo)).keep();
-    // A selection's actions would hide the control that a step points at.
+    // A docked menu would hide the control that a step points at.
     let highlighted = Memo::new(move |_| HIGHLIGHTABLE.map(|control| playground.is_highlighted(control)));
     Effect::new(move |_| {
         if highlighted.get().contains(&true) {
@@ -69,12 +72,13 @@ pub fn Tools() -> impl IntoView {
     });
     let has_ring = move || ring.ring.with(Option::is_some) || playground.stage.with(|stage| stage.overlay().is_some());
     let offers_server = Memo::new(move |_| has_task.get() && has_ring() && !router.home.get());
+    let offers_cluster_action = Memo::new(move |_| cluster::is_in_foot(playground, router));
     let offers_seed = Memo::new(move |_| playground.is_highlighted("seed"));
     let offers_distance = Memo::new(move |_| is_unguided.get() && distance::is_offered(playground));
     view! {
         <div class="tools" role="toolbar" aria-label="Actions">
             <SelectedToken />
-            <selection::SelectionRow />
+            <selection::SelectionMenu />
             <div class="tool-row">
                 {move || offers_distance.get().then(|| view! { <distance::DistanceSwitch /> })}
                 {move || offers_heal.get().then(|| view! { <HealAll /> })}
@@ -84,6 +88,7 @@ pub fn Tools() -> impl IntoView {
                 {move || offers_seed.get().then(|| view! { <Reseed /> })}
                 {move || offers_cut_off.get().then(|| view! { <CutOffLeader /> })}
                 {move || offers_server.get().then(|| view! { <AddServer /> })}
+                {move || offers_cluster_action.get().then(|| view! { <cluster::ClusterButton /> })}
                 <FitButton />
                 {move || is_exploring.get().then(|| view! { <DiagramToolsButton /> })}
                 {move || (!has_header.get()).then(|| view! { <More in_header=false /> })}

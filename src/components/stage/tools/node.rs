@@ -13,6 +13,7 @@ use super::super::super::list::For;
 use super::super::super::popover::Popover;
 use super::super::super::ring::bar::{RingMembership, RingWeight};
 use super::fields::{Choice, Number, Submit, field, on_submit, range_us, scaled};
+use super::quick_request::QuickRequestForm;
 use super::selection::{Act, LabButton, MoreActions, SelectionName, node_name};
 use super::{ask, cut_off_command};
 
@@ -34,11 +35,11 @@ pub fn NodeTools(id: String, is_narrow: bool) -> impl IntoView {
     let playground = use_playground();
     let name = node_name(playground, &id);
     let id = StoredValue::new(id);
-    let menu = Memo::new(move |_| {
+    let menu = Memo::new(move |shown: Option<&NodeMenu>| {
         playground.stage.track();
         playground.picture.track();
         let id = id.get_value();
-        playground.query(|player| NodeMenu::new(player, &id, is_narrow))
+        playground.query(|player| NodeMenu::new(player, &id, is_narrow)).following(shown)
     });
     view! {
         <SelectionName name />
@@ -82,6 +83,7 @@ fn ActionControl(id: String, action: NodeAction) -> impl IntoView {
             view! { <button on:click=move |_| playground.send(Event::ChangeSide(id.clone()))>"Change side"</button> }
                 .into_any()
         }
+        NodeAction::QuickRequest => view! { <QuickRequestForm id /> }.into_any(),
         NodeAction::Request => view! { <ask::Ask of=id /> }.into_any(),
         NodeAction::Clock => view! { <Popover name="Clock"><ClockForm id=id.clone() /></Popover> }.into_any(),
         NodeAction::Disk => view! { <Popover name="Disk"><DiskForm id=id.clone() /></Popover> }.into_any(),

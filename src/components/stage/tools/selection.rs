@@ -1,42 +1,66 @@
-//! The row of actions for the selected node, link or message. It takes the place of the foot's other controls.
+//! The menu of the selected node, link or message.
 
 use lab::command::NamedCommand;
+use leptos::html::Div;
 use leptos::prelude::*;
 use player::{Side, actions};
 
 use super::link::LinkTools;
 use super::message::MessageTools;
 use super::node::NodeTools;
+use super::placement::{self, Placement};
 use crate::components::icons::{Glyph, Icon};
+use crate::components::list::For;
 use crate::components::stage::PICKED_ID;
 use crate::platform::{focus, media};
 use crate::playground::{Event, Playground, Selection, use_playground};
 use crate::reactive::{Memo, RwSignal};
 
-/// The row, while something is selected.
+/// The menu, while something is selected.
 #[component]
-pub fn SelectionRow() -> impl IntoView {
+pub fn SelectionMenu() -> impl IntoView {
     let playground = use_playground();
     let is_narrow = RwSignal::new(media::is_narrow());
     if let Some(guard) = media::on_narrow_change(move |now| is_narrow.set(now)) {
         guard.keep();
     }
     let selection = Memo::new(move |_| playground.selected.get());
+    // Each selection gets a new element, which has no position yet.
+    view! { <For each=move || selection.get().map(|it| (it, is_narrow.get())) key=Clone::clone children=menu /> }
+}
+
+fn menu((selection, is_narrow): (Selection, bool)) -> AnyView {
+    let playground = use_playground();
+    let element = NodeRef::<Div>::new();
+    let is_link = matches!(selection, Selection::Link(..));
+    // A phone's stage has room only for the two buttons of a link.
+    let placement = if is_narrow && !is_link { Signal::stored(Placement::Docked) } else { placement::follow(element) };
+
     let on_key = move |event: leptos::ev::KeyboardEvent| {
         if event.key() == "Escape" {
             event.stop_propagation();
             deselect(playground);
         }
     };
-    move || {
-        let is_narrow = is_narrow.get();
-        let tools = match selection.get()? {
-            Selection::Node(id) => view! { <NodeTools id is_narrow /> }.into_any(),
-            Selection::Link(a, b) => view! { <LinkTools a b is_narrow /> }.into_any(),
-            Selection::Message(id) => view! { <MessageTools id is_narrow /> }.into_any(),
-        };
-        Some(view! { <div class="selection" on:keydown=on_key>{tools}</div> })
+    let tools = match selection {
+        Selection::Node(id) => view! { <NodeTools id is_narrow /> }.into_any(),
+        Selection::Link(a, b) => view! { <LinkTools a b /> }.into_any(),
+        Selection::Message(id) => view! { <MessageTools id is_narrow /> }.into_any(),
+    };
+    view! {
+        <div
+            class="selection"
+            class:of-link=is_link
+            class:docked=move || placement.get() == Placement::Docked
+            class:floating=move || placement.get() != Placement::Docked
+            class:unplaced=move || placement.get() == Placement::Unplaced
+            node_ref=element
+            on:keydown=on_key
+        >
+            {tools}
+        </div>
     }
+    .into_any()
 }
 
 /// Clears the selection, and returns the focus to the node or link.
@@ -70,7 +94,7 @@ pub fn SelectionName(name: String) -> impl IntoView {
     .into_any()
 }
 
-/// A button that reveals further actions in the same row, where they cover no node.
+/// A button that shows further actions in place of the first ones.
 #[component]
 pub fn MoreActions(
     /// Shows the actions at once, without the button.
@@ -96,7 +120,7 @@ pub fn MoreActions(
     .into_any()
 }
 
-/// The lab's own button at `index` for a node or a message, while it offers one.
+/// The lab's own button at `index` for a node or a message. Once it has been offered, it keeps its place.
 #[component]
 pub fn LabButton(id: String, index: usize) -> impl IntoView {
     let playground = use_playground();
@@ -104,14 +128,21 @@ pub fn LabButton(id: String, index: usize) -> impl IntoView {
         playground.stage.track();
         playground.query(|player| player.run(Side::First).session().lab_actions(&id).into_iter().nth(index))
     });
-    let is_offered = Memo::new(move |_| action.with(Option::is_some));
-    let label = move || action.get().map_or("", |action| action.label);
+    let label = Memo::new(move |before: Option<&Option<&'static str>>| {
+        action.get().map(|action| action.label).or(before.copied().flatten())
+    });
+    let is_shown = Memo::new(move |_| label.with(Option::is_some));
+    let is_withdrawn = move || action.with(Option::is_none);
     let apply = move |_| {
         if let Some(action) = action.get_untracked() {
             playground.send(Event::ExecuteAll(action.commands));
         }
     };
-    move || is_offered.get().then(|| view! { <button type="button" on:click=apply>{label}</button> })
+    move || {
+        is_shown.get().then(
+            || view! { <button type="button" disabled=is_withdrawn on:click=apply>{move || label.get()}</button> },
+        )
+    }
 }
 
 /// A button that gives one command. It is disabled while that would change nothing.

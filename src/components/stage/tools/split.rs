@@ -15,8 +15,8 @@ pub fn SplitForm() -> impl IntoView {
     let side = RwSignal::new(lab::Set::<String>::new());
     let nodes =
         playground.stage.with_untracked(|stage| stage.nodes.iter().map(|node| node.id.clone()).collect::<Vec<_>>());
-    let boxes = nodes.iter().cloned().map(|id| {
-        let name = id.clone();
+    let boxes = nodes.iter().cloned().enumerate().map(|(index, id)| {
+        let name = playground.stage.with_untracked(|stage| stage.name(index).to_owned());
         let toggle = move |_| {
             side.update(|side| {
                 if !side.remove(&id) {
@@ -27,7 +27,7 @@ pub fn SplitForm() -> impl IntoView {
         view! {
             <label class="tick">
                 <input type="checkbox" on:change=toggle />
-                <span>{playground.renamed(&name)}</span>
+                <span>{name}</span>
             </label>
         }
     });

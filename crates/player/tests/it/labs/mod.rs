@@ -3,6 +3,7 @@
 mod answers;
 mod caption;
 mod consensus_answers;
+mod controls;
 mod core_lessons;
 mod evidence;
 mod distance;

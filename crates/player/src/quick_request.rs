@@ -1,0 +1,122 @@
+//! The request that a selected node offers in one step: a button, with a field if the operation needs a value.
+
+use lab::command::{NamedCommand, NamedOp, OpArg};
+use lab::ops::{ArgInfo, ArgKind, OpFault, OpInfo, OpTarget};
+use lab::scenario::Store;
+use view::scene::NodeKind;
+use view::{Node, Stage};
+
+use crate::actions::accepts;
+use crate::{Player, Side};
+
+/// The name of the argument that says which key an operation is about.
+const KEY: &str = "Key";
+
+/// An operation of one node, with all arguments filled in but at most one.
+#[derive(Clone, Debug)]
+pub struct QuickRequest {
+    pub op: &'static OpInfo,
+    pub field: Option<QuickField>,
+    node: String,
+    /// The key that comes before the field's value, if the operation takes one.
+    key: Option<OpArg>,
+}
+
+/// The argument that the reader types.
+#[derive(Clone, Debug)]
+pub struct QuickField {
+    pub arg: &'static ArgInfo,
+    /// The key that it writes, as the stage names it.
+    pub key_name: Option<String>,
+    /// Its initial text.
+    pub example: String,
+}
+
+impl QuickRequest {
+    /// The lab's write if the node takes it, or else the node's first operation. There is none if that is a fault, needs more
+    /// than one typed value, or is already one of the lab's own buttons.
+    pub fn of(player: &Player, id: &str) -> Option<Self> {
+        let run = player.run(Side::First);
+        let lab = run.session().run_as_opened().entry.info;
+        let node = run.stage().nodes.iter().find(|node| node.id == id)?;
+
+        let mut ops = lab.ops.iter().filter(|op| is_meant_for(node, op, run.stage()));
+        let write = lab.scenario.store.and_then(|store| Some((ops.clone().find(|op| op.id == store.write)?, store)));
+        let request = match write {
+            Some((op, store)) => Self::new(id, op, Some(store)),
+            None => Self::new(id, ops.next()?, None),
+        }?;
+
+        let is_same =
+            |command: &NamedCommand| matches!(command, NamedCommand::Request { op, .. } if op.id == request.op.id);
+        let has_button = run.session().lab_actions(id).iter().any(|action| action.commands.iter().any(is_same));
+        (request.op.fault == OpFault::Never && !has_button).then_some(request)
+    }
+
+    fn new(node: &str, op: &'static OpInfo, store: Option<Store>) -> Option<Self> {
+        let (key, arg) = match op.args {
+            [] => return Some(Self { op, field: None, node: node.to_owned(), key: None }),
+            [arg] => (None, arg),
+            [key, arg] if key.name == KEY => (Some(example(key)?), arg),
+            _ => return None,
+        };
+
+        let key_names = store.map_or(&[][..], |store| store.keys);
+        let key_name = match &key {
+            None if arg.name == KEY => None,
+            None => key_names.first().map(|name| (*name).to_owned()),
+            Some(key) => Some(key_name(key, key_names)),
+        };
+        let field = QuickField { arg, key_name, example: text_of(&example(arg)?) };
+        Some(Self { op, field: Some(field), node: node.to_owned(), key })
+    }
+
+    /// The command for the field's text, or a sentence that says what the field takes.
+    pub fn command(&self, text: &str) -> Result<NamedCommand, String> {
+        let value = self.field.as_ref().map(|field| parse(field.arg, text)).transpose()?;
+        let op = NamedOp { id: self.op.id, args: self.key.iter().cloned().chain(value).collect() };
+        Ok(NamedCommand::Request { node: self.node.clone(), op })
+    }
+}
+
+/// Servers accept their clients' operations too, but the reader should ask a client.
+fn is_meant_for(node: &Node, op: &OpInfo, stage: &Stage) -> bool {
+    let is_client = |node: &Node| node.small || node.identity.kind == NodeKind::Client;
+    let is_for_clients =
+        op.of == OpTarget::Anybody && stage.nodes.iter().any(|other| is_client(other) && accepts(other, op));
+    accepts(node, op) && (is_client(node) || !is_for_clients)
+}
+
+/// An argument's example. Nodes have none, because they are chosen and not typed.
+fn example(arg: &ArgInfo) -> Option<OpArg> {
+    match arg.kind {
+        ArgKind::Number(number, _) => Some(OpArg::Number(number)),
+        ArgKind::Key(text, _) | ArgKind::Text(text, _) => Some(OpArg::Text(text.to_owned())),
+        ArgKind::Node(_) | ArgKind::Nodes(..) => None,
+    }
+}
+
+fn text_of(value: &OpArg) -> String {
+    match value {
+        OpArg::Number(number) => number.to_string(),
+        OpArg::Text(text) => text.clone(),
+        OpArg::Nodes(names) => names.join(", "),
+    }
+}
+
+/// A lab with numbered keys lists their names, from key 1 on.
+fn key_name(key: &OpArg, names: &[&str]) -> String {
+    let listed = (1..).zip(names).find(|(number, _)| *key == OpArg::Number(*number));
+    listed.map_or_else(|| text_of(key), |(_, name)| (*name).to_owned())
+}
+
+fn parse(arg: &ArgInfo, text: &str) -> Result<OpArg, String> {
+    let text = if arg.typed { text } else { text.trim() };
+    let value = match arg.kind {
+        ArgKind::Number(_, (min, max)) => text.parse().ok().filter(|it| (min..=max).contains(it)).map(OpArg::Number),
+        ArgKind::Key(_, most) if (1..=most).contains(&text.len()) => Some(OpArg::Text(text.to_owned())),
+        ArgKind::Text(_, most) if (1..=most).contains(&text.chars().count()) => Some(OpArg::Text(text.to_owned())),
+        _ => None,
+    };
+    value.ok_or_else(|| format!("Enter {}.", arg.describe()))
+}

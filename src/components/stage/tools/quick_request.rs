@@ -1,0 +1,75 @@
+//! A node's main request in one step: "x = [7] Write", or a single button.
+
+use leptos::ev::SubmitEvent;
+use leptos::prelude::*;
+use player::{QuickField, QuickRequest};
+use view::Condition;
+
+use super::selection::{Act, node_name};
+use crate::platform::events;
+use crate::playground::{Event, Playground, use_playground};
+use crate::reactive::RwSignal;
+
+const ERROR_ID: &str = "quick-request-error";
+
+/// The [`QuickRequest`] of a node.
+#[component]
+pub fn QuickRequestForm(id: String) -> impl IntoView {
+    let request = use_playground().query(|player| QuickRequest::of(player, &id))?;
+    Some(match request.field.clone() {
+        Some(field) => form(id, request, field),
+        None => {
+            let command = request.command("").ok()?;
+            view! { <Act name=request.op.title command /> }.into_any()
+        }
+    })
+}
+
+/// A refused text stays in the field, with the reason beside it.
+fn form(id: String, request: QuickRequest, field: QuickField) -> AnyView {
+    let playground = use_playground();
+    let title = request.op.title;
+    let text = RwSignal::new(field.example.clone());
+    let error = RwSignal::new(None::<String>);
+    let submit = move |event: SubmitEvent| {
+        event.prevent_default();
+        error.set(send(playground, &id, &request, &text.get_untracked()).err());
+    };
+
+    let has_key = field.key_name.is_some();
+    let label = field.key_name.map_or_else(|| field.arg.name.to_owned(), |key| format!("{key} ="));
+    let has_error = move || error.with(Option::is_some);
+    view! {
+        <form class="quick-request" on:submit=submit>
+            <label>
+                <span class:key=has_key>{label}</span>
+                <input
+                    type="text"
+                    autocomplete="off"
+                    spellcheck="false"
+                    enterkeyhint="send"
+                    aria-invalid=move || has_error().to_string()
+                    aria-describedby=move || has_error().then_some(ERROR_ID)
+                    prop:value=field.example
+                    on:focus=|event| events::select_input_text(&event)
+                    on:input=move |event| {
+                        text.set(event_target_value(&event));
+                        error.set(None);
+                    }
+                />
+            </label>
+            <button class="primary" type="submit">{title}</button>
+            {move || error.get().map(|error| view! { <p id=ERROR_ID class="field-error" role="alert">{error}</p> })}
+        </form>
+    }
+    .into_any()
+}
+
+fn send(playground: Playground, id: &str, request: &QuickRequest, text: &str) -> Result<(), String> {
+    let command = request.command(text)?;
+    let is_down = |node: &view::Node| node.id == id && node.condition == Condition::Crashed;
+    if playground.stage.with_untracked(|stage| stage.nodes.iter().any(is_down)) {
+        return Err(format!("{} is down. Restart it first.", node_name(playground, id)));
+    }
+    playground.try_send(Event::Execute(command)).map_err(|error| error.problem)
+}
