@@ -59,11 +59,12 @@ pub fn scroll_within(id: &'static str, to_end: bool) {
 
 /// Scrolls the element that matches a selector to the top of its offset parent. It may still be loading, and may grow afterward.
 pub fn scroll_to_child(selector: String) {
-    fn attempt(selector: String, frames_left: u32, scrolled_to: Option<i32>) {
+    fn attempt(selector: String, frames_left: u32, mut scrolled_to: Option<i32>) {
         let found = window().document().and_then(|document| document.query_selector(&selector).ok().flatten());
         let child = found.and_then(|found| found.dyn_into::<web_sys::HtmlElement>().ok());
-        let mut scrolled_to = scrolled_to;
-        if let Some((parent, child)) = child.and_then(|child| child.offset_parent().zip(Some(child))) {
+        if let Some(child) = child
+            && let Some(parent) = child.offset_parent()
+        {
             // The reader's own scrolling takes precedence.
             if scrolled_to.is_some_and(|top| top != parent.scroll_top()) {
                 return;

@@ -141,7 +141,7 @@ impl Pointer {
     /// Records a frame, and checks for a message that is near a resting press or will be before playback has slowed.
     pub fn on_frame(&mut self, messages: &Messages<'_>, shown_us: f64, speed: f64, now_ms: f64) {
         // A long press is aimed at what was on screen when it began.
-        if self.pressed_ms.is_none() {
+        if self.pressed_ms.is_none() || self.recent.is_empty() {
             self.recent.retain(|frame| now_ms - frame.at_ms <= REACTION_MS);
             self.recent.push(ShownFrame { at_ms: now_ms, time_us: shown_us });
         }
@@ -166,12 +166,11 @@ impl Pointer {
         self.is_near_message && speed > pointer::HOVER_SPEED_MAX
     }
 
-    /// The earliest simulated time that a press may be aimed at.
-    pub fn aimed_from_us(&self, shown_us: f64) -> f64 {
-        match self.recent.first() {
-            Some(frame) if (0.0..BLUR_US).contains(&(shown_us - frame.time_us)) => frame.time_us,
-            _ => shown_us,
-        }
+    /// The simulated time that was on screen within the reaction time before a press. There is none while the run is paused.
+    pub fn aimed_span_us(&self) -> Option<[f64; 2]> {
+        let from_us = self.recent.first()?.time_us;
+        let until_us = self.recent.last()?.time_us;
+        Some([if (0.0..BLUR_US).contains(&(until_us - from_us)) { from_us } else { until_us }, until_us])
     }
 
     pub fn hovered(&self, messages: &Messages<'_>, shown_us: f64, is_paused: bool) -> Option<HoveredMessage> {

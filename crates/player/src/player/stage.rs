@@ -4,7 +4,6 @@ use render::hit::Messages;
 use render::reveal::Reveal;
 use render::{Viewport, ring};
 use view::geometry::Spot;
-use view::pointer::on_node;
 
 use super::Player;
 use crate::comparison::Side;
@@ -75,30 +74,37 @@ impl Player {
         }
     }
 
-    /// Finds the nearest message that is at a spot, or was there within the reaction time.
+    /// Finds the message that was at a spot when a press began, or else the one that is there now.
     pub(super) fn find_message(&mut self, spot: Spot, kind: PressKind) -> Option<AimedMessage> {
         let aim = Aim { spot, is_paused: !self.playback.is_playing(), kind };
         if !aim.may_pick() {
             return None;
         }
 
-        let (still, now_us) = (self.host.prefers_reduced_motion, self.playback.shown_us());
-        let (messages, from_us) = (self.first.messages(still), self.pointer.aimed_from_us(now_us));
-        let in_flight = AimedMessage::find(&messages, aim, [from_us, now_us]);
-        if in_flight.is_some() || from_us == now_us || on_node(messages.stage, spot) {
-            return in_flight;
-        }
+        self.find_past_message(aim).or_else(|| {
+            let messages = self.first.messages(self.host.prefers_reduced_motion);
+            AimedMessage::find(&messages, aim, [self.playback.shown_us(); 2])
+        })
+    }
+
+    /// Replays the reaction time before a press, because the message that it was aimed at may have arrived since.
+    fn find_past_message(&mut self, aim: Aim) -> Option<AimedMessage> {
+        let [from_us, until_us] = self.pointer.aimed_span_us()?;
+        let still = self.host.prefers_reduced_motion;
+        let now_us = self.playback.shown_us();
         let (run, surface) = self.side_mut(Side::First)?;
         let step = run.session.step_count();
+
         // Newest first. A message that left and arrived between two samples was hardly visible.
-        let arrived = (1..=PAST_SAMPLES).find_map(|sample| {
-            run.session.seek((now_us - (now_us - from_us) * f64::from(sample) / f64::from(PAST_SAMPLES)) as u64);
+        let found = (0..=PAST_SAMPLES).find_map(|sample| {
+            run.session.seek((until_us - (until_us - from_us) * f64::from(sample) / f64::from(PAST_SAMPLES)) as u64);
             let (stage, layout) = surface.build(&run.session, None);
-            AimedMessage::find(&Messages { stage: &stage, layout: layout.as_deref(), still }, aim, [from_us, now_us])
+            AimedMessage::find(&Messages { stage: &stage, layout: layout.as_deref(), still }, aim, [from_us, until_us])
         });
+
         run.session.seek_step(step);
         run.session.advance(now_us as u64, STEPS_PER_FRAME);
-        arrived
+        found
     }
 
     pub(super) fn catch_message(&mut self) {

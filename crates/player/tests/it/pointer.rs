@@ -89,7 +89,7 @@ fn playback_slows_while_a_press_rests_near_a_message() {
 #[test]
 fn a_long_press_rewinds_to_a_message_that_has_arrived_meanwhile() {
     let (mut page, message, spot) = labeled_in_flight(0.5);
-    page.send(Event::SetSpeed(Some(0.04))).play().frame();
+    page.send(Event::SetSpeed(Some(0.2))).play();
     page.send(Event::RestPress(spot)).wait(500);
     assert!(page.time_us() > message.due_us);
 
