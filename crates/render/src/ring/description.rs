@@ -8,8 +8,13 @@ use crate::reveal::Part;
 
 pub fn of(model: &Model<'_>) -> String {
     let Model { stage, ring, circle, tally, reveal, .. } = model;
+    let unreachable = ring.keys.iter().filter(|key| keys::is_unreachable(model, key)).count();
     if !reveal.is_partial() {
-        return format!("{} {}", stage.renames.text(&tally.describe(ring, circle)), lookup::describe(model));
+        let lost = ring.keys.iter().filter(|key| keys::is_lost(ring, key)).count();
+        let marked = [(unreachable, "out of reach"), (lost, "lost")].into_iter().filter(|(keys, _)| *keys > 0);
+        let marks: Vec<String> = marked.map(|(keys, state)| format!("{} {state}. ", count(keys, "key"))).collect();
+        let counts = stage.renames.text(&tally.describe(ring, circle));
+        return format!("{counts} {}{}", marks.concat(), lookup::describe(model));
     }
     let mut sentences = vec![if reveal.shows(Part::Ring) { "A ring" } else { "A row of servers" }.to_owned()];
     if reveal.shows(Part::Ring) && reveal.shows(Part::Servers) && !circle.tokens.is_empty() {
@@ -26,7 +31,6 @@ pub fn of(model: &Model<'_>) -> String {
         model.loads().iter().map(|it| format!("{} {}", model.name(it.server), grouped(it.keys))).collect();
     if reveal.shows(Part::Keys) {
         sentences.push(format!("{} of data", count(ring.keys.len(), "item")));
-        let unreachable = ring.keys.iter().filter(|key| keys::is_unreachable(model, key)).count();
         if unreachable > 0 {
             sentences.push(format!("{} out of reach", count(unreachable, "key")));
         }

@@ -51,13 +51,21 @@ pub fn place(Model { frame, ring, .. }: &Model<'_>, taken: &mut Vec<Rect>) -> Ve
     dots
 }
 
-/// Whether an explainer marks a key as out of reach, because all of its replicas are crashed or cut off.
+/// Whether a key is out of reach, because none of its replicas can answer. During a handoff, that goes for either ring.
 pub fn is_unreachable(model: &Model<'_>, key: &Key) -> bool {
-    model.reveal.is_partial()
-        && key.replicas.iter().all(|&server| model.shows_owner(server) && model.is_unavailable(server))
+    if model.reveal.is_partial() {
+        return key.replicas.iter().all(|&server| model.shows_owner(server) && model.is_unavailable(server));
+    }
+    let is_silent = |&server: &usize| model.silent_servers[server];
+    [&key.replicas, &key.next].into_iter().any(|servers| !servers.is_empty() && servers.iter().all(is_silent))
 }
 
-/// Draws the dots. Those of keys that move have a heavy outline, and keys that are out of reach are crosses.
+/// Whether a key's value was lost and has not been written again. Such a key is listed in [`Ring::held`] without a holder.
+pub fn is_lost(ring: &Ring, key: &Key) -> bool {
+    ring.held.get(&key.name).is_some_and(Vec::is_empty)
+}
+
+/// Draws the dots. Those of keys that move have a heavy outline, keys that are out of reach are crosses, and lost keys are hollow.
 pub fn draw_dots(model: &Model<'_>, dots: &[Spot]) -> Drawing {
     let Model { frame, ring, tally, input, reveal, .. } = model;
     let mut out = Drawing::default();
@@ -69,6 +77,10 @@ pub fn draw_dots(model: &Model<'_>, dots: &[Spot]) -> Drawing {
             let arm = 0.8 * dot_radius(frame);
             let strokes = [arm, -arm].map(|rise| [(dot.0 - arm, dot.1 - rise), (dot.0 + arm, dot.1 + rise)]);
             out.segments(&strokes, stroke(Color::Fault, 2.6));
+            continue;
+        }
+        if is_lost(ring, key) {
+            out.circle(*dot, dot_radius(frame), fill(Color::Panel).stroke(Color::Fault, 2.0));
             continue;
         }
         let style = fill(model.key_color(owner.now)).stroke(Color::Ink, if owner.moves() { 2.6 } else { 1.0 });

@@ -62,7 +62,11 @@ fn answer(model: &Model<'_>) -> Vec<Line> {
         Scheme::Modulo => format!("Hash mod {servers} is {}", position as usize % servers),
     };
     lines.push(line(&format!("{rule}: {owner}"), &format!("Owner: {owner}"), Color::Ink));
-    if !copies.is_empty() {
+    if keys::is_unreachable(model, ring.looked_up()) {
+        lines.push(line("It is out of reach", "Out of reach", Color::Fault));
+    } else if keys::is_lost(ring, ring.looked_up()) {
+        lines.push(line("Its value was lost", "Lost", Color::Fault));
+    } else if !copies.is_empty() {
         let copies = copies.join(", ");
         lines.push(line(&format!("Copies on {copies}"), &format!("+ {copies}"), Color::Mute));
     }

@@ -83,6 +83,8 @@ struct Model<'a> {
     tally: Tally,
     /// Each node's side of a partition. The largest side is 0.
     sides: Vec<usize>,
+    /// Whether each server is unable to answer any client.
+    silent_servers: Vec<bool>,
 }
 
 impl<'a> Model<'a> {
@@ -98,7 +100,12 @@ impl<'a> Model<'a> {
         if !reveal.shows(Part::Moves) {
             tally.forget_moves();
         }
-        Self { frame, stage, ring, input, reveal, circle, tally, sides: sides::of(stage) }
+
+        let silent_nodes = sides::silent_nodes(stage);
+        let node_of = |name: &str| stage.nodes.iter().position(|node| node.id == name);
+        let silent_servers =
+            ring.servers.iter().map(|it| node_of(&it.name).is_none_or(|node| silent_nodes[node])).collect();
+        Self { frame, stage, ring, input, reveal, circle, tally, sides: sides::of(stage), silent_servers }
     }
 
     fn is_hidden(&self, server: usize) -> bool {
@@ -160,6 +167,7 @@ struct CacheKey {
     ring: Arc<Ring>,
     nodes: Vec<(String, Condition)>,
     sides: Sides,
+    silent: Vec<bool>,
 }
 
 /// Lays out rings, reusing its last result as far as it can.
@@ -192,6 +200,7 @@ impl RingArranger {
             ring: Arc::new(ring),
             nodes: stage.nodes.iter().map(|node| (node.short_name().to_owned(), node.condition)).collect(),
             sides: stage.sides.clone(),
+            silent: sides::silent_nodes(stage),
         };
         let layout = match self.layout.take() {
             Some((known, layout)) if known == key => layout,

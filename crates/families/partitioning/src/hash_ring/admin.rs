@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, Set, bug, cell};
+use sim::{Actor, Aside, Disk, Fx, Map, NodeId, RequestId, Set, bug, cell};
 
 use super::failure_detector::FailureDetector;
 use super::hashed_names::HashedNames;
@@ -34,6 +34,8 @@ pub struct Admin {
     retries: u32,
     retry_timer_set: bool,
     detector: FailureDetector,
+    /// The servers that were forced out during the current change. It does not wait for their handoffs.
+    written_off: Aside<Set<NodeId>>,
 }
 
 /// Forwards a change from another node to the administrator. A lost message is not retried.
@@ -54,6 +56,7 @@ impl Actor<HashRing> for Admin {
             retries: 0,
             retry_timer_set: false,
             detector: FailureDetector::default(),
+            written_off: Aside::default(),
         };
 
         FailureDetector::schedule_probe(fx);
@@ -148,6 +151,10 @@ impl Admin {
 
     /// Queues a change, and starts it if no other is in progress.
     fn enqueue(&mut self, request: Option<RequestId>, change: Change, fx: &mut Fx<'_, HashRing>) {
+        if let Change::ForceRemove(server) = change {
+            self.force_remove(request, server, fx);
+            return;
+        }
         if self.queue.len() >= QUEUE_MAX {
             self.refuse(request, RefusalReason::Busy, fx);
             return;
@@ -162,6 +169,41 @@ impl Admin {
 
         self.queue.push_back((request, change));
         self.start_next_change(fx);
+    }
+
+    /// Starts a handoff to a ring without `server`. It replaces any handoff in progress, which may be waiting for that server.
+    ///
+    /// Replacing is safe, because the current ring gets every write until a handoff ends.
+    fn force_remove(&mut self, request: Option<RequestId>, server: NodeId, fx: &mut Fx<'_, HashRing>) {
+        let mut next = self.view.next.as_ref().unwrap_or(&self.view.current).clone();
+        next.weights.remove(&server);
+        next.tokens.retain(|&(node, _), _| node != server);
+        if !self.view.all_members().contains(&server) {
+            self.refuse(request, RefusalReason::NoChange, fx);
+            return;
+        }
+        if next.weights.len() < fx.config().replicas as usize {
+            self.refuse(request, RefusalReason::TooFewServers, fx);
+            return;
+        }
+
+        if let Some(earlier) = std::mem::replace(&mut self.request, request) {
+            fx.reply(earlier, Ret::Superseded);
+        }
+        self.detector.forget(server);
+        self.written_off.0.insert(server);
+        self.handed_off.clear();
+
+        // Handoffs have odd epochs.
+        let epoch = (self.view.epoch + 1) | 1;
+        fx.note(Note::ChangeStarted { epoch, change: Change::ForceRemove(server) });
+        self.adopt_view(View { epoch, current: self.view.current.clone(), next: Some(next) }, fx);
+    }
+
+    /// Whether the current change still needs an old member's handoff.
+    #[must_use]
+    pub fn waits_for(&self, member: NodeId) -> bool {
+        !self.handed_off.contains(&member) && !self.detector.is_dead(member) && !self.written_off.0.contains(&member)
     }
 
     fn refuse(&self, request: Option<RequestId>, reason: RefusalReason, fx: &mut Fx<'_, HashRing>) {
@@ -183,6 +225,7 @@ impl Admin {
             Change::Add(node) => {
                 next.weights.insert(node, 1);
             }
+            Change::ForceRemove(_) => unreachable!("a forced removal is never queued"),
             Change::Remove(node) | Change::Weight(node, _) | Change::Token(node, ..) if !is_member(node) => {
                 return Err(RefusalReason::NoChange);
             }
@@ -279,13 +322,7 @@ impl Admin {
     /// An acknowledged write is on W replicas. Even if W − 1 old members are missing, at least one of those replicas
     /// has handed the write off.
     fn try_complete_change(&mut self, fx: &mut Fx<'_, HashRing>) {
-        let missing = self
-            .view
-            .current
-            .weights
-            .keys()
-            .filter(|&&node| !self.handed_off.contains(&node) && !self.detector.is_dead(node))
-            .count();
+        let missing = self.view.current.weights.keys().filter(|&&node| self.waits_for(node)).count();
 
         let config = fx.config();
         let missing_allowed = config.write_quorum.min(config.replicas).saturating_sub(1) as usize;
@@ -299,6 +336,7 @@ impl Admin {
         if let Some(next) = self.view.next.take() {
             let view = View { epoch: self.view.epoch + 1, current: next, next: None };
             fx.note(Note::ChangeEnded { epoch: view.epoch });
+            self.written_off.0.clear();
             self.adopt_view(view, fx);
             if let Some(id) = self.request.take() {
                 fx.reply_durable(id, Ret::Changed);

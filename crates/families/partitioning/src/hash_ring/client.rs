@@ -3,7 +3,7 @@
 //! A read takes one round. A write takes two: it reads the newest version, and then stores a higher one.
 
 use algorithms::client::{self, Job};
-use sim::{Actor, Disk, Fx, NodeId, RequestId};
+use sim::{Actor, Aside, Disk, Fx, NodeId, RequestId};
 
 use super::admin::forward_to_admin;
 use super::config::draw;
@@ -22,6 +22,10 @@ pub struct Client {
     pub rings: Rings,
     /// The last completed operation and its value, for display.
     pub last_result: Option<(KeyOp, Option<i64>)>,
+    /// The number of timeouts in the current round and view.
+    timeouts: Aside<usize>,
+    /// Whether the view has changed since the latest request was sent.
+    is_view_new: Aside<bool>,
 }
 
 impl Actor<HashRing> for Client {
@@ -34,6 +38,8 @@ impl Actor<HashRing> for Client {
             rings: Rings::new(fx.config(), &view),
             view,
             last_result: None,
+            timeouts: Aside(0),
+            is_view_new: Aside(false),
         }
     }
 
@@ -43,6 +49,8 @@ impl Actor<HashRing> for Client {
                 if view.epoch > self.view.epoch {
                     self.rings = Rings::new(fx.config(), &view);
                     self.view = view;
+                    // Servers drop their pending rounds in a new view, so a timeout does not mean that they are down.
+                    self.is_view_new.0 = true;
                 }
                 // The acknowledgment goes to the administrator, even if a server sent the view.
                 fx.send(fx.config().admin(), Msg::MembershipAck { epoch: self.view.epoch });
@@ -59,7 +67,7 @@ impl Actor<HashRing> for Client {
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, HashRing>) {
         match timer {
-            Timer::Retry => self.retry(fx),
+            Timer::Retry => self.on_timeout(fx),
             Timer::Workload => self.on_workload_timer(fx),
             Timer::Probe => {}
         }
@@ -85,6 +93,7 @@ impl Client {
         let Some(origin) = self.requests.start() else { return };
         let Some(Job { op, .. }) = &self.requests.current else { return };
         fx.note(Note::Invoked { origin, op: op.clone() });
+        self.timeouts.0 = 0;
 
         match self.rings.current().preference_list(op.key(), 1).first() {
             Some(&owner) => self.send_request(owner, fx),
@@ -102,12 +111,37 @@ impl Client {
             KeyOp::Put { value, .. } if self.write.is_none() => {
                 let counter = newest.map_or(0, |newest| newest.version.counter) + 1;
                 self.write = Some(Versioned { version: Version { counter, origin }, value });
+                self.timeouts.0 = 0;
                 // The server that answered is a live replica, so it coordinates the second round too.
                 self.send_request(coordinator, fx);
             }
             // A duplicate reply must not change the version of the write.
             KeyOp::Put { .. } => {}
         }
+    }
+
+    /// Retries the current operation, or with `give_up` fails it once every replica has had its turn.
+    fn on_timeout(&mut self, fx: &mut Fx<'_, HashRing>) {
+        let Some(job) = &self.requests.current else { return };
+        self.timeouts.0 = if self.is_view_new.0 { 0 } else { self.timeouts.0 + 1 };
+
+        if fx.config().give_up && self.timeouts.0 >= self.rings.replicas(job.op.key()).all().len().max(1) {
+            self.give_up(fx);
+        } else {
+            self.retry(fx);
+        }
+    }
+
+    /// Fails the current operation, and starts the next. A write may still take effect.
+    fn give_up(&mut self, fx: &mut Fx<'_, HashRing>) {
+        let origin = self.requests.origin();
+        let Some(Job { request, op, .. }) = self.requests.finish(origin) else { return };
+        self.write = None;
+        fx.note(Note::GaveUp { origin, op });
+        if let Some(id) = request {
+            fx.reply(id, Ret::TimedOut);
+        }
+        self.start_next(fx);
     }
 
     /// Retries the current operation at the next replica in the preference list.
@@ -126,7 +160,7 @@ impl Client {
     }
 
     /// Sends the current round's request to a coordinator.
-    fn send_request(&self, server: NodeId, fx: &mut Fx<'_, HashRing>) {
+    fn send_request(&mut self, server: NodeId, fx: &mut Fx<'_, HashRing>) {
         if let Some(job) = &self.requests.current {
             let origin = self.requests.origin();
             let key = job.op.key().to_owned();
@@ -135,8 +169,8 @@ impl Client {
                 None => Msg::Read { origin, key },
             };
             fx.send(server, msg);
-            // The client waits twice as long as a server, which leaves the coordinator time to retry.
-            fx.set_timer(Timer::Retry, fx.config().retry_us * 2);
+            fx.set_timer(Timer::Retry, fx.config().client_timeout_us());
+            self.is_view_new.0 = false;
         }
     }
 

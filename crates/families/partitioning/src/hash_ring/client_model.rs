@@ -1,14 +1,13 @@
 //! The client model. It records each read and write in the ledger. An operation has to succeed as long as its client
 //! can reach a replica, and that replica can reach a quorum.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use lab::prelude::*;
 use sim::Presence;
 
 use super::lab::HashRingLab;
-use super::{Config, DurableState, Epoch, HashRing, HashRingOracle, KeyOp, Msg, Note, Op, Ret, Timer, Version};
+use super::{Client, Config, DurableState, Epoch, HashRing, HashRingOracle, KeyOp, Msg, Note, Op, Ret, Timer, Version};
 
 /// A disk with more unsynced writes than this is overloaded.
 const UNSYNCED_MAX: usize = 16;
@@ -17,6 +16,8 @@ const UNSYNCED_MAX: usize = 16;
 pub struct RingClients {
     /// The newest epoch that any node has received.
     epoch: Epoch,
+    /// The latest operation that each client has given up.
+    abandoned: BTreeMap<NodeId, KeyOp>,
 }
 
 impl ClientModel<HashRingLab> for RingClients {
@@ -47,7 +48,7 @@ impl ClientModel<HashRingLab> for RingClients {
             record,
             world,
             |op| matches!(op, Op::Key(_)).then_some(Self::UNIT),
-            |ret| Service::served_if(!matches!(ret, Ret::Refused(_))),
+            |ret| Service::served_if(!matches!(ret, Ret::Refused(_) | Ret::TimedOut)),
         );
 
         for note in record.notes() {
@@ -56,6 +57,10 @@ impl ClientModel<HashRingLab> for RingClients {
                     ledger.begin(node, origin.number, Self::UNIT)
                 }
                 Note::Answered { origin, .. } => ledger.end(node, origin.number, Service::Served),
+                Note::GaveUp { origin, op } => {
+                    ledger.end(node, origin.number, Service::Failed);
+                    self.abandoned.insert(node, op.clone());
+                }
                 _ => {}
             }
         }
@@ -82,34 +87,19 @@ impl ClientModel<HashRingLab> for RingClients {
         }
 
         let Some(client) = world.node(flow.client).and_then(HashRing::client) else { return Ok(()) };
-        let Some(job) = &client.requests.current else { return Ok(()) };
-        let replicas = client.rings.replicas(job.op.key()).all();
-        if let Some(&server) = replicas
-            .iter()
-            .find(|&&replica| world.unsynced_writes(replica) > UNSYNCED_MAX && health.node(replica).is_ok())
-        {
-            return Err(Cause::DiskSlow(server));
-        }
+        let current = client.requests.current.as_ref().map(|job| &job.op);
+        let mut ops = current.into_iter().chain(self.abandoned.get(&flow.client));
+        ops.try_for_each(|op| can_serve_op(flow.client, client, op, health, world))?;
 
-        match replicas[..] {
-            [] => return Ok(()),
-            [only] => health.path(&[flow.client, only])?,
-            _ => health.reaches(flow.client, replicas.clone(), 1, "no replica of the key is reachable")?,
+        let round_trips = if config.replicas > 1 { 2 } else { 1 };
+        if config.give_up && round_trips * round_trip_us(world.cluster()) > config.client_timeout_us() {
+            return Err(Cause::Other("replies take longer than clients wait"));
         }
-
-        if health
-            .reachable(flow.client, replicas)
-            .into_iter()
-            .any(|server| can_coordinate(server, &job.op, health, world))
-        {
-            Ok(())
-        } else {
-            Err(Cause::Consequence("too few replicas of the key are reachable"))
-        }
+        Ok(())
     }
 
-    /// Counts the keys whose newest acknowledged value is on no server and in no message. Sample data counts as
-    /// acknowledged.
+    /// Counts the keys whose newest acknowledged value is on no server and in no message, or was lost in a forced
+    /// removal. Sample data counts as acknowledged.
     fn lost_writes(&self, world: &World<HashRing>, oracle: &HashRingOracle) -> u64 {
         let config = world.config();
         let removed = config.initial_servers().filter(|&node| world.presence(node) != Presence::Present);
@@ -119,10 +109,7 @@ impl ClientModel<HashRingLab> for RingClients {
         missing.extend(oracle.acknowledged());
 
         for node in world.node_ids().filter(|&node| config.is_server(node)) {
-            let state = match world.node(node).and_then(HashRing::server) {
-                Some(server) => Cow::Borrowed(&server.state),
-                None => Cow::Owned(DurableState::recover(world.disk(node), config, node)),
-            };
+            let state = DurableState::of(node, world);
             missing.retain(|&key, version| state.keys.get(key).is_none_or(|stored| stored.version < *version));
         }
 
@@ -133,7 +120,35 @@ impl ClientModel<HashRingLab> for RingClients {
                 });
             }
         }
-        missing.len() as u64
+        (missing.len() + oracle.lost_keys().filter(|(key, _)| !missing.contains_key(key)).count()) as u64
+    }
+}
+
+/// Checks that a client reaches a replica that can coordinate an operation.
+fn can_serve_op(
+    id: NodeId,
+    client: &Client,
+    op: &KeyOp,
+    health: Health<'_>,
+    world: &World<HashRing>,
+) -> Result<(), Cause> {
+    let replicas = client.rings.replicas(op.key()).all();
+    if let Some(&server) =
+        replicas.iter().find(|&&replica| world.unsynced_writes(replica) > UNSYNCED_MAX && health.node(replica).is_ok())
+    {
+        return Err(Cause::DiskSlow(server));
+    }
+
+    match replicas[..] {
+        [] => return Ok(()),
+        [only] => health.path(&[id, only])?,
+        _ => health.reaches(id, replicas.clone(), 1, "no replica of the key is reachable")?,
+    }
+
+    if health.reachable(id, replicas).into_iter().any(|server| can_coordinate(server, op, health, world)) {
+        Ok(())
+    } else {
+        Err(Cause::Consequence("too few replicas of the key are reachable"))
     }
 }
 

@@ -57,6 +57,9 @@ pub struct Config {
     /// Whether the picture looks up the key of the first client's latest request. It does not affect the run.
     #[param(title = "Look up each requested key", default = false)]
     pub follow_requests: bool,
+    /// Whether a client fails a request once each replica of its key has timed out. Otherwise it retries forever.
+    #[param(title = "Clients give up after a timeout at each replica", default = false)]
+    pub give_up: bool,
     /// The enabled bugs.
     pub bugs: Bugs,
 }
@@ -99,6 +102,12 @@ impl Config {
     /// The servers that the ring starts with.
     pub fn initial_servers(&self) -> impl Iterator<Item = NodeId> + use<> {
         (0..self.servers).map(NodeId)
+    }
+
+    /// The time that a client waits for a reply, in µs. It is twice a server's, which leaves the coordinator time to retry.
+    #[must_use]
+    pub const fn client_timeout_us(&self) -> u64 {
+        2 * self.retry_us
     }
 
     /// The id of the administrator.

@@ -86,4 +86,6 @@ pub enum Change {
     Vnodes(u32),
     /// Places the servers by the names in a comma-separated list.
     HashNames(String),
+    /// Removes a member without waiting for its handoff, even during another change. Keys that it alone has are lost.
+    ForceRemove(NodeId),
 }

@@ -120,6 +120,10 @@ pub enum Ret {
     Changed,
     /// The operation was refused, and has no effect.
     Refused(RefusalReason),
+    /// No replica answered in time. A write may still take effect.
+    TimedOut,
+    /// A forced removal restarted the change's handoff. The rest of the change takes effect with that removal.
+    Superseded,
 }
 
 /// The reason why an operation was refused.

@@ -23,6 +23,10 @@
 //! drawn at its first virtual node, and dragging the server moves only that virtual node. Dots, bars and arrows count
 //! owners, not copies. Above 72 keys, the dots become specks without names.
 //!
+//! A client retries forever, unless `give-up` is on. The plain opening turns it on, so that a dead server costs only its own
+//! keys. A handoff waits for the old members, and `force-remove` is the way out if one of them is dead: the ring changes without
+//! it, and the keys that it alone had are lost.
+//!
 //! With `cache`, the administrator pings the servers. A server that does not answer is evicted without a handoff, and
 //! its values are lost. The server is added again once it answers.
 //!

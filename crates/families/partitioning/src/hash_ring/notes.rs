@@ -39,4 +39,6 @@ pub enum Note {
     Dropped { keys: u32 },
     /// In cache mode, the administrator declared this server dead. The server's values count as lost.
     DeclaredDead { server: NodeId },
+    /// With `give_up`, a client's operation timed out at every replica.
+    GaveUp { origin: Origin, op: KeyOp },
 }

@@ -1,9 +1,10 @@
 //! Versioned values, and a server's data on disk: a snapshot and a write-ahead log.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use algorithms::bounded::keep_last;
-use sim::{Disk, Map, Named, NodeId, cell};
+use sim::{Disk, Map, Named, NodeId, World, cell};
 
 use super::{Config, Epoch, HashRing, Origin, View};
 
@@ -71,6 +72,14 @@ impl DurableState {
             }
         }
         state
+    }
+
+    /// For the checks: a server's state, which is read from its disk while it is down.
+    pub(super) fn of(server: NodeId, world: &World<HashRing>) -> Cow<'_, Self> {
+        match world.node(server).and_then(HashRing::server) {
+            Some(running) => Cow::Borrowed(&running.state),
+            None => Cow::Owned(Self::recover(world.disk(server), world.config(), server)),
+        }
     }
 
     pub(super) fn apply(&mut self, entry: Entry) {

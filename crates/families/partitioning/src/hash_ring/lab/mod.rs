@@ -87,7 +87,10 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::CACHE),
         param(Config::FOLLOW_REQUESTS),
+        param(Config::GIVE_UP),
     ],
+    // A request for a key of a dead server fails before the next one is due, so the other keys are still served.
+    plain_settings: &[("give-up", "on"), ("retry-ms", "60")],
     plain_names: CITIES,
     scenario: ScenarioInfo {
         infrastructure: &["a1"],
@@ -114,6 +117,8 @@ static INFO: LabInfo = LabInfo {
             .with(&[ops::number("Virtual nodes", 16, (1, VNODES_MAX as i64))]),
         op("hash-names", "Hash by name", "Places the servers, from n1 on, by these names instead of their ids.")
             .with(&[ops::text("Names", "cache-a, cache-b", 4_000)]),
+        op("force-remove", "Force a removal", "A server leaves without a handoff. Keys that it alone has are lost.")
+            .with(&[node("Server", "n2")]),
     ],
     metrics: HashRingMetrics::IDS,
     speed: 0.05,

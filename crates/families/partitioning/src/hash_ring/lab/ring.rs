@@ -35,6 +35,8 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
     let last_change = oracle.last_change().filter(|(_, after, _)| *after == newest);
     // Renaming the servers moves all their tokens, so the new ring is not compared with the old one.
     let last_change = last_change.filter(|(.., change)| !matches!(change, MembershipChange::HashNames(_)));
+    // Keys that were lost did not move.
+    let last_change = last_change.filter(|_| !oracle.lost_keys().any(|(_, epoch)| epoch == view.epoch));
     let before = last_change.map_or(newest, |(before, ..)| before);
     let previous = Rings::new(config, &View { epoch: 0, current: before.clone(), next: None });
     let change = last_change.map(|(before, after, change)| Change {
@@ -50,7 +52,8 @@ pub fn ring(world: &World<HashRing>, oracle: &HashRingOracle, names: &Names, ask
         nodes.iter().filter_map(|node| servers.iter().position(|known| known == node)).collect()
     };
 
-    let held = holders_by_key(world, &servers);
+    let mut held = holders_by_key(world, &servers);
+    held.extend(still_lost(oracle).into_iter().map(|key| (key.clone(), Vec::new())));
     let key = |name: &str| {
         let replicas = rings.replicas(name);
         Key {
@@ -129,10 +132,17 @@ fn holders_by_key(world: &World<HashRing>, servers: &[NodeId]) -> BTreeMap<Strin
     holders
 }
 
+/// The keys that were lost in a forced removal, and have not been written since.
+fn still_lost(oracle: &HashRingOracle) -> Vec<&String> {
+    let mut keys: Vec<&String> = oracle.lost_keys().map(|(key, _)| key).collect();
+    keys.retain(|lost| oracle.acknowledged().all(|(key, _)| key != *lost));
+    keys
+}
+
 /// The written keys that the workload does not use. They stay on the ring while their servers are down.
 pub(super) fn other_keys<'a>(world: &'a World<HashRing>, oracle: &'a HashRingOracle) -> BTreeSet<&'a str> {
     let stored = world.node_ids().filter_map(|id| world.node(id)?.server()).flat_map(|server| server.state.keys.keys());
-    let written = stored.chain(oracle.acknowledged().map(|(key, _)| key));
+    let written = stored.chain(oracle.acknowledged().map(|(key, _)| key)).chain(oracle.lost_keys().map(|(key, _)| key));
     written.map(String::as_str).filter(|key| !world.config().uses_key(key)).collect()
 }
 

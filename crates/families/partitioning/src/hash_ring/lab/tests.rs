@@ -4,7 +4,7 @@ use check::Status;
 use testkit::Scenario;
 
 use super::*;
-use crate::hash_ring::{DISTINCT_REPLICAS, HAND_OFF_COMPLETES, KeyOp};
+use crate::hash_ring::{ACKNOWLEDGED_WRITES, DISTINCT_REPLICAS, HAND_OFF_COMPLETES, KeyOp};
 
 /// Four servers, the administrator, and a client that sends nothing on its own.
 fn idle_ring() -> Scenario<HashRingLab> {
@@ -49,4 +49,63 @@ fn violates_hand_off_completes_when_servers_never_report() {
         unreported.apply_unobserved(cmd::cut(server, "a1").one_way());
     }
     assert_eq!(unreported.run_until_ms(10_000).status(&HAND_OFF_COMPLETES), Status::Violated);
+}
+
+/// The plain opening: four servers, one replica, stored sample keys, and a client that gives up.
+fn plain_ring() -> Scenario<HashRingLab> {
+    let settings = OPENING.iter().chain(INFO.plain_settings);
+    settings.fold(Scenario::new(&ENTRY), |scenario, (key, value)| scenario.set(&format!("{key}={value}")))
+}
+
+#[test]
+fn a_client_that_gives_up_fails_no_request_during_a_healthy_change() {
+    for (seed, replicas) in (1..=20).zip([1, 3].into_iter().cycle()) {
+        let changes = [Change::Vnodes(8), Change::Remove(N2), Change::Add(N2)];
+        let commands = (1..).zip(changes).map(|(number, change)| change_ring(change).at_ms(number * 700));
+        let run = plain_ring().set(&format!("replicas={replicas}")).seed(seed).commands(commands).run_until_ms(4_000);
+        assert_eq!(run.metrics(["changes", "client-failed"]), [3, 0], "seed {seed}");
+    }
+}
+
+#[test]
+fn a_forced_removal_loses_exactly_the_keys_without_another_copy() {
+    for (replicas, lost) in [(1, 13), (3, 0)] {
+        let run = plain_ring()
+            .set(&format!("replicas={replicas}"))
+            .at_ms(2_000, cmd::crash("n2"))
+            .at_ms(2_100, change_ring(Change::Remove(N2)))
+            .at_ms(2_200, change_ring(Change::ForceRemove(N2)))
+            .at_ms(5_000, cmd::restart("n2"))
+            .at_ms(6_000, change_ring(Change::Add(N2)))
+            .run_until_ms(30_000);
+
+        run.assert_no_violation();
+        assert_eq!(run.metrics(["changes", "client-lost-writes"]), [2, lost]);
+        assert_eq!(run.suspension(&ACKNOWLEDGED_WRITES).is_some(), lost > 0);
+        assert_eq!(run.oracle().stale_results(), 0);
+    }
+}
+
+#[test]
+fn forcing_out_a_dead_newcomer_leaves_the_keys_where_they_were() {
+    let run = plain_ring()
+        .at_ms(600, cmd::add_node(N5))
+        .at_ms(600, change_ring(Change::Add(N5)))
+        .at_ms(645, cmd::crash(N5))
+        .at_ms(3_000, change_ring(Change::ForceRemove(N5)))
+        .run_until_ms(20_000);
+
+    run.assert_no_violation();
+    assert_eq!(run.detail("a1")["members"], json!({"n1": 1, "n2": 1, "n3": 1, "n4": 1}));
+    assert_eq!((run.metrics(["changes", "client-lost-writes"]), run.suspended()), ([1, 0], vec![]));
+}
+
+#[test]
+fn requests_that_always_time_out_are_not_blamed_on_the_protocol() {
+    for fault in
+        [cmd::set(LATENCY, 200..=200), cmd::partition(&[&["n3"][..], &["n1", "n2", "n4", "c1"]]), cmd::crash("n2")]
+    {
+        let run = plain_ring().at_ms(500, fault).run_until_ms(120_000);
+        assert!(run.metric("client-failed") > 0 && !run.service().is_violated(), "{}", run.service_text());
+    }
 }

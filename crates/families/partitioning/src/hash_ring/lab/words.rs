@@ -35,6 +35,7 @@ pub fn change(change: &Change, names: &Names) -> String {
     match change {
         Change::Add(node) => format!("{} joins the ring", names.of(*node)),
         Change::Remove(node) => format!("{} leaves the ring", names.of(*node)),
+        Change::ForceRemove(node) => format!("{} is forced off the ring", names.of(*node)),
         Change::Weight(node, weight) => format!("{} gets weight {weight}", names.of(*node)),
         Change::Token(node, index, position) => {
             // A server is drawn at its first virtual node.
@@ -88,6 +89,7 @@ fn request_subject(op: &Op, names: &Names) -> String {
         Op::Key(KeyOp::Get { key }) => format!("Reading {key}"),
         Op::Change(Change::Add(node)) => format!("Adding {}", names.of(*node)),
         Op::Change(Change::Remove(node)) => format!("Removing {}", names.of(*node)),
+        Op::Change(Change::ForceRemove(node)) => format!("Forcing {} off the ring", names.of(*node)),
         Op::Change(Change::Weight(node, weight)) => format!("Giving {} weight {weight}", names.of(*node)),
         Op::Change(Change::Token(node, ..)) => format!("Moving {}", names.of(*node)),
         Op::Change(Change::HashNames(_)) => "Placing the servers by name".to_owned(),
@@ -119,6 +121,7 @@ fn narrate_note(note: &Note, me: &str, names: &Names) -> Narration {
             let server = names.of(*server);
             event(format!("retries at {server}")).plural(format!("retry at {server}"))
         }
+        Note::GaveUp { op, .. } => event(format!("gives up on {}", op.key())).because("no replica answered in time"),
         Note::NoOwner { key } => milestone(format!("finds no owner for {key}")),
 
         Note::ReadMoving { key } => {

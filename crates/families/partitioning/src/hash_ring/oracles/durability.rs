@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use check::{At, Board, Property, Reason};
-use sim::{Command, Event, Map, NodeId, Outcome, Record, Write};
+use sim::{Command, Event, Map, NodeId, Outcome, Record, Set, Write};
 
 use super::{Config, HashRing, Note};
 use crate::hash_ring::{Entry, KeyOp, Origin, Version, Versioned};
@@ -12,6 +12,9 @@ use crate::hash_ring::{Entry, KeyOp, Origin, Version, Versioned};
 /// is promised only if read and write quorums overlap.
 pub const ACKNOWLEDGED_WRITES: Property =
     Property::always("acknowledged-writes-survive", "Durable writes", "No acknowledged write is lost");
+
+/// The reason why nothing is promised after a forced removal.
+const FORCED_REMOVAL: &str = "a server was removed without its handoff";
 
 /// An acknowledged write.
 #[derive(Clone, Copy, Debug)]
@@ -28,8 +31,8 @@ struct AckedWrite {
 pub(super) struct DurabilityCheck {
     /// Whether R + W > N. Otherwise nothing is promised.
     quorums_overlap: bool,
-    /// Whether a cache has evicted a server, and so lost its values.
-    has_evicted: bool,
+    /// The reason why values may be gone, once a server has left without a handoff.
+    eviction: Option<&'static str>,
     /// The newest acknowledged write of each key.
     acked: BTreeMap<String, AckedWrite>,
     /// For each open operation, the newest write of its key that was acknowledged before the operation began.
@@ -50,7 +53,7 @@ impl DurabilityCheck {
     pub(super) fn new(config: &Config) -> Self {
         Self {
             quorums_overlap: config.read_quorum + config.write_quorum > config.replicas,
-            has_evicted: false,
+            eviction: None,
             acked: BTreeMap::new(),
             open: Map::new(),
             sender: None,
@@ -72,9 +75,30 @@ impl DurabilityCheck {
                 self.open.insert(*origin, self.acked.get(op.key()).copied());
             }
             Note::Answered { origin, op, stored } => self.on_answer(board, at, *origin, op, *stored),
-            Note::DeclaredDead { .. } => self.has_evicted = true,
+            Note::DeclaredDead { .. } => self.eviction = Some("a cache loses the values of a dead server"),
+            Note::GaveUp { origin, .. } => _ = self.open.remove(origin),
             Note::ChangeStarted { .. } => self.change_step = Some(at.step),
             _ => {}
+        }
+    }
+
+    pub(super) const fn on_forced_removal(&mut self) {
+        self.eviction = Some(FORCED_REMOVAL);
+    }
+
+    /// Reports the keys that were lost with `servers`. They start over, so that later operations are not counted as stale.
+    pub(super) fn on_keys_lost(&mut self, board: &mut Board, at: At, keys: &[String], servers: &Set<NodeId>) {
+        let Some(first) = keys.first() else { return };
+        board.concede_with(&ACKNOWLEDGED_WRITES, at, FORCED_REMOVAL, |names| {
+            let others = if keys.len() > 1 { format!(" and {} more", keys.len() - 1) } else { String::new() };
+            Reason::new(format!("the value of “{first}”{others} was lost with {}", names.list(servers.iter())))
+                .involves(servers.iter().copied())
+                .cites(self.change_step)
+        });
+
+        let versions: Vec<Version> = keys.iter().filter_map(|key| Some(self.acked.remove(key)?.version)).collect();
+        for preceding in self.open.values_mut() {
+            preceding.take_if(|acked| versions.contains(&acked.version));
         }
     }
 
@@ -88,8 +112,8 @@ impl DurabilityCheck {
         {
             self.stale_results += 1;
             let reason = |_: &check::Names| self.explain_lost_write(acked, origin, op, stored);
-            if self.has_evicted {
-                board.concede_with(&ACKNOWLEDGED_WRITES, at, "a cache loses the values of a dead server", reason);
+            if let Some(why) = self.eviction {
+                board.concede_with(&ACKNOWLEDGED_WRITES, at, why, reason);
             } else if self.quorums_overlap {
                 board.violate_with(&ACKNOWLEDGED_WRITES, at, reason);
             } else {

@@ -42,7 +42,7 @@ pub(super) struct HandOffCheck {
     expected_copies: Rc<Vec<(String, NodeId)>>,
     /// Whether a fault occurred during the change. If so, the change may complete without some servers' handoffs, and
     /// missing copies are not a violation.
-    had_fault: bool,
+    pub(super) had_fault: bool,
     backlogs: Backlogs,
 }
 

@@ -2,6 +2,7 @@
 
 mod durability;
 mod handoff;
+mod losses;
 mod placement;
 
 use check::{At, Board, Names, Oracle, Property};
@@ -9,8 +10,9 @@ use sim::{Metrics, NodeId, Observer, Record, World};
 
 use self::durability::DurabilityCheck;
 use self::handoff::HandOffCheck;
+use self::losses::Losses;
 use self::placement::PlacementCheck;
-use super::{Change, Config, HashRing, Members, Note, Rings, Version, View};
+use super::{Change, Config, Epoch, HashRing, Members, Note, Rings, Version, View};
 
 pub use durability::ACKNOWLEDGED_WRITES;
 pub use handoff::{HAND_OFF_COMPLETES, HAND_OFF_RESUMED, HINTED_WRITE, READ_ON_THE_MOVE};
@@ -50,6 +52,7 @@ pub struct HashRingOracle {
     placement: PlacementCheck,
     durability: DurabilityCheck,
     handoff: HandOffCheck,
+    losses: Losses,
     /// The members of the latest stable ring.
     stable_members: Members,
     /// The members before and after the latest change to start, and the change itself.
@@ -65,6 +68,7 @@ impl HashRingOracle {
             placement: PlacementCheck::new(config),
             durability: DurabilityCheck::new(config),
             handoff: HandOffCheck::default(),
+            losses: Losses::default(),
             stable_members: View::initial(config).current,
             last_change: None,
         }
@@ -85,6 +89,11 @@ impl HashRingOracle {
     /// The newest acknowledged write of each key.
     pub fn acknowledged(&self) -> impl Iterator<Item = (&String, Version)> {
         self.durability.acknowledged()
+    }
+
+    /// The keys that forced removals have cost, each with the first epoch without its value.
+    pub fn lost_keys(&self) -> impl Iterator<Item = (&String, Epoch)> {
+        self.losses.keys.iter().map(|(key, &(_, epoch))| (key, epoch))
     }
 
     /// The number of operations that did not find a write which was acknowledged before they began.
@@ -109,10 +118,26 @@ impl HashRingOracle {
                 let view = View { epoch: *epoch, current: self.stable_members.clone(), next: Some(next) };
                 self.placement.on_change_started(&mut self.board, at, &view, world.config());
                 self.handoff.on_change_started(&Rings::new(world.config(), &view), world);
+
+                if let Change::ForceRemove(server) = *change {
+                    self.handoff.had_fault = true;
+                    self.placement.on_evicted(server);
+                    if self.stable_members.weights.contains_key(&server) {
+                        self.losses.written_off.insert(server);
+                        self.durability.on_forced_removal();
+                    }
+                }
             }
-            Note::ChangeEnded { .. } => {
+            Note::ChangeEnded { epoch } => {
                 if let Some((_, after, _)) = &self.last_change {
                     self.stable_members = after.clone();
+                }
+
+                let written_off = std::mem::take(&mut self.losses.written_off);
+                if !written_off.is_empty() {
+                    let acknowledged = self.durability.acknowledged();
+                    let lost = self.losses.on_ring_changed(*epoch, &self.stable_members, acknowledged, world);
+                    self.durability.on_keys_lost(&mut self.board, at, &lost, &written_off);
                 }
             }
             _ => {}
@@ -125,6 +150,7 @@ impl Observer<HashRing> for HashRingOracle {
         let at = At::of(record);
         self.board.observe(at);
         self.durability.observe(record);
+        self.losses.observe(record);
 
         for (node, note) in record.noted() {
             self.durability.on_note(&mut self.board, at, note);

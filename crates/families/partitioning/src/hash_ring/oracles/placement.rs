@@ -59,11 +59,14 @@ impl PlacementCheck {
             Note::Answered { op: KeyOp::Put { key, .. }, stored: Some(stored), .. } => {
                 self.on_write_acked(board, at, node, key, *stored, world);
             }
-            Note::DeclaredDead { server } => {
-                self.evicted.insert(*server);
-            }
+            Note::DeclaredDead { server } => self.on_evicted(*server),
             _ => {}
         }
+    }
+
+    /// Notes a server that leaves without a handoff. It may delete a write before the acknowledgment reaches the client.
+    pub(super) fn on_evicted(&mut self, server: NodeId) {
+        self.evicted.insert(server);
     }
 
     /// Checks the preference list that a client has computed for a key.

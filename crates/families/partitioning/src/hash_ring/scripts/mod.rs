@@ -51,7 +51,8 @@ impl Script for HashRingScript {
             Ret::Value(None) => "found nothing".to_owned(),
             Ret::Value(Some(value)) => format!("found {value}"),
             Ret::Refused(reason) => format!("refuses: {reason:?}"),
-            Ret::Written | Ret::Forwarded | Ret::Changed => format!("is done: {ret:?}"),
+            Ret::TimedOut => "times out".to_owned(),
+            Ret::Written | Ret::Forwarded | Ret::Changed | Ret::Superseded => format!("is done: {ret:?}"),
         })
     }
 

@@ -185,6 +185,11 @@ impl Server {
         }
     }
 
+    /// The new replicas that have yet to acknowledge some of this server's keys.
+    pub fn pending_receivers(&self) -> impl Iterator<Item = NodeId> {
+        self.transfers.iter().filter(|(_, transfer)| !transfer.done).map(|(&to, _)| to)
+    }
+
     /// Counts the keys that some new replica has yet to acknowledge.
     #[must_use]
     pub fn keys_moving(&self) -> u32 {

@@ -1,18 +1,16 @@
 //! The callout: a failure if there is one, then the latest membership change, then the state of the ring.
 
 use check::{Oracle, Property};
+use lab::facts::Explanation;
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::{HashRingLab, Rebalance, RingScene, words};
-use crate::hash_ring::{
-    ACKNOWLEDGED_WRITES, Change, Config, DISTINCT_REPLICAS, EVERY_KEY_HAS_AN_OWNER, HashRing, Scheme,
-};
+use super::answers::stalled_handoff;
+use super::{Context, Rebalance, RingScene, words};
+use crate::hash_ring::{ACKNOWLEDGED_WRITES, Change, DISTINCT_REPLICAS, EVERY_KEY_HAS_AN_OWNER};
 
-/// How long the callout about a finished or refused change lasts, in µs.
+/// How long the callout about a finished change lasts, in µs.
 const HOLD_US: u64 = 600_000;
-/// A request or a handoff that takes longer than this, in µs, gets a callout.
-const SLOW_US: u64 = 500_000;
 
 /// The title and text for each violation that clients notice.
 const FAILURES: [(Property, &str, &str); 3] = [
@@ -34,10 +32,8 @@ fn callout_at(node: NodeId, title: impl Into<String>, text: impl Into<String>) -
 }
 
 impl RingScene {
-    pub(super) fn callout(
-        &self,
-        LabContext { world, oracle, names, .. }: LabContext<'_, HashRingLab>,
-    ) -> Option<Callout> {
+    pub(super) fn callout(&self, context: Context<'_>) -> Option<Callout> {
+        let Context { world, oracle, names, .. } = context;
         let config = world.config();
         let now_us = world.time_us();
         // The administrator's machine can be removed, and a callout needs a target that exists.
@@ -48,34 +44,29 @@ impl RingScene {
         if let Some(&(_, title, text)) = FAILURES.iter().find(|(property, ..)| is_violated(property)) {
             return Some(callout_at(anchor, title, text));
         }
-        if let Some(callout) = self.slow_request(world, names) {
-            return Some(callout);
-        }
-        if let Some((reason, _)) = self.refusal.filter(|&(_, time_us)| now_us < time_us + HOLD_US) {
-            return Some(callout_at(anchor, "The change was refused.", format!("Reason: {}.", words::refusal(reason))));
+        // At time 0, nodes have yet to boot.
+        if now_us > 0
+            && let Some(finding) = self.lost_keys(context).or_else(|| stalled_handoff(context))
+        {
+            let Explanation { title, text, subject, .. } = finding.explanation;
+            return Some(Callout::new(subject.unwrap_or(super::target(anchor)), title, text));
         }
 
-        if let Some(rebalance) = &self.rebalance {
+        if let Some(rebalance) = self.rebalance.as_ref().filter(|it| !matches!(it.change, Change::HashNames(_))) {
             let subject = match rebalance.change {
                 Change::Add(server) | Change::Remove(server) if world.node_ids().any(|id| id == server) => server,
                 _ => anchor,
             };
             let is_recent = now_us < self.epoch_us + HOLD_US;
-            if self.is_moving() && now_us > self.epoch_us + SLOW_US {
-                let text = "It ends once the admin hears from enough old replicas. Until then, both rings apply.";
-                return Some(callout_at(anchor, "The handoff is still waiting.", text));
-            }
             if self.is_moving() {
                 let text = format!("The owner changes for {}.", moved_fraction(rebalance));
                 return Some(callout_at(subject, change_title(&rebalance.change, names), text));
             }
-            // The epochs are compared because a crash can undo a change whose start was not yet on disk.
-            if is_recent && self.epoch > self.change_epoch {
+            if is_recent && self.has_change_ended() {
                 return Some(finished_callout(subject, rebalance, names));
             }
         }
 
-        // At time 0, servers have yet to boot.
         if now_us > 0
             && let Some(&down) = self.members.iter().find(|&&id| world.node(id).is_none())
         {
@@ -97,22 +88,12 @@ impl RingScene {
             ));
         }
 
-        self.imbalance(config, names)
+        self.imbalance(names)
     }
 
-    fn slow_request(&self, world: &World<HashRing>, names: &Names) -> Option<Callout> {
-        let is_waiting =
-            |id| world.node(id).and_then(HashRing::client).is_some_and(|client| client.requests.current.is_some());
-        let (&client, _) =
-            self.invoked_us.iter().find(|&(&id, &since_us)| world.time_us() > since_us + SLOW_US && is_waiting(id))?;
-        let title = format!("Client {} is still waiting.", names.of(client));
-        Some(callout_at(client, title, "Its request needs a quorum of the key’s replicas, and it has had no answer."))
-    }
-
-    fn imbalance(&self, config: &Config, names: &Names) -> Option<Callout> {
+    fn imbalance(&self, names: &Names) -> Option<Callout> {
         let busiest = self.busiest?;
-        let has_arcs = config.scheme == Scheme::Ring && !config.bugs.modulo && !config.bugs.unsorted_ring;
-        (has_arcs && busiest.is_overloaded()).then(|| {
+        (self.has_arcs() && busiest.is_overloaded()).then(|| {
             let title = format!("{} owns {}% of the ring.", names.of(busiest.node), busiest.percent);
             let text =
                 format!("Its fair share is {}%. A server’s load follows the size of its arcs.", busiest.fair_percent);
@@ -129,7 +110,7 @@ fn moved_fraction(rebalance: &Rebalance) -> String {
 fn change_title(change: &Change, names: &Names) -> String {
     match *change {
         Change::Add(server) => format!("{} is joining.", names.of(server)),
-        Change::Remove(server) => format!("{} is leaving.", names.of(server)),
+        Change::Remove(server) | Change::ForceRemove(server) => format!("{} is leaving.", names.of(server)),
         Change::Weight(server, weight) => format!("{} gets weight {weight}.", names.of(server)),
         // A server is drawn at its first virtual node.
         Change::Token(server, 0, _) => format!("{} moves along the ring.", names.of(server)),
@@ -141,7 +122,7 @@ fn change_title(change: &Change, names: &Names) -> String {
 
 /// Describes the result of a completed change.
 fn finished_callout(anchor: NodeId, rebalance: &Rebalance, names: &Names) -> Callout {
-    let Some(receiver) = rebalance.receiver else {
+    let Some(&receiver) = rebalance.receivers.first() else {
         return callout_at(
             anchor,
             "No key moved to a new owner.",
@@ -160,7 +141,7 @@ fn finished_callout(anchor: NodeId, rebalance: &Rebalance, names: &Names) -> Cal
         Change::Add(server) => format!("Only {} took over keys.", names.of(server)),
         _ => "The new ring is in effect.".into(),
     };
-    let text = match rebalance.receivers {
+    let text = match rebalance.receivers.len() {
         1 => format!("{keys} moved, all to {}.", names.of(receiver)),
         receivers => format!("{keys} moved, spread over {receivers} servers."),
     };

@@ -1,16 +1,24 @@
 //! The headlines, callouts and controls around the ring, and the cards of the network view.
 
+mod answers;
 mod callouts;
+mod faults;
+mod reasons;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
-
+use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
 use lab::scene::*;
+use sim::RequestId;
 
 use super::{HashRingLab, PACE, ring, words};
-use crate::hash_ring::{Change, Config, HashRing, HashRingOracle, Members, Msg, Note, RefusalReason, Rings, View};
+use crate::hash_ring::{
+    Change, Config, HashRing, HashRingOracle, Members, Msg, Note, Op, RefusalReason, Ret, Rings, Scheme, View,
+};
+use crate::reachability::node_fault;
+
+type Context<'a> = LabContext<'a, HashRingLab>;
 
 /// The longest label of a message, in characters.
 const LABEL_MAX: usize = 18;
@@ -58,10 +66,10 @@ struct Rebalance {
     moved: u32,
     /// The number of keys that move although neither their old nor their new owner is joining or leaving.
     needless: u32,
-    /// The number of servers that gain keys.
-    receivers: usize,
-    /// The first server found that gains keys.
-    receiver: Option<NodeId>,
+    /// The servers that give up keys.
+    donors: Vec<NodeId>,
+    /// The servers that gain keys.
+    receivers: Vec<NodeId>,
 }
 
 impl Rebalance {
@@ -73,6 +81,7 @@ impl Rebalance {
 
         let mut moved = 0;
         let mut needless = 0;
+        let mut donors = Vec::new();
         let mut receivers = Vec::new();
         for key in config.key_names().chain(others.into_iter().map(str::to_owned)) {
             let replicas = rings.replicas(&key);
@@ -85,13 +94,31 @@ impl Rebalance {
             if let Change::Add(server) | Change::Remove(server) = change {
                 needless += u32::from(old != Some(server) && new != Some(server));
             }
-            if let Some(new) = new.filter(|new| !receivers.contains(new)) {
-                receivers.push(new);
+            for (servers, owner) in [(&mut donors, old), (&mut receivers, new)] {
+                if let Some(owner) = owner
+                    && !servers.contains(&owner)
+                {
+                    servers.push(owner);
+                }
             }
         }
 
-        Self { change, keys, moved, needless, receivers: receivers.len(), receiver: receivers.first().copied() }
+        Self { change, keys, moved, needless, donors, receivers }
     }
+}
+
+/// A request command, and what became of it.
+#[derive(Clone)]
+struct Request {
+    id: RequestId,
+    op: Op,
+    /// The fault that kept the node from taking it.
+    fault: Option<Cause>,
+    result: Option<Ret>,
+}
+
+const fn target(node: NodeId) -> Target {
+    Target::Node(node.index())
 }
 
 /// A rounded percentage.
@@ -114,10 +141,12 @@ pub(super) struct RingScene {
     rebalance: Option<Rebalance>,
     /// The epoch of the latest change's handoff.
     change_epoch: u64,
-    /// The latest refusal of a change, and its time.
-    refusal: Option<(RefusalReason, u64)>,
-    /// The start of each client's latest request.
-    invoked_us: BTreeMap<NodeId, u64>,
+    /// Whether any change has ended. Keys count as moved only then.
+    has_moved_keys: bool,
+    /// The reason why a change was refused since the latest command.
+    refusal: Option<RefusalReason>,
+    /// The latest command, if it is a request.
+    request: Option<Request>,
     busiest_percent: Level,
     moved_percent: Level,
 }
@@ -132,8 +161,9 @@ impl RingScene {
             busiest: None,
             rebalance: None,
             change_epoch: 0,
+            has_moved_keys: false,
             refusal: None,
-            invoked_us: BTreeMap::new(),
+            request: None,
             busiest_percent: Level::new(PACE.window_us),
             moved_percent: Level::new(PACE.window_us),
         };
@@ -154,16 +184,57 @@ impl RingScene {
         self.epoch % 2 == 1
     }
 
-    fn headlines(&self, now_us: u64) -> Vec<Headline> {
+    /// Whether the latest change is in effect. A crash can undo a change whose start was not yet on disk.
+    const fn has_change_ended(&self) -> bool {
+        self.epoch > self.change_epoch
+    }
+
+    /// Whether keys are placed by the arcs of a sorted ring.
+    fn has_arcs(&self) -> bool {
+        self.config.scheme == Scheme::Ring && !self.config.bugs.modulo && !self.config.bugs.unsorted_ring
+    }
+
+    /// The number of keys that the change which led to the present ring has cost.
+    fn lost_count(&self, oracle: &HashRingOracle) -> u64 {
+        oracle.lost_keys().filter(|&(_, epoch)| epoch == self.epoch).count() as u64
+    }
+
+    fn follow_request(&mut self, record: &Record<HashRing>, world: &World<HashRing>) {
+        if let Event::Command(command) = &record.event {
+            self.refusal = None;
+            self.request = match command {
+                Command::Request { node, op } => world.last_request(*node).map(|id| Request {
+                    id,
+                    op: op.clone(),
+                    fault: node_fault(world.net(), *node),
+                    result: None,
+                }),
+                _ => None,
+            };
+        }
+
+        let Some(request) = &mut self.request else { return };
+        for outcome in &record.outcomes {
+            if let Outcome::Replied { id, ret } = outcome
+                && *id == request.id
+            {
+                request.result = Some(*ret);
+            }
+        }
+    }
+
+    fn headlines(&self, Context { world, oracle, .. }: Context<'_>) -> Vec<Headline> {
+        let now_us = world.time_us();
         let share =
             |label, level: &Level| Headline::formatted(label, level.history(now_us), |percent| format!("{percent}%"));
         let busiest = share("Busiest owns", &self.busiest_percent);
         let moved = share("Keys last moved", &self.moved_percent);
         vec![
             busiest.warn_if(self.busiest.is_some_and(Busiest::is_overloaded)),
-            match &self.rebalance {
-                Some(rebalance) => moved.warn_if(rebalance.needless > 0),
-                None => moved.showing("–"),
+            match (self.lost_count(oracle), &self.rebalance) {
+                (lost @ 1.., _) => Headline::count("Keys lost", vec![lost]).warn_if(true),
+                (0, Some(rebalance)) if self.has_moved_keys => moved.warn_if(rebalance.needless > 0),
+                (0, _) => moved.showing("–"),
             },
         ]
     }
@@ -207,19 +278,22 @@ impl SceneModel<HashRingLab> for RingScene {
     fn observe(&mut self, record: &Record<HashRing>, LabContext { world, oracle, .. }: LabContext<'_, HashRingLab>) {
         let config = world.config();
         let time_us = record.time_us;
-        for (node, note) in record.noted() {
+        self.follow_request(record, world);
+        for note in record.notes() {
             match note {
-                Note::Invoked { .. } => {
-                    self.invoked_us.insert(node, time_us);
+                Note::ChangeRefused { reason } => self.refusal = Some(*reason),
+                Note::ChangeEnded { epoch } => {
+                    let Some(rebalance) = &self.rebalance else { continue };
+                    let lost = oracle.lost_keys().filter(|(_, lost_in)| lost_in == epoch).count() as u64;
+                    let moved = u64::from(rebalance.moved).saturating_sub(lost);
+                    self.moved_percent.set(time_us, percent(moved, rebalance.keys.max(1).into()));
+                    // Renaming the servers sets a ring up, so its moves are not counted.
+                    self.has_moved_keys = !matches!(rebalance.change, Change::HashNames(_));
                 }
-                Note::ChangeRefused { reason } => self.refusal = Some((*reason, time_us)),
-                Note::ChangeStarted { change: Change::HashNames(_), .. } => self.rebalance = None,
                 Note::ChangeStarted { epoch, .. } => {
                     self.change_epoch = *epoch;
                     let Some((before, after, change)) = oracle.last_change() else { continue };
-                    let rebalance = Rebalance::of(world, oracle, before, after, change.clone());
-                    self.moved_percent.set(time_us, percent(rebalance.moved.into(), rebalance.keys.max(1).into()));
-                    self.rebalance = Some(rebalance);
+                    self.rebalance = Some(Rebalance::of(world, oracle, before, after, change.clone()));
                     self.refusal = None;
                 }
                 _ => {}
@@ -249,11 +323,27 @@ impl SceneModel<HashRingLab> for RingScene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|id| card(world, id)).collect(),
             callout: self.callout(context),
-            headlines: self.headlines(world.time_us()),
+            headlines: self.headlines(context),
             controls: vec![Control::slider("replicas", "Replicas", (1, 5), 1)],
-            key_moment: self.is_moving(),
+            key_moment: self.is_moving() && faults::stall(world, &ring::newest_view(world)).is_none(),
             ..Scene::default()
         }
+    }
+
+    fn findings(&self, context: Context<'_>) -> Vec<Finding> {
+        self.all_findings(context)
+    }
+
+    fn name_move(&self, made: Move<'_, Op>, context: Context<'_>) -> Option<String> {
+        made.request().map(|(_, op)| reasons::name_request(op, context.names))
+    }
+
+    fn explain_move(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+        self.reason_for(made, effect, context)
+    }
+
+    fn explain_node(&self, node: NodeId, context: Context<'_>) -> Option<Explanation> {
+        self.describe_node(node, context)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

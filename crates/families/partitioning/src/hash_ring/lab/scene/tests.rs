@@ -77,20 +77,21 @@ fn crashes_move_no_keys_and_can_block_clients() {
         session.apply(&json!({"do": "crash", "node": node})).unwrap();
     }
     play_ms(&mut session, 1_000);
-    assert_eq!(callout_title(&session), "Client c1 is still waiting.");
+    assert_eq!(session.facts().findings[0].explanation.title, "All keys are out of reach.");
     assert_eq!(headline_values(&session), ["55%", "–"]);
 }
 
 #[test]
-fn a_stalled_or_refused_change_gets_a_callout() {
+fn a_stalled_or_refused_change_is_explained() {
     let mut session = opening();
     change(&mut session, json!({"virtual-nodes": 1}));
-    assert_eq!(callout_text(&session), "Reason: nothing would change.");
+    assert_eq!(session.facts().findings[0].explanation.text, "Nothing would change.");
 
     change(&mut session, json!({"remove-server": "n2"}));
     session.apply(&json!({"do": "pause", "node": "a1"})).unwrap();
     play_ms(&mut session, 700);
-    assert_eq!(callout_title(&session), "The handoff is still waiting.");
+    assert_eq!(callout_title(&session), "The handoff is blocked.");
+    assert_eq!(headline_values(&session), ["55%", "–"], "no key has moved");
 }
 
 #[test]

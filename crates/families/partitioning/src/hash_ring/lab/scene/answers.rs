@@ -1,0 +1,377 @@
+//! The findings from which the caption answers a move: lost keys, unreachable keys, handoffs and the user's request.
+
+use lab::facts::{Explanation, Finding, Rank};
+use lab::prelude::*;
+
+use super::super::change_ring;
+use super::faults::{self, Access, KEYS_EXAMINED_MAX, Outage};
+use super::{Context, Rebalance, Request, RingScene, ring, words};
+use crate::hash_ring::{Change, Config, HashRing, KeyOp, Op, RefusalReason, Ret, Rings};
+use crate::reachability::{affected_node, describe, is_lossy, node_fault, obstacle};
+
+impl RingScene {
+    pub(super) fn all_findings(&self, context: Context<'_>) -> Vec<Finding> {
+        let outage = self.outage(context);
+        let availability = if outage.is_some() { None } else { self.availability(context) };
+        let findings = [
+            self.lost_keys(context),
+            self.destroyed_keys(context),
+            stale_results(context),
+            self.request.as_ref().and_then(|request| request_finding(request, context)),
+            stalled_handoff(context),
+            self.refusal.map(|reason| self.refused_change(reason, context)),
+            silent_newcomer(context),
+            stopped_clients(context),
+            outage,
+            self.lossy_owner(context),
+            self.rebalance.as_ref().and_then(|rebalance| self.ring_change(rebalance, context)),
+            availability,
+            Some(admin_state(context)),
+        ];
+        findings.into_iter().flatten().collect()
+    }
+
+    /// The keys that the latest change has cost.
+    pub(super) fn lost_keys(&self, context: Context<'_>) -> Option<Finding> {
+        let rebalance = self.rebalance.as_ref()?;
+        let Change::ForceRemove(server) = rebalance.change else { return None };
+        let lost = self.lost_count(context.oracle);
+        if lost == 0 {
+            return None;
+        }
+
+        let verb = if lost == 1 { "was" } else { "were" };
+        let title = format!("{lost} of {} {verb} lost.", words::count(rebalance.keys, "key"));
+        let text = "No other server had a copy, so the new owner starts empty and serves new writes.";
+        Some(Finding::new("keys-lost", Rank::Safety, Explanation::new(title, text)).keyed(server.0.into()))
+    }
+
+    /// The keys whose machines are all gone, disks included, although the ring still names them.
+    fn destroyed_keys(&self, Context { world, oracle, names, .. }: Context<'_>) -> Option<Finding> {
+        let is_gone = |&server: &NodeId| node_fault(world.net(), server) == Some(Cause::Removed(server));
+        let gone = self.members.iter().copied().find(is_gone)?;
+        let rings = Rings::new(&self.config, &ring::newest_view(world));
+        let keys = faults::examined_keys(world, oracle);
+        let destroyed = keys.iter().filter(|key| rings.replicas(key).all().iter().all(is_gone)).count();
+        if destroyed == 0 {
+            return None;
+        }
+
+        let title = format!("{} gone for good.", keys_are(destroyed, keys.len()));
+        let text = format!("No copy is left, and {} is still on the ring.", names.of(gone));
+        let explanation = offer_forced_removal(Explanation::new(title, text), gone, world);
+        Some(Finding::new("keys-destroyed", Rank::Safety, explanation).keyed(destroyed as u64))
+    }
+
+    /// The keys that cannot be read, or else those that cannot be written.
+    fn outage(&self, Context { world, oracle, names, .. }: Context<'_>) -> Option<Finding> {
+        let find = |access, state| Some((faults::outage(world, oracle, access)?, state));
+        let (Outage { keys, total, causes }, state) =
+            find(Access::Read, "out of reach").or_else(|| find(Access::Write, "read-only"))?;
+
+        let config = &self.config;
+        let is_moving = ring::newest_view(world).next.is_some();
+        let reason = match config.replicas {
+            _ if keys == total => "",
+            1 if is_moving => ", and a moving key needs both its owners",
+            1 => ", and there is no other copy",
+            _ => ", so they have no quorum",
+        };
+        let others = match (keys == total, config.give_up) {
+            (true, _) => "",
+            (false, true) => " Other keys are not affected.",
+            (false, false) => " A request for one blocks its client.",
+        };
+
+        let title = format!("{} {state}.", keys_are(keys, total));
+        let mut explanation = Explanation::new(title, format!("{}{reason}.{others}", describe(&causes, names)));
+        explanation.subject = causes.iter().find_map(|&cause| present_node(cause, world)).map(super::target);
+        // A replay keeps the faults, but not the requests that changed the ring.
+        if config.replicas == 1 && config.servers > 3 && self.epoch == 0 && causes.len() == 1 && !config.cache {
+            explanation = explanation.offer_replay("Replay with 3 replicas", "replicas", 3);
+        }
+        let finding = Finding::new("keys-unavailable", Rank::Service, explanation);
+        Some(finding.keyed(keys as u64).keyed_by_text(state))
+    }
+
+    /// A lossy link to the only replica of some keys fails requests, unless the client retries.
+    fn lossy_owner(&self, Context { world, oracle, names, .. }: Context<'_>) -> Option<Finding> {
+        let (id, client) =
+            faults::running_client(world).filter(|_| self.config.give_up && self.config.replicas == 1)?;
+        let is_affected = |&server: &NodeId| {
+            node_fault(world.net(), server).is_none()
+                && is_lossy(world.net(), id, server)
+                && faults::examined_keys(world, oracle).iter().any(|key| client.rings.replicas(key).contains(server))
+        };
+        let server = self.members.iter().copied().find(is_affected)?;
+
+        let title = format!("Requests for {}’s keys can fail.", names.of(server));
+        let text = "One lost message is enough: the client times out, and has no other replica to try.";
+        Some(Finding::new("lossy-owner", Rank::Service, Explanation::new(title, text)).about(server))
+    }
+
+    /// Says why every key can be used. It must be called only while that is so.
+    fn availability(&self, Context { world, names, .. }: Context<'_>) -> Option<Finding> {
+        let (id, client) = faults::running_client(world)?;
+        let fault_of = |server| faults::server_fault(world, id, server, Access::Write);
+        let causes: Vec<Cause> = client.view.all_members().into_iter().filter_map(fault_of).collect();
+        if causes.is_empty() {
+            let text = "The client reaches every server on the ring.";
+            return Some(Finding::new("available", Rank::Role, Explanation::new("Every key is within reach.", text)));
+        }
+
+        let faults = describe(&causes, names);
+        let explanation = if self.config.replicas > 1 {
+            let text = format!("{faults}, so some requests time out and go to the next replica.");
+            Explanation::new("Every key still has a quorum.", text)
+        } else {
+            Explanation::new("No key is affected.", format!("{faults}, but other servers own all the keys."))
+        };
+        let explanation = Explanation { subject: present_node(causes[0], world).map(super::target), ..explanation };
+        Some(Finding::new("fault-masked", Rank::Role, explanation).keyed(causes.len() as u64))
+    }
+
+    fn refused_change(&self, reason: RefusalReason, Context { world, names, .. }: Context<'_>) -> Finding {
+        let change = match &self.request {
+            Some(Request { op: Op::Change(change), .. }) => Some(change),
+            _ => None,
+        };
+        let is_member = |server| ring::newest_view(world).all_members().contains(&server);
+        let text = match (reason, change) {
+            (RefusalReason::TooFewServers, _) if self.config.replicas == 1 => "The ring needs one server.".to_owned(),
+            (RefusalReason::TooFewServers, _) => {
+                format!("Each key has {0} replicas, so the ring needs {0} servers.", self.config.replicas)
+            }
+            (RefusalReason::NoChange, Some(&Change::Add(server))) if is_member(server) => {
+                format!("{} is already on the ring.", names.of(server))
+            }
+            (RefusalReason::NoChange, Some(&Change::Add(node))) => format!("{} is not a server.", names.of(node)),
+            (
+                RefusalReason::NoChange,
+                Some(
+                    &(Change::Remove(server)
+                    | Change::ForceRemove(server)
+                    | Change::Weight(server, _)
+                    | Change::Token(server, ..)),
+                ),
+            ) if !is_member(server) => format!("{} is not on the ring.", names.of(server)),
+            (RefusalReason::Unreachable, _) => "The new server never answered, so it could take no keys.".to_owned(),
+            _ => format!("{}.", lab::command_text::capital(words::refusal(reason))),
+        };
+        Finding::new("change-refused", Rank::Role, Explanation::new("The ring does not change.", text))
+            .keyed(self.request.as_ref().map_or(0, |request| request.id.at_us))
+    }
+
+    /// The latest change of the ring, while its keys move and afterwards.
+    fn ring_change(&self, rebalance: &Rebalance, context: Context<'_>) -> Option<Finding> {
+        let Context { world, oracle, names, .. } = context;
+        let Rebalance { moved, keys, donors, receivers, .. } = rebalance;
+        let fraction = format!("{moved} of {}", words::count(*keys, "key"));
+        let route = match (&donors[..], &receivers[..]) {
+            ([from], [to]) => format!(" from {} to {}", names.of(*from), names.of(*to)),
+            (_, [to]) => format!(" to {}", names.of(*to)),
+            _ => String::new(),
+        };
+
+        let is_forced = matches!(rebalance.change, Change::ForceRemove(_));
+        let (id, mut explanation) = if self.is_moving() && *moved > 0 && !is_forced {
+            let title = format!("{fraction} {} moving{route}.", if *moved == 1 { "is" } else { "are" });
+            ("keys-moving", Explanation::new(title, "Until the handoff ends, requests use both rings."))
+        } else if !self.has_change_ended() {
+            return None;
+        } else if self.lost_count(oracle) > 0 {
+            let title = format!("{} now owns the lost keys.", names.list(&receivers[..receivers.len().min(1)]));
+            ("ring-changed", Explanation::new(title, "Reads find nothing until a key is written again."))
+        } else if *moved == 0 {
+            let text = match rebalance.change {
+                Change::ForceRemove(_) if self.config.replicas == 1 => "That server owned no key in use.",
+                _ => "No key in use hashes to a place whose owner has changed.",
+            };
+            ("ring-changed", Explanation::new("No key changed owner.", text))
+        } else {
+            (
+                "ring-changed",
+                Explanation::new(format!("{fraction} moved{route}."), self.reason_for_moves(rebalance, names)),
+            )
+        };
+
+        if let [receiver] = receivers[..]
+            && world.node_ids().any(|id| id == receiver)
+        {
+            explanation = explanation.at(receiver);
+        }
+        Some(Finding::new(id, Rank::Role, explanation).keyed(self.change_epoch))
+    }
+
+    fn reason_for_moves(&self, rebalance: &Rebalance, names: &Names) -> String {
+        match rebalance.change {
+            _ if rebalance.needless > 0 => format!("{} of them could have stayed where they were.", rebalance.needless),
+            Change::ForceRemove(_) if self.config.replicas > 1 => "The other replicas supplied the copies.".to_owned(),
+            Change::ForceRemove(_) => "Every key reached its new owner, so none was lost.".to_owned(),
+            _ if !self.has_arcs() => "Each key went to the server that its hash now selects.".to_owned(),
+            Change::Add(server) => format!("{} took only the keys on the arcs before it.", names.of(server)),
+            Change::Remove(_) => "Each of its keys went to the next server clockwise.".to_owned(),
+            Change::Weight(..) => "A server’s number of arcs follows its weight.".to_owned(),
+            Change::Token(..) => {
+                "A key belongs to the next server clockwise, so only those arcs changed hands.".to_owned()
+            }
+            Change::Vnodes(_) | Change::HashNames(_) => {
+                let percent = self.busiest.map_or(0, |busiest| busiest.largest_percent);
+                format!("The ring has other arcs, and the busiest server now owns {percent}%.")
+            }
+        }
+    }
+}
+
+/// The start of a sentence about some keys: "13 of 24 keys are".
+fn keys_are(count: usize, total: usize) -> String {
+    match count {
+        _ if count == total => "All keys are".to_owned(),
+        _ if total == KEYS_EXAMINED_MAX => format!("About {}% of the keys are", (100 * count).div_ceil(total)),
+        1 => format!("1 of {total} keys is"),
+        _ => format!("{count} of {total} keys are"),
+    }
+}
+
+/// The node that a fault affects, unless its machine is gone.
+fn present_node(cause: Cause, world: &World<HashRing>) -> Option<NodeId> {
+    affected_node(cause).filter(|&node| world.node_ids().any(|id| id == node))
+}
+
+/// Adds the button that forces a server out, if the administrator would do that.
+pub(super) fn offer_forced_removal(explanation: Explanation, server: NodeId, world: &World<HashRing>) -> Explanation {
+    let config = world.config();
+    let view = ring::newest_view(world);
+    let remaining = view.next.as_ref().unwrap_or(&view.current).weights.keys().filter(|&&it| it != server).count();
+    let is_possible = view.all_members().contains(&server)
+        && remaining >= config.replicas as usize
+        && node_fault(world.net(), config.admin()).is_none();
+    if is_possible {
+        explanation.offer("Force it out", vec![change_ring(Change::ForceRemove(server))])
+    } else {
+        explanation
+    }
+}
+
+fn stale_results(Context { world, oracle, .. }: Context<'_>) -> Option<Finding> {
+    let Config { replicas, read_quorum, write_quorum, .. } = *world.config();
+    (oracle.stale_results() > 0 && read_quorum + write_quorum <= replicas).then(|| {
+        let text = format!(
+            "With {replicas} replicas, {read_quorum} that are read can miss the {write_quorum} that were written."
+        );
+        Finding::new("stale", Rank::Safety, Explanation::new("A request missed an acknowledged write.", text))
+    })
+}
+
+pub(super) fn stalled_handoff(Context { world, names, .. }: Context<'_>) -> Option<Finding> {
+    let stall = faults::stall(world, &ring::newest_view(world))?;
+    let faults = describe(&stall.causes, names);
+    let culprit = affected_node(stall.causes[0])?;
+
+    let (rank, mut explanation) = if stall.is_tolerated {
+        let text = format!("{faults}. After a timeout, the handoff ends without it.");
+        (Rank::Role, Explanation::new("The handoff waits for a timeout.", text))
+    } else if culprit == world.config().admin() {
+        (Rank::Service, Explanation::new("The handoff is blocked.", format!("{faults}, and only it can switch rings.")))
+    } else {
+        let risk = if world.config().replicas == 1 { "loses the keys that it has" } else { "may lose writes" };
+        let text = format!("{faults}, and the ring cannot change without it. Forcing it out {risk}.");
+        let title = format!("The handoff is waiting for {}.", names.of(culprit));
+        (Rank::Service, offer_forced_removal(Explanation::new(title, text), culprit, world))
+    };
+    explanation.subject = present_node(stall.causes[0], world).map(super::target);
+    Some(Finding::new("handoff-stalled", rank, explanation).keyed(culprit.0.into()))
+}
+
+/// A server that was asked to join, and cannot answer the administrator.
+fn silent_newcomer(Context { world, names, .. }: Context<'_>) -> Option<Finding> {
+    let admin_id = world.config().admin();
+    let admin = world.node(admin_id)?.admin().filter(|admin| admin.view.next.is_none())?;
+    let &(_, Change::Add(server)) = admin.queue.front()? else { return None };
+    let exists = world.node_ids().any(|id| id == server);
+    if exists && obstacle(world.net(), admin_id, server, u64::MAX).is_none() {
+        return None;
+    }
+
+    let title = format!("{} is waiting for {}.", names.of(admin_id), names.of(server));
+    let explanation = Explanation::new(title, "A server must answer before it gets any keys.");
+    Some(Finding::new("newcomer-silent", Rank::Role, explanation).keyed(server.0.into()))
+}
+
+fn stopped_clients(Context { world, names, .. }: Context<'_>) -> Option<Finding> {
+    let config = world.config();
+    if faults::running_client(world).is_some() {
+        return None;
+    }
+    let clients = (config.servers..config.servers + config.clients).map(NodeId);
+    let causes: Vec<Cause> = clients.filter_map(|client| node_fault(world.net(), client)).collect();
+    let text = format!("{}. The servers keep their keys.", describe(&causes, names));
+    Some(Finding::new("no-client", Rank::Service, Explanation::new("No requests are sent.", text)))
+}
+
+fn admin_state(Context { world, names, .. }: Context<'_>) -> Finding {
+    let admin = world.config().admin();
+    let fault = node_fault(world.net(), admin).or_else(|| faults::full_disk(world, admin));
+    let finding = match fault {
+        Some(fault) => {
+            let text =
+                format!("{}. Reads and writes do not need it: each node knows the ring.", describe(&[fault], names));
+            Finding::new("no-admin", Rank::Role, Explanation::new("The ring cannot change.", text))
+        }
+        None => {
+            let text = "Only membership changes go through it.";
+            let title = format!("{} takes changes to the ring.", names.of(admin));
+            Finding::new("admin", Rank::Tolerated, Explanation::new(title, text))
+        }
+    };
+    if world.node_ids().any(|id| id == admin) { finding.about(admin) } else { finding }
+}
+
+/// The state of the user's read or write, or the reason why a node did not take a request.
+fn request_finding(request: &Request, Context { world, oracle, names, .. }: Context<'_>) -> Option<Finding> {
+    let node = request.id.node;
+    let finding = |rank, title: String, text: String| {
+        let finding = Finding::new(lab::facts::REQUEST, rank, Explanation::new(title, text));
+        Some(finding.keyed(request.id.at_us).keyed(request.result.is_some().into()))
+    };
+    if let Some(fault) = request.fault {
+        return finding(Rank::Service, "Your request was not taken.".into(), format!("{}.", describe(&[fault], names)));
+    }
+
+    let Op::Key(op) = &request.op else { return None };
+    let key = op.key();
+    let (noun, access) =
+        if matches!(op, KeyOp::Put { .. }) { ("write", Access::Write) } else { ("read", Access::Read) };
+    let replicas = Rings::new(world.config(), &ring::newest_view(world)).replicas(key).current;
+    let placement = match replicas[..] {
+        [owner] => format!("The key’s hash puts it on {}.", names.of(owner)),
+        _ => format!("A quorum of its replicas answered: they are {}.", names.list(&replicas)),
+    };
+    let causes =
+        world.node(node).and_then(HashRing::client).map(|it| faults::key_faults(world, (node, it), key, access));
+    let causes = causes.filter(|causes| !causes.is_empty());
+    let obstacle = causes.map(|causes| format!("{}, and the key needs it.", describe(&causes, names)));
+
+    match request.result {
+        None => finding(Rank::Service, format!("Your {noun} is waiting."), obstacle?),
+        Some(Ret::Written) => finding(Rank::Role, format!("“{key}” was written."), placement),
+        Some(Ret::Value(Some(value))) => finding(Rank::Role, format!("Your read of “{key}” found {value}."), placement),
+        Some(Ret::Value(None)) => {
+            let was_lost = oracle.lost_keys().any(|(lost, _)| lost == key);
+            let text = if was_lost { "Its value was lost with its server.".to_owned() } else { placement };
+            finding(Rank::Role, format!("Your read of “{key}” found no value."), text)
+        }
+        Some(Ret::TimedOut) => {
+            let text = obstacle.unwrap_or_else(|| "No replica’s reply arrived in time.".to_owned());
+            finding(Rank::Service, format!("Your {noun} timed out."), text)
+        }
+        Some(Ret::Refused(reason)) => {
+            let text = match reason {
+                RefusalReason::NotAClient => "Only a client takes reads and writes, and it finds the key’s owner.",
+                _ => "The client’s queue is full.",
+            };
+            finding(Rank::Service, format!("{} refused your {noun}.", names.of(node)), text.to_owned())
+        }
+        Some(Ret::Forwarded | Ret::Changed | Ret::Superseded) => None,
+    }
+}
