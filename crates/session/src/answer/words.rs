@@ -254,8 +254,11 @@ impl Wording<'_> {
         if self.facts.time_us <= self.effects.end_us {
             return None;
         }
+        // A result about the service already explains the clients' trouble, which may come and go.
+        let is_trouble_explained = self.present_result().is_some_and(|result| result.rank == Rank::Service);
         let is_known = |finding: &Finding| {
             self.effects.final_keys.contains(&finding.key)
+                || is_trouble_explained && finding.key.id == facts::TROUBLE
                 || self.effects.differences.iter().any(|it| it.change == Change::Finding(finding.key))
         };
         let finding = self.problems().find(|finding| !is_known(finding))?;
