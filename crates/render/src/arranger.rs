@@ -8,7 +8,7 @@ use view::layout::Point;
 use crate::layout::arranger::FlowArranger;
 use crate::layout::diagram::{DiagramArranger, NewArranger, Options};
 use crate::layout::{Layout, Spread, Viewport};
-use crate::ring::overlay::OverlayArranger;
+use crate::ring::overlay::{HeldPeer, OverlayArranger};
 
 /// Lays out stages, reusing its last result as far as it can.
 #[derive(Default)]
@@ -17,6 +17,8 @@ pub struct Arranger {
     pub held: Option<usize>,
     /// The selected node. An overlay shows its routing table.
     pub selected: Option<usize>,
+    /// The node of an overlay that is held at another identifier.
+    pub held_peer: Option<HeldPeer>,
     /// Node ids. In an architecture, the first stack that has one of them shows its replicas.
     pub opened: Vec<String>,
     /// Whether a large architecture may exceed the viewport in order to keep its details, as it may in a file.
@@ -34,7 +36,7 @@ impl Arranger {
         let layout = if let Some(NewArranger(new)) = stage.architecture().and_then(|it| it.layout.0.downcast_ref()) {
             let options = Options { held: self.held, opened: &self.opened, may_grow: self.may_grow };
             self.diagram.get_or_insert_with(new).arrange(stage, viewport, options)
-        } else if let Some(layout) = self.overlay.arrange(stage, self.selected, viewport) {
+        } else if let Some(layout) = self.overlay.arrange(stage, self.selected, self.held_peer, viewport) {
             layout
         } else {
             return self.flow.arrange(stage, self.held, viewport);

@@ -37,6 +37,7 @@ use crate::reveal::{Part, Reveal};
 pub use audit::missing;
 use band::Band;
 pub use frame::Frame;
+pub use overlay::{HeldPeer, Preview, overlay_frame};
 use tally::{Load, Tally};
 
 /// The name of the bottom layer.

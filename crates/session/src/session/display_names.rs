@@ -18,6 +18,14 @@ impl Session {
         self
     }
 
+    /// Reads the display names again, for a lab whose nodes can change them during a run.
+    pub fn update_display_names(&mut self) {
+        if self.display_names.is_some() {
+            self.display_names = self.unique_names();
+            self.renames = self.build_renames();
+        }
+    }
+
     /// The display names, or `None` if all nodes go by their ids.
     pub(super) fn unique_names(&self) -> Option<Names> {
         let name = |index| self.core.identity(NodeId(index), &self.names).name;

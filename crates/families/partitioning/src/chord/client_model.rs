@@ -4,7 +4,7 @@ use lab::prelude::*;
 
 use super::lab::ChordLab;
 use super::oracle::{ChordOracle, repair_us};
-use super::{Config, Node, Note, Purpose};
+use super::{Config, Node, Note, Op, Purpose};
 
 #[derive(Clone, Default)]
 pub(super) struct ChordClients;
@@ -14,7 +14,7 @@ impl ClientModel<ChordLab> for ChordClients {
 
     fn observe(&mut self, record: &Record<Node>, _: &World<Node>, oracle: &ChordOracle, ledger: &mut ClientLedger) {
         // A node that is down or has not joined starts no lookup.
-        if let Event::Command(Command::Request { node, .. }) = record.event
+        if let Event::Command(Command::Request { node, op: Op::Lookup(_) }) = record.event
             && record.notes().next().is_none()
         {
             ledger.record(node, Self::UNIT, Service::Failed);

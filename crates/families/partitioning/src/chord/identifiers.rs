@@ -57,8 +57,14 @@ impl IdSpace {
         self.ids.get(machine.index()).copied()
     }
 
-    pub fn address(&self, id: Id) -> NodeId {
-        NodeId(self.ids.iter().position(|&known| known == id).expect("pointers lead to machines") as u32)
+    /// The first machine with an identifier.
+    pub fn machine(&self, id: Id) -> Option<NodeId> {
+        self.ids.iter().position(|&known| known == id).map(|index| NodeId(index as u32))
+    }
+
+    /// Gives a machine another identifier. The checks follow the nodes' choices with it, in a copy of their own.
+    pub fn reassign(&mut self, machine: NodeId, id: Id) {
+        Rc::make_mut(&mut self.ids)[machine.index()] = id;
     }
 
     /// The identifiers of the first `count` machines.

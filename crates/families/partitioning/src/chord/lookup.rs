@@ -53,10 +53,14 @@ impl Node {
 
     fn answer(&mut self, lookup: Lookup, successors: Vec<Id>, fx: &mut Fx<'_, Self>) {
         let origin = lookup.path[0];
-        if origin == self.id {
+        if lookup.purpose == Purpose::Join
+            && let Some(newcomer) = self.directory.newcomer(origin)
+        {
+            self.send_to(newcomer, Msg::Found { lookup, successors }, fx);
+        } else if origin == self.id {
             self.on_found(self.id, lookup, successors, fx);
         } else {
-            fx.send(fx.config().space.address(origin), Msg::Found { lookup, successors });
+            self.send(origin, Msg::Found { lookup, successors }, fx);
         }
     }
 

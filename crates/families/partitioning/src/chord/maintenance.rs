@@ -14,7 +14,8 @@ impl Node {
         let Some(contact) = fx.peers().nth((self.join_attempts % (fx.nodes() - 1)) as usize) else { return };
         self.join_attempts += 1;
         let lookup = Lookup { key: self.id, purpose: Purpose::Join, path: vec![self.id] };
-        fx.send(contact, Msg::FindSuccessor { query: self.next_serial(), lookup });
+        let query = self.next_serial();
+        self.send_to(contact, Msg::FindSuccessor { query, lookup }, fx);
     }
 
     /// Becomes a member, with the successor list of the node before it. The others find out by stabilizing.
@@ -25,6 +26,7 @@ impl Node {
         }
         self.predecessor = Some(predecessor);
         self.successors = successors;
+        self.directory.mark_joined(fx.me());
         if bug!(fx, joins_with_one_successor) {
             // Until it first stabilizes, the node hangs on a single pointer.
             self.predecessor = None;
@@ -103,7 +105,7 @@ impl Node {
         if self.successors[0] == self.id {
             self.rectify(self.id, fx);
         } else {
-            fx.send(fx.config().space.address(self.successors[0]), Msg::Notify);
+            self.send(self.successors[0], Msg::Notify, fx);
         }
     }
 

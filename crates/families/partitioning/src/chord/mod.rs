@@ -11,11 +11,14 @@
 //! stays short until the next reply, where the model pads it. A node that loses its whole list, which the model rules out, falls
 //! back on a finger or its predecessor.
 //!
+//! With `rejoin`, a node takes another identifier. It leaves without notice, as if it had crashed, and joins like a new node.
+//!
 //! Tolerates: joins, duplicates and crashes, as long as fewer neighbors in a row fail than a successor list holds, and more nodes
 //! than that stay up. A silent node is taken for dead, so a partition can split the ring for good. Left out: stored values and
 //! their handoff, planned departures, virtual nodes, merging rings, and creating a new ring once all members are gone.
 
 mod client_model;
+mod directory;
 mod identifiers;
 mod lab;
 mod lookup;
@@ -26,8 +29,12 @@ mod oracle;
 mod tests;
 mod workload;
 
+use std::hash::{Hash, Hasher};
+
+use sim::inspect::MessageKind;
 use sim::{Flags, Message, Named, Operation, Params, RequestId};
 
+use directory::{Claim, Directory};
 use identifiers::{Id, IdSpace};
 pub use lab::ENTRY;
 use node::Node;
@@ -51,6 +58,9 @@ struct Config {
     timeout_us: u64,
     #[param("lookup-ms", title = "Lookup interval per node (0 = off)", default = 1_000, bounds = 0..=60_000, live)]
     lookup_us: u64,
+    /// Whether dragging a node on the stage requests `rejoin`. It does not affect the run.
+    #[param(title = "A drag changes a node’s identifier", default = false)]
+    draggable: bool,
     space: IdSpace,
     bugs: Bugs,
 }
@@ -108,17 +118,13 @@ enum Purpose {
     Join,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Named, Message)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 enum Msg {
-    #[kind(Request)]
-    #[hue(u64::from(lookup.is_requested()))]
     FindSuccessor {
         query: Serial,
         lookup: Lookup,
     },
     /// The key's predecessor answers with its successor list, which starts with the owner.
-    #[kind(Reply)]
-    #[hue(u64::from(lookup.is_requested()))]
     Found {
         lookup: Lookup,
         successors: Vec<Id>,
@@ -126,7 +132,6 @@ enum Msg {
     GetNeighbors {
         query: Serial,
     },
-    #[kind(Ack)]
     Neighbors {
         query: Serial,
         predecessor: Option<Id>,
@@ -138,10 +143,41 @@ enum Msg {
         query: Serial,
     },
     /// The answer to `Ping`, and the receipt for `FindSuccessor`.
-    #[kind(Ack)]
     Alive {
         query: Serial,
     },
+    /// Any other message, from a sender that knows of nodes with chosen identifiers.
+    #[named(msg.name())]
+    WithAddresses {
+        directory: Directory,
+        msg: Box<Self>,
+    },
+}
+
+impl Message for Msg {
+    fn kind(&self) -> MessageKind {
+        match self {
+            Self::FindSuccessor { .. } => MessageKind::Request,
+            Self::Found { .. } => MessageKind::Reply,
+            Self::Neighbors { .. } | Self::Alive { .. } => MessageKind::Ack,
+            Self::GetNeighbors { .. } | Self::Notify | Self::Ping { .. } => MessageKind::Data,
+            Self::WithAddresses { msg, .. } => msg.kind(),
+        }
+    }
+
+    fn hue(&self) -> Option<u64> {
+        match self.content() {
+            Self::FindSuccessor { lookup, .. } | Self::Found { lookup, .. } => Some(lookup.is_requested().into()),
+            _ => None,
+        }
+    }
+}
+
+impl Msg {
+    /// The message without its addresses.
+    fn content(&self) -> &Self {
+        if let Self::WithAddresses { msg, .. } = self { msg } else { self }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
@@ -153,15 +189,30 @@ enum Timer {
     Workload,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Named, Operation)]
 enum Op {
     /// Finds the owner of a key, which is taken modulo the size of the circle.
     Lookup(u32),
+    /// Leaves the ring and joins it with another identifier, which is taken modulo the size of the circle.
+    Rejoin(u32),
 }
 
-/// Chord keeps nothing on disk.
+/// A lookup hashes no discriminant, as in the recorded digests from when it was the only operation.
+impl Hash for Op {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        match self {
+            Self::Lookup(key) => key.hash(state),
+            Self::Rejoin(id) => (u32::MAX, id).hash(state),
+        }
+    }
+}
+
+/// Chord keeps no pointers on disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
-enum Cell {}
+enum Cell {
+    /// The identifier that the node has chosen.
+    Identifier(Claim),
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Named)]
 enum Note {
@@ -196,5 +247,10 @@ enum Note {
     FingerFixed {
         start: Id,
         node: Id,
+    },
+    /// The node gives up one identifier for another.
+    Left {
+        former: Id,
+        id: Id,
     },
 }

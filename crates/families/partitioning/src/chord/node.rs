@@ -1,9 +1,9 @@
 //! A Chord node: its pointers, its handlers, and the timeouts by which it detects failures.
 
-use sim::{Disk, Fx, Inspect, Map, NodeId, Protocol, RequestId};
+use sim::{Disk, Fx, Inspect, Map, NodeId, Protocol, RequestId, cell};
 
 use super::identifiers::{Id, successor_in};
-use super::{Cell, Config, Lookup, Msg, Note, Op, Serial, Timer, workload};
+use super::{Cell, Claim, Config, Directory, Lookup, Msg, Note, Op, Purpose, Serial, Timer, workload};
 
 /// The RNG stream for the time of a node's first stabilization.
 const DRAW_PHASE: u32 = 1;
@@ -26,6 +26,7 @@ pub(super) struct Node {
     pub queries: Map<Serial, Query>,
     /// The application's lookups that await an answer.
     pub lookups: Map<Serial, Lookup>,
+    pub directory: Directory,
     last_serial: Serial,
 }
 
@@ -57,11 +58,16 @@ impl Protocol for Node {
     type Entry = ();
     type Note = Note;
 
-    fn boot(_: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
+    fn boot(disk: &Disk<Self>, fx: &mut Fx<'_, Self>) -> Self {
         let config = fx.config();
         let Some(id) = config.space.id(fx.me()) else { return Self::default() };
         let last_serial = u64::from(fx.incarnation()) << 32;
         let mut node = Self { id, fingers: vec![None; config.bits as usize], last_serial, ..Self::default() };
+        if let Some(&claim) = cell!(disk, Cell::Identifier) {
+            node.id = claim.id;
+            node.directory.add(fx.me(), claim);
+        }
+
         if fx.incarnation() == 0 && fx.me().0 < config.nodes {
             node.start_in_first_ring(fx);
         } else {
@@ -72,21 +78,21 @@ impl Protocol for Node {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
-        let Some(sender) = fx.config().space.id(from) else { return };
+        let Some((sender, msg)) = self.receive(from, msg, fx) else { return };
         // Until it has joined again, a restarted node must look dead to those that still point to it.
         if !self.is_member() && !matches!(msg, Msg::Found { .. }) {
             return;
         }
         match msg {
             Msg::FindSuccessor { query, mut lookup } => {
-                fx.send(from, Msg::Alive { query });
+                self.send_to(from, Msg::Alive { query }, fx);
                 lookup.path.push(self.id);
                 self.find_successor(lookup, Vec::new(), fx);
             }
             Msg::Found { lookup, successors } => self.on_found(sender, lookup, successors, fx),
             Msg::GetNeighbors { query } => {
                 let (predecessor, successors) = (self.predecessor, self.successors.clone());
-                fx.send(from, Msg::Neighbors { query, predecessor, successors });
+                self.send_to(from, Msg::Neighbors { query, predecessor, successors }, fx);
             }
             Msg::Neighbors { query, predecessor, successors } => match self.end_query(query, fx) {
                 Some(Query::StabilizeFromSuccessor) => {
@@ -96,10 +102,11 @@ impl Protocol for Node {
                 _ => {}
             },
             Msg::Notify => self.rectify(sender, fx),
-            Msg::Ping { query } => fx.send(from, Msg::Alive { query }),
+            Msg::Ping { query } => self.send_to(from, Msg::Alive { query }, fx),
             Msg::Alive { query } => {
                 self.end_query(query, fx);
             }
+            Msg::WithAddresses { .. } => unreachable!("addresses are removed on receipt"),
         }
     }
 
@@ -124,11 +131,11 @@ impl Protocol for Node {
     }
 
     fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Self>) {
-        let Op::Lookup(key) = op;
-        if self.is_member() {
-            self.start_lookup(key % fx.config().space.size, Some(id), fx);
-        } else {
-            fx.reply(id, None);
+        let space = &fx.config().space;
+        match op {
+            Op::Lookup(key) if self.is_member() => self.start_lookup(key % space.size, Some(id), fx),
+            Op::Rejoin(chosen) if space.id(fx.me()).is_some() => self.rejoin(chosen % space.size, id, fx),
+            Op::Lookup(_) | Op::Rejoin(_) => fx.reply(id, None),
         }
     }
 
@@ -165,6 +172,56 @@ impl Node {
         fx.set_timer(Timer::Maintenance, fx.config().stabilize_us);
     }
 
+    /// Forgets all pointers, and starts to join with another identifier.
+    fn rejoin(&mut self, id: Id, request: RequestId, fx: &mut Fx<'_, Self>) {
+        let open: Vec<Serial> = self.lookups.keys().copied().collect();
+        for serial in open {
+            self.fail_lookup(serial, fx);
+        }
+        fx.note(Note::Left { former: self.id, id });
+
+        let claim = Claim { order: (request.at_us, request.ordinal), has_joined: false, id };
+        let mut directory = std::mem::take(&mut self.directory);
+        directory.add(fx.me(), claim);
+        fx.save(Cell::Identifier(claim));
+
+        let fingers = vec![None; self.fingers.len()];
+        *self = Self { id, fingers, directory, last_serial: self.last_serial, ..Self::default() };
+        fx.reply(request, Some(id));
+        self.maintain(fx);
+    }
+
+    /// Sends a message to the node with an identifier. If no machine has it any longer, no reply will come.
+    pub fn send(&self, to: Id, msg: Msg, fx: &mut Fx<'_, Self>) {
+        if let Some(machine) = self.directory.address(to, &fx.config().space).filter(|it| it.0 < fx.nodes()) {
+            self.send_to(machine, msg, fx);
+        }
+    }
+
+    pub fn send_to(&self, machine: NodeId, msg: Msg, fx: &mut Fx<'_, Self>) {
+        if self.directory.is_empty() {
+            fx.send(machine, msg);
+        } else {
+            fx.send(machine, Msg::WithAddresses { directory: self.directory.clone(), msg: Box::new(msg) });
+        }
+    }
+
+    /// Returns a message with its sender's identifier, unless it was meant for an identifier that this node has left.
+    fn receive(&mut self, from: NodeId, msg: Msg, fx: &Fx<'_, Self>) -> Option<(Id, Msg)> {
+        let (directory, msg) = match msg {
+            Msg::WithAddresses { directory, msg } => (directory, *msg),
+            msg => (Directory::default(), msg),
+        };
+        self.directory.merge(&directory);
+
+        let space = &fx.config().space;
+        // A new node knows only the address of its contact.
+        let is_for_anyone =
+            matches!(&msg, Msg::FindSuccessor { lookup, .. } if lookup.purpose == Purpose::Join && lookup.hops() == 0);
+        let is_mine = is_for_anyone || directory.id(fx.me(), space) == Some(self.id);
+        is_mine.then_some((directory.id(from, space)?, msg))
+    }
+
     pub const fn next_serial(&mut self) -> Serial {
         self.last_serial += 1;
         self.last_serial
@@ -179,7 +236,7 @@ impl Node {
             Query::Forward { lookup, .. } => Msg::FindSuccessor { query, lookup: lookup.clone() },
         };
         self.queries.insert(query, step);
-        fx.send(fx.config().space.address(to), msg);
+        self.send(to, msg, fx);
         fx.set_timer(Timer::QueryTimeout(query), fx.config().timeout_us);
     }
 

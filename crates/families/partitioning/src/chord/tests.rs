@@ -9,11 +9,11 @@ fn node(id: Id) -> Bench<Node> {
     let space = IdSpace::new(6, 10);
     let config =
         Config { nodes: 10, bits: 6, successors: 3, stabilize_us: 400, timeout_us: 150, space, ..Config::default() };
-    Bench::boot(config.space.address(id), 11, config).0
+    Bench::boot(config.space.machine(id).unwrap(), 11, config).0
 }
 
 fn receive(node: &mut Bench<Node>, from: Id, msg: Msg) -> Effects<Node> {
-    node.message(node.config.space.address(from), msg)
+    node.message(node.config.space.machine(from).unwrap(), msg)
 }
 
 fn query_in(effects: &Effects<Node>) -> Serial {

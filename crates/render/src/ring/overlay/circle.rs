@@ -110,7 +110,7 @@ fn point(frame: &Frame, turn: f64, offset: f64) -> Spot {
 }
 
 /// Divides a viewport between the ring and the table, which is beside it or else below it.
-fn divide(viewport: Viewport) -> (Frame, Rect) {
+pub fn divide(viewport: Viewport) -> (Frame, Rect) {
     let fit = (viewport.width / FULL_SIZE.0).min(viewport.height / FULL_SIZE.1);
     let scale = fit.clamp(viewport.scale_min, viewport.scale_max);
     let bounds @ Rect { width, height, .. } =

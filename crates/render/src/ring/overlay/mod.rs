@@ -1,6 +1,7 @@
 //! Draws a scene's [`Overlay`] on the ring: nodes at their identifiers, their successors, one routing table and a lookup.
 
 mod circle;
+mod preview;
 mod table;
 
 use std::rc::Rc;
@@ -12,6 +13,7 @@ use view::scene::overlay::{Overlay, Peer, Route};
 use view::shapes::Anchor;
 use view::sides::Sides;
 
+use super::Frame;
 use super::paths::arrowhead;
 use crate::color::Color;
 use crate::figure::{Drawing, Figure, fill, stroke};
@@ -22,6 +24,13 @@ use crate::marks;
 use crate::rect::Rect;
 use crate::text::Font;
 use circle::Circle;
+pub use preview::{HeldPeer, Preview};
+
+/// The place of an overlay's ring in a viewport.
+#[must_use]
+pub fn overlay_frame(viewport: Viewport) -> Frame {
+    circle::divide(viewport).0
+}
 
 /// The parts of a stage's node that are drawn.
 #[derive(PartialEq)]
@@ -40,6 +49,7 @@ struct Model {
     nodes: Vec<NodeStyle>,
     sides: Sides,
     selected: Option<usize>,
+    preview: Option<Preview>,
     viewport: Viewport,
 }
 
@@ -49,8 +59,23 @@ pub struct OverlayArranger(Option<(Model, Rc<Layout>)>);
 
 impl OverlayArranger {
     /// Returns `None` for a stage without an overlay.
-    pub fn arrange(&mut self, stage: &Stage, selected: Option<usize>, viewport: Viewport) -> Option<Rc<Layout>> {
-        let (overlay, scene) = (stage.overlay()?.clone(), stage.scene.as_ref()?);
+    pub fn arrange(
+        &mut self,
+        stage: &Stage,
+        selected: Option<usize>,
+        held: Option<HeldPeer>,
+        viewport: Viewport,
+    ) -> Option<Rc<Layout>> {
+        let scene = stage.scene.as_ref()?;
+        let mut overlay = stage.overlay()?.clone();
+        let preview = held.and_then(|held| Preview::new(&overlay, held));
+        if let Some(HeldPeer { node, position }) = held
+            && let Some(peer) = overlay.peers.iter_mut().find(|peer| peer.node == node)
+        {
+            // It has no pointers until it has joined.
+            *peer = Peer { node, position, ..Peer::default() };
+        }
+
         let style = |(index, node): (usize, &view::Node)| NodeStyle {
             name: node.identity.name.clone(),
             is_renamed: node.is_renamed,
@@ -59,7 +84,7 @@ impl OverlayArranger {
             is_hidden: node.is_hidden,
         };
         let nodes = stage.nodes.iter().enumerate().map(style).collect();
-        let model = Model { overlay, nodes, sides: stage.sides.clone(), selected, viewport };
+        let model = Model { overlay, nodes, sides: stage.sides.clone(), selected, preview, viewport };
         let layout = match self.0.take() {
             Some((known, layout)) if known == model => layout,
             _ => Rc::new(model.lay_out()),
@@ -78,7 +103,8 @@ impl Model {
         }
         let nodes = (0..self.nodes.len()).map(|node| self.draw_node(&circle, node, &mut taken)).collect();
         taken.push(circle.table);
-        let (layers, description) = (vec![("overlay", out.0.into())], self.overlay.spoken());
+        let layers = vec![("overlay", out.0.into())];
+        let description = self.preview.as_ref().map_or_else(|| self.overlay.spoken(), |it| it.lines().join(". ") + ".");
         let picture = CustomPicture { layers, description, sprites: Vec::new(), nodes, taken };
         let frame = circle.frame;
         let mut layout = Layout::of_custom(picture, frame.bounds, frame.scale, &circle.bodies, circle.routes());
@@ -88,6 +114,9 @@ impl Model {
 
     fn draw_backdrop(&self, out: &mut Drawing, circle: &Circle, taken: &mut Vec<Rect>) {
         self.draw_successors(out, circle);
+        if let Some(preview) = &self.preview {
+            return preview.draw(out, circle, taken);
+        }
         if let Some(peer) = self
             .overlay
             .focused(self.selected)

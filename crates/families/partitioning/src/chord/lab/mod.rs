@@ -1,6 +1,9 @@
 //! The lab: its settings, operations and hints.
 
+mod answers;
 mod panes;
+mod reasons;
+mod ring_state;
 mod scene;
 #[cfg(test)]
 mod tests;
@@ -75,7 +78,9 @@ static INFO: LabInfo = LabInfo {
         param(Config::TIMEOUT_MS),
         param(Config::LOOKUP_MS),
         PEER_LATENCY,
+        param(Config::DRAGGABLE),
     ],
+    plain_settings: &[("draggable", "on")],
     scenario: ScenarioInfo {
         traffic: &["lookup-ms"],
         nouns: "key",
@@ -89,11 +94,18 @@ static INFO: LabInfo = LabInfo {
         round_us: 400_000,
         ..ScenarioInfo::DEFAULT
     },
-    ops: &[op("lookup", "Look up", "Finds the owner of a key, modulo the size of the ring.").with(&[ops::number(
-        "Key",
-        54,
-        (0, 65_535),
-    )])],
+    ops: &[
+        op("lookup", "Look up", "Finds the owner of a key, modulo the size of the ring.").with(&[ops::number(
+            "Key",
+            54,
+            (0, 65_535),
+        )]),
+        op("rejoin", "Move", "Leaves the ring, and joins it with another identifier.").with(&[ops::number(
+            "Identifier",
+            30,
+            (0, 65_535),
+        )]),
+    ],
     metrics: ChordMetrics::IDS,
     speed: 0.1,
     showcase: Showcase {
@@ -171,7 +183,9 @@ impl Lab for ChordLab {
     }
 
     fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
-        let successor = |node| Some(world.config().space.address(*world.node(node)?.successors.first()?));
+        let space = &world.config().space;
+        let successor =
+            |machine| world.node(machine).and_then(|node| node.directory.address(*node.successors.first()?, space));
         let [a, b] = link.ids;
         link.is_cut
             || world.link_held(a, b)

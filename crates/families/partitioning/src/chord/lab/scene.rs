@@ -1,18 +1,22 @@
 //! The stage: the ring of successors, one finger table, and the route of the reader's latest lookup.
 
+use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
 use lab::scene::overlay::{Overlay, Peer, Route, Shortcut};
 use lab::scene::*;
 
-use super::{ChordLab, INFO, words};
-use crate::chord::{Id, IdSpace, Lookup, Msg, Node, Note, Purpose};
+use super::answers::{Arrival, Request, RequestState};
+use super::{ChordLab, INFO, reasons, words};
+use crate::chord::identifiers::successor_in;
+use crate::chord::{Id, IdSpace, Lookup, Msg, Node, Note, Op, Purpose};
 
 const PACE: Pace = Pace::of(&INFO);
 
-type Context<'a> = LabContext<'a, ChordLab>;
+pub(super) type Context<'a> = LabContext<'a, ChordLab>;
 
 #[derive(Clone)]
 pub(super) struct ChordScene {
+    /// The present identifiers of the machines.
     space: IdSpace,
     /// The latest requested lookup. Any other command clears it, because its answer may no longer hold.
     followed: Option<(Purpose, Route)>,
@@ -21,11 +25,31 @@ pub(super) struct ChordScene {
     latest_seen: LastSeen,
     /// The hops of each lookup, in tenths.
     hops: Samples,
+    /// The latest command, if it is a request.
+    pub request: Option<Request>,
+    pub arrival: Option<Arrival>,
+    /// The machine that has most recently crashed or been removed.
+    pub departure: Option<NodeId>,
+    /// The sender and the receiver of the latest answer that an application's lookup has lost.
+    pub lost_answer: Option<(NodeId, NodeId)>,
+    /// The latest node that an answer named although it had left, and the time of that answer.
+    pub stale_answer: Option<(Id, u64)>,
 }
 
 impl ChordScene {
     pub fn new(space: IdSpace) -> Self {
-        Self { space, followed: None, latest: None, latest_seen: LastSeen::default(), hops: Samples::EMPTY }
+        Self {
+            space,
+            followed: None,
+            latest: None,
+            latest_seen: LastSeen::default(),
+            hops: Samples::EMPTY,
+            request: None,
+            arrival: None,
+            departure: None,
+            lost_answer: None,
+            stale_answer: None,
+        }
     }
 
     /// Extends the route by a note, and returns whether the note deserves a callout.
@@ -45,6 +69,53 @@ impl ChordScene {
         true
     }
 
+    fn follow_command(&mut self, command: &Command<Op>, step: u64) {
+        self.followed = None;
+        self.latest = None;
+        self.request = None;
+        match *command {
+            Command::Request { node, op } => {
+                self.request = Some(Request { node, op, step, state: RequestState::Refused })
+            }
+            Command::AddNode(machine) | Command::Restart(machine) => {
+                self.arrival = Some(Arrival { machine, former: None })
+            }
+            Command::Crash(machine) | Command::RemoveNode(machine) => self.departure = Some(machine),
+            _ => {}
+        }
+    }
+
+    /// Follows the user's request. It must see a note before [`Self::follow`] does.
+    fn follow_request(&mut self, machine: NodeId, note: &Note, context: Context<'_>) {
+        let Some(request) = self.request.as_mut().filter(|request| request.node == machine) else { return };
+        let is_followed = |lookup: &Lookup| self.followed.as_ref().is_some_and(|(it, _)| *it == lookup.purpose);
+        request.state = match note {
+            Note::LookupStarted(lookup) if lookup.is_requested() => RequestState::Running,
+            Note::Found { lookup, owner } if is_followed(lookup) => {
+                let rightful = successor_in(&context.oracle.members(), lookup.key);
+                RequestState::Answered { lookup: lookup.clone(), owner: *owner, rightful }
+            }
+            Note::LookupFailed(lookup) if is_followed(lookup) => RequestState::TimedOut,
+            Note::Left { former, .. } => {
+                self.arrival = Some(Arrival { machine, former: Some(*former) });
+                RequestState::Running
+            }
+            _ => return,
+        };
+    }
+
+    /// Notes an application's answer that a link has lost as it was sent.
+    fn follow_losses(&mut self, record: &Record<Node>) {
+        for outcome in &record.outcomes {
+            if let Outcome::Lost { id, msg, .. } = outcome
+                && let Msg::Found { lookup, .. } = msg.content()
+                && matches!(lookup.purpose, Purpose::Client { .. })
+            {
+                self.lost_answer = Some((id.from, id.to));
+            }
+        }
+    }
+
     fn route(&self) -> Option<&Route> {
         self.followed.as_ref().map(|(_, route)| route)
     }
@@ -62,7 +133,7 @@ impl ChordScene {
             })
         };
         // The paper's example starts at the second node.
-        let origin = self.route().map(|route| self.space.address(route.path[0]));
+        let origin = self.route().and_then(|route| self.space.machine(route.path[0]));
         let candidates = origin.into_iter().chain([NodeId(1)]).chain(world.node_ids());
         Overlay {
             size: self.space.size,
@@ -132,7 +203,8 @@ impl ChordScene {
             ),
             _ => return None,
         };
-        Some(Callout::new(Target::Node(self.space.address(subject).index()), title, text))
+        let machine = world.node_ids().find(|&machine| self.space.id(machine) == Some(subject)).unwrap_or(*node);
+        Some(Callout::new(Target::Node(machine.index()), title, text))
     }
 
     fn state_callout(&self, LabContext { world, oracle, .. }: Context<'_>) -> Option<Callout> {
@@ -141,9 +213,10 @@ impl ChordScene {
             return Some(Callout::new(target, "The ring is gone.", "A node can only join through a member."));
         }
         let smallest = oracle.rings.iter().min_by_key(|ring| ring.len())?;
+        let machine = self.space.machine(smallest[0])?;
         (oracle.rings.len() > 1).then(|| {
             Callout::new(
-                Target::Node(self.space.address(smallest[0]).index()),
+                Target::Node(machine.index()),
                 format!("There are {} separate rings.", oracle.rings.len()),
                 "Each has its own owner for every key, and Chord has no step that merges them.",
             )
@@ -157,11 +230,18 @@ fn in_tenths(label: &'static str, history: Vec<u64>) -> Headline {
 
 impl SceneModel<ChordLab> for ChordScene {
     fn observe(&mut self, record: &Record<Node>, context: Context<'_>) {
-        if matches!(record.event, Event::Command(_)) {
-            (self.followed, self.latest) = (None, None);
+        if let Event::Command(command) = &record.event {
+            self.space = context.oracle.space().clone();
+            self.follow_command(command, record.step);
         }
+        self.follow_losses(record);
+
         for (node, note) in record.noted() {
-            if let Note::Found { lookup, .. } = note {
+            self.follow_request(node, note, context);
+            if let Note::Found { lookup, owner } = note {
+                if !context.oracle.members().contains(owner) {
+                    self.stale_answer = Some((*owner, record.time_us));
+                }
                 self.hops.add(context.window(), 10 * lookup.hops());
             }
             if self.follow(note) {
@@ -187,8 +267,24 @@ impl SceneModel<ChordLab> for ChordScene {
         }
     }
 
+    fn findings(&self, context: Context<'_>) -> Vec<Finding> {
+        self.all_findings(context)
+    }
+
+    fn name_move(&self, made: Move<'_, Op>, context: Context<'_>) -> Option<String> {
+        made.request().map(|(machine, op)| self.name_request(machine, *op, context))
+    }
+
+    fn explain_move(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+        reasons::reason_for(made, effect, context)
+    }
+
+    fn explain_node(&self, node: NodeId, context: Context<'_>) -> Option<Explanation> {
+        reasons::describe_node(node, context)
+    }
+
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
-        let text = match msg {
+        let text = match msg.content() {
             Msg::FindSuccessor { lookup, .. } if lookup.is_requested() => format!("{}?", lookup.key),
             Msg::FindSuccessor { lookup, .. } if lookup.purpose == Purpose::Join => format!("join {}", lookup.key),
             Msg::Found { lookup, successors } if lookup.is_requested() => format!("owner {}", successors[0]),

@@ -176,3 +176,36 @@ fn the_selected_node_shows_its_fingers() {
         assert!(stage.spoken_node(1).ends_with("Fingers: 14 14 14 21 32 42"));
     }
 }
+
+#[test]
+fn a_node_rejoins_at_its_new_identifier_and_keeps_it_through_a_restart() {
+    let run = ring()
+        .at_ms(100, cmd::request("n7", Op::Rejoin(28)))
+        .at_ms(4_000, cmd::request("n6", Op::Rejoin(42)))
+        .at_ms(8_000, cmd::crash("n7"))
+        .at_ms(8_100, cmd::restart("n7"))
+        .run_until_ms(20_000);
+
+    assert_eq!((run.status(&IDEAL_RING), run.violated(), run.suspended()), (Status::Met, vec![], vec![]));
+    assert_eq!(run.oracle().rings, [[1, 8, 14, 21, 28, 32, 42, 48, 51, 56]]);
+    assert_eq!(run.node("n2").fingers, [14, 14, 14, 21, 28, 42].map(Some));
+}
+
+#[test]
+fn a_taken_identifier_keeps_the_node_out_and_its_holder_in() {
+    let run = ring().at_ms(100, cmd::request("n7", Op::Rejoin(14))).run_until_ms(20_000);
+    run.assert_no_violation();
+    assert_eq!(run.oracle().rings, [[1, 8, 14, 21, 32, 38, 48, 51, 56]]);
+    assert!(run.node("n3").is_member() && !run.node("n7").is_member());
+}
+
+#[test]
+fn no_sequence_of_moves_is_blamed_on_the_protocol() {
+    for seed in 1..=40 {
+        let draw = |index: u64, limit: u64| (sim::hash::mix(100 * seed + index) % limit) as u32;
+        let moves = (0..8).map(|index| {
+            cmd::request(NodeId(draw(index, 10)), Op::Rejoin(draw(50 + index, 64))).at_ms(100 + 40 * seed * index)
+        });
+        ring().seed(seed).commands(moves).run_until_ms(30_000).assert_no_violation();
+    }
+}

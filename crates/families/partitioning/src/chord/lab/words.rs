@@ -2,7 +2,7 @@
 
 use lab::prelude::*;
 
-use crate::chord::{Id, Lookup, Msg, Node, Note, Timer};
+use crate::chord::{Id, Lookup, Msg, Node, Note, Op, Timer};
 
 const LOOKUPS: Topic = ("lookup step", "lookup steps");
 const MAINTENANCE: Topic = ("maintenance step", "maintenance steps");
@@ -11,10 +11,19 @@ pub(super) fn list<'a>(ids: impl IntoIterator<Item = &'a Id>) -> String {
     ids.into_iter().map(Id::to_string).collect::<Vec<_>>().join(", ")
 }
 
-fn hops(lookup: &Lookup) -> String {
+pub(super) fn hops(lookup: &Lookup) -> String {
     match lookup.hops() {
         1 => "1 hop".to_owned(),
         count => format!("{count} hops"),
+    }
+}
+
+/// The keys after `from`, up to and including `to`: "keys 39–42".
+pub(super) fn key_range(from: Id, to: Id, size: u32) -> String {
+    match (from + 1) % size {
+        _ if from == to => "all keys".to_owned(),
+        first if first == to => format!("key {to}"),
+        first => format!("keys {first}–{to}"),
     }
 }
 
@@ -24,6 +33,9 @@ pub(super) fn narrate(record: &Record<Node>) -> Narration {
         Event::Timer { timer: Timer::Maintenance, .. } => routine("starts a round of maintenance").counted(MAINTENANCE),
         Event::Timer { timer: Timer::Workload, .. } => routine("skips a lookup").counted(LOOKUPS),
         Event::Timer { .. } => routine("gets no reply in time").counted(MAINTENANCE),
+        Event::Command(Command::Request { op: Op::Rejoin(_), .. }) => {
+            event("cannot move").because("it is not running a node")
+        }
         Event::Command(Command::Request { .. }) => event("refuses a lookup").because("it has not joined the ring"),
         _ => routine("starts"),
     })
@@ -39,6 +51,7 @@ fn narrate_note(note: &Note) -> Narration {
         }
         Note::LookupFailed(lookup) => event(format!("gives up on key {}", lookup.key)),
         Note::Joined { id, successor } => milestone(format!("joins at {id}, before Node {successor}")),
+        Note::Left { former, id } => milestone(format!("leaves identifier {former}, to join at {id}")),
         Note::NewSuccessor(id) => event(format!("takes Node {id} as its successor")).because("it is closer"),
         Note::SuccessorDropped { silent, next } => {
             event(format!("takes Node {next} as its successor")).because(format!("Node {silent} did not answer"))
@@ -61,6 +74,7 @@ fn narrate_message(msg: &Msg) -> Narration {
         Msg::Neighbors { .. } => routine("gets a successor list").counted(MAINTENANCE),
         Msg::Notify => routine("hears from a node before it").counted(MAINTENANCE),
         Msg::Ping { .. } => routine("is asked whether it is alive").counted(MAINTENANCE),
+        Msg::WithAddresses { msg, .. } => narrate_message(msg),
         Msg::Alive { .. } => routine("gets an acknowledgment").counted(LOOKUPS),
     }
 }

@@ -19,6 +19,8 @@ pub(super) struct Assumptions {
     pub is_untimely: bool,
     /// Whether that was so at any time since the last ideal ring.
     pub was_untimely: bool,
+    /// Whether two machines have the same identifier.
+    pub has_duplicate: bool,
 }
 
 /// The limits within which every reply beats its timeout, even on a fast clock.
@@ -29,7 +31,7 @@ pub(in crate::chord) const fn timely_bounds(config: &Config) -> Bounds {
 impl Assumptions {
     /// Starts over from an ideal ring.
     pub fn settle(&mut self, members: Vec<Id>, world: &World<Node>) {
-        *self = Self { base: members, ..Self::default() };
+        *self = Self { base: members, has_duplicate: self.has_duplicate, ..Self::default() };
         self.check_timing(world);
     }
 
@@ -60,7 +62,9 @@ impl Assumptions {
     pub fn broken(&self, list_length: usize) -> Option<&'static str> {
         let gap = |id: &Id| successor_in(&self.base, *id);
         let failed_in_a_row = |id: &Id| self.failed.iter().filter(|other| gap(other) == gap(id)).count();
-        if self.is_untimely {
+        if self.has_duplicate {
+            Some("two nodes have the same identifier")
+        } else if self.is_untimely {
             Some("live nodes can look dead")
         } else if self.was_untimely {
             Some("live nodes looked dead for a while")

@@ -4,10 +4,10 @@ mod assumptions;
 mod topology;
 
 use check::{At, Board, Names, Oracle, Property, Reason};
-use sim::{Command, Event, Metrics, NodeId, Observer, Record, World};
+use sim::{Command, Event, Metrics, NodeId, Observer, Presence, Record, Set, World};
 
 use super::identifiers::successor_in;
-use super::{Config, Id, Lookup, Node, Note};
+use super::{Config, Id, IdSpace, Lookup, Node, Note};
 use assumptions::Assumptions;
 pub(super) use assumptions::timely_bounds;
 use topology::Topology;
@@ -58,7 +58,10 @@ pub(super) fn repair_us(config: &Config, machines: u32, unsettled: u32) -> u64 {
 #[derive(Clone, Debug)]
 pub(super) struct ChordOracle {
     board: Board,
+    /// Its identifiers follow those that the nodes choose.
     config: Config,
+    /// Whether any node has chosen an identifier.
+    has_rejoins: bool,
     topology: Topology,
     assumptions: Assumptions,
     /// The time at which an ideal ring counts as settled, because older replies and timeouts have passed.
@@ -75,6 +78,7 @@ impl ChordOracle {
         Self {
             board: Board::new(&PROPERTIES, names),
             config: config.clone(),
+            has_rejoins: false,
             topology: Topology::default(),
             assumptions: Assumptions::default(),
             settles_us: None,
@@ -83,6 +87,16 @@ impl ChordOracle {
             rings: Vec::new(),
             metrics: ChordMetrics::default(),
         }
+    }
+
+    /// The present identifiers of the machines.
+    pub const fn space(&self) -> &IdSpace {
+        &self.config.space
+    }
+
+    /// The nodes that are up and have joined, in order.
+    pub fn members(&self) -> Vec<Id> {
+        self.topology.members()
     }
 
     /// The reason that Chord promises nothing at present, if there is one.
@@ -108,8 +122,8 @@ impl ChordOracle {
 
     /// Reports a broken safety property. It is a violation only while the assumptions hold.
     fn report(&mut self, property: &Property, at: At, id: Id, predicate: &str) {
-        let (node, step) = (self.config.space.address(id), self.last_failure_step);
-        let reason = |_: &Names| Reason::new(format!("Node {id} {predicate}")).involves([node]).cites([step]);
+        let (node, step) = (self.config.space.machine(id), self.last_failure_step);
+        let reason = |_: &Names| Reason::new(format!("Node {id} {predicate}")).involves(node).cites([step]);
         match self.broken_assumption() {
             Some(why) => self.board.concede_with(property, at, why, reason),
             None => self.board.violate_with(property, at, reason),
@@ -119,8 +133,27 @@ impl ChordOracle {
     /// Follows the node that took a step, and returns whether its pointers have changed.
     fn track(&mut self, node: NodeId, at: At, world: &World<Node>) -> bool {
         let Some(id) = self.config.space.id(node) else { return false };
+        let Some(chosen) = world.node(node).map(|it| it.id).filter(|&chosen| chosen != id) else {
+            return self.track_identifier(id, node, at, world);
+        };
+
+        self.has_rejoins = true;
+        self.config.space.reassign(node, chosen);
+        self.track_identifier(id, node, at, world);
+        // The deadline starts over.
+        self.board.meet(&IDEAL_RING);
+        true
+    }
+
+    /// Follows the member with an identifier after a step of `node`, which has that identifier or has just left it.
+    fn track_identifier(&mut self, id: Id, node: NodeId, at: At, world: &World<Node>) -> bool {
+        let state = if self.has_rejoins {
+            world.node_ids().filter_map(|it| world.node(it)).find(|it| it.id == id && it.is_member())
+        } else {
+            world.node(node)
+        };
         let was_member = self.topology.is_member(id);
-        if !self.topology.update(id, world.node(node)) {
+        if !self.topology.update(id, state) {
             return false;
         }
         if !self.topology.is_member(id) {
@@ -133,6 +166,17 @@ impl ChordOracle {
             self.report(&NONE_SKIPPED, at, id, &format!("skips Node {skipped}, which is alive"));
         }
         true
+    }
+
+    /// Whether two machines have one identifier. A removed machine counts if it chose it, because its address is still passed on.
+    fn has_duplicate(&self, world: &World<Node>) -> bool {
+        let space = &self.config.space;
+        let counts = |&machine: &NodeId| {
+            world.presence(machine) == Presence::Present || space.id(machine) != world.config().space.id(machine)
+        };
+        let mut seen = Set::new();
+        let machines = (0..world.machine_count() as u32).map(NodeId).filter(counts);
+        machines.filter_map(|machine| space.id(machine)).any(|id| !seen.insert(id))
     }
 
     fn check_structure(&mut self, at: At) {
@@ -169,14 +213,14 @@ impl ChordOracle {
             let principals =
                 self.topology.members().into_iter().filter(|&id| self.topology.skipper_of(id).is_none()).count();
             let has_invariant = principals > self.config.successors as usize && self.topology.stranded().is_none();
-            if self.assumptions.is_untimely || !has_invariant {
+            if self.assumptions.is_untimely || self.assumptions.has_duplicate || !has_invariant {
                 return self.board.excuse(&IDEAL_RING, why);
             }
             settled = settled.min(principals);
         }
         let machines = world.machine_count() as u32;
         let bound_us = repair_us(&self.config, machines, machines - settled as u32);
-        let nodes = waiting.into_iter().map(|id| space.address(id));
+        let nodes = waiting.into_iter().filter_map(|id| space.machine(id));
         self.board.wait_for(&IDEAL_RING, at, bound_us, "no node has come or gone", "a pointer is still wrong", nodes);
     }
 
@@ -201,7 +245,7 @@ impl ChordOracle {
 
     fn check_fingers(&mut self, at: At, world: &World<Node>) {
         let members = self.topology.members();
-        for node in world.node_ids().filter_map(|id| world.node(id)) {
+        for node in world.node_ids().filter_map(|id| world.node(id)).filter(|node| node.is_member()) {
             for (index, &finger) in node.fingers.iter().enumerate() {
                 let start = (node.id + (1 << index)) % self.config.space.size;
                 if finger != successor_in(&members, start) {
@@ -261,6 +305,7 @@ impl Observer<Node> for ChordOracle {
             }
         }
         if has_changed {
+            self.assumptions.has_duplicate = self.has_rejoins && self.has_duplicate(world);
             self.check_structure(at);
             self.check_progress(at, world);
         } else if self.settles_us.is_some_and(|due_us| due_us <= at.time_us) {

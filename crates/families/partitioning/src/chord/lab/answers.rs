@@ -1,0 +1,338 @@
+//! The findings from which the caption answers a move: split rings, the user's lookup, and who owns which keys.
+
+use lab::facts::{Explanation, Finding, REQUEST, Rank};
+use lab::prelude::*;
+
+use super::ring_state::RingState;
+use super::scene::{ChordScene, Context};
+use super::words::{hops, key_range, list};
+use crate::chord::{Id, Lookup, Node, Op};
+use crate::reachability::{describe, is_lossy, node_fault};
+
+/// The most nodes of a route that are listed.
+const ROUTE_LISTED_MAX: usize = 6;
+
+/// The user's latest request.
+#[derive(Clone)]
+pub(super) struct Request {
+    pub node: NodeId,
+    pub op: Op,
+    pub step: u64,
+    pub state: RequestState,
+}
+
+#[derive(Clone)]
+pub(super) enum RequestState {
+    /// The node is stopped, or has not joined.
+    Refused,
+    Running,
+    /// The lookup got an answer. `rightful` was the key's owner at that time.
+    Answered {
+        lookup: Lookup,
+        owner: Id,
+        rightful: Option<Id>,
+    },
+    TimedOut,
+}
+
+/// The machine that has most recently started to join.
+#[derive(Clone, Copy)]
+pub(super) struct Arrival {
+    pub machine: NodeId,
+    /// The identifier that it has left.
+    pub former: Option<Id>,
+}
+
+impl ChordScene {
+    pub(super) fn all_findings(&self, context: Context<'_>) -> Vec<Finding> {
+        let ring = RingState::new(context);
+        let mut findings = Vec::from_iter(self.request.as_ref().and_then(|request| request_finding(request, &ring)));
+        if ring.members.is_empty() {
+            let explanation = Explanation::new("The ring is gone.", "A node can only join through a member.");
+            findings.push(Finding::new("no-ring", Rank::Service, explanation));
+            return findings;
+        }
+
+        findings.extend(separate_rings(&ring));
+        findings.extend(split_network(&ring).or_else(|| skipped_members(&ring)));
+        findings.extend(lossy_neighbors(&ring));
+        findings.extend(self.lost_answers(&ring));
+        findings.extend(self.stale_answers(&ring));
+        if context.oracle.rings.len() <= 1 {
+            findings.extend(self.arrival.and_then(|arrival| arrival_finding(arrival, &ring)));
+            findings.extend(self.departure.and_then(|machine| departure_finding(machine, &ring)));
+            findings.extend(whole_ring(&ring));
+        }
+        findings
+    }
+
+    /// The reason for the lookups that the status counts as failed after a node has left.
+    fn stale_answers(&self, ring: &RingState<'_>) -> Option<Finding> {
+        let (gone, time_us) = self.stale_answer?;
+        let is_recent = ring.world().time_us() < time_us + ring.context.window().length_us();
+        (is_recent && !ring.members.contains(&gone)).then(|| {
+            let title = format!("A lookup named Node {gone}, which is gone.");
+            let text = "Its predecessor learns of that only when a query times out.";
+            Finding::new("stale-answers", Rank::Service, Explanation::new(title, text)).keyed(gone.into())
+        })
+    }
+
+    /// A broken link between members that are not neighbors leaves the ring whole, but loses the answers that are sent over it.
+    fn lost_answers(&self, ring: &RingState<'_>) -> Option<Finding> {
+        let (from, to) = self.lost_answer?;
+        let fault = ring.obstacle(from, to).filter(|fault| matches!(fault, Cause::Cut(..)));
+        let is_lossy = || ring.machine_pair_runs(from, to) && is_lossy(ring.world().net(), from, to);
+        if fault.is_none() && !is_lossy() {
+            return None;
+        }
+
+        let [from, to] = [from, to].map(|machine| ring.names().of(machine));
+        let text = format!("Lookups route around a bad link, but {from} sends its answers straight to {to}.");
+        Some(Finding::new(
+            "answers-lost",
+            Rank::Service,
+            Explanation::new("Some lookups never get their answer.", text),
+        ))
+    }
+}
+
+fn request_finding(request: &Request, ring: &RingState<'_>) -> Option<Finding> {
+    let Request { node, op, step, .. } = *request;
+    let name = ring.names().of(node);
+    let (rank, phase, explanation) = match (&request.state, op) {
+        (RequestState::Refused, _) => {
+            let text = match node_fault(ring.world().net(), node) {
+                Some(fault) => format!("{}.", describe(&[fault], ring.names())),
+                None if ring.id(node).is_none() => "All identifiers were taken when it was added.".to_owned(),
+                None => "A node must have joined the ring to know a successor.".to_owned(),
+            };
+            (Rank::Service, 0, Explanation::new(format!("{name} did not take your request."), text).at(node))
+        }
+        (_, Op::Rejoin(_)) => return None,
+        (RequestState::Running, Op::Lookup(_)) => {
+            let text = if ring.world().config().fingers {
+                "Each node forwards it to its last finger before the key."
+            } else {
+                "Without fingers, each node forwards it to its successor."
+            };
+            (Rank::Role, 1, Explanation::new("The lookup is on its way.", text))
+        }
+        (RequestState::TimedOut, Op::Lookup(key)) => {
+            let key = key % ring.world().config().space.size;
+            let text = "A node on its route stopped, or its answer was lost on the way back.";
+            let explanation = Explanation::new(format!("The lookup of key {key} timed out."), text);
+            (Rank::Service, 2, explanation.offer("Try again", vec![cmd::request(node, op)]))
+        }
+        (RequestState::Answered { lookup, owner, rightful }, _) if *rightful == Some(*owner) => {
+            (Rank::Role, 2, right_answer(lookup, *owner, ring))
+        }
+        (RequestState::Answered { lookup, owner, rightful }, _) => {
+            let explanation = wrong_answer(lookup, *owner, *rightful, ring);
+            // It must outrank the split that caused it.
+            let rank = if ring.context.oracle.rings.len() > 1 { Rank::Safety } else { Rank::Service };
+            (rank, 2, explanation.offer("Try again", vec![cmd::request(node, op)]))
+        }
+    };
+    Some(Finding::new(REQUEST, rank, explanation).keyed(step).keyed(phase))
+}
+
+fn right_answer(lookup: &Lookup, owner: Id, ring: &RingState<'_>) -> Explanation {
+    let key = lookup.key;
+    let verb = if ring.owner(key) == Some(owner) { "owns" } else { "owned" };
+    let route = match lookup.path.len() {
+        1 => "The key belongs to its own successor, so it asked nobody.".to_owned(),
+        2..=ROUTE_LISTED_MAX => format!("It took {}: {}.", hops(lookup), list(&lookup.path).replace(',', " →")),
+        _ => format!("It took {}.", hops(lookup)),
+    };
+    let heir =
+        ring.stopped_between(key, owner).map(|gone| format!("Node {gone} is gone, so its successor has its keys. "));
+
+    let explanation = Explanation::new(format!("Node {owner} {verb} key {key}."), heir.unwrap_or_default() + &route);
+    ring.about(explanation, owner)
+}
+
+fn wrong_answer(lookup: &Lookup, owner: Id, rightful: Option<Id>, ring: &RingState<'_>) -> Explanation {
+    let last = lookup.path.last().copied().unwrap_or_default();
+    let rightful = rightful.map_or_else(|| "no node".to_owned(), |id| format!("Node {id}"));
+    let text = if !ring.members.contains(&owner) {
+        format!("Node {last} had not noticed that Node {owner} was gone. The key is {rightful}’s.")
+    } else if ring.context.oracle.rings.len() > 1 {
+        format!("A lookup stays within its own ring, and {rightful} is not on it.")
+    } else {
+        format!("{rightful} comes first, but Node {last} did not have it as its successor.")
+    };
+    let explanation = Explanation::new(format!("The lookup wrongly named Node {owner} for key {}.", lookup.key), text);
+    ring.about(explanation, owner)
+}
+
+fn separate_rings(ring: &RingState<'_>) -> Option<Finding> {
+    let rings = &ring.context.oracle.rings;
+    let smallest = rings.iter().min_by_key(|members| members.len()).filter(|_| rings.len() > 1)?;
+    let other = rings.iter().find(|members| *members != smallest)?;
+    let is_reachable = |&id: &Id| other.iter().all(|&peer| ring.obstacle_between(id, peer).is_none());
+    let is_connected = smallest.iter().all(is_reachable);
+
+    let title = match (rings.len(), &smallest[..]) {
+        (2, [alone]) => format!("Node {alone} is in a ring of its own."),
+        (count, _) if is_connected => format!("There are still {count} separate rings."),
+        (count, _) => format!("The ring has split into {count} rings."),
+    };
+    let explanation = if is_connected {
+        let machines = || smallest.iter().filter_map(|&id| ring.machine(id));
+        let restart = machines().map(cmd::crash).chain(machines().map(cmd::restart)).collect();
+        let text = "Stabilization only follows pointers, so it cannot find a ring that it has forgotten.";
+        Explanation::new(title, text).offer("Restart the smaller ring", restart)
+    } else {
+        Explanation::new(title, "Each side took the other for dead, and now has its own owner for every key.")
+    };
+    let finding = Finding::new("separate-rings", Rank::Safety, ring.about(explanation, smallest[0]));
+    Some(finding.keyed(is_connected.into()))
+}
+
+/// The running members fall into groups that cannot reach each other.
+fn split_network(ring: &RingState<'_>) -> Option<Finding> {
+    let world = ring.world();
+    let is_running = |&machine: &NodeId| !world.is_paused(machine) && world.node(machine).is_some_and(Node::is_member);
+    let mut others: Vec<NodeId> = world.node_ids().filter(is_running).collect();
+    let mut side = vec![others.pop()?];
+    let mut visited = 0;
+    while let Some(&machine) = side.get(visited) {
+        side.extend(others.extract_if(.., |other| ring.obstacle(machine, *other).is_none()));
+        visited += 1;
+    }
+
+    let smaller = if others.len() < side.len() { others } else { side };
+    let title = match smaller[..] {
+        [] => return None,
+        [alone] => format!("{} is cut off from the ring.", ring.names().of(alone)),
+        _ => "The ring is breaking apart.".to_owned(),
+    };
+    let explanation = Explanation::new(title, "Silence looks like a crash, so each side drops the other’s nodes.");
+    Some(Finding::new("network-split", Rank::Service, explanation).about(smaller[0]))
+}
+
+/// The members that their predecessors cannot reach, and have dropped.
+fn skipped_members(ring: &RingState<'_>) -> Option<Finding> {
+    let skipped = ring.members.iter().filter_map(|&id| Some((id, ring.reason_for_skipping(id)?)));
+    let skipped: Vec<(Id, Cause)> = skipped.collect();
+    let &(id, fault) = skipped.first()?;
+    let faults = describe(&[fault], ring.names());
+
+    let explanation = if skipped.len() == 1 {
+        let keys = key_range(ring.predecessor(id), id, ring.size());
+        let text = format!("{faults}, and silence looks like a crash. Lookups of {keys} go wrong.");
+        Explanation::new(format!("Node {id} is taken for dead."), text)
+    } else {
+        let text = "Their predecessors get no reply in time, and silence looks like a crash.";
+        Explanation::new("Several live nodes are taken for dead.", text)
+    };
+    let finding = Finding::new("skipped", Rank::Service, ring.about(explanation, id));
+    Some(if skipped.len() == 1 { finding.keyed(id.into()) } else { finding })
+}
+
+fn lossy_neighbors(ring: &RingState<'_>) -> Option<Finding> {
+    let id = ring.members.iter().copied().find(|&id| ring.is_lossy_between(ring.predecessor(id), id))?;
+    let text =
+        format!("One lost message makes Node {} drop it, until stabilizing finds it again.", ring.predecessor(id));
+    let explanation = Explanation::new(format!("Node {id} can look dead at any time."), text);
+    Some(Finding::new("lossy-neighbors", Rank::Service, ring.about(explanation, id)).keyed(id.into()))
+}
+
+fn arrival_finding(Arrival { machine, former }: Arrival, ring: &RingState<'_>) -> Option<Finding> {
+    let node = ring.world().node(machine)?;
+    let Some(id) = ring.id(machine) else {
+        let explanation = Explanation::new("The new node cannot join.", "Every identifier is taken.");
+        return Some(Finding::new("ring-full", Rank::Role, explanation).about(machine));
+    };
+
+    let predecessor = ring.predecessor(id);
+    let (phase, rank, explanation) = if !node.is_member() {
+        let (rank, explanation) = joining(machine, id, ring);
+        ("joining", rank, explanation)
+    } else if ring.successor_of(predecessor) != Some(id) {
+        let text = format!("Node {predecessor} does not point to it yet, and finds out by stabilizing.");
+        ("joined", Rank::Role, Explanation::new(format!("Node {id} has found its place."), text))
+    } else {
+        let keys = key_range(predecessor, id, ring.size());
+        let text = match former.filter(|&former| former != id) {
+            Some(former) => moved_keys(former, id, ring),
+            None => format!("Node {predecessor} points to it. Only Node {} gave up keys.", ring.next_after(id)),
+        };
+        ("linked", Rank::Role, Explanation::new(format!("Node {id} now owns {keys}."), text))
+    };
+    Some(Finding::new(phase, rank, explanation).about(machine).keyed(id.into()).keyed(rank as u64))
+}
+
+/// Says what a node that has not joined yet is waiting for.
+pub(super) fn joining(machine: NodeId, id: Id, ring: &RingState<'_>) -> (Rank, Explanation) {
+    let blocked = |text: &str| (Rank::Service, Explanation::new(format!("Node {id} cannot join."), text));
+    let is_reachable = |&member: &Id| ring.machine(member).is_some_and(|it| ring.obstacle(machine, it).is_none());
+    if ring.members.contains(&id) {
+        return blocked("Another node already has that identifier. Move it to a free one.");
+    }
+    if !ring.members.iter().any(is_reachable) {
+        return blocked("A node can only join through a member, and it reaches none.");
+    }
+
+    let predecessor = ring.predecessor(id);
+    let text = if ring.successor_of(predecessor) == Some(id) {
+        format!("It has lost its pointers, and waits until Node {predecessor} drops its old entry.")
+    } else {
+        "It asks a member to look up its own identifier.".to_owned()
+    };
+    (Rank::Role, Explanation::new(format!("Node {id} is looking for its place."), text))
+}
+
+/// The keys that changed owner when a member moved from `former` to `id`.
+fn moved_keys(former: Id, id: Id, ring: &RingState<'_>) -> String {
+    let others: Vec<Id> = ring.members.iter().copied().filter(|&member| member != id).collect();
+    let neighbors = |of: Id| RingState::neighbors_in(&others, of);
+    let (Some((old_before, old_after)), Some((before, after))) = (neighbors(former), neighbors(id)) else {
+        return String::new();
+    };
+
+    let range = |from, to| key_range(from, to, ring.size());
+    let distance = |to| ring.world().config().space.distance(before, to);
+    if old_after != after {
+        format!("Node {after} was the owner, and Node {old_after} took over {}.", range(old_before, former))
+    } else if distance(id) > distance(former) {
+        format!("It took {} from Node {after}. No other key moved.", range(former, id))
+    } else {
+        format!("Node {after} took over {}. No other key moved.", range(id, former))
+    }
+}
+
+fn departure_finding(machine: NodeId, ring: &RingState<'_>) -> Option<Finding> {
+    let id = ring.id(machine).filter(|id| !ring.members.contains(id) && ring.world().node(machine).is_none())?;
+    let predecessor = ring.predecessor(id);
+    let heir = ring.next_after(id);
+    let keys = key_range(predecessor, id, ring.size());
+
+    let finding = match ring.successor_of(predecessor)? {
+        successor if successor == heir => {
+            let text = format!("Node {predecessor} got no reply, and moved on to the next live node that it knew.");
+            let explanation = Explanation::new(format!("Node {heir} took over {keys}."), text);
+            Finding::new("taken-over", Rank::Role, ring.about(explanation, heir))
+        }
+        successor if !ring.members.contains(&successor) => {
+            let text = format!("Until a query times out, lookups of {keys} name a dead node.");
+            let explanation = Explanation::new(format!("Node {predecessor} still points to Node {successor}."), text);
+            Finding::new("stale-successor", Rank::Role, ring.about(explanation, predecessor))
+        }
+        _ => return None,
+    };
+    Some(finding.keyed(id.into()))
+}
+
+fn whole_ring(ring: &RingState<'_>) -> Option<Finding> {
+    let is_linked = |&id: &Id| {
+        let predecessor = ring.predecessor(id);
+        ring.successor_of(predecessor) == Some(id)
+            && ring.obstacle_between(predecessor, id).is_none()
+            && !ring.is_lossy_between(predecessor, id)
+    };
+    ring.members.iter().all(is_linked).then(|| {
+        let text = "Stabilization has given every member the right successor.";
+        Finding::new("one-ring", Rank::Role, Explanation::new("The members form one ring.", text))
+    })
+}
