@@ -13,6 +13,7 @@ use lab::info::{LabInfo, VariantInfo};
 use lab::state::VerdictState;
 use lab::{InputError, Map, Violation};
 use leptos::prelude::expect_context;
+use player::ring::RingInput;
 use player::{Caption, GuideStep, HoveredMessage, Player, Side};
 use render::reveal::Reveal;
 use session::explanation::Explanation;
@@ -56,6 +57,7 @@ pub struct Playground {
     /// Counts the rebuilds of the story. After one, a step number may mean another event.
     pub story_version: Published<u32>,
     pub scrubbing: Published<bool>,
+    pub ring_input: Published<RingInput>,
 
     // Shared by both sides.
     /// Notifies whenever the run is replaced, even by one of the same lab.

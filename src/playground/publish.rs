@@ -30,6 +30,7 @@ impl Playground {
             log: Published::empty(),
             story_version: Published::empty(),
             scrubbing: Published::empty(),
+            ring_input: Published::empty(),
             lab: Published::new(run.entry.info),
             seed: Published::empty(),
             time_us: Published::empty(),
@@ -69,6 +70,7 @@ impl Playground {
             log: Published::empty(),
             story_version: Published::empty(),
             scrubbing: Published::empty(),
+            ring_input: Published::empty(),
             explanation: Published::empty(),
             ..first
         };
@@ -82,6 +84,9 @@ pub(super) fn publish([first, second]: [Playground; 2], player: &Player, update:
     publish_run(first, player.run(Side::First), update.first);
     if player.comparison().is_some() {
         publish_run(second, player.run(Side::Second), update.second);
+    }
+    for views in [first, second] {
+        views.ring_input.sync(player.ring_input(views.side));
     }
     publish_playback(first, player, update.first);
     publish_display(first, player, update.has_lens_request);

@@ -4,9 +4,12 @@ use lab::InputError;
 use lab::command::NamedCommand;
 use lab::params::{ParamInfo, Setting};
 use lab::summary::SummaryLine;
+use player::gesture::Target;
+use player::ring::RingEvent;
 use player::{Player, Side};
 use render::distance::DistanceMarks;
 use render::{Layout, Rect, Viewport};
+use view::geometry::Spot;
 use view::scene::Scene;
 use view::{Sentence, Stage};
 
@@ -77,6 +80,22 @@ impl Playground {
     pub fn is_one_machine(self) -> bool {
         self.stage.track();
         self.query(Player::is_one_machine)
+    }
+
+    /// Whether the nodes are on an overlay that does not let them be moved.
+    pub fn has_fixed_overlay(self) -> bool {
+        self.stage.with(|stage| stage.overlay().is_some())
+            && !self.query(|player| player.has_draggable_overlay(self.side))
+    }
+
+    /// [`Player::ring_target`]. Untracked.
+    pub fn ring_target(self, node: Option<&str>, spot: Spot) -> Option<Target> {
+        self.query(|player| player.ring_target(self.side, node, spot))
+    }
+
+    /// [`Player::ring_event_for_key`]. Untracked.
+    pub fn ring_event_for_key(self, node: Option<&str>, key: &str) -> Option<RingEvent> {
+        self.query(|player| player.ring_event_for_key(self.side, node, key))
     }
 
     /// Whether the run is the recording of a test.

@@ -4,8 +4,8 @@ use lab::InputError;
 use lab::command::NamedCommand;
 use lab::params::{ParamInfo, Setting};
 use lab::state::NoteState;
+use render::Viewport;
 use render::reveal::Reveal;
-use render::{Viewport, ring};
 use serde_json::Value;
 use session::{Contrast, Edit, Run};
 use view::Picture;
@@ -19,6 +19,7 @@ use crate::catch_up::CatchUp;
 use crate::comparison::Side;
 use crate::display::Selection;
 use crate::pointer::PressKind;
+use crate::ring::RingEvent;
 use crate::run_view::Changes;
 
 /// The state of the host at the time of an event.
@@ -173,8 +174,7 @@ pub enum Event {
     SetViewport(Viewport),
     /// Nothing is simulated while no stage is visible.
     SetVisible(bool),
-    /// Lays the stage out as a ring, or as a scene again.
-    ShowRing(Option<ring::Input>),
+    Ring(RingEvent),
     /// Shows a node at a spot. The run does not change until `DropNode`.
     DragNode {
         node: String,
@@ -295,4 +295,6 @@ pub(crate) enum Task {
         side: Side,
         jumped_ms: f64,
     },
+    /// Lets the ring's pane follow a preview again.
+    EndPaneInterval,
 }

@@ -8,6 +8,7 @@ use view::geometry::Spot;
 
 use crate::display::Selection;
 use crate::event::Event;
+use crate::ring::RingEvent;
 use crate::stacks;
 
 /// A pointer that moves less than this has clicked, in stage units.
@@ -26,7 +27,7 @@ pub enum Target {
     },
     /// A node that can be selected but not dragged, such as a lab's only machine.
     FixedNode(String),
-    /// A virtual node of the ring, pressed directly or by its server.
+    /// A token of the ring, pressed directly or by its node. The press sends [`RingEvent::Grab`].
     Token {
         server: Option<String>,
     },
@@ -41,12 +42,8 @@ pub enum Target {
 #[derive(Debug)]
 pub enum Action {
     Send(Event),
-    DragToken(Spot),
-    /// Moves the virtual node to where it is held.
-    DropToken,
-    /// Leaves the virtual node selected, for buttons and keys.
-    SelectToken,
-    DeselectToken,
+    /// Sends [`Event::Ring`].
+    Ring(RingEvent),
 }
 
 #[derive(Clone)]
@@ -121,7 +118,7 @@ impl Gesture {
                 let spot = (center.0 + spot.0 - press.start.0, center.1 + spot.1 - press.start.1);
                 actions.push(Action::Send(Event::DragNode { node: id.clone(), spot }));
             }
-            Target::Token { .. } => actions.push(Action::DragToken(spot)),
+            Target::Token { .. } => actions.push(Action::Ring(RingEvent::Drag(spot))),
             _ if self.stroke.len() < STROKE_POINTS_MAX && self.stroke.last().copied().is_some_and(is_far) => {
                 self.stroke.push(spot);
             }
@@ -138,7 +135,7 @@ impl Gesture {
                 vec![Action::Send(Event::CancelDrag)]
             }
             Some(Press { target: Target::Node { .. }, .. }) => vec![Action::Send(Event::DropNode)],
-            Some(Press { target: Target::Token { .. }, .. }) => vec![Action::DropToken],
+            Some(Press { target: Target::Token { .. }, .. }) => vec![Action::Ring(RingEvent::Drop)],
             Some(Press { target: Target::Message | Target::Background, .. }) => {
                 vec![Action::Send(Event::ExecuteAll(cut_commands(stage, cut)))]
             }
@@ -155,7 +152,7 @@ impl Gesture {
                 vec![Action::Send(Event::CancelDrag)]
             }
             Some(Press { target: Target::Node { .. }, has_moved: true, .. }) => vec![Action::Send(Event::DropNode)],
-            Some(Press { target: Target::Token { .. }, .. }) => vec![Action::DeselectToken],
+            Some(Press { target: Target::Token { .. }, .. }) => vec![Action::Ring(RingEvent::Cancel)],
             _ => Vec::new(),
         };
         self.finish(actions)
@@ -168,12 +165,12 @@ impl Gesture {
         self.takes_click = !matches!(target, Target::Background | Target::InertBackground);
         match target {
             Target::Node { id, .. } | Target::FixedNode(id) => vec![select(id)],
-            Target::Token { server: Some(id) } => vec![Action::DeselectToken, select(id)],
-            Target::Token { server: None } => vec![Action::SelectToken],
+            Target::Token { server: Some(id) } => vec![Action::Ring(RingEvent::Cancel), select(id)],
+            Target::Token { server: None } => vec![Action::Ring(RingEvent::Release)],
             Target::Message => vec![Action::Send(Event::CatchMessage)],
             Target::Background | Target::InertBackground if is_on_control => Vec::new(),
             Target::Background | Target::InertBackground => {
-                vec![Action::DeselectToken, Action::Send(Event::Select(None))]
+                vec![Action::Ring(RingEvent::Cancel), Action::Send(Event::Select(None))]
             }
         }
     }

@@ -19,6 +19,7 @@ mod playback;
 mod player;
 mod pointer;
 mod quick_request;
+pub mod ring;
 mod run_view;
 mod stacks;
 mod stage;

@@ -261,7 +261,15 @@ impl RunView {
         }
     }
 
+    /// The nodes of an overlay are named after their identifiers, which a command can change.
+    fn update_names(&mut self) {
+        if self.changes.run || self.stage.overlay().is_some() {
+            self.session.update_display_names();
+        }
+    }
+
     fn update_labels(&mut self, surface: &mut Surface, now_ms: f64) {
+        self.update_names();
         self.captions.update_answers(&self.session);
         self.labeled_commands = self.session.applied();
         // A scene has countdowns, which change without a step.

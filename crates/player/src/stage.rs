@@ -55,6 +55,7 @@ pub(crate) struct Surface {
     pub selected: Option<Selection>,
     /// Set while the stage is shown as a ring.
     pub ring: Option<ring::Input>,
+    pub held_peer: Option<ring::HeldPeer>,
     /// The viewing time for a glide, or `None` while nodes must jump to their places.
     glide_ms: Option<f64>,
     glide: Glide,
@@ -73,6 +74,7 @@ impl Default for Surface {
             is_drag_pending: false,
             selected: None,
             ring: None,
+            held_peer: None,
             glide_ms: None,
             glide: Glide::default(),
             arranger: Arranger::default(),
@@ -116,6 +118,7 @@ impl Surface {
         let (mut stage, viewport) = (session.revealed_stage(), self.viewport.for_reveal(session.reveal()));
         self.arranger.held = self.place_dragged(&mut stage);
         self.arranger.selected = self.selected.as_ref().and_then(|it| it.node_on(&stage));
+        self.arranger.held_peer = self.held_peer;
         let is_shown = emphasis.is_some();
         if let Some(emphasis) = emphasis {
             self.is_drag_pending = false;

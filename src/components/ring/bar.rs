@@ -1,8 +1,7 @@
-//! What is done to the ring beside dragging: add a server, move a virtual node by keys and buttons.
+//! The ring's buttons: add a server, move the selected token, and change a server's membership or weight.
 
-use lab::command::NamedOp;
 use leptos::prelude::*;
-use view::lens::ring::position_percent;
+use player::ring::{Direction, Hold, RingEvent};
 
 use crate::playground::{Event, use_playground};
 use crate::reactive::{Memo, StoredValue};
@@ -21,31 +20,29 @@ pub fn AddServer() -> impl IntoView {
     .into_any()
 }
 
-/// The actions of the selected virtual node.
+/// The actions of the selected token.
 #[component]
 pub fn SelectedToken() -> impl IntoView {
     let state = use_ring();
     // A drag needs no buttons.
-    let held = Memo::new(move |_| state.hand.with(|hand| hand.as_ref().is_some_and(|hand| !hand.gripped)));
-    let name = move || {
-        state.hand.with(|hand| {
-            hand.as_ref().map(|hand| format!("{}#{} at {}", hand.server, hand.index, position_percent(hand.position)))
-        })
-    };
-    let moved = Memo::new(move |_| state.hand.with(|hand| hand.as_ref().is_some_and(super::Hand::moved)));
+    let is_selected = Memo::new(move |_| state.held.with(|held| held.as_ref().is_some_and(|hold| hold.grip.is_none())));
+    let has_moved = Memo::new(move |_| state.held.with(|held| held.as_ref().is_some_and(Hold::has_moved)));
+    let label = move || state.held.get().map(|hold| hold.label);
+    let nudge = move |direction| state.send(RingEvent::Nudge { node: None, direction });
+
     let buttons = move || {
         view! {
-            <div class="selection docked ring-held" role="group" aria-label="Virtual node">
-                <b>{name}</b>
-                <button aria-label="Move counterclockwise" on:click=move |_| state.nudge(false)>"↺"</button>
-                <button aria-label="Move clockwise" on:click=move |_| state.nudge(true)>"↻"</button>
-                <button class="primary" disabled=move || !moved.get() on:click=move |_| state.let_go()>"Move here"</button>
-                <button on:click=move |_| state.cancel()>"Cancel"</button>
+            <div class="selection docked ring-held" role="group" aria-label=if state.shown.get() { "Virtual node" } else { "Identifier" }>
+                <b>{label}</b>
+                <button aria-label="Move counterclockwise" on:click=move |_| nudge(Direction::Counterclockwise)>"↺"</button>
+                <button aria-label="Move clockwise" on:click=move |_| nudge(Direction::Clockwise)>"↻"</button>
+                <button class="primary" disabled=move || !has_moved.get() on:click=move |_| state.send(RingEvent::Drop)>"Move here"</button>
+                <button on:click=move |_| state.send(RingEvent::Cancel)>"Cancel"</button>
             </div>
         }
         .into_any()
     };
-    move || (held.get() && state.shown.get()).then(buttons)
+    move || is_selected.get().then(buttons)
 }
 
 /// A server's weight in the newest ring, if it is a member.
@@ -63,10 +60,7 @@ fn member_weight(id: StoredValue<String>) -> Memo<Option<u32>> {
 pub fn RingMembership(id: String) -> impl IntoView {
     let (state, id) = (use_ring(), StoredValue::new(id));
     let weight = member_weight(id);
-    let toggle = move |_| {
-        let op = if weight.get_untracked().is_some() { "remove-server" } else { "add-server" };
-        state.ask(NamedOp::new(op).text(&id.get_value()));
-    };
+    let toggle = move |_| state.send(RingEvent::ToggleMember(id.get_value()));
     view! { <button on:click=toggle>{move || if weight.get().is_some() { "Remove from ring" } else { "Add to ring" }}</button> }
 }
 
@@ -75,7 +69,7 @@ pub fn RingMembership(id: String) -> impl IntoView {
 pub fn RingWeight(id: String) -> impl IntoView {
     let (state, id) = (use_ring(), StoredValue::new(id));
     let weight = member_weight(id);
-    let set = move |weight: u32| state.ask(NamedOp::new("weight").text(&id.get_value()).number(weight.into()));
+    let set = move |weight: u32| state.send(RingEvent::SetWeight { server: id.get_value(), weight });
     move || {
         let weight = weight.get()?;
         let (is_lightest, is_heaviest) = (weight <= 1, weight >= state.ring.get_untracked()?.weight_max);

@@ -1,7 +1,9 @@
 //! The controls on the ring itself: the lookup field, and a keyboard control for the virtual nodes.
 
 use leptos::prelude::*;
+use player::ring::RingEvent;
 use render::Rect;
+use render::reveal::Reveal;
 use render::ring::Frame;
 use view::lens::ring::position_percent;
 
@@ -13,17 +15,19 @@ use crate::reactive::{Memo, RwSignal};
 #[component]
 pub fn RingControls() -> impl IntoView {
     let (state, playground) = (use_ring(), use_playground());
-    let frame = state.frame;
+    let frame = Memo::new(move |_| Frame::new(playground.viewport(), &playground.reveal.get()));
     let description = Memo::new(move |_| {
         playground.with_layout(|_, layout| Some(layout.custom.as_ref()?.description.clone())).flatten()
     });
     let has_field = Memo::new(move |_| frame.get().field.is_some());
     let has_tokens = Memo::new(move |_| {
-        !state.is_partial() && state.ring.with(|ring| ring.as_ref().is_some_and(|it| !it.planned().tokens.is_empty()))
+        // An explainer lets only whole servers move.
+        !playground.reveal.with(Reveal::is_partial)
+            && state.ring.with(|ring| ring.as_ref().is_some_and(|it| !it.planned().tokens.is_empty()))
     });
     // Changes are announced only while the user causes them.
     let is_focused = RwSignal::new(false);
-    let live = move || if is_focused.get() || state.hand.with(Option::is_some) { "polite" } else { "off" };
+    let live = move || if is_focused.get() || state.held.with(Option::is_some) { "polite" } else { "off" };
     view! {
         <div class="layer ring-controls" on:focusin=move |_| is_focused.set(true) on:focusout=move |_| is_focused.set(false)>
             {move || has_field.get().then(|| key_field(frame))}
@@ -68,8 +72,8 @@ fn key_field(frame: Memo<Frame>) -> AnyView {
             autocomplete="off"
             autocapitalize="none"
             spellcheck="false"
-            prop:value=move || state.asked.get()
-            on:input=move |event| state.asked.set(event_target_value(&event))
+            prop:value=move || state.key.get()
+            on:input=move |event| state.send(RingEvent::SetKey(event_target_value(&event)))
             // Selecting text must not start a stroke.
             on:pointerdown=|event| event.stop_propagation()
         />
@@ -81,43 +85,20 @@ fn key_field(frame: Memo<Frame>) -> AnyView {
 fn token_slider(frame: Memo<Frame>) -> AnyView {
     let state = use_ring();
     // The label and position of the held virtual node, or else of the first.
-    let token = Memo::new(move |_| match state.hand.get() {
-        Some(hand) => Some((format!("{}#{}", hand.server, hand.index), hand.position)),
+    let token = Memo::new(move |_| match state.held.get() {
+        Some(hold) => Some((hold.label, hold.position)),
         None => {
             let ring = state.ring.get()?;
-            ring.planned().tokens.first().map(|first| (ring.planned().label(first), first.position))
+            let first = ring.planned().tokens.first()?;
+            let name = state.playground.renamed(ring.planned().name(first.member));
+            Some((format!("{name}#{} at {}", first.index, position_percent(first.position)), first.position))
         }
     });
     let position = move || token.get().map_or(0, |(_, position)| position);
     let key = move |event: leptos::ev::KeyboardEvent| {
-        let hold = || {
-            if state.hand.with_untracked(Option::is_none) {
-                state.pick(0);
-            }
-        };
-        let turn = |forth: bool| {
-            let place = state
-                .place()
-                .map(|(place, count)| if forth { (place + 1) % count } else { (place + count - 1) % count });
-            state.pick(place.unwrap_or(0));
-        };
-        match event.key().as_str() {
-            "ArrowRight" | "ArrowUp" => {
-                hold();
-                state.nudge(true);
-            }
-            "ArrowLeft" | "ArrowDown" => {
-                hold();
-                state.nudge(false);
-            }
-            "PageDown" => turn(true),
-            "PageUp" => turn(false),
-            "Enter" => state.let_go(),
-            "Escape" => state.cancel(),
-            _ => return,
+        if state.forward_key(None, &event) {
+            event.stop_propagation();
         }
-        event.prevent_default();
-        event.stop_propagation();
     };
     let slider = view! {
         <div
@@ -128,7 +109,7 @@ fn token_slider(frame: Memo<Frame>) -> AnyView {
             aria-valuemin="0"
             aria-valuemax="1000"
             aria-valuenow=move || u64::from(position()) * 1_000 / (1 << 32)
-            aria-valuetext=move || token.get().map(|(label, position)| format!("{label} at {}", position_percent(position)))
+            aria-valuetext=move || token.get().map(|(label, _)| label)
             aria-keyshortcuts="PageUp PageDown ArrowLeft ArrowRight Enter Escape"
             on:keydown=key
         ></div>

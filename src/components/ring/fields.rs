@@ -1,7 +1,7 @@
 //! The sliders for the number of virtual nodes, and the fields beside the ring's pane.
 
-use lab::command::NamedOp;
 use leptos::prelude::*;
+use player::ring::RingEvent;
 
 use crate::reactive::Memo;
 
@@ -35,20 +35,17 @@ fn slider(class: &'static str, label: &'static str, stops: fn(u32) -> Vec<u32>) 
         _ => Vec::new(),
     });
     let current = Memo::new(move |_| state.ring.get().map_or(1, |ring| ring.planned().membership.vnodes));
-    let shown = move || state.trial.get().unwrap_or_else(|| current.get());
+    let trial = Memo::new(move |_| state.playground.ring_input.with(|input| input.trial_vnodes));
+    let shown = move || trial.get().unwrap_or_else(|| current.get());
     let thumb = move || stops.with(|stops| stops.partition_point(|stop| *stop <= shown())).to_string();
     let read = move |event: &leptos::ev::Event| {
         let index = event_target_value(event).parse::<usize>().ok()?.checked_sub(1)?;
         stops.with_untracked(|stops| stops.get(index).copied())
     };
-    let apply = move |event| {
-        state.trial.set(None);
-        if let Some(vnodes) = read(&event).filter(|vnodes| *vnodes != current.get_untracked()) {
-            state.ask(NamedOp::new("virtual-nodes").number(vnodes.into()));
-        }
-    };
+    let apply = move |event| state.send(read(&event).map_or(RingEvent::TryVnodes(None), RingEvent::SetVnodes));
     // A thumb that returns to its start fires no change event.
-    let preview = move |event| state.trial.set(read(&event).filter(|vnodes| *vnodes != current.get_untracked()));
+    let preview =
+        move |event| state.send(RingEvent::TryVnodes(read(&event).filter(|vnodes| *vnodes != current.get_untracked())));
     let slider = move || {
         let count = stops.with(Vec::len);
         (count > 0).then(|| {
@@ -63,7 +60,7 @@ fn slider(class: &'static str, label: &'static str, stops: fn(u32) -> Vec<u32>) 
                         aria-valuetext=shown
                         on:input=preview
                         on:change=apply
-                        on:blur=move |_| state.trial.set(None)
+                        on:blur=move |_| if trial.get_untracked().is_some() { state.send(RingEvent::TryVnodes(None)) }
                     />
                     <b aria-hidden="true">{shown}</b>
                 </label>

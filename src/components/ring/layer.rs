@@ -3,23 +3,19 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use render::ring::{BASE_LAYER, HeldToken, Input, LAYERS, WALK_LAYER};
+use render::ring::{BASE_LAYER, LAYERS, WALK_LAYER};
 use render::{Figure, draw, svg};
 use view::Stage;
 
-use super::{Hand, RingState, use_ring};
+use super::{RingState, use_ring};
 use crate::components::list::For;
-use crate::playground::{Event, Selection, use_playground};
-use crate::reactive::{Effect, Memo};
+use crate::playground::use_playground;
+use crate::reactive::Memo;
 
-/// The ring's layers, below the links. The stage is laid out as a ring for the lifetime of this component.
+/// The ring's layers, below the links.
 #[component]
 pub fn RingLayer() -> impl IntoView {
     let (state, playground) = (use_ring(), use_playground());
-    state.preview_in_pane();
-    let input = Memo::new(move |_| input(state));
-    Effect::new(move |_| playground.send(Event::ShowRing(Some(input.get()))));
-    on_cleanup(move || playground.send(Event::ShowRing(None)));
     let size = Memo::new(move |_| playground.stage.with(Stage::size));
     let view_box = move || size.with(|(width, height)| format!("0 0 {width} {height}"));
     let layers =
@@ -34,19 +30,6 @@ pub fn RingLayer() -> impl IntoView {
         <svg class="layer ring-art" viewBox=view_box aria-hidden="true">{layers.collect_view()}{sprites()}</svg>
     }
     .into_any()
-}
-
-fn input(state: RingState) -> Input {
-    let trial = |vnodes: u32| Some(lab::placements::circle(state.ring.get()?.planned().membership.with_vnodes(vnodes)));
-    Input {
-        key: if state.is_partial() { String::new() } else { state.asked.with(|key| key.trim().to_owned()) },
-        held: state.hand.get().map(|Hand { server, index, position, .. }| HeldToken { server, index, position }),
-        trial: state.trial.get().and_then(trial),
-        selected: match state.playground.selected.get() {
-            Some(Selection::Node(id)) => Some(id),
-            _ => None,
-        },
-    }
 }
 
 fn figures(layer: &'static str) -> Memo<Arc<[Figure]>> {
@@ -89,7 +72,7 @@ fn walk(state: RingState) -> impl IntoView {
     };
     let rest = move || figures.with(|figures| svg::markup(figures.get(1..).unwrap_or_default()));
     view! {
-        <For each=move || figures.with(|it| !it.is_empty()).then(|| state.asked.get()) key=|key| key.clone() let:_key>
+        <For each=move || figures.with(|it| !it.is_empty()).then(|| state.key.get()) key=|key| key.clone() let:_key>
             <g class=WALK_LAYER><path pathLength="1" d=line></path><g inner_html=rest></g></g>
         </For>
     }

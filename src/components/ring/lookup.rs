@@ -1,12 +1,13 @@
 //! Looks a key up: its hash, the walk, its owner and its other replicas, in numbers.
 
-use lab::command::{NamedCommand, NamedOp};
 use leptos::prelude::*;
+use player::ring::RingEvent;
 use view::lens::Ring;
 use view::lens::ring::{Key, Scheme};
+use view::scene::NodeKind;
 
 use super::use_ring;
-use crate::playground::{Event, use_playground};
+use crate::playground::use_playground;
 use crate::reactive::Memo;
 
 /// A field for a key, and what becomes of it.
@@ -22,18 +23,9 @@ pub fn Lookup() -> impl IntoView {
             .get()
             .map(|lines| lines.into_iter().map(|(what, is)| view! { <dt>{what}</dt><dd>{is}</dd> }).collect_view())
     };
-    let reader = Memo::new(move |_| {
-        playground
-            .stage
-            .with(|stage| stage.nodes.iter().find(|node| node.id.starts_with('c')).map(|node| node.id.clone()))
+    let has_client = Memo::new(move |_| {
+        playground.stage.with(|stage| stage.nodes.iter().any(|it| it.identity.kind == NodeKind::Client))
     });
-    let read = move |_| {
-        if let Some(client) = reader.get_untracked() {
-            let key = state.asked.get_untracked();
-            playground
-                .send(Event::Execute(NamedCommand::Request { node: client, op: NamedOp::new("get").text(key.trim()) }));
-        }
-    };
     view! {
         <h3>"Look up a key"</h3>
         <div class="lookup">
@@ -45,11 +37,11 @@ pub fn Lookup() -> impl IntoView {
                 autocapitalize="none"
                 spellcheck="false"
                 maxlength="32"
-                prop:value=move || state.asked.get()
-                on:input=move |event| state.asked.set(event_target_value(&event))
+                prop:value=move || state.key.get()
+                on:input=move |event| state.send(RingEvent::SetKey(event_target_value(&event)))
             />
-            <button disabled=move || found.with(Option::is_none) || reader.with(Option::is_none) on:click=read>"Read"</button>
-            <button disabled=move || state.asked.with(String::is_empty) on:click=move |_| state.asked.set(String::new())>"Clear"</button>
+            <button disabled=move || found.with(Option::is_none) || !has_client.get() on:click=move |_| state.send(RingEvent::ReadKey)>"Read"</button>
+            <button disabled=move || state.key.with(String::is_empty) on:click=move |_| state.send(RingEvent::SetKey(String::new()))>"Clear"</button>
         </div>
         <dl class="walk-steps" aria-live="polite">{lines}</dl>
     }
@@ -92,8 +84,13 @@ fn explain(ring: &Ring, key: &Key) -> Vec<(&'static str, String)> {
     if key.moves() {
         lines.push(("Moves to", names(&key.next)));
     }
-    let holders = ring.holders(key);
-    let held = if holders.is_empty() { "no server: nothing has been written".to_owned() } else { names(holders) };
+    let is_replica_down = key.replicas.iter().any(|&server| ring.servers[server].keys.is_none());
+    let held = match ring.held.get(&key.name) {
+        Some(holders) if holders.is_empty() => "no server: its value was lost".to_owned(),
+        Some(holders) => names(holders),
+        None if is_replica_down => "no running server".to_owned(),
+        None => "no server: nothing has been written".to_owned(),
+    };
     lines.push(("Stored by", held));
     lines
 }

@@ -4,6 +4,7 @@ use leptos::ev::PointerEvent;
 use leptos::html;
 use leptos::prelude::*;
 use player::gesture::{Action, Gesture, LINK_REACH, Target};
+use player::ring::RingEvent;
 use player::{Player, PressKind};
 use render::hit;
 use view::Stage;
@@ -23,7 +24,6 @@ const LONG_PRESS_MS: f64 = 500.0;
 #[derive(Clone, Copy)]
 pub struct Gestures {
     playground: Playground,
-    ring: RingState,
     layers: NodeRef<html::Div>,
     gesture: RwSignal<Gesture>,
     /// Counts presses, so that a timer knows whether it belongs to the latest one.
@@ -49,7 +49,6 @@ impl Gestures {
         });
         Self {
             playground,
-            ring,
             layers,
             gesture,
             presses: StoredValue::new(0),
@@ -88,8 +87,8 @@ impl Gestures {
         let Some(spot) = self.spot(event) else { return };
         self.track_wire(spot);
         let target = self.target_at(spot);
-        if matches!(target, Target::Token { .. }) {
-            self.ring.grip(true);
+        if let Target::Token { server } = &target {
+            self.playground.send(Event::Ring(RingEvent::Grab { node: server.clone(), spot }));
         }
         self.gesture.update(|gesture| gesture.press(target, spot));
         if self.gesture.with_untracked(Gesture::is_resting) {
@@ -104,11 +103,10 @@ impl Gestures {
         let is_fixed = is_one_machine || self.playground.stage.with_untracked(|stage| stage.overlay().is_some());
         match node {
             _ if !is_one_machine && self.aim_at_message(spot, PressKind::Click) => Target::Message,
-            Some(node) if self.ring.hold_server(&node.id, spot) => Target::Token { server: Some(node.id) },
-            Some(node) if is_fixed || self.ring.keeps_seat(&node.id) => Target::FixedNode(node.id),
+            _ if let Some(target) = self.playground.ring_target(node.as_ref().map(|it| &*it.id), spot) => target,
+            Some(node) if is_fixed => Target::FixedNode(node.id),
             Some(node) => Target::Node { id: node.id, center: (node.position.x.into(), node.position.y.into()) },
             None if is_one_machine => Target::InertBackground,
-            None if self.ring.hold_token(spot) => Target::Token { server: None },
             None => Target::Background,
         }
     }
@@ -167,10 +165,7 @@ impl Gestures {
         for action in actions {
             match action {
                 Action::Send(event) => self.playground.send(event),
-                Action::DragToken(spot) => self.ring.drag(spot),
-                Action::DropToken => self.ring.let_go(),
-                Action::SelectToken => self.ring.grip(false),
-                Action::DeselectToken => self.ring.cancel(),
+                Action::Ring(event) => self.playground.send(Event::Ring(event)),
             }
         }
     }

@@ -133,12 +133,10 @@ fn NodeView(index: usize) -> impl IntoView {
     };
     let double_click = DoubleClick::new();
     let tours = use_router().tours();
-    let is_fixed =
-        Memo::new(move |_| playground.is_one_machine() || playground.stage.with(|stage| stage.overlay().is_some()));
+    let is_fixed = Memo::new(move |_| playground.is_one_machine() || playground.has_fixed_overlay());
     let key = move |event: leptos::ev::KeyboardEvent| {
         let Some(node) = node.get_untracked() else { return };
-        if ring.key(&node.id, &event.key()) {
-            event.prevent_default();
+        if ring.forward_key(Some(&node.id), &event) {
             return;
         }
         let arrow = match event.key().as_str() {

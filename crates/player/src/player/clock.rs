@@ -90,7 +90,7 @@ impl Player {
         self.refresh();
     }
 
-    fn set_timer(&mut self, after_ms: f64, task: Task) {
+    pub(super) fn set_timer(&mut self, after_ms: f64, task: Task) {
         self.outputs.push(Output::SetTimer { after_ms, timer: Timer(task) });
     }
 
@@ -105,6 +105,7 @@ impl Player {
             }
             // Other events end it too, so `end_nudge` has seen to it.
             Task::EndNudge { .. } => {}
+            Task::EndPaneInterval => self.pane_preview.is_waiting = false,
             Task::EndScrub { side, jumped_ms } => {
                 if let Some((run, _)) = self.side_mut(side)
                     && run.story.ends_scrub(jumped_ms)

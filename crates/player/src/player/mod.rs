@@ -7,6 +7,7 @@ mod compare;
 mod drag;
 mod open;
 mod ring;
+mod ring_input;
 mod stage;
 mod views;
 
@@ -23,6 +24,7 @@ use crate::event::{Event, Host, Output, Update};
 use crate::history::History;
 use crate::playback::{Playback, STEPS_PER_FRAME};
 use crate::pointer::{AimedMessage, Pointer};
+use crate::ring::RingInput;
 use crate::run_view::{RunView, open_session};
 use crate::stage::Surface;
 
@@ -33,6 +35,8 @@ pub struct Player {
     comparison: Option<Comparison>,
     /// One for each [`Side`].
     surfaces: [Surface; 2],
+    ring_inputs: [RingInput; 2],
+    pane_preview: ring_input::PanePreview,
     playback: Playback,
     caption_mode: CaptionMode,
     display: Display,
@@ -52,11 +56,13 @@ pub struct Player {
 impl Player {
     /// Opens a run at time 0. It has no views until [`Event::GoToStart`].
     pub fn new(catalog: &'static Catalog, run: &Run) -> Result<Self, InputError> {
-        Ok(Self {
+        let mut player = Self {
             catalog,
             first: RunView::new(open_session(run)?),
             comparison: None,
             surfaces: Default::default(),
+            ring_inputs: Default::default(),
+            pane_preview: ring_input::PanePreview::default(),
             playback: Playback::new(run.entry.info.speed),
             display: Display::new(run.entry.info),
             caption_mode: CaptionMode::default(),
@@ -69,7 +75,9 @@ impl Player {
             experiment_ms: 0.0,
             host: Host::default(),
             outputs: Vec::new(),
-        })
+        };
+        player.update_surface(Side::First);
+        Ok(player)
     }
 
     /// Handles an event from one side's components. This is the only way to change a player.
@@ -86,6 +94,7 @@ impl Player {
         }
         let result = self.end_nudge(&event).and(self.dispatch(side, event));
         self.sync_selection();
+        self.sync_rings();
         self.sync_caption_modes();
         let first = self.first.take_changes();
         if first.caption {
@@ -165,7 +174,7 @@ impl Player {
             Event::SetViewport(viewport) => self.set_viewport(side, viewport),
             Event::SetVisible(is_visible) => self.set_visible(side, is_visible),
             Event::Reveal(reveal) => self.set_reveal(reveal),
-            Event::ShowRing(input) => self.show_ring(side, input),
+            Event::Ring(event) => self.on_ring_event(side, event)?,
             Event::DragNode { node, spot } => self.drag_node(side, node, spot),
             Event::DropNode => self.drop_node(side)?,
             Event::CancelDrag => self.cancel_drag(side),

@@ -1,8 +1,8 @@
 //! Handles the events of one stage: its size, its selection and catching a message.
 
+use render::Viewport;
 use render::hit::Messages;
 use render::reveal::Reveal;
-use render::{Viewport, ring};
 use view::geometry::Spot;
 
 use super::Player;
@@ -24,11 +24,6 @@ impl Player {
     pub(super) fn set_visible(&mut self, side: Side, is_visible: bool) {
         self.surfaces[side as usize].is_visible = is_visible;
         self.playback.forget_last_frame();
-    }
-
-    pub(super) fn show_ring(&mut self, side: Side, input: Option<ring::Input>) {
-        self.surfaces[side as usize].ring = input;
-        self.rebuild_stage(side);
     }
 
     pub(super) fn set_reveal(&mut self, reveal: Reveal) {

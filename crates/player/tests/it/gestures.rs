@@ -108,14 +108,3 @@ fn a_canceled_stroke_cuts_nothing() {
     perform(&mut page, gesture.cancel());
     assert!(gesture.stroke().is_empty() && !gesture.is_pressed() && page.commands().is_empty());
 }
-
-#[test]
-fn a_virtual_node_is_selected_by_a_click_and_moved_by_a_drag() {
-    let mut page = Page::raft();
-    let mut release = |path: &[Spot]| {
-        let mut gesture = drag(&mut page, Target::Token { server: None }, path);
-        gesture.release(page.stage(), &CutPreview::default(), false)
-    };
-    assert!(matches!(release(&[(0.0, 0.0)])[0], Action::SelectToken));
-    assert!(matches!(release(&[(0.0, 0.0), (9.0, 0.0)])[0], Action::DropToken));
-}

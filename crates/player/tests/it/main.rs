@@ -14,3 +14,4 @@ mod playback;
 mod pointer;
 mod ring;
 mod tour;
+mod ring_input;

@@ -1,6 +1,7 @@
 //! A stand-in for the page: it sends events, runs frames and timers, and records outputs.
 
 use lab::command::NamedCommand;
+use netsplit_player::ring::RingEvent;
 use netsplit_player::{Event, Host, Output, Player, Side, Timer, Update};
 use serde_json::{Value, json};
 use session::{Run, Session};
@@ -108,6 +109,17 @@ impl Page {
 
     pub fn commands(&self) -> Vec<Value> {
         self.session().run().to_json()["commands"].as_array().cloned().unwrap_or_default()
+    }
+
+    /// Drags a node to a spot. On a ring, that moves its token.
+    pub fn drag(&mut self, id: &str, spot: Spot) -> &mut Self {
+        let node = id.to_owned();
+        let center = self.center(id);
+        if self.player.ring_target(Side::First, Some(id), center).is_none() {
+            return self.send(Event::DragNode { node, spot }).send(Event::DropNode);
+        }
+        let grab = RingEvent::Grab { node: Some(node), spot: center };
+        self.send(Event::Ring(grab)).send(Event::Ring(RingEvent::Drag(spot))).send(Event::Ring(RingEvent::Drop))
     }
 
     pub fn center(&self, id: &str) -> Spot {

@@ -181,7 +181,7 @@ fn transcript_of_given_moves() {
                 (Some("ask"), _) => reader.ask_nodes(),
                 (_, Some(node)) => {
                     let spot = (item["to"][0].as_f64().unwrap(), item["to"][1].as_f64().unwrap());
-                    reader.page.send(Event::DragNode { node: node.to_owned(), spot }).send(Event::DropNode);
+                    reader.page.drag(node, spot);
                 }
                 _ => _ = reader.page.send(Event::ExecuteJson(item.clone())),
             }

@@ -11,6 +11,7 @@ mod first_press;
 mod moves;
 mod quorum_cap_clocks;
 mod raft_answers;
+mod rings;
 mod status;
 mod twin;
 

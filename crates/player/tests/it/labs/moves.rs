@@ -75,7 +75,7 @@ impl Moves {
         let (width, height) = page.stage().size();
         let spot = ([0.0, width][self.below(2)], height * self.below(5) as f64 / 4.0);
         let applied = page.session().applied();
-        page.send(Event::DragNode { node: node.clone(), spot }).send(Event::DropNode);
+        page.drag(&node, spot);
         (page.session().applied() > applied).then(|| json!({"drag": node, "to": [spot.0, spot.1]}).to_string())
     }
 

@@ -1,0 +1,131 @@
+//! Free play in the hash ring and in Chord: the answers to the moves that readers make first.
+
+use netsplit_player::Event;
+use netsplit_player::ring::RingEvent;
+use serde_json::{Value, json};
+
+use super::entry;
+use crate::page::{Page, crash};
+
+fn open(lab: &str) -> Page {
+    let mut page = Page::of_lab(entry(lab));
+    page.frame_ms = 100.0;
+    page.wait(2_000);
+    page
+}
+
+fn request(node: &str, op: Value) -> Event {
+    Event::ExecuteJson(json!({"do": "request", "node": node, "op": op}))
+}
+
+/// Watches until the caption has a title, and returns its smaller line.
+#[track_caller]
+fn watch_for(page: &mut Page, title: &str) -> String {
+    for _ in 0..300 {
+        if page.caption().title == title {
+            return page.caption().text.clone();
+        }
+        page.frame();
+    }
+    panic!("no “{title}”, but {:?}", page.caption());
+}
+
+fn description(page: &Page) -> &str {
+    &page.run().layout().unwrap().custom.as_ref().unwrap().description
+}
+
+fn second_headline(page: &Page) -> String {
+    let headline = &page.stage().scene.as_ref().unwrap().headlines[1];
+    format!("{}: {}", headline.label, headline.value)
+}
+
+#[test]
+fn a_crash_costs_only_that_servers_keys_and_three_replicas_mask_it() {
+    let mut page = open("hash-ring");
+    let text = watch_for(page.send(crash("n3")), "1 of 24 keys is out of reach.");
+    assert!(text.ends_with("Other keys are not affected."), "{text}");
+    assert!(description(&page).contains("1 key out of reach"));
+
+    let totals = page.send(Event::Seek(30_000_000)).session().facts().totals;
+    assert!(totals.failed > 0 && totals.served > 10 * totals.failed, "{totals:?}");
+    assert!(page.run().violation().is_none());
+
+    watch_for(page.wait(3_000).send(Event::TakeNextStep).play(), "Every key still has a quorum.");
+}
+
+#[test]
+fn a_line_around_two_servers_names_them_and_their_keys() {
+    let mut page = open("hash-ring");
+    page.send(Event::ExecuteJson(json!({"do": "partition", "groups": [["n2", "n3"], ["n1", "n4", "c1", "a1"]]})));
+    let text = watch_for(&mut page, "14 of 24 keys are out of reach.");
+    assert!(text.contains("Client cannot reach Lima and Tokyo"), "{text}");
+    assert!(description(&page).contains("14 keys out of reach"));
+
+    watch_for(page.send(Event::ExecuteJson(json!({"do": "heal-all"}))), "Every key is within reach.");
+}
+
+#[test]
+fn a_dead_server_blocks_its_handoff_until_it_is_forced_out_with_its_keys() {
+    let mut page = open("hash-ring");
+    page.send(crash("n2")).wait(1_000).send(Event::Ring(RingEvent::ToggleMember("n2".into())));
+    watch_for(&mut page, "The handoff is waiting for Lima.");
+    assert_eq!(second_headline(&page), "Keys last moved: –");
+
+    watch_for(page.send(Event::TakeNextStep), "13 of 24 keys were lost.");
+    assert_eq!(second_headline(&page), "Keys lost: 13");
+    assert!(description(&page).contains("13 keys lost") && !description(&page).contains("moved"));
+    assert_eq!(page.session().facts().harm.lost_writes, 13);
+}
+
+#[test]
+fn the_answer_to_a_drag_counts_the_keys_of_its_preview() {
+    let mut page = open("hash-ring");
+    let grab = RingEvent::Grab { node: Some("n1".into()), spot: page.center("n1") };
+    let (width, height) = page.stage().size();
+    page.send(Event::Ring(grab)).send(Event::Ring(RingEvent::Drag((width / 2.0, height))));
+    let preview = description(&page).split("would move: ").nth(1).unwrap().split('.').next().unwrap().to_owned();
+    assert_ne!(preview, "0 of 24");
+
+    let caption = page.send(Event::Ring(RingEvent::Drop)).wait(10_000).caption();
+    assert!(caption.title.starts_with(&format!("{preview} keys moved")), "{preview}: {caption:?}");
+    assert!(caption.text.starts_with("You moved Paris."), "{caption:?}");
+}
+
+#[test]
+fn refusals_give_their_reasons() {
+    for (node, op, title, reason) in [
+        ("a1", json!({"add-server": "n2"}), "The ring does not change.", "Lima is already on the ring."),
+        ("n1", json!({"get": "fig"}), "Paris refused your read.", "Only a client takes reads and writes"),
+    ] {
+        let text = watch_for(open("hash-ring").send(request(node, op)), title);
+        assert!(text.contains(reason), "{text}");
+    }
+}
+
+#[test]
+fn a_lookup_after_a_crash_keeps_its_answer_and_names_the_heir() {
+    let mut page = open("chord");
+    watch_for(page.send(crash("n7")), "Node 48 took over keys 39–42.");
+
+    let text = watch_for(page.send(request("n2", json!({"lookup": 40}))), "Node 48 owns key 40.");
+    assert!(text.contains("Node 42 is gone"), "{text}");
+    assert_eq!(page.wait(15_000).caption().title, "Node 48 owns key 40.");
+}
+
+#[test]
+fn a_moved_node_ends_up_with_the_keys_of_its_preview() {
+    let mut page = open("chord");
+    let text = watch_for(page.send(request("n7", json!({"rejoin": 28}))), "Node 28 now owns keys 22–28.");
+    assert_eq!(text, "You moved Node 42 to 28. Node 32 was the owner, and Node 48 took over keys 39–42.");
+}
+
+#[test]
+fn a_node_that_was_cut_off_stays_apart_until_it_restarts() {
+    let mut page = open("chord");
+    let others: Vec<String> = (2..=10).map(|number| format!("n{number}")).collect();
+    page.send(Event::ExecuteJson(json!({"do": "partition", "groups": [["n1"], others]})));
+    watch_for(&mut page, "Node 1 is in a ring of its own.");
+
+    page.wait(10_000).send(Event::ExecuteJson(json!({"do": "heal-all"}))).wait(8_000);
+    watch_for(page.send(Event::TakeNextStep), "Node 1 now owns keys 57–1.");
+}
