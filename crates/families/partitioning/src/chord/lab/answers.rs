@@ -62,6 +62,8 @@ impl ChordScene {
             findings.extend(self.arrival.and_then(|arrival| arrival_finding(arrival, &ring)));
             findings.extend(self.departure.and_then(|machine| departure_finding(machine, &ring)));
             findings.extend(whole_ring(&ring));
+        } else {
+            findings.extend(self.departure.and_then(|machine| departure_after_split(machine, &ring)));
         }
         findings
     }
@@ -208,7 +210,7 @@ fn split_network(ring: &RingState<'_>) -> Option<Finding> {
         _ => "The ring is breaking apart.".to_owned(),
     };
     let explanation = Explanation::new(title, "Silence looks like a crash, so each side drops the other’s nodes.");
-    Some(Finding::new("network-split", Rank::Service, explanation).about(smaller[0]))
+    Some(Finding::new("network-split", Rank::Service, explanation.at(smaller[0])))
 }
 
 /// The members that their predecessors cannot reach, and have dropped.
@@ -322,6 +324,13 @@ fn departure_finding(machine: NodeId, ring: &RingState<'_>) -> Option<Finding> {
         _ => return None,
     };
     Some(finding.keyed(id.into()))
+}
+
+fn departure_after_split(machine: NodeId, ring: &RingState<'_>) -> Option<Finding> {
+    let id = ring.id(machine).filter(|_| ring.world().node(machine).is_none())?;
+    let text = "Each ring repairs itself alone, and gives a dead node’s keys to its own next member.";
+    let explanation = Explanation::new(format!("Node {id} is gone, and the rings stay apart."), text);
+    Some(Finding::new("left-split-ring", Rank::Role, explanation).keyed(id.into()))
 }
 
 fn whole_ring(ring: &RingState<'_>) -> Option<Finding> {

@@ -95,7 +95,7 @@ pub(super) fn describe_node(machine: NodeId, context: Context<'_>) -> Option<Exp
         return Some(Explanation::new(format!("Node {id} is in a separate ring of {}.", own.len()), text));
     }
     if let Some(fault) = ring.reason_for_skipping(id) {
-        let text = format!("{}. It gets its keys back once replies arrive in time.", describe(&[fault], names));
+        let text = format!("{}. Lookups of its keys name another node.", describe(&[fault], names));
         return Some(Explanation::new(format!("Node {id} is taken for dead."), text));
     }
 

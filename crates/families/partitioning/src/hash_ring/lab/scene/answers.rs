@@ -353,7 +353,15 @@ fn request_finding(request: &Request, Context { world, oracle, names, .. }: Cont
     let obstacle = causes.map(|causes| format!("{}, and the key needs it.", describe(&causes, names)));
 
     match request.result {
-        None => finding(Rank::Service, format!("Your {noun} is waiting."), obstacle?),
+        None if let Some(text) = obstacle => finding(Rank::Service, format!("Your {noun} is waiting."), text),
+        None => {
+            let rounds = if access == Access::Write {
+                "reads the key’s version, and then writes"
+            } else {
+                "asks the key’s owner"
+            };
+            finding(Rank::Role, format!("Your {noun} is on its way."), format!("The client {rounds}."))
+        }
         Some(Ret::Written) => finding(Rank::Role, format!("“{key}” was written."), placement),
         Some(Ret::Value(Some(value))) => finding(Rank::Role, format!("Your read of “{key}” found {value}."), placement),
         Some(Ret::Value(None)) => {
