@@ -1,7 +1,5 @@
 //! The three kinds of figures that scenes and panes are drawn with, and a builder for them.
 
-use std::fmt::Write as _;
-
 use view::geometry::Spot;
 use view::shapes::Anchor;
 
@@ -255,12 +253,24 @@ fn push_command(d: &mut String, command: char, arguments: &[f64]) {
     }
 }
 
-/// Appends a number with at most one decimal. It formats integers, which is much faster than formatting a float.
+/// Appends a number with at most one decimal. A frame has thousands, so this avoids the formatting machinery.
 pub fn push_number(out: &mut String, number: f64) {
     let tenths = (number * 10.0).round() as i32;
     if tenths < 0 {
         out.push('-');
     }
-    let (whole, tenth) = (tenths.unsigned_abs() / 10, tenths.unsigned_abs() % 10);
-    let _ = if tenth == 0 { write!(out, "{whole}") } else { write!(out, "{whole}.{tenth}") };
+
+    push_digits(out, tenths.unsigned_abs() / 10);
+    let tenth = tenths.unsigned_abs() % 10;
+    if tenth > 0 {
+        out.push('.');
+        push_digits(out, tenth);
+    }
+}
+
+fn push_digits(out: &mut String, number: u32) {
+    if number >= 10 {
+        push_digits(out, number / 10);
+    }
+    out.push(char::from(b'0' + (number % 10) as u8));
 }

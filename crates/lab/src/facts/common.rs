@@ -20,6 +20,8 @@ pub const TROUBLE: &str = "trouble";
 pub const SERVING: &str = "serving";
 /// The id of the finding about the user's latest request.
 pub const REQUEST: &str = "request";
+/// The id of the finding that a card shows trouble, in a lab without findings of its own.
+pub const NODE_TROUBLE: &str = "node-trouble";
 /// The id of the finding that stands for the scene's callout, in a lab without findings of its own.
 pub const CALLOUT: &str = "callout";
 
@@ -149,7 +151,7 @@ impl Sources<'_> {
         let status = card.status.as_ref().filter(|status| status.kind == StatusKind::Trouble)?;
         let node = NodeId(card.node as u32);
         let explanation = Explanation::new(format!("{}: {}.", self.names.of(node), status.text), "");
-        Some(Finding::new("node-trouble", Rank::Tolerated, explanation).about(node))
+        Some(Finding::new(NODE_TROUBLE, Rank::Tolerated, explanation).about(node))
     }
 }
 

@@ -57,8 +57,8 @@ impl NodeSources<'_> {
         let name = self.names.of(self.node);
         let kind = client.kind;
         let title = match (client.waited_us, client.cause) {
-            (Some(waited_us), _) => format!("{name}'s {kind} has waited for {}.", duration(waited_us)),
-            (None, Some(_)) => format!("{name}'s next {kind} may fail."),
+            (Some(waited_us), _) => format!("{name} has waited {} for its {kind}.", duration(waited_us)),
+            (None, Some(_)) => format!("The next {kind} of {name} may fail."),
             (None, None) => return None,
         };
 
@@ -66,7 +66,7 @@ impl NodeSources<'_> {
             (Some(Cause::Consequence(effect)), Some(faults)) => sentence(&format!("{faults}, so {effect}")),
             (Some(cause), _) => sentence(&cause.describe(self.names)) + &self.remedy(cause),
             (None, Some(faults)) => sentence(&faults),
-            (None, None) => "No node or link has a fault, so it is waiting for its turn.".to_owned(),
+            (None, None) => "No fault is in its way.".to_owned(),
         };
         Some(Explanation::new(title, text))
     }

@@ -1,7 +1,7 @@
 //! Keeps the answer to the latest move up to date, and runs its experiment in slices.
 
 use lab::VariantKind;
-use lab::facts::{Facts, Harm};
+use lab::facts::{Facts, Finding, Harm, Rank};
 use lab::summary::HarmAge;
 use session::Session;
 use session::answer::{Answer, Effects, Experiment, LatestMove};
@@ -102,7 +102,10 @@ impl Answers {
 
     /// Whether the run has done harm, and if so whether all of it precedes the move. It is `None` without a move.
     pub fn harm_age(&self) -> Option<HarmAge> {
-        let harm = &self.facts.as_ref()?.harm;
+        let facts = self.facts.as_ref()?;
+        let harm = &facts.harm;
+        // A lab's damage may be a state that lasts, such as two leaders. Its finding then has a past tense, and still holds.
+        let is_lasting = |finding: &Finding| finding.rank == Rank::Safety && finding.past.is_some();
         let before = match &self.comparison {
             Comparison::NotStarted => None,
             Comparison::Running(experiment) => experiment.before().map(|facts| &facts.harm),
@@ -110,7 +113,7 @@ impl Answers {
         };
         Some(match before.or(self.previous_harm.as_ref()) {
             _ if *harm == Harm::default() => HarmAge::None,
-            Some(before) if before == harm => HarmAge::Earlier,
+            Some(before) if before == harm && !facts.findings.iter().any(is_lasting) => HarmAge::Earlier,
             _ => HarmAge::New,
         })
     }

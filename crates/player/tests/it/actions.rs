@@ -1,6 +1,8 @@
 //! The actions that a selected node offers.
 
-use netsplit_player::actions::NodeAction::{Clock, Crash, CutOff, Disk, Lab, Pause, QuickRequest, Request, RingMembership};
+use netsplit_player::actions::NodeAction::{
+    Clock, Crash, CutOff, Disk, Lab, Pause, QuickRequest, Request, RingMembership,
+};
 use netsplit_player::actions::{NodeMenu, node_name};
 use serde_json::json;
 

@@ -13,5 +13,5 @@ mod page;
 mod playback;
 mod pointer;
 mod ring;
-mod tour;
 mod ring_input;
+mod tour;

@@ -103,7 +103,7 @@ impl Session {
                 "links",
             )
         };
-        let on_part = |verb, node: &NodeId, part| Clause::new(verb, format!("{}'s {part}", names.of(*node)), "");
+        let on_part = |verb, node: &NodeId, part| Clause::new(verb, format!("the {part} of {}", names.of(*node)), "");
         match command {
             Command::Crash(node) => on_node("crashed", node),
             Command::Restart(node) => on_node("restarted", node),

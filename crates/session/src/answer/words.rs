@@ -20,7 +20,7 @@ const QUIET_SECONDS: u64 = 4;
 /// A result is left out if the guide's next hint follows within this many seconds on screen, and would cut it short.
 const HINT_SECONDS: u64 = 4;
 /// The findings that every lab has, apart from its callout and its leader.
-const COMMON_FINDINGS: [&str; 6] = [REQUEST, SERVING, TROUBLE, facts::DAMAGE, facts::LOST_WRITES, "node-trouble"];
+const COMMON_FINDINGS: [&str; 6] = [REQUEST, SERVING, TROUBLE, facts::DAMAGE, facts::LOST_WRITES, facts::NODE_TROUBLE];
 /// The longest smaller line that still gets a counterfactual, in characters.
 const TEXT_LENGTH_MAX: usize = 130;
 
@@ -300,13 +300,15 @@ impl Wording<'_> {
 
         if let Some(finding) = self.problems().find(|finding| finding.rank == Rank::Service) {
             let mut answer = self.session.to_answer(&finding.explanation, AnswerKind::NoEffect);
-            answer.text = join(&format!("{} That does not change this.", self.named), &answer.text);
+            // The common reason would only name the faults, and one of them may be this move.
+            let reason = if finding.key.id == TROUBLE { "" } else { &answer.text };
+            answer.text = join(reason, &format!("{} It would be the same without that.", self.named));
             return Answer { basis: Some(finding.key.predicate()), ..answer };
         }
 
         match self.service_since() {
             Some(service) => say(&Explanation::new("Clients notice no clear change.", service)),
-            None => say(&Explanation::new("No check or figure changes.", "")),
+            None => say(&Explanation::new("No check or figure shows a lasting change.", "")),
         }
     }
 

@@ -42,6 +42,7 @@ impl Situation<'_> {
         let explanation = self.explain_rivalry(lower, higher, title).at(lower);
         let is_lasting = !self.hears(lower, higher) || !is_running(self.world, lower);
         let finding = Finding::new("split-brain", Rank::Safety, explanation).keyed(is_lasting.into());
+        let finding = if is_lasting { finding.in_past("For a while, more than one node led.") } else { finding };
         Some(leaders.into_iter().fold(finding, Finding::about))
     }
 
