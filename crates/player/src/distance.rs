@@ -25,7 +25,7 @@ pub(crate) fn stretch_of(spread: &Spread, a: usize, b: usize) -> Stretch {
         none * length / usual
     } else {
         let share = ((length - usual) / (FULL_GROWTH * spread.diagonal)).min(1.0);
-        none + (Stretch(1_000).0 as f64 - none) * share * (2.0 - share)
+        none + (Stretch::MAX.0 as f64 - none) * share * (2.0 - share)
     };
     Stretch(((percent / STRETCH_STEP).round() * STRETCH_STEP) as u64).max(Stretch::MIN)
 }

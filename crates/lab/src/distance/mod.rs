@@ -25,9 +25,10 @@ pub struct Stretch(pub u64);
 impl Stretch {
     /// The stretch of a link that has its usual length.
     pub const NONE: Self = Self(100);
-    /// The least and the most that a drag gives.
+    /// The least that a drag gives.
     pub const MIN: Self = Self(25);
-    pub const MAX: Self = Self(1_100);
+    /// The most that a drag gives. With more, the first late heartbeat could miss Raft's default election timeout.
+    pub const MAX: Self = Self(1_000);
 
     /// Changes a latency range by as much as this stretch changes the `usual` one.
     fn apply(self, (low_us, high_us): (u64, u64), usual: (u64, u64)) -> (u64, u64) {

@@ -304,7 +304,7 @@ fn a_drag_of_a_follower_starts_no_election() {
         let before = leader(&session);
 
         let ids = session.processes();
-        let stretches: Vec<_> = ids.iter().map(|id| (&**id, Stretch(1_000))).collect();
+        let stretches: Vec<_> = ids.iter().map(|id| (&**id, Stretch::MAX)).collect();
         let follower = if before == Some(0) { "n2" } else { "n1" };
         session.drag(follower, Some(view::layout::Point { x: -500, y: 1 }), &stretches).unwrap();
         let step = session.step_count();
