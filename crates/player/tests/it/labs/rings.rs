@@ -103,6 +103,15 @@ fn refusals_give_their_reasons() {
 }
 
 #[test]
+fn a_late_refusal_is_not_blamed_on_the_next_move() {
+    let mut page = open("hash-ring");
+    watch_for(page.send(request("a1", json!({"add-server": "n6"}))), "Admin is waiting for Cairo.");
+
+    page.send(Event::ExecuteJson(json!({"do": "cut", "from": "n1", "to": "n2"})));
+    assert_eq!(page.wait(20_000).caption().title, "Requests are not affected.");
+}
+
+#[test]
 fn a_lookup_after_a_crash_keeps_its_answer_and_names_the_heir() {
     let mut page = open("chord");
     watch_for(page.send(crash("n7")), "Node 48 took over keys 39–42.");

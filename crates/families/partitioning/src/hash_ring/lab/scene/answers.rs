@@ -19,7 +19,7 @@ impl RingScene {
             stale_results(context),
             self.request.as_ref().and_then(|request| request_finding(request, context)),
             stalled_handoff(context),
-            self.refusal.map(|reason| self.refused_change(reason, context)),
+            self.refusal.map(|(reason, time_us)| self.refused_change(reason, context).keyed(time_us)),
             silent_newcomer(context),
             stopped_clients(context),
             outage,
@@ -159,7 +159,6 @@ impl RingScene {
             _ => format!("{}.", lab::command_text::capital(words::refusal(reason))),
         };
         Finding::new("change-refused", Rank::Role, Explanation::new("The ring does not change.", text))
-            .keyed(self.request.as_ref().map_or(0, |request| request.id.at_us))
     }
 
     /// The latest change of the ring, while its keys move and afterwards.

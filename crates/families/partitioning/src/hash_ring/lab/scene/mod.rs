@@ -143,8 +143,8 @@ pub(super) struct RingScene {
     change_epoch: u64,
     /// Whether any change has ended. Keys count as moved only then.
     has_moved_keys: bool,
-    /// The reason why a change was refused since the latest command.
-    refusal: Option<RefusalReason>,
+    /// The reason why a change was refused since the latest command, and the time of that in µs.
+    refusal: Option<(RefusalReason, u64)>,
     /// The latest command, if it is a request.
     request: Option<Request>,
     busiest_percent: Level,
@@ -281,7 +281,7 @@ impl SceneModel<HashRingLab> for RingScene {
         self.follow_request(record, world);
         for note in record.notes() {
             match note {
-                Note::ChangeRefused { reason } => self.refusal = Some(*reason),
+                Note::ChangeRefused { reason } => self.refusal = Some((*reason, time_us)),
                 Note::ChangeEnded { epoch } => {
                     let Some(rebalance) = &self.rebalance else { continue };
                     let lost = oracle.lost_keys().filter(|(_, lost_in)| lost_in == epoch).count() as u64;
