@@ -118,7 +118,7 @@ pub(crate) struct Pointer {
     is_near_message: bool,
     /// How far playback is slowed, from 0 to 1.
     slowdown: f64,
-    /// The frames within the reaction time, oldest first.
+    /// The frames that a press may be aimed at, oldest first.
     recent: Vec<ShownFrame>,
 }
 
@@ -140,13 +140,14 @@ impl Pointer {
 
     /// Records a frame, and checks for a message that is near a resting press or will be before playback has slowed.
     pub fn on_frame(&mut self, messages: &Messages<'_>, shown_us: f64, speed: f64, now_ms: f64) {
-        // A long press is aimed at what was on screen when it began.
-        if self.pressed_ms.is_none() || self.recent.is_empty() {
-            self.recent.retain(|frame| now_ms - frame.at_ms <= REACTION_MS);
+        // A long press may mean any message that passed before playback began to slow for it.
+        let is_resting = self.pressed_ms.is_some_and(|pressed_ms| now_ms - pressed_ms >= SLOWDOWN_DELAY_MS);
+        if !is_resting {
+            let aimed_ms = self.pressed_ms.unwrap_or(now_ms);
+            self.recent.retain(|frame| aimed_ms - frame.at_ms <= REACTION_MS);
             self.recent.push(ShownFrame { at_ms: now_ms, time_us: shown_us });
         }
 
-        let is_resting = self.pressed_ms.is_some_and(|pressed_ms| now_ms - pressed_ms >= SLOWDOWN_DELAY_MS);
         let braking_us = pointer::EASE_MS / 3.0 * 1_000.0 * speed * (1.0 - self.slowdown);
         self.is_near_message = is_resting
             && self.spot.is_some_and(|spot| {
@@ -166,7 +167,7 @@ impl Pointer {
         self.is_near_message && speed > pointer::HOVER_SPEED_MAX
     }
 
-    /// The simulated time that was on screen within the reaction time before a press. There is none while the run is paused.
+    /// The simulated time that was on screen around the start of a press. There is none while the run is paused.
     pub fn aimed_span_us(&self) -> Option<[f64; 2]> {
         let from_us = self.recent.first()?.time_us;
         let until_us = self.recent.last()?.time_us;

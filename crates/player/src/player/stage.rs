@@ -12,7 +12,7 @@ use crate::playback::STEPS_PER_FRAME;
 use crate::pointer::{Aim, AimedMessage, PressKind};
 
 /// The number of past moments that are searched for a message that arrived within the reaction time.
-const PAST_SAMPLES: u32 = 5;
+const PAST_SAMPLES: u32 = 10;
 
 impl Player {
     pub(super) fn set_viewport(&mut self, side: Side, viewport: Viewport) {
@@ -82,7 +82,7 @@ impl Player {
         })
     }
 
-    /// Replays the reaction time before a press, because the message that it was aimed at may have arrived since.
+    /// Replays the time around the start of a press, because the message that it was aimed at may have arrived since.
     fn find_past_message(&mut self, aim: Aim) -> Option<AimedMessage> {
         let [from_us, until_us] = self.pointer.aimed_span_us()?;
         let still = self.host.prefers_reduced_motion;
