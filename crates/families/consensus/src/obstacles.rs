@@ -113,6 +113,7 @@ const fn predicates(cause: Cause) -> Predicates {
         Cause::Held(..) => ("is held", "are held", "was held"),
         Cause::Lossy(..) => ("loses messages", "lose messages", "lost messages"),
         Cause::SlowLink(..) => ("is too slow", "are too slow", "was too slow"),
+        Cause::Far(_) => ("is far away", "are far away", "was far away"),
         Cause::ClockDrifts(_) | Cause::Consequence(_) | Cause::Other(_) => ("is faulty", "are faulty", "was faulty"),
     };
     Predicates { singular, plural, past }

@@ -52,6 +52,7 @@ pub(crate) const fn affected_node(cause: Cause) -> Option<NodeId> {
         | Cause::ClockDrifts(node)
         | Cause::DiskFull(node)
         | Cause::DiskSlow(node)
+        | Cause::Far(node)
         | Cause::Cut(_, node)
         | Cause::Held(_, node)
         | Cause::Lossy(_, node)

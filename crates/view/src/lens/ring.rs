@@ -112,7 +112,7 @@ pub struct Ring {
     pub keys: Arc<Vec<Key>>,
     /// The number of the workload's keys. They are shown whether or not anything is stored under them.
     pub used: u32,
-    /// For each key name, the running servers that store a value under it.
+    /// For each key name, the running servers that store a value under it. A lost key has an empty list.
     pub held: BTreeMap<String, Vec<usize>>,
     /// The key that the query looked up.
     pub asked: Option<Key>,
