@@ -174,6 +174,12 @@ impl Pointer {
         Some([if (0.0..BLUR_US).contains(&(until_us - from_us)) { from_us } else { until_us }, until_us])
     }
 
+    /// The simulated time that was on screen when the press came down.
+    pub fn pressed_us(&self) -> Option<f64> {
+        let pressed_ms = self.pressed_ms?;
+        self.recent.iter().rfind(|frame| frame.at_ms <= pressed_ms).or(self.recent.first()).map(|frame| frame.time_us)
+    }
+
     pub fn hovered(&self, messages: &Messages<'_>, shown_us: f64, is_paused: bool) -> Option<HoveredMessage> {
         let pointer = self.spot?;
         let aim = Aim { spot: pointer, is_paused, kind: PressKind::Click };

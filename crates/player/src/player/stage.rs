@@ -85,16 +85,21 @@ impl Player {
     /// Replays the time around the start of a press, because the message that it was aimed at may have arrived since.
     fn find_past_message(&mut self, aim: Aim) -> Option<AimedMessage> {
         let [from_us, until_us] = self.pointer.aimed_span_us()?;
+        let pressed_us = self.pointer.pressed_us().unwrap_or(until_us);
         let still = self.host.prefers_reduced_motion;
         let now_us = self.playback.shown_us();
         let (run, surface) = self.side_mut(Side::First)?;
         let step = run.session.step_count();
 
-        // Newest first. A message that left and arrived between two samples was hardly visible.
-        let found = (0..=PAST_SAMPLES).find_map(|sample| {
-            run.session.seek((until_us - (until_us - from_us) * f64::from(sample) / f64::from(PAST_SAMPLES)) as u64);
+        // Nearest to the press first. A message that left and arrived between two samples was hardly visible.
+        let interval_us = (until_us - from_us) / f64::from(PAST_SAMPLES);
+        let mut samples: Vec<f64> = (0..=PAST_SAMPLES).map(|index| from_us + interval_us * f64::from(index)).collect();
+        samples.sort_by_key(|at_us| (at_us - pressed_us).abs() as u64);
+        let found = samples.into_iter().find_map(|at_us| {
+            run.session.seek(at_us as u64);
             let (stage, layout) = surface.build(&run.session, None);
-            AimedMessage::find(&Messages { stage: &stage, layout: layout.as_deref(), still }, aim, [from_us, until_us])
+            let messages = Messages { stage: &stage, layout: layout.as_deref(), still };
+            AimedMessage::find(&messages, aim, [at_us - interval_us, at_us])
         });
 
         run.session.seek_step(step);
