@@ -35,7 +35,10 @@ static INFO: LabInfo = LabInfo {
         "3f+1",
         "Castro and Liskov",
     ],
-    prompt: ("You are the primary. Can you make the others disagree?", "Lie to them, or click a message to change it."),
+    prompt: (
+        "You are the primary. Can you make the others disagree?",
+        "Lie to them, or long-press a message to change it.",
+    ),
     actions: &[action("Tell them different things", || vec![cmd::request(cmd::LEADER, Op::LieToPeers)])
         .then_watch("Watch what you tell each of them about the next payment.")],
     prompt_allows: &["pay"],
