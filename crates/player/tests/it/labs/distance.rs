@@ -30,10 +30,6 @@ impl Page {
         self.send(Event::DragNode { node: node.to_owned(), spot })
     }
 
-    fn drag(&mut self, node: &str, spot: Spot) -> &mut Self {
-        self.hold(node, spot).send(Event::DropNode)
-    }
-
     /// The point on the left or right edge of the stage that is nearer to a node.
     fn edge_beside(&self, node: &str) -> Spot {
         let (x, y) = self.center(node);
