@@ -302,7 +302,7 @@ impl Wording<'_> {
             let mut answer = self.session.to_answer(&finding.explanation, AnswerKind::NoEffect);
             // The common reason would only name the faults, and one of them may be this move.
             let reason = if finding.key.id == TROUBLE { "" } else { &answer.text };
-            answer.text = join(reason, &format!("{} It would be the same without that.", self.named));
+            answer.text = join(reason, &format!("{} That does not fix it.", self.named));
             return Answer { basis: Some(finding.key.predicate()), ..answer };
         }
 
