@@ -173,7 +173,10 @@ impl Situation<'_> {
         let followers = move || self.running().filter(move |&node| node != leader);
         let pairs = followers().flat_map(move |a| followers().filter(move |&b| a < b).map(move |b| (a, b)));
         pairs.filter(move |&(a, b)| is_faulty(a, b) || is_faulty(b, a)).map(move |(a, b)| {
-            let explanation = Explanation::new(self.leader_stays(leader), self.follower_link_rule()).at(leader);
+            let is_late = is_faulty(leader, a) || is_faulty(leader, b);
+            let heartbeats = if is_late { "" } else { "Heartbeats still arrive in time. " };
+            let text = format!("{heartbeats}{}", self.follower_link_rule());
+            let explanation = Explanation::new(self.leader_stays(leader), text).at(leader);
             Finding::new("idle-link", Rank::Service, explanation).about(a).about(b)
         })
     }
@@ -255,16 +258,28 @@ impl Situation<'_> {
         }
 
         let name = self.names.of(node);
+        let finding = |explanation| Finding::new("absent-follower", Rank::Service, explanation).about(node);
+        let leaders: Vec<NodeId> = self.leaders().collect();
+        if let [lower, higher, ..] = leaders[..] {
+            let title = format!("{name} is out, and {} lead at once.", list(&leaders, self.names));
+            return Some(finding(self.explain_rivalry(lower, higher, title)));
+        }
+
         let title = match self.undisputed_leader() {
             Some(leader) => format!("{} leads on without {name}.", self.names.of(leader)),
             None => format!("The others carry on without {name}."),
         };
-        let text = if self.is_ring() {
-            format!("The ring bypasses {name} after a missed ping. Only a silent leader starts an election.")
-        } else {
-            "Nobody watches a follower. Only a silent leader starts an election.".to_owned()
+        let text = match self.history.last_leader_of(node) {
+            Some(leader) if leader == node => {
+                format!("{name} acted as a leader until it stopped. Now only one node does.")
+            }
+            _ if self.is_ring() => {
+                format!("The ring bypasses {name} after a missed ping. Only a silent leader starts an election.")
+            }
+            Some(_) => "Nobody watches a follower. Only a silent leader starts an election.".to_owned(),
+            None => "Only a silent leader starts an election.".to_owned(),
         };
-        Some(Finding::new("absent-follower", Rank::Service, Explanation::new(title, text)).about(node))
+        Some(finding(Explanation::new(title, text)))
     }
 
     /// A node that leads, or that hears the leader that it follows.

@@ -12,6 +12,8 @@ pub(in crate::classic_election::scene) struct History {
     pub(super) election: Option<Election>,
     /// The number of elections that each node has called on a timeout since it last had a leader's heartbeat.
     timeouts: sim::Map<NodeId, u32>,
+    /// The leader that each node knew of when it last ran.
+    last_leaders: sim::Map<NodeId, Option<NodeId>>,
 }
 
 #[derive(Clone, Copy)]
@@ -36,6 +38,9 @@ impl History {
     pub fn observe(&mut self, record: &Record<Node>, LabContext { world, oracle, .. }: Context<'_>) {
         let Some(node) = record.event.node().filter(|&node| world.config().is_member(node)) else { return };
         self.count_timeouts(node, record, world);
+        if is_running(world, node) {
+            self.last_leaders.insert(node, leader_of(world, node));
+        }
 
         if let Some(trigger) = trigger(record, world)
             && (trigger != Trigger::Silence || self.election.is_none_or(|election| election.is_over))
@@ -64,6 +69,11 @@ impl History {
             }
             _ => {}
         }
+    }
+
+    /// The leader that a node knew of when it last ran, which may be itself.
+    pub(super) fn last_leader_of(&self, node: NodeId) -> Option<NodeId> {
+        self.last_leaders.get(&node).copied().flatten()
     }
 
     /// Whether a node has called one election after another without getting a leader from them.

@@ -27,8 +27,8 @@ impl Situation<'_> {
         let title = match leaders[..] {
             [] => "That does not change the election.".to_owned(),
             [leader] => self.leader_stays(leader),
-            [_, _] => format!("{} still both lead.", self.names.list(&leaders)),
-            _ => format!("{} nodes still lead at once.", leaders.len()),
+            [_, _] => format!("{} both lead either way.", self.names.list(&leaders)),
+            _ => format!("{} nodes lead at once either way.", leaders.len()),
         };
         Some(match (self.reason(touched), &leaders[..]) {
             (Some(text), _) => Explanation::new(title, text),
@@ -61,7 +61,9 @@ impl Situation<'_> {
             Touched::Node(node) if !self.config.is_member(node) => {
                 "A node that is added later has no number, and takes no part."
             }
-            Touched::Node(node) if !is_running(self.world, node) && !self.leads(node) => {
+            Touched::Node(node)
+                if !is_running(self.world, node) && self.history.last_leader_of(node).is_some_and(|it| it != node) =>
+            {
                 "Nobody waits for a follower. Only a silent leader starts an election."
             }
             Touched::Position(_) => "Late heartbeats still arrive as often, so no timeout runs out.",

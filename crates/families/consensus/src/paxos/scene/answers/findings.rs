@@ -129,7 +129,10 @@ impl Situation<'_> {
         let informant = self.informant(proposer);
         let will_ask = reach::is_trying(self.world, proposer) && reach::can_finish(self.world, proposer);
         let text = match informant {
-            _ if will_ask => format!("The next ballot of {name} will find it on the acceptors."),
+            Some(peer) if will_ask => {
+                format!("It can hear that from {}, or find it with a ballot of its own.", self.names.of(peer))
+            }
+            None if will_ask => format!("A ballot of {name} can find it on the acceptors."),
             Some(peer) => format!("{} announces it every {}.", self.names.of(peer), duration(ANNOUNCE_US)),
             None => "No proposer that knows can tell it, and acceptors only speak when asked.".to_owned(),
         };

@@ -77,6 +77,16 @@ impl Situation<'_> {
         pairs.filter_map(|(a, b)| severed_either_way(self.world, a, b)).collect()
     }
 
+    /// Words some severed links as a clause, with the direction of a single one-way cut.
+    fn describe_links(self, causes: &[Cause]) -> String {
+        match *causes {
+            [Cause::Cut(from, to)] if passes(self.world, to, from) => {
+                format!("{} → {} is cut one way", self.names.of(from), self.names.of(to))
+            }
+            _ => describe(causes, self.names),
+        }
+    }
+
     /// Enough replicas vote, but the network keeps their votes apart.
     pub(super) fn split(self) -> Option<Finding> {
         let quorum = self.config.quorum();
@@ -89,7 +99,7 @@ impl Situation<'_> {
         let text = if most < quorum {
             format!("A payment needs {quorum} matching votes, and no replica can collect more than {most}.")
         } else {
-            format!("{}, so no {quorum} working replicas all hear each other's votes.", describe(&causes, self.names))
+            format!("{}, so no {quorum} working replicas all hear each other's votes.", self.describe_links(&causes))
         };
         let explanation = offer_repair(Explanation::new("No quorum can form, so payments stop.", text), &causes);
         Some(Finding::new("split", Rank::Service, explanation))
@@ -188,7 +198,7 @@ impl Situation<'_> {
         let causes = self.severed_links();
         let fault = match self.voters().find(|&node| self.has_left_view(node)) {
             Some(node) => format!("{} has timed out and stopped voting", self.names.of(node)),
-            None => describe(&causes, self.names),
+            None => self.describe_links(&causes),
         };
         let text = format!("{fault}, so payments may stall until the view changes.");
         let explanation = offer_repair(Explanation::new("The primary has no intact quorum.", text), &causes);
@@ -221,7 +231,8 @@ impl Situation<'_> {
 
         let name = self.names.of(client);
         let title = format!("{name} relies on {} for true replies.", list(&reliable, self.names));
-        let text = format!("{name} needs {needed} that match, and has a good link to no other honest replica.");
+        let text =
+            format!("{name} needs {needed} that match, and has a good link to no other honest replica that works.");
         Some(Finding::new("few-replies", Rank::Service, Explanation::new(title, text)).about(client))
     }
 }

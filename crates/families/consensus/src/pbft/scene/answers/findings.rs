@@ -176,7 +176,7 @@ impl Situation<'_> {
             let needed = self.config.f() + 1;
             let text = format!("{name} timed out, but it takes {needed} replicas to force a view change.");
             ("left-view", format!("{name} has stopped voting, and waits for a new view."), text)
-        } else if !passes(self.world, self.primary, node) {
+        } else if self.primary_fault().is_none() && !passes(self.world, self.primary, node) {
             let text = format!("{name} sees the others' votes, and asks them for what it has missed.");
             ("misses-primary", format!("{name} gets the primary's orders secondhand."), text)
         } else {

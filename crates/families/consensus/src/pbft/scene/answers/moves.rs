@@ -74,7 +74,10 @@ impl Situation<'_> {
             Touched::Link(a, b) if is_lossy(self.world, a, b) || is_lossy(self.world, b, a) => {
                 format!("A replica needs only {quorum} of the {nodes} votes, and asks again for what it misses.")
             }
-            Touched::Link(..) | Touched::Network | Touched::Message => {
+            Touched::Network => {
+                format!("A payment needs only {quorum} of the {nodes} votes, and its client only {replies} replies.")
+            }
+            Touched::Link(..) | Touched::Message => {
                 format!("A replica needs only the first {quorum} matching votes of {nodes}.")
             }
             Touched::Position(node) if self.config.is_replica(node) && node != self.primary => {

@@ -337,7 +337,7 @@ impl Cluster<'_> {
                 Explanation::new(format!("{name} loses its pre-vote, so {leader_name} still leads."), text),
             )
         } else if has_campaigned && is_guarded {
-            let text = format!("Servers that hear a leader ignore vote requests, so {name} cannot win.");
+            let text = format!("Servers ignore its vote requests for as long as they hear {leader_name}.");
             ("vote-ignored", Explanation::new(format!("{name} calls elections, but {leader_name} still leads."), text))
         } else {
             let text = format!("After {} of silence, a follower asks for votes.", self.timeout_text());

@@ -72,6 +72,11 @@ impl Cluster<'_> {
             ref command if command.node().is_some_and(|node| config.is_client(node)) => {
                 "Clients do not vote, and hold no data."
             }
+            Command::Disk { node, .. } if node == leader && self.world.disk_mode(node).0 == sim::DiskMode::Full => {
+                let title = format!("{} leads, but could not store the next write.", self.name(leader));
+                let text = "Heartbeats need no disk, but a new entry does.";
+                return Some(Explanation::new(title, text).at(leader));
+            }
             Command::Disk { .. } => "A server needs its disk only for a new term, vote or entry.",
             Command::Set { key, .. } if key == Config::HEARTBEAT_MS.into() => {
                 let text = format!(

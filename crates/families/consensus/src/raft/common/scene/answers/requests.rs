@@ -43,7 +43,12 @@ impl Cluster<'_> {
             (_, Op::Transfer(target)) => self.transfer_progress(request, *target)?,
             (_, Op::WipeDisk) => {
                 let title = format!("{} forgot its log and its vote, but still counts.", self.name(node));
-                let text = "Raft does not tolerate that: a committed write may now be on a minority.";
+                let leadership = match self.leader.filter(|(_, own)| own.is_leader()) {
+                    Some((leader, _)) => format!("{} leads.", self.name(leader)),
+                    None => "No leader is working.".to_owned(),
+                };
+                let text =
+                    format!("Raft does not tolerate that: a committed write may now be on a minority. {leadership}");
                 (Phase::Failed, Explanation::new(title, text))
             }
             (_, Op::TimeOut) => (Phase::Done, self.forced_election(request)?),
@@ -58,6 +63,10 @@ impl Cluster<'_> {
 
     /// Gives the reason for a refusal, and what would help now.
     fn refusal(&self, request: &Request, reason: RefusalReason) -> Explanation {
+        if let Some(title) = self.goal_already_met(&request.op) {
+            return Explanation::new(title, "There is nothing to change.");
+        }
+
         let name = self.name(request.id.node);
         let title = match request.op {
             Op::AddServer(node) => format!("{} was not added.", self.name(node)),
@@ -93,6 +102,28 @@ impl Cluster<'_> {
         };
         explanation.text = format!("{cause} {}", explanation.text);
         explanation
+    }
+
+    /// Says that the members are already as a request wants them, if that is so and no change is under way.
+    fn goal_already_met(&self, op: &Op) -> Option<String> {
+        let committed = &self.scene.membership.committed;
+        if self.members != committed || committed.is_joint() {
+            return None;
+        }
+
+        let members = committed.all();
+        match op {
+            Op::AddServer(node) if members.contains(node) => Some(format!("{} is already a member.", self.name(*node))),
+            Op::RemoveServer(node) if !members.contains(node) => {
+                Some(format!("{} is already outside the cluster.", self.name(*node)))
+            }
+            Op::ChangeMembers(nodes)
+                if members.iter().all(|it| nodes.contains(it)) && nodes.iter().all(|it| members.contains(it)) =>
+            {
+                Some("Those are already the members.".to_owned())
+            }
+            _ => None,
+        }
     }
 
     /// Explains a title by the lack of a working leader.
@@ -278,15 +309,20 @@ impl Cluster<'_> {
         (phase, explanation.at(subject))
     }
 
-    /// Follows the election that `time-out` has started, for as long as its term lasts. A pre-vote starts no term.
+    /// Follows the election that `time-out` has started, and its repeats without a majority. A pre-vote starts no term.
     fn forced_election(&self, request: &Request) -> Option<Explanation> {
         let node = request.id.node;
         let own = server(self.world, node)?;
-        if self.world.config().pre_vote || own.current_term != request.term {
+        if self.world.config().pre_vote {
             return None;
         }
 
         let name = self.name(node);
+        if own.current_term != request.term {
+            let is_stuck = own.is_candidate() && is_active(self.world, node) && !reaches_quorum(self.world, node);
+            return is_stuck.then(|| self.shortage(format!("{name} keeps calling elections in vain."), node, own));
+        }
+
         let title = format!("{name} forced an election for term {}.", request.term);
         let text = match own.role {
             Role::Leader(_) => format!("{name} has won it, and leads now."),
