@@ -69,14 +69,15 @@ pub(crate) fn describe(causes: &[Cause], names: &Names) -> String {
 
     let text = match *causes {
         [] => String::new(),
-        [Cause::Cut(near, _), ..] if is_cut_from(near) => format!("{} cannot reach {listed}", names.of(near)),
+        [Cause::Cut(near, _), ..] if is_cut_from(near) => format!("{} gets no reply from {listed}", names.of(near)),
         [Cause::SlowLink(a, b)] => {
             format!("{}’s replies reach {} too late", names.of(b), names.of(a))
         }
         [only] => only.describe(names),
         _ if causes.iter().all(|cause| matches!(cause, Cause::Down(_))) => format!("{listed} are down"),
         [first, second] => format!("{}, and {}", first.describe(names), second.describe(names)),
-        [first, ..] => format!("{}, among {} faults", first.describe(names), causes.len()),
+        _ if causes.iter().all(|cause| matches!(cause, Cause::Cut(..))) => "Several links are cut".to_owned(),
+        [first, ..] => format!("{}, and that is not the only fault", first.describe(names)),
     };
     // Node ids such as `n1` keep their case.
     text.strip_prefix("the ").map_or_else(|| text.clone(), |rest| format!("The {rest}"))

@@ -43,7 +43,7 @@ fn second_headline(page: &Page) -> String {
 fn a_crash_costs_only_that_servers_keys_and_three_replicas_mask_it() {
     let mut page = open("hash-ring");
     let text = watch_for(page.send(crash("n3")), "1 of 24 keys is out of reach.");
-    assert!(text.ends_with("Other keys are not affected."), "{text}");
+    assert!(text.ends_with("Other keys are intact, but wait behind each timeout."), "{text}");
     assert!(description(&page).contains("1 key out of reach"));
 
     let totals = page.send(Event::Seek(30_000_000)).session().facts().totals;
@@ -58,7 +58,7 @@ fn a_line_around_two_servers_names_them_and_their_keys() {
     let mut page = open("hash-ring");
     page.send(Event::ExecuteJson(json!({"do": "partition", "groups": [["n2", "n3"], ["n1", "n4", "c1", "a1"]]})));
     let text = watch_for(&mut page, "14 of 24 keys are out of reach.");
-    assert!(text.contains("Client cannot reach Lima and Tokyo"), "{text}");
+    assert!(text.contains("Client gets no reply from Lima and Tokyo"), "{text}");
     assert!(description(&page).contains("14 keys out of reach"));
 
     watch_for(page.send(Event::ExecuteJson(json!({"do": "heal-all"}))), "Every key is within reach.");

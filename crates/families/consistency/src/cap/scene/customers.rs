@@ -166,7 +166,7 @@ impl Customers {
             unanswered.set(now_us, unanswered.get() + overdue.count() as u64);
         }
         vec![
-            unanswered.headline("Unanswered so far", now_us).warn_above(0),
+            unanswered.headline("Unanswered customers", now_us).warn_above(0),
             self.oversold.headline("Seats sold twice", now_us).warn_above(0),
         ]
     }

@@ -54,7 +54,14 @@ impl ChordScene {
         }
 
         findings.extend(separate_rings(&ring));
-        findings.extend(split_network(&ring).or_else(|| skipped_members(&ring)));
+        if let Some(split) = split_network(&ring) {
+            findings.push(split);
+            findings.extend(paused_members(&ring));
+        } else if let Some(skipped) = skipped_members(&ring) {
+            findings.push(skipped);
+        } else {
+            findings.extend(paused_members(&ring));
+        }
         findings.extend(lossy_neighbors(&ring));
         findings.extend(self.lost_answers(&ring));
         findings.extend(self.stale_answers(&ring));
@@ -203,14 +210,25 @@ fn split_network(ring: &RingState<'_>) -> Option<Finding> {
         visited += 1;
     }
 
-    let smaller = if others.len() < side.len() { others } else { side };
+    let mut smaller = if others.len() < side.len() { others } else { side };
+    smaller.sort_unstable();
     let title = match smaller[..] {
         [] => return None,
         [alone] => format!("{} is cut off from the ring.", ring.names().of(alone)),
         _ => "The ring is breaking apart.".to_owned(),
     };
     let explanation = Explanation::new(title, "Silence looks like a crash, so each side drops the other’s nodes.");
-    Some(Finding::new("network-split", Rank::Service, explanation.at(smaller[0])))
+    Some(smaller.into_iter().fold(Finding::new("network-split", Rank::Service, explanation), Finding::about))
+}
+
+fn paused_members(ring: &RingState<'_>) -> Vec<Finding> {
+    let of_member = |&id: &Id| {
+        let machine = ring.machine(id).filter(|&machine| ring.world().is_paused(machine))?;
+        let text = "Lookups that start there or reach it stall, and to its neighbors it looks dead.";
+        let explanation = Explanation::new(format!("Node {id} answers nobody."), text);
+        Some(Finding::new("member-paused", Rank::Service, explanation).about(machine))
+    };
+    ring.members.iter().filter_map(of_member).collect()
 }
 
 /// The members that their predecessors cannot reach, and have dropped.

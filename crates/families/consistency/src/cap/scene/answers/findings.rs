@@ -229,7 +229,7 @@ impl Situation<'_> {
         }
 
         let text = match self.config.store {
-            Store::Cp => "A site asks all the others for their votes, and needs only a majority.",
+            Store::Cp => "Sales needed only a majority, so they went on wherever one was in reach.",
             Store::Ap => "Gossip carries the sales between the sites, which merge their copies.",
         };
         Some(Finding::new("connected", Rank::Role, Explanation::new("Every link works again.", text)))
@@ -272,7 +272,9 @@ impl Situation<'_> {
     fn faulty_link(&self, a: NodeId, b: NodeId) -> Option<Finding> {
         let world = self.world;
         let is_cut = !is_linked(world, a, b);
-        let is_lossy = world.link_profile(a, b).loss_ppm > 0 || world.link_profile(b, a).loss_ppm > 0;
+        let loses =
+            |a: NodeId, b: NodeId| world.link_profile(a, b).loss_ppm > 0 || world.link_profile(b, a).loss_ppm > 0;
+        let is_lossy = loses(a, b);
         let link_us = round_trip_us(world, a, b);
         let is_slow = self.is_slow(2 * link_us);
         if !(is_cut || is_lossy || is_slow) || !is_working(world, a) || !is_working(world, b) {
@@ -280,15 +282,19 @@ impl Situation<'_> {
         }
 
         let both = self.names.list(&[a, b]);
-        let has_spare_voter = |site| voters(world, site).count() >= self.config.quorum();
+        let has_reliable_majority =
+            |site: NodeId| voters(world, site).filter(|&voter| !loses(site, voter)).count() + 1 >= self.config.quorum();
         let is_avoidable = |site| sale_us(world, site).is_some_and(|sale_us| sale_us < 2 * link_us);
         let (title, text) = match self.config.store {
-            Store::Cp if is_cut || is_lossy && has_spare_voter(a) && has_spare_voter(b) => {
+            Store::Cp if is_cut || is_lossy && has_reliable_majority(a) && has_reliable_majority(b) => {
                 ("Both sites can still sell.", format!("{both} each have a majority without that link."))
             }
             Store::Cp if is_lossy => (
                 "A lost message can cost a customer the sale.",
-                format!("{both} depend on that link, and a retry takes half the timeout."),
+                format!(
+                    "{} has no majority without a lossy link, and a retry takes half the timeout.",
+                    self.names.of(if has_reliable_majority(a) { b } else { a })
+                ),
             ),
             Store::Cp if is_avoidable(a) && is_avoidable(b) => {
                 ("No sale has to wait for that link.", format!("{both} each have a nearer majority."))

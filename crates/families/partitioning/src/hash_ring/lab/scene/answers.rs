@@ -11,8 +11,8 @@ use crate::reachability::{affected_node, describe, is_lossy, node_fault, obstacl
 
 impl RingScene {
     pub(super) fn all_findings(&self, context: Context<'_>) -> Vec<Finding> {
-        let outage = self.outage(context);
-        let availability = if outage.is_some() { None } else { self.availability(context) };
+        let [unreadable, read_only] = self.outages(context);
+        let availability = if unreadable.is_some() || read_only.is_some() { None } else { self.availability(context) };
         let findings = [
             self.lost_keys(context),
             self.destroyed_keys(context),
@@ -22,7 +22,8 @@ impl RingScene {
             self.refusal.map(|(reason, time_us)| self.refused_change(reason, context).keyed(time_us)),
             silent_newcomer(context),
             stopped_clients(context),
-            outage,
+            unreadable,
+            read_only,
             self.lossy_owner(context),
             self.rebalance.as_ref().and_then(|rebalance| self.ring_change(rebalance, context)),
             availability,
@@ -63,23 +64,40 @@ impl RingScene {
         Some(Finding::new("keys-destroyed", Rank::Safety, explanation).keyed(destroyed as u64))
     }
 
-    /// The keys that cannot be read, or else those that cannot be written.
-    fn outage(&self, Context { world, oracle, names, .. }: Context<'_>) -> Option<Finding> {
-        let find = |access, state| Some((faults::outage(world, oracle, access)?, state));
-        let (Outage { keys, total, causes }, state) =
-            find(Access::Read, "out of reach").or_else(|| find(Access::Write, "read-only"))?;
+    /// The keys that cannot be read, and those that can be read but not written.
+    fn outages(&self, context: Context<'_>) -> [Option<Finding>; 2] {
+        let unreadable = faults::outage(context.world, context.oracle, Access::Read);
+        let mut read_only = faults::outage(context.world, context.oracle, Access::Write);
+        if let (Some(reads), Some(writes)) = (&unreadable, &mut read_only) {
+            writes.keys = writes.keys.saturating_sub(reads.keys);
+            if writes.causes.iter().any(|cause| !reads.causes.contains(cause)) {
+                writes.causes.retain(|cause| !reads.causes.contains(cause));
+            }
+        }
+
+        [
+            unreadable.map(|it| self.outage(it, Access::Read, context)),
+            read_only.filter(|it| it.keys > 0).map(|it| self.outage(it, Access::Write, context)),
+        ]
+    }
+
+    fn outage(&self, outage: Outage, access: Access, Context { world, names, .. }: Context<'_>) -> Finding {
+        let Outage { keys, total, causes } = outage;
+        let state = if access == Access::Read { "out of reach" } else { "read-only" };
 
         let config = &self.config;
-        let is_moving = ring::newest_view(world).next.is_some();
+        let newest = ring::newest_view(world);
+        let is_client_behind = faults::running_client(world).is_some_and(|(_, it)| it.view.epoch < newest.epoch);
         let reason = match config.replicas {
             _ if keys == total => "",
-            1 if is_moving => ", and a moving key needs both its owners",
+            1 if newest.next.is_some() => ", and a moving key needs both its owners",
+            1 if is_client_behind => ", and the client still routes by the earlier ring",
             1 => ", and there is no other copy",
             _ => ", so they have no quorum",
         };
         let others = match (keys == total, config.give_up) {
-            (true, _) => "",
-            (false, true) => " Other keys are not affected.",
+            (false, true) if access == Access::Read => " Other keys are intact, but wait behind each timeout.",
+            (true, _) | (false, true) => "",
             (false, false) => " A request for one blocks its client.",
         };
 
@@ -91,7 +109,7 @@ impl RingScene {
             explanation = explanation.offer_replay("Replay with 3 replicas", "replicas", 3);
         }
         let finding = Finding::new("keys-unavailable", Rank::Service, explanation);
-        Some(finding.keyed(keys as u64).keyed_by_text(state))
+        finding.keyed(keys as u64).keyed_by_text(state)
     }
 
     /// A lossy link to the only replica of some keys fails requests, unless the client retries.
@@ -116,7 +134,7 @@ impl RingScene {
         let fault_of = |server| faults::server_fault(world, id, server, Access::Write);
         let causes: Vec<Cause> = client.view.all_members().into_iter().filter_map(fault_of).collect();
         if causes.is_empty() {
-            let text = "The client reaches every server on the ring.";
+            let text = "The client reaches every server, but must first finish any request that is stuck.";
             return Some(Finding::new("available", Rank::Role, Explanation::new("Every key is within reach.", text)));
         }
 
@@ -155,6 +173,11 @@ impl RingScene {
                     | Change::Token(server, ..)),
                 ),
             ) if !is_member(server) => format!("{} is not on the ring.", names.of(server)),
+            (RefusalReason::NoChange, Some(&Change::Weight(server, weight)))
+                if ring::newest_view(world).current.weights.get(&server) == Some(&weight) =>
+            {
+                format!("{} already has that weight.", names.of(server))
+            }
             (RefusalReason::Unreachable, _) => "The new server never answered, so it could take no keys.".to_owned(),
             _ => format!("{}.", lab::command_text::capital(words::refusal(reason))),
         };
@@ -181,6 +204,10 @@ impl RingScene {
         } else if self.lost_count(oracle) > 0 {
             let title = format!("{} now owns the lost keys.", names.list(&receivers[..receivers.len().min(1)]));
             ("ring-changed", Explanation::new(title, "Reads find nothing until a key is written again."))
+        } else if *moved > 0 && matches!(rebalance.change, Change::HashNames(_)) {
+            // This sets a ring up, so neither the headline nor the caption counts its moves.
+            let title = "The servers now sit where their names hash.";
+            ("ring-changed", Explanation::new(title, self.reason_for_moves(rebalance, names)))
         } else if *moved == 0 {
             let text = match rebalance.change {
                 Change::ForceRemove(_) if self.config.replicas == 1 => "That server owned no key in use.",
@@ -266,6 +293,15 @@ pub(super) fn stalled_handoff(Context { world, names, .. }: Context<'_>) -> Opti
     let stall = faults::stall(world, &ring::newest_view(world))?;
     let faults = describe(&stall.causes, names);
     let culprit = affected_node(stall.causes[0])?;
+
+    let is_partition = stall.causes.iter().all(|cause| matches!(cause, Cause::Cut(..)))
+        && stall.causes.iter().any(|&cause| affected_node(cause) != Some(culprit));
+    if is_partition && !stall.is_tolerated {
+        let text = format!("{faults}. The servers must hand over their keys, and report that.");
+        let explanation =
+            Explanation::new("Cut links block the handoff.", text).offer("Heal the network", vec![cmd::heal_all()]);
+        return Some(Finding::new("handoff-partitioned", Rank::Service, explanation));
+    }
 
     let (rank, mut explanation) = if stall.is_tolerated {
         let text = format!("{faults}. After a timeout, the handoff ends without it.");

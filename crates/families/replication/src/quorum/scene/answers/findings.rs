@@ -127,7 +127,7 @@ impl Situation<'_> {
             } else {
                 format!("A write needs {}, {tolerance}.", count(w, "replica"))
             };
-            Explanation::new(format!("{w} + {r} is more than {n}, so quorums overlap."), text)
+            Explanation::new(format!("{w} + {r} is more than {n}, so new quorums will overlap."), text)
         };
         Finding::new("quorum-sizes", Rank::Role, explanation).keyed(w as u64).keyed(r as u64)
     }
@@ -202,7 +202,9 @@ impl Situation<'_> {
         }
         let text = format!("{}, so {name} uses {members}.", self.describe_obstacles(&obstacles));
         let explanation = Explanation::new(format!("{name}’s quorum moved to other replicas."), text);
-        Some(keyed_by_members(Finding::new("quorum-moved", Rank::Role, explanation)))
+        // The faults are the key, because the members also change for other reasons, such as a lost message.
+        let finding = Finding::new("quorum-moved", Rank::Role, explanation).about(client);
+        Some(obstacles.iter().fold(finding, |finding, &(replica, _)| finding.about(replica)))
     }
 
     /// A round trip that outlasts the timeout holds up the service, and is the reason for that.
@@ -221,7 +223,12 @@ impl Situation<'_> {
         let finding = if self.is_far(quorum_us) {
             let text = format!("A round trip to even the nearest quorum takes {time}, instead of {usual}.");
             let explanation = Explanation::new(format!("Every {work} by {name} is slower."), text);
-            Finding::new("quorum-far", self.rank_of_delay(quorum_us), explanation).keyed(quorum_us)
+            // The key ignores faults, so that the loss of a replica is not blamed for an earlier drag.
+            let mut round_trips_us: Vec<u64> =
+                self.config.replicas().map(|replica| self.round_trip_us(client, replica)).collect();
+            round_trips_us.sort_unstable();
+            let faultless_us = round_trips_us.get(servers_needed(self.world, client) - 1).copied().unwrap_or(quorum_us);
+            Finding::new("quorum-far", self.rank_of_delay(quorum_us), explanation).keyed(faultless_us)
         } else {
             let text = format!("A round trip to the nearest quorum takes {time}.");
             Finding::new("quorum-near", Rank::Role, Explanation::new(format!("{name} is near a quorum again."), text))

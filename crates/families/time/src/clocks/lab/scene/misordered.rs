@@ -45,11 +45,11 @@ impl Misordered {
     }
 
     pub fn by_wall_clock(&self) -> Headline {
-        self.headline(&self.wall, "Misordered by wall clock")
+        self.headline(&self.wall, "Recent wall-clock errors")
     }
 
     pub fn by_lamport(&self) -> Headline {
-        self.headline(&self.lamport, "Misordered by Lamport")
+        self.headline(&self.lamport, "Recent Lamport errors")
     }
 
     fn headline(&self, level: &Level, label: &'static str) -> Headline {
