@@ -24,8 +24,12 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Partition", || vec![cmd::partition_around(cmd::LEADER, minority_with)])],
     prompt_allows: &["cut", "partition"],
     hints: &[
-        hint(Predicate::CutOff, "{who} is cut off.", "To the other side, its silence looks just like a crash.")
-            .allowing(&["cut"]),
+        hint(
+            Predicate::CutOff,
+            "{who} is cut off.",
+            "Silence looks like a crash, so a side without the leader elects its own.",
+        )
+        .allowing(&["cut"]),
         hint(Predicate::InCharge(2), "Each side has a leader.", "Nobody counts a majority, so both can act.")
             .allowing(&["heal"])
             .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
