@@ -267,7 +267,7 @@ mod tests {
     fn at_first_hint() -> Progress {
         let mut progress = Progress::new(&[FAIL], &HINTS, 3);
         progress.record_command();
-        progress.reach(Cast::default(), 4_000_000);
+        progress.reach(Cast::default(), 1, 4_000_000);
         progress
     }
 
@@ -284,14 +284,14 @@ mod tests {
     fn a_repeated_button_may_be_pressed_at_either_step() {
         let mut late = at_first_hint();
         assert_eq!(late.awaits(), Some(Predicate::Note("half-open")));
-        late.reach(Cast::default(), 5_000_000);
+        late.reach(Cast::default(), 1, 5_000_000);
         assert_eq!(late.awaits(), None);
         late.record_command();
         assert_eq!(late.awaits(), Some(Predicate::Note("closed")));
 
         let mut early = at_first_hint();
         early.record_command();
-        early.reach(Cast::default(), 5_000_000);
+        early.reach(Cast::default(), 1, 5_000_000);
         assert_eq!(early.awaits(), Some(Predicate::Note("closed")));
     }
 
@@ -300,7 +300,7 @@ mod tests {
         let mut progress = at_first_hint();
         assert_eq!(progress.deadline_us(1_000_000, 1.0), 19_000_000);
         assert_eq!(progress.deadline_us(6_000_000, 1.0), 21_000_000);
-        progress.reach(Cast::default(), 5_000_000);
+        progress.reach(Cast::default(), 1, 5_000_000);
         assert_eq!(progress.deadline_us(0, 1.0), 25_000_000, "the last hint allows more time");
     }
 }

@@ -281,8 +281,8 @@ mod tests {
         let (mut latencies, mut window) = (Samples::default(), Window::new(1_000_000));
         (0..210).for_each(|tick| latencies.add(window.at(tick * 10_000), 400));
         window.restart(2_100_000);
-        assert_eq!(latencies.mean_headline(Headline::count, "", window.at(2_100_000)).value, UNKNOWN);
-        assert_eq!(latencies.rate_headline("", window.at(2_100_000)).value, UNKNOWN);
+        assert_eq!(latencies.mean_headline(Headline::count, "", window.at(2_100_000)).value, Headline::UNKNOWN);
+        assert_eq!(latencies.rate_headline("", window.at(2_100_000)).value, Headline::UNKNOWN);
         (21..25).for_each(|tick| latencies.add(window.at(tick * 100_000), 20));
         assert_eq!(latencies.rate_headline("", window.at(2_500_000)).value, "10/s");
         assert!(latencies.means(window.at(2_500_000)).ends_with(&[400, 400, 20, 20, 20]));

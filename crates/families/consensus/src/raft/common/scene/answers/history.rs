@@ -147,10 +147,10 @@ impl History {
         world: &World<Raft>,
     ) {
         match *note {
-            Note::BecameCandidate { term } => {
-                if !matches!(record.event, Event::Command(_) | Event::Deliver { msg: Msg::TimeoutNow { .. }, .. }) {
-                    self.campaigns.insert(node, (term, record.time_us));
-                }
+            Note::BecameCandidate { term }
+                if !matches!(record.event, Event::Command(_) | Event::Deliver { msg: Msg::TimeoutNow { .. }, .. }) =>
+            {
+                self.campaigns.insert(node, (term, record.time_us));
             }
             Note::BecameLeader { term, .. } => {
                 if let Some(leader) = leader {
