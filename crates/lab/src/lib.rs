@@ -24,6 +24,7 @@ pub mod history;
 pub mod info;
 pub mod json;
 pub mod kit;
+mod limits;
 pub mod link;
 pub mod memo;
 pub mod names;

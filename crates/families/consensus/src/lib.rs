@@ -19,7 +19,7 @@ pub mod classic_election;
 
 pub mod pbft;
 
-mod obstacles;
+mod words;
 
 #[test]
 fn recorded_runs_replay() {

@@ -3,7 +3,7 @@
 //! Each line below is a system of the catalogue, in the order in which the systems are shown; a blank line between them keeps that
 //! order. What several systems share is a private module.
 
-mod reachability;
+mod words;
 
 pub mod hash_ring;
 

@@ -13,6 +13,7 @@ use sim::{Command, MessageId, Named, NodeId, ParamKey, Stamped};
 use crate::error::{InputError, Quoted};
 use crate::info::LabInfo;
 use crate::json::{Fields, check_depth, kind_of, whole};
+use crate::limits::SPAN_US_MAX;
 use crate::names::Names;
 use crate::params::Setting;
 
@@ -33,7 +34,6 @@ pub const FAR: i64 = 100_000;
 
 const PPM_MAX: u64 = 1_000_000;
 const OFFSET_US_MAX: i64 = TIME_US_MAX as i64;
-pub(crate) const SPAN_US_MAX: u64 = 3_600 * 1_000_000;
 const BANDWIDTH_BPS_MAX: u64 = 1_000_000_000_000;
 
 /// The valid values of a command's `do` field.

@@ -11,7 +11,7 @@ use sim::{ClusterConfig, Command, LinkChange, Map, Net, NodeId, Presence};
 pub use role::{CommandRole, roles, without_upkeep};
 use role::{RoleScanner, directions};
 
-use crate::command::SPAN_US_MAX;
+use crate::limits::SPAN_US_MAX;
 
 /// The least latency that a stretch multiplies, in µs. Distance would otherwise not matter where the lab's latency is 0.
 const UNIT_US_MIN: u64 = 1_000;

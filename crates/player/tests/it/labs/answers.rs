@@ -1,13 +1,13 @@
 //! In every lab, the caption names each move, and shows no sentence whose predicate is false.
 //!
-//! The ignored tests apply the same checks to more moves, and print a transcript for review. See `docs/WRITING-A-LAB.md`.
+//! The transcript tests apply the same checks to more moves in fewer labs, and print them for review. See `docs/WRITING-A-LAB.md`.
 
 use lab::Entry;
 use netsplit_player::{CaptionSource, Event, Selection};
 use serde_json::Value;
 
-use super::entries;
 use super::moves::{Moves, repair};
+use super::{entries, entry};
 use crate::page::Page;
 
 /// A reader who makes moves and watches the caption.
@@ -100,6 +100,11 @@ impl Reader {
     }
 }
 
+/// The labs in `NETSPLIT_LAB`, or else the home page's.
+fn reviewed_entries() -> Vec<&'static Entry> {
+    if std::env::var_os("NETSPLIT_LAB").is_some() { entries() } else { vec![entry("raft-election")] }
+}
+
 fn number_in(variable: &str, default: u8) -> u8 {
     std::env::var(variable).map_or(default, |text| text.parse().unwrap())
 }
@@ -119,9 +124,8 @@ fn every_random_move_is_named_and_no_sentence_outlasts_its_predicate() {
 }
 
 #[test]
-#[ignore = "prints a transcript; choose labs with NETSPLIT_LAB"]
 fn transcript_of_single_moves() {
-    for entry in entries() {
+    for entry in reviewed_entries() {
         let mut moves = Moves::new(number_in("NETSPLIT_SEED", 1));
         for kind in Moves::kinds(&Reader::open(entry, 0).page) {
             let mut reader = Reader::open(entry, 5_000 + 100 * moves.below(30) as u32);
@@ -140,9 +144,8 @@ fn transcript_of_single_moves() {
 }
 
 #[test]
-#[ignore = "prints a transcript; choose labs with NETSPLIT_LAB"]
 fn transcript_of_random_pairs() {
-    for entry in entries() {
+    for entry in reviewed_entries() {
         let mut moves = Moves::new(number_in("NETSPLIT_SEED", 1));
         for pair in 1..=number_in("NETSPLIT_PAIRS", 20) {
             let mut reader = Reader::open(entry, 5_000 + 100 * moves.below(30) as u32);
@@ -161,11 +164,10 @@ fn transcript_of_random_pairs() {
 /// `NETSPLIT_MOVES` is a JSON list. A number is a viewing time in ms, `"press"` presses the guide's button, `"next"` the
 /// answer's, and `"ask"` selects each node. An object is a command, or a drag as the other transcripts print it.
 #[test]
-#[ignore = "prints a transcript; choose labs with NETSPLIT_LAB and moves with NETSPLIT_MOVES"]
 fn transcript_of_given_moves() {
     let script = std::env::var("NETSPLIT_MOVES").unwrap_or_else(|_| r#"[5000, "press", 15000]"#.to_owned());
     let script: Vec<Value> = serde_json::from_str(&script).unwrap();
-    for entry in entries() {
+    for entry in reviewed_entries() {
         let mut reader = Reader::open(entry, 0);
         println!("== {}", entry.info.id);
         for item in &script {

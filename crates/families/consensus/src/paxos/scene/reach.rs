@@ -4,8 +4,8 @@ use lab::prelude::*;
 use sim::DiskMode;
 use sim::disk::SLOW_FACTOR;
 
-use crate::obstacles::{is_lossy, is_running, severed_either_way, shortest_way_us, stalled, stopped};
 use crate::paxos::Node;
+use crate::words::obstacles::{is_lossy, is_running, severed_either_way, shortest_way_us, stalled, stopped};
 
 pub(super) fn acceptors(world: &World<Node>) -> impl Iterator<Item = NodeId> + use<> {
     (0..world.config().acceptors).map(NodeId)

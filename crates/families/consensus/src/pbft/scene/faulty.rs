@@ -3,8 +3,8 @@
 use lab::prelude::*;
 
 use super::Context;
-use crate::obstacles::stalled;
 use crate::pbft::{Behavior, Node};
+use crate::words::obstacles::stalled;
 
 /// A replica's behavior, unless it is stopped or cannot write to its disk.
 pub(super) fn behavior(world: &World<Node>, node: NodeId) -> Option<Behavior> {

@@ -7,7 +7,7 @@ use super::ring_state::RingState;
 use super::scene::{ChordScene, Context};
 use super::words::{hops, key_range, list};
 use crate::chord::{Id, Lookup, Node, Op};
-use crate::reachability::{describe, is_lossy, node_fault};
+use crate::words::reachability::{describe, is_lossy, node_fault};
 
 /// The most nodes of a route that are listed.
 const ROUTE_LISTED_MAX: usize = 6;

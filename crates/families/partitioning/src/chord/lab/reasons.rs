@@ -9,7 +9,7 @@ use super::ring_state::RingState;
 use super::scene::{ChordScene, Context};
 use super::words::key_range;
 use crate::chord::Op;
-use crate::reachability::{describe, node_fault};
+use crate::words::reachability::{describe, node_fault};
 
 impl ChordScene {
     pub(super) fn name_request(&self, machine: NodeId, op: Op, Context { world, names, .. }: Context<'_>) -> String {

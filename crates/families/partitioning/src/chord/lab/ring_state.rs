@@ -6,7 +6,7 @@ use lab::prelude::*;
 use super::scene::Context;
 use crate::chord::identifiers::{between, successor_in};
 use crate::chord::{Id, Node};
-use crate::reachability::{is_lossy, node_fault, obstacle};
+use crate::words::reachability::{is_lossy, node_fault, obstacle};
 
 pub(super) struct RingState<'a> {
     pub context: Context<'a>,

@@ -8,7 +8,7 @@ use super::Situation;
 use super::history::{Election, Trigger};
 use crate::classic_election::oracle::{bounds, leader_of};
 use crate::classic_election::{Bugs, Node};
-use crate::obstacles::{describe, is_lossy, is_running, list, offer_repair, severed, shortest_way_us, stopped};
+use crate::words::obstacles::{describe, is_lossy, is_running, list, offer_repair, severed, shortest_way_us, stopped};
 
 impl Situation<'_> {
     pub fn findings(self) -> Vec<Finding> {

@@ -5,7 +5,7 @@ use lab::prelude::*;
 use crate::classic_election::oracle::leader_of;
 use crate::classic_election::scene::Context;
 use crate::classic_election::{Msg, Node, Note, Timer};
-use crate::obstacles::is_running;
+use crate::words::obstacles::is_running;
 
 #[derive(Clone, Default)]
 pub(in crate::classic_election::scene) struct History {

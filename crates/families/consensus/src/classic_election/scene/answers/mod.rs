@@ -10,7 +10,7 @@ use lab::prelude::*;
 use super::Context;
 use crate::classic_election::oracle::leader_of;
 use crate::classic_election::{Algorithm, Config, Node};
-use crate::obstacles::{is_running, passes};
+use crate::words::obstacles::{is_running, passes};
 pub(super) use history::History;
 pub(super) use moves::name_move;
 

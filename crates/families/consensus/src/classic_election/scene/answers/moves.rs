@@ -6,7 +6,7 @@ use lab::prelude::*;
 use super::Situation;
 use crate::classic_election::Op;
 use crate::classic_election::oracle::leader_of;
-use crate::obstacles::{Touched, describe, is_running, offer_repair, passes, stopped};
+use crate::words::obstacles::{Touched, describe, is_running, offer_repair, passes, stopped};
 
 pub(in crate::classic_election::scene) fn name_move(made: Move<'_, Op>, names: &Names) -> Option<String> {
     let (node, Op::Elect) = made.request()?;

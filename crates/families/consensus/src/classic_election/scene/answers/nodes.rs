@@ -7,7 +7,7 @@ use lab::scene::duration;
 use super::Situation;
 use crate::classic_election::oracle::leader_of;
 use crate::classic_election::{Timer, number};
-use crate::obstacles::{describe, is_running, offer_repair, severed, stopped};
+use crate::words::obstacles::{describe, is_running, offer_repair, severed, stopped};
 
 impl Situation<'_> {
     pub fn explain_node(self, node: NodeId) -> Option<Explanation> {

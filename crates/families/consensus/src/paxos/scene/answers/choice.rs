@@ -2,10 +2,10 @@
 
 use lab::prelude::*;
 
-use crate::obstacles::stopped;
 use crate::paxos::lab::{ProposerState, Step};
 use crate::paxos::scene::{Context, reach};
 use crate::paxos::{Msg, Node};
+use crate::words::obstacles::stopped;
 
 /// The ballot that got the first value chosen.
 #[derive(Clone, Copy)]

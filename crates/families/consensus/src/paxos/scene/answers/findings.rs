@@ -6,12 +6,12 @@ use lab::scene::duration;
 use view::lens::ring::count;
 
 use super::{Situation, Source, offer_backoff};
-use crate::obstacles::{describe, is_running, offer_repair, passes, stopped};
 use crate::paxos::lab::ProposerState;
 use crate::paxos::proposer::ANNOUNCE_US;
 use crate::paxos::scene::callouts::{BACKOFF_TEXT, LIVELOCK_TEXT};
 use crate::paxos::scene::{reach, shows_logs};
 use crate::paxos::{Decree, Node};
+use crate::words::obstacles::{describe, is_running, offer_repair, passes, stopped};
 
 impl Situation<'_> {
     pub fn findings(self) -> Vec<Finding> {

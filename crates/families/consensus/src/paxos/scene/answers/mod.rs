@@ -11,8 +11,8 @@ use lab::prelude::*;
 use lab::scene::duration;
 
 use super::{Context, PaxosScene, reach};
-use crate::obstacles::{describe, offer_repair, stalled};
 use crate::paxos::{Config, Decree, Node, Note};
+use crate::words::obstacles::{describe, offer_repair, stalled};
 use choice::Choice;
 pub(super) use moves::name_move;
 use proposal::UserProposal;

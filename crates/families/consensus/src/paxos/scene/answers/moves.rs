@@ -5,9 +5,9 @@ use lab::prelude::*;
 use lab::scene::duration;
 
 use super::{Situation, offer_backoff};
-use crate::obstacles::{Touched, is_lossy, is_running, stalled};
 use crate::paxos::scene::reach;
 use crate::paxos::{Config, Op};
+use crate::words::obstacles::{Touched, is_lossy, is_running, stalled};
 
 pub(in crate::paxos::scene) fn name_move(made: Move<'_, Op>, names: &Names) -> Option<String> {
     let switch = |value: (u64, u64)| if value.0 == 0 { "off" } else { "on" };

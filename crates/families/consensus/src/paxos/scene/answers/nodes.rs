@@ -4,9 +4,9 @@ use lab::facts::Explanation;
 use lab::prelude::*;
 
 use super::{Situation, offer_backoff};
-use crate::obstacles::{is_running, offer_repair, passes, stalled};
 use crate::paxos::lab::{AcceptorState, ProposerState, Step};
 use crate::paxos::scene::reach;
+use crate::words::obstacles::{is_running, offer_repair, passes, stalled};
 
 impl Situation<'_> {
     pub fn explain_node(self, node: NodeId) -> Option<Explanation> {

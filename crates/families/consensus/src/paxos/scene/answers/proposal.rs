@@ -4,10 +4,10 @@ use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 
 use super::{Situation, offer_backoff};
-use crate::obstacles::{describe_past, offer_repair, severed, stopped};
 use crate::paxos::proposer::QUEUE_MAX;
 use crate::paxos::scene::Context;
 use crate::paxos::{Config, Decree, Msg, Node, Note, Op};
+use crate::words::obstacles::{describe_past, offer_repair, severed, stopped};
 
 #[derive(Clone, Copy)]
 pub(super) struct UserProposal {

@@ -5,11 +5,11 @@ use lab::prelude::*;
 use lab::scene::duration;
 
 use super::Situation;
-use crate::obstacles::{
-    describe, is_lossy, is_running, list, offer_repair, passes, severed, severed_either_way, stalled, stopped,
-};
 use crate::pbft::Behavior;
 use crate::pbft::scene::faulty;
+use crate::words::obstacles::{
+    describe, is_lossy, is_running, list, offer_repair, passes, severed, severed_either_way, stalled, stopped,
+};
 
 impl Situation<'_> {
     /// The first thing that stands in the way of a client's payment.

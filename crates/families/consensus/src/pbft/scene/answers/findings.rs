@@ -4,9 +4,9 @@ use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 
 use super::{Dismissal, Situation};
-use crate::obstacles::{describe_past, list, passes, stalled};
 use crate::pbft::scene::harm;
 use crate::pbft::{Behavior, Node};
+use crate::words::obstacles::{describe_past, list, passes, stalled};
 
 impl Situation<'_> {
     pub fn findings(self) -> Vec<Finding> {

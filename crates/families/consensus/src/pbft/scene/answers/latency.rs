@@ -5,7 +5,7 @@ use lab::prelude::*;
 use lab::scene::duration;
 
 use super::Situation;
-use crate::obstacles::{is_running, passes, shortest_way_us};
+use crate::words::obstacles::{is_running, passes, shortest_way_us};
 
 /// The one-way trips of a payment: request, pre-prepare, prepare, commit and reply.
 const TRIPS: u64 = 5;

@@ -10,8 +10,8 @@ mod order;
 use lab::prelude::*;
 
 use super::{Context, faulty};
-use crate::obstacles::{passes, stalled};
 use crate::pbft::{Behavior, Bugs, Config, Node, Note, Replica, View};
+use crate::words::obstacles::{passes, stalled};
 use order::Order;
 
 /// The events that the answers cite, and that the nodes do not remember.

@@ -4,8 +4,8 @@ use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 
 use super::Situation;
-use crate::obstacles::{Touched, is_lossy, is_running};
 use crate::pbft::{Behavior, Op};
+use crate::words::obstacles::{Touched, is_lossy, is_running};
 
 impl Situation<'_> {
     pub fn name_move(self, made: Move<'_, Op>) -> Option<String> {

@@ -4,8 +4,8 @@ use lab::facts::Explanation;
 use lab::prelude::*;
 
 use super::Situation;
-use crate::obstacles::{is_running, offer_repair, stalled};
 use crate::pbft::{Behavior, Client, Node, Op, Replica};
+use crate::words::obstacles::{is_running, offer_repair, stalled};
 
 impl Situation<'_> {
     pub fn explain_node(self, node: NodeId) -> Option<Explanation> {

@@ -4,8 +4,8 @@ use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 
 use super::Situation;
-use crate::obstacles::{describe_past, offer_repair, stopped};
 use crate::pbft::{Behavior, Node, Note, Op};
+use crate::words::obstacles::{describe_past, offer_repair, stopped};
 
 #[derive(Clone, Copy)]
 pub(super) struct Order {

@@ -7,7 +7,7 @@ use super::super::change_ring;
 use super::faults::{self, Access, KEYS_EXAMINED_MAX, Outage};
 use super::{Context, Rebalance, Request, RingScene, ring, words};
 use crate::hash_ring::{Change, Config, HashRing, KeyOp, Op, RefusalReason, Ret, Rings};
-use crate::reachability::{affected_node, describe, is_lossy, node_fault, obstacle};
+use crate::words::reachability::{affected_node, describe, is_lossy, node_fault, obstacle};
 
 impl RingScene {
     pub(super) fn all_findings(&self, context: Context<'_>) -> Vec<Finding> {

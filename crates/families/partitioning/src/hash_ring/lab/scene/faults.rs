@@ -5,7 +5,7 @@ use sim::DiskMode;
 
 use super::ring;
 use crate::hash_ring::{Client, Config, HashRing, HashRingOracle, View};
-use crate::reachability::{node_fault, obstacle};
+use crate::words::reachability::{node_fault, obstacle};
 
 /// The most keys that are examined. A larger ring is judged by this sample.
 pub(super) const KEYS_EXAMINED_MAX: usize = 200;

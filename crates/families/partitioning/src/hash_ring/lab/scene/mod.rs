@@ -16,7 +16,7 @@ use super::{HashRingLab, PACE, ring, words};
 use crate::hash_ring::{
     Change, Config, HashRing, HashRingOracle, Members, Msg, Note, Op, RefusalReason, Ret, Rings, Scheme, View,
 };
-use crate::reachability::node_fault;
+use crate::words::reachability::node_fault;
 
 type Context<'a> = LabContext<'a, HashRingLab>;
 

@@ -9,7 +9,7 @@ use super::answers::{offer_forced_removal, stalled_handoff};
 use super::faults::{self, Access};
 use super::{Context, RingScene, ring, words};
 use crate::hash_ring::{Change, HashRing, KeyOp, Op, Rings};
-use crate::reachability::{describe, is_lossy, node_fault, obstacle};
+use crate::words::reachability::{describe, is_lossy, node_fault, obstacle};
 
 pub(super) fn name_request(op: &Op, names: &Names) -> String {
     match op {
