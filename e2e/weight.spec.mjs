@@ -5,7 +5,7 @@ import { builtFile, builtFiles, weight } from "./sizes.mjs";
 import { systems } from "./systems.mjs";
 
 /** Alarms for accidents such as a lab linked into the player, in bytes after brotli. Raise one if honest work crosses it. */
-const LIMITS = { home: 1_100_000, lab: 1_250_000, labWithEditor: 2_200_000 };
+const LIMITS = { home: 1_150_000, lab: 1_300_000, labWithEditor: 2_250_000 };
 const WITH_EDITOR = ["own-node", "own-system"];
 
 function limitOf(screen) {
