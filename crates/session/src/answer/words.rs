@@ -215,7 +215,9 @@ impl Wording<'_> {
 
         let now_us = self.facts.time_us;
         if let Some((_, clause)) = self.effects.counterfactuals.iter().find(|(period, _)| period.contains(&now_us)) {
-            let longer = format!("{} Without that, {}.", answer.text, self.session.renames().text(clause));
+            // After a reason, "that" would seem to mean the reason.
+            let cause = if answer.text.ends_with(self.named) { "that" } else { "your move" };
+            let longer = format!("{} Without {cause}, {}.", answer.text, self.session.renames().text(clause));
             if longer.chars().count() <= TEXT_LENGTH_MAX && finding.rank > Rank::Tolerated {
                 answer.text = longer;
             }

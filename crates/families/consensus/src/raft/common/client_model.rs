@@ -1,10 +1,11 @@
 //! The client model. It records each read and write in the ledger, and expects a healthy majority to serve them.
 
+use check::Oracle as _;
 use lab::prelude::*;
 
 use super::RaftLab;
 use super::acknowledged::AcknowledgedWrites;
-use crate::raft::oracles::{HALF_CONNECTED, NO_MAJORITY, SLOW_MAJORITY};
+use crate::raft::oracles::{EVENTUALLY_A_LEADER, HALF_CONNECTED, NO_MAJORITY, SLOW_MAJORITY};
 use crate::raft::{Config, Note, Op, Origin, Raft, RaftOracle, Ret};
 
 /// A client's operation, which it retries until it is answered.
@@ -94,7 +95,7 @@ impl ClientModel<RaftLab> for RaftClients {
                 .is_met_by(|peer| peer == leader || world.is_up(peer) && world.link_up(peer, leader))
         });
 
-        match oracle.leaderless_excuse() {
+        match oracle.suspension(&EVENTUALLY_A_LEADER) {
             Some(HALF_CONNECTED) if all_hear_leader => {}
             Some(HALF_CONNECTED | SLOW_MAJORITY) if leader_lacks_majority && !world.config().check_quorum => {
                 return Err(Cause::Consequence("the leader hears no majority, and needs check-quorum to step down"));

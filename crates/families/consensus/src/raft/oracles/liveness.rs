@@ -33,8 +33,6 @@ pub const HALF_CONNECTED: &str = "a partly connected server can disrupt election
 enum Leadership {
     /// No leader can be expected, for this reason.
     Excused(&'static str),
-    /// No leader could be expected, for this reason, but one is serving.
-    Surviving(&'static str),
     /// A leader has a majority.
     Present,
     /// A majority could elect a leader, but has none.
@@ -52,8 +50,6 @@ pub(super) struct Liveness {
     /// leader never resends entries that a follower has acknowledged.
     wiped: Set<NodeId>,
     stability: Stability,
-    /// The reason for which no leader can be expected, whether or not there is one.
-    pub(super) excuse: Option<&'static str>,
 }
 
 impl Liveness {
@@ -64,13 +60,12 @@ impl Liveness {
         // twice the time that a follower needs to catch up.
         let per_entry_us = min_timeout_us / 16;
 
-        let mut liveness = Self {
+        let liveness = Self {
             deadline_us,
             has_viable_timing: has_viable_timing(config),
             backlogs: Backlogs::default(),
             wiped: Set::new(),
             stability: Stability::new(deadline_us, per_entry_us),
-            excuse: None,
         };
         liveness.report(board, board.moment(0), Leadership::Missing, config.initial_servers());
         liveness
@@ -85,7 +80,7 @@ impl Liveness {
         if matches!(record.event, Event::Command(Command::Set { .. })) {
             self.has_viable_timing = has_viable_timing(world.config());
             if !self.has_viable_timing {
-                self.report(board, at, Leadership::Excused(BAD_TIMEOUTS), []);
+                board.excuse(&EVENTUALLY_A_LEADER, BAD_TIMEOUTS);
                 self.stability.on_unhealthy();
             }
         }
@@ -107,9 +102,6 @@ impl Liveness {
             } else {
                 self.stability.on_healthy(at);
             }
-        } else if changed && has_tight_heartbeats(world.config()) {
-            let network = Network::of(world, &self.backlogs, &self.wiped);
-            self.report(board, at, excused(BAD_TIMEOUTS, &network, world), []);
         }
 
         if let Some(node) = record.event.node() {
@@ -142,15 +134,8 @@ impl Liveness {
     }
 
     /// Updates the verdict. The evidence of a missed deadline names `servers`.
-    fn report(&mut self, board: &mut Board, at: At, leadership: Leadership, servers: impl IntoIterator<Item = NodeId>) {
-        self.excuse = match leadership {
-            _ if !self.has_viable_timing => Some(BAD_TIMEOUTS),
-            Leadership::Excused(reason) | Leadership::Surviving(reason) => Some(reason),
-            Leadership::Present | Leadership::Missing => None,
-        };
-
+    fn report(&self, board: &mut Board, at: At, leadership: Leadership, servers: impl IntoIterator<Item = NodeId>) {
         match leadership {
-            Leadership::Surviving(_) => board.meet(&EVENTUALLY_A_LEADER),
             _ if !self.has_viable_timing => board.excuse(&EVENTUALLY_A_LEADER, BAD_TIMEOUTS),
             Leadership::Excused(reason) => board.excuse(&EVENTUALLY_A_LEADER, reason),
             Leadership::Present => board.meet(&EVENTUALLY_A_LEADER),
@@ -171,7 +156,7 @@ fn leadership(network: &Network, world: &World<Raft>) -> Leadership {
     }
 
     let broadcast_us = world.cluster().link.latency_us.1 + world.cluster().disk_sync_us.1;
-    let reason = if !network.nodes().any(|node| network.hears_majority(node, world)) {
+    Leadership::Excused(if !network.nodes().any(|node| network.hears_majority(node, world)) {
         NO_MAJORITY
     } else if broadcast_us > broadcast_max_us(world.config()) {
         TOO_SLOW
@@ -179,13 +164,7 @@ fn leadership(network: &Network, world: &World<Raft>) -> Leadership {
         HALF_CONNECTED
     } else {
         SLOW_MAJORITY
-    };
-    excused(reason, network, world)
-}
-
-/// A fault that could spoil the next election suspends the check only while no leader is serving.
-fn excused(reason: &'static str, network: &Network, world: &World<Raft>) -> Leadership {
-    if network.has_serving_leader(world) { Leadership::Surviving(reason) } else { Leadership::Excused(reason) }
+    })
 }
 
 /// Whether a step can change the connectivity or the leader: a boot, a fault or repair, a write that blocks on a full
@@ -231,12 +210,6 @@ const fn has_viable_timing(config: &Config) -> bool {
     high - low >= low / 3 && config.heartbeat_us * 2 <= low
 }
 
-/// Whether heartbeats keep a leader in place only as long as none of them is lost.
-const fn has_tight_heartbeats(config: &Config) -> bool {
-    let (low, _) = config.election_timeout_us;
-    config.heartbeat_us < low && config.heartbeat_us * 2 > low
-}
-
 #[cfg(test)]
 mod tests {
     use check::Status;
@@ -252,7 +225,7 @@ mod tests {
     #[test]
     fn a_connected_majority_without_a_leader_is_a_violation_after_the_deadline() {
         let mut board = test_board();
-        let mut liveness = Liveness::new(&mut board, &config());
+        let liveness = Liveness::new(&mut board, &config());
 
         liveness.report(&mut board, at(1_000_000), Leadership::Present, []);
         assert_eq!(board.status(&EVENTUALLY_A_LEADER, 1_000_000), Status::Met);
@@ -278,7 +251,7 @@ mod tests {
     #[test]
     fn without_a_connected_majority_the_check_stays_pending() {
         let mut board = test_board();
-        let mut liveness = Liveness::new(&mut board, &config());
+        let liveness = Liveness::new(&mut board, &config());
 
         liveness.report(&mut board, at(0), Leadership::Excused(NO_MAJORITY), []);
         assert_eq!(board.status(&EVENTUALLY_A_LEADER, 60_000_000), Status::Pending);

@@ -112,12 +112,6 @@ impl RaftOracle {
         board
     }
 
-    /// Returns the reason for which no leader can be expected now. An existing leader may still be serving.
-    #[must_use]
-    pub const fn leaderless_excuse(&self) -> Option<&'static str> {
-        self.liveness.excuse
-    }
-
     /// Returns the number of leaders elected.
     #[must_use]
     pub const fn leaders_elected(&self) -> u64 {

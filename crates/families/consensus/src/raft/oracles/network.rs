@@ -113,24 +113,6 @@ impl Network {
         is_quorum(self.linked[position] & !ahead, self.configurations[position])
     }
 
-    /// Whether a healthy leader has a majority of healthy servers that are not in a later term, and whose links pass some
-    /// messages each way within an election timeout.
-    pub(super) fn has_serving_leader(&self, world: &World<Raft>) -> bool {
-        let passes = |from, to| {
-            !loses_everything(world, from, to) && world.longest_way_us(from, to) <= world.config().election_timeout_us.1
-        };
-        let serves = |(position, leader): (usize, NodeId)| {
-            let helps = |&(other, node): &(usize, NodeId)| {
-                self.timely[other] != 0
-                    && self.terms[other] <= self.terms[position]
-                    && (node == leader || passes(leader, node) && passes(node, leader))
-            };
-            let helpers: u64 = self.nodes().enumerate().filter(helps).map(|(other, _)| 1 << other).sum();
-            self.timely[position] != 0 && is_quorum(self.linked[position] & helpers, self.configurations[position])
-        };
-        self.nodes().enumerate().filter(|&(_, node)| world.node(node).is_some_and(Raft::is_leader)).any(serves)
-    }
-
     /// Whether some majority is fully connected and safe from disruption. Without pre-vote and check-quorum, the
     /// majority must have no links to other healthy servers, because one partly connected server can spoil every
     /// election.
