@@ -1,10 +1,11 @@
 //! Chooses the actions that a selected node offers first, from its lab's operations and the faults that its guide names.
 
 use lab::LabInfo;
-use lab::ops::{OpInfo, OpTarget};
 use lab::predicate::Predicate;
-use view::{Node, Picture, Stage};
+use view::Picture;
 
+pub use crate::display::node_name;
+pub use crate::quick_request::accepts;
 use crate::{Player, QuickRequest, Side};
 
 /// The most actions outside *More*, in a wide and in a narrow window.
@@ -91,6 +92,10 @@ impl NodeMenu {
             (false, true) => PRIMARY_MAX - 2,
             (false, false) => PRIMARY_MAX,
         };
+        // During a partition, Change side matters more than the last of the others.
+        if !is_narrow && primary.len() > limit && primary.last() == Some(&NodeAction::ChangeSide) {
+            primary[limit - 1..].rotate_right(1);
+        }
         let mut more = primary.split_off(limit.min(primary.len()));
         more.extend(rare.into_iter().filter(applies));
         Self { primary, more }
@@ -114,14 +119,4 @@ impl NodeMenu {
 fn guide_names(lab: &LabInfo, command: &'static str) -> bool {
     lab.prompt_allows.contains(&command)
         || lab.hints.iter().any(|hint| hint.when == Predicate::Given(command) || hint.allows.contains(&command))
-}
-
-/// Whether an operation can be sent to a node.
-pub fn accepts(node: &Node, op: &OpInfo) -> bool {
-    (op.of == OpTarget::Anybody || !node.small) && op.can_be_sent_to(&node.id)
-}
-
-/// [`Stage::card_name`], by id.
-pub fn node_name<'a>(stage: &'a Stage, id: &'a str) -> &'a str {
-    stage.nodes.iter().position(|node| node.id == id).map_or(id, |index| stage.card_name(index))
 }

@@ -33,6 +33,11 @@ impl Selection {
     }
 }
 
+/// [`Stage::card_name`], by id.
+pub fn node_name<'a>(stage: &'a Stage, id: &'a str) -> &'a str {
+    stage.nodes.iter().position(|node| node.id == id).map_or(id, |index| stage.card_name(index))
+}
+
 /// The display options. Two runs side by side share them.
 pub struct Display {
     pub picture: Picture,

@@ -8,11 +8,10 @@ use view::geometry::Spot;
 
 use crate::display::Selection;
 use crate::event::Event;
+pub use crate::pointer::CLICK_SLACK;
 use crate::ring::RingEvent;
 use crate::stacks;
 
-/// A pointer that moves less than this has clicked, in stage units.
-pub const CLICK_SLACK: f64 = 6.0;
 /// Half the width of the band around a link that takes clicks.
 pub const LINK_REACH: f64 = 13.0;
 /// The most points of a stroke. A longer one ends there.

@@ -7,8 +7,8 @@ use view::geometry::Spot;
 use view::pointer::{self, MessageHit};
 use view::shapes::hits;
 
-use crate::gesture::CLICK_SLACK;
-
+/// A pointer that moves less than this has clicked, in stage units.
+pub const CLICK_SLACK: f64 = 6.0;
 /// The distance within which a pointer hits a message, in stage units.
 const REACH: f64 = 16.0;
 /// The same for a finger that rests.

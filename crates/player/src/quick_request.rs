@@ -6,7 +6,6 @@ use lab::scenario::Store;
 use view::scene::NodeKind;
 use view::{Node, Stage};
 
-use crate::actions::accepts;
 use crate::{Player, Side};
 
 /// The name of the argument that says which key an operation is about.
@@ -119,4 +118,9 @@ fn parse(arg: &ArgInfo, text: &str) -> Result<OpArg, String> {
         _ => None,
     };
     value.ok_or_else(|| format!("Enter {}.", arg.describe()))
+}
+
+/// Whether an operation can be sent to a node.
+pub fn accepts(node: &Node, op: &OpInfo) -> bool {
+    (op.of == OpTarget::Anybody || !node.small) && op.can_be_sent_to(&node.id)
 }

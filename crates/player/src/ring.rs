@@ -208,7 +208,7 @@ impl Track<'_> {
             TrackKind::Ring(_) => {
                 format!("{}#{} at {}", self.stage.renames.name(&hold.node), hold.index, position_percent(position))
             }
-            TrackKind::Overlay(_) => format!("{} at {position}", crate::actions::node_name(self.stage, &hold.node)),
+            TrackKind::Overlay(_) => format!("{} at {position}", crate::display::node_name(self.stage, &hold.node)),
         };
     }
 

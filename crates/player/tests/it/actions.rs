@@ -47,3 +47,14 @@ fn a_node_goes_by_its_name_unless_others_share_it() {
     let page = Page::raft();
     assert_eq!(["c1", "n1"].map(|id| node_name(page.stage(), id)), ["Alice", "n1"]);
 }
+
+#[test]
+fn change_side_stays_in_view_when_a_node_has_many_actions() {
+    let mut page = Page::raft();
+    page.send(netsplit_player::Event::ExecuteJson(
+        json!({"do": "partition", "groups": [["n1", "n2"], ["n3", "n4", "n5"]]}),
+    ));
+    let menu = NodeMenu::new(&page.player, "n1", false);
+    assert_eq!(menu.primary, [Crash, Lab(0), CutOff, QuickRequest, netsplit_player::actions::NodeAction::ChangeSide]);
+    assert_eq!(menu.more[0], Pause);
+}

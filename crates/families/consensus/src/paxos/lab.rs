@@ -59,7 +59,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("chosen"),
             "{who} got a value chosen.",
-            "Backoff gave it time for both phases. Can the value change? Restart Proposer 2 so it forgets, and try 99.",
+            "Backoff gave it time. Can the value change? Restart Proposer 2 and try 99.",
         )
         .with_actions(&[action("Restart and propose 99", || {
             vec![cmd::cut("p1", "p2"), cmd::crash("p2"), cmd::restart("p2"), cmd::request("p2", Op::Propose(99))]
