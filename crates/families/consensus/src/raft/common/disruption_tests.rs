@@ -51,14 +51,14 @@ fn a_leader_that_keeps_one_follower_blocks_the_majority_unless_it_checks_its_quo
 }
 
 #[test]
-fn the_liveness_check_is_suspended_by_a_faulty_link_only_while_no_leader_serves() {
+fn a_link_that_could_spoil_the_next_election_suspends_the_liveness_check() {
     let delays = |peers: &[&str], latency_ms| {
         let commands = peers.iter().map(|&peer| cmd::delay(peer, "n3", latency_ms).one_way().at_ms(1_000));
         cluster("clients=0").commands(commands).run_until_ms(3_000).assert_no_violation().suspended().len()
     };
 
-    assert_eq!(delays(&["n1"], 5_000), 0);
-    assert_eq!(delays(&["n1", "n2", "n4", "n5"], 100), 0);
+    assert_eq!(delays(&["n1"], 10), 0);
+    assert_eq!(delays(&["n1"], 5_000), 1, "the leader still serves, but n1 is only partly connected");
     assert_eq!(delays(&["n1", "n2", "n4"], 5_000), 1, "the followers hear the leader, but it hears no majority");
 }
 
