@@ -8,6 +8,8 @@ use crate::verdict::VerdictState;
 
 /// The gist of every green line.
 const CHECKS_HOLD: &str = "Checks hold";
+/// The gist while the liveness checks are suspended. The cluster may well make progress all the same.
+const PROGRESS_NOT_GUARANTEED: &str = "Progress is not guaranteed";
 
 /// The severity of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -167,9 +169,9 @@ fn service_line(
         Some((name, why))
             if !service.is_some_and(ServiceReport::has_work) && eventually().all(|it| it.suspended.is_some()) =>
         {
-            Some(with_cause(&format!("“{name}” is on hold"), why))
+            Some((PROGRESS_NOT_GUARANTEED, with_cause(&format!("“{name}” is not guaranteed"), why)))
         }
-        _ => damage.held_up.map(|(text, why)| with_cause(text, why)),
+        _ => damage.held_up.map(|(text, why)| ("Progress is on hold", with_cause(text, why))),
     };
     let card = damage.troubled_node.as_ref().map(|(node, status)| format!("{}: {status}", names.of(*node)));
     match (service, held_up) {
@@ -188,7 +190,7 @@ fn service_line(
             };
             line(Severity::Warning, &service.brief(names), text)
         }
-        (_, Some(text)) => line(Severity::Warning, "Progress is on hold", text),
+        (_, Some((brief, text))) => line(Severity::Warning, brief, text),
         _ if let Some(card) = card => line(Severity::Warning, &card, card.clone()),
         (Some(service), None) => line(Severity::Ok, CHECKS_HOLD, service.describe(names)),
         (None, None) if eventually().count() == 0 || eventually().any(|verdict| verdict.status == "violated") => None,

@@ -348,7 +348,7 @@ fn distance_causes_no_violation_and_is_named_when_clients_suffer() {
                 let is_usually_served =
                     undisturbed.checks_summary().service.is_none_or(|it| it.severity == Severity::Ok);
                 if let Some(line) = line.filter(|_| is_usually_served && stretch == Stretch::MAX) {
-                    let is_card = session.facts().has_finding(SERVING, None) && !line.text.contains("on hold");
+                    let is_card = session.facts().has_finding(SERVING, None) && !line.brief.starts_with("Progress");
                     if !is_card && !line.text.contains("is far away") {
                         problems.push(format!("{place}: {}", line.text));
                     }

@@ -83,6 +83,7 @@ fn a_follower_without_heartbeats_forces_an_election_unless_it_needs_a_pre_vote()
 
     take_next_step(&mut page, "Replay with pre-vote");
     expect(&mut page, "Oslo loses its pre-vote, so Tokyo still leads.", "You cut Tokyo – Oslo.");
+    assert_eq!(status(&page), "Progress is not guaranteed");
 }
 
 #[test]
@@ -95,6 +96,7 @@ fn a_fault_between_followers_changes_nothing() {
         let mut page = open("raft-election");
         apply(&mut page, command);
         expect(&mut page, "Nothing changes.", "Followers only talk to the leader.");
+        assert_eq!(status(&page), "Progress is not guaranteed", "the link could spoil the next election");
     }
 }
 
@@ -103,6 +105,7 @@ fn a_lossy_link_to_the_leader_is_answered_before_it_causes_an_election() {
     let mut page = open("raft-log");
     apply(&mut page, json!({"do": "link", "from": "n2", "to": "n3", "loss_ppm": 500_000}));
     expect(&mut page, "Lima can miss some of Tokyo's heartbeats.", "Raft repeats what is lost");
+    assert_eq!(status(&page), "Progress is not guaranteed");
 }
 
 #[test]
