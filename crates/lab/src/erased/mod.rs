@@ -200,6 +200,8 @@ pub trait Core {
     fn facts(&self, names: Vocabulary<'_>) -> Facts;
     /// Copies the run from a point before the command with index `first`. The copy gets only the first `count` commands.
     fn copy_before(&self, first: usize, count: usize) -> Box<dyn Fork>;
+    /// Returns the commands of a move, without those that only keep distances.
+    fn move_commands(&self, commands: Range<usize>, names: &Names) -> Vec<Stamped<Value>>;
     /// Returns the lab's own words for the move that consists of these commands.
     fn name_move(&self, commands: Range<usize>, names: &Names) -> Option<String>;
     /// Returns the lab's reason for an effect of that move.

@@ -359,6 +359,10 @@ impl<L: Lab> Core for TypedCore<L> {
         Box::new(TypedFork { driver, commands: self.timeline.commands()[..count].to_vec() })
     }
 
+    fn move_commands(&self, commands: Range<usize>, names: &Names) -> Vec<Stamped<Value>> {
+        write_ops::<L>(&distance::without_upkeep(self.timeline.commands(), commands), names)
+    }
+
     fn name_move(&self, commands: Range<usize>, names: &Names) -> Option<String> {
         let commands = distance::without_upkeep(self.timeline.commands(), commands);
         self.timeline.observer().model.name_move(Move(&commands), self.context(names))

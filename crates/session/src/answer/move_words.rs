@@ -47,8 +47,7 @@ impl Session {
     }
 
     pub(super) fn commands_of(&self, latest: &LatestMove) -> Vec<sim::Stamped<Value>> {
-        let (commands, _) = self.core().course(self.core().position().branch, &self.names().with_added(ADDED_MAX));
-        lab::distance::without_upkeep(&commands, latest.commands.clone())
+        self.core().move_commands(latest.commands.clone(), &self.names().with_added(ADDED_MAX))
     }
 
     fn name_in_common_words(&self, latest: &LatestMove) -> String {
