@@ -3,7 +3,8 @@
 use check::Names;
 use sim::{Net, NodeId, Set};
 
-use super::health::{Cause, Health};
+use super::cause::Cause;
+use super::health::Health;
 
 /// The most clauses in a description, and the most nodes or links in a clause.
 const LISTED_MAX: usize = 3;

@@ -1,74 +1,12 @@
 //! Finds the fault that keeps a client from being served.
 
-use check::Names;
 use check::works::Bounds;
-use sim::{Net, NodeId, Presence};
+use sim::{Net, NodeId};
 
+pub(super) use super::cause::Cause;
 use super::limits::one_way_us;
+use super::reach::{is_open, stopped};
 use crate::distance::Distances;
-
-/// A fault or a load beyond what a lab tolerates.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Cause {
-    Down(NodeId),
-    Removed(NodeId),
-    Paused(NodeId),
-    ClockDrifts(NodeId),
-    DiskFull(NodeId),
-    DiskSlow(NodeId),
-    Cut(NodeId, NodeId),
-    Held(NodeId, NodeId),
-    Lossy(NodeId, NodeId),
-    SlowLink(NodeId, NodeId),
-    /// A node has been dragged away. That is no fault, but it may break a timeout.
-    Far(NodeId),
-    /// The effect of several faults, as a clause. The status names them before it: "n2 and n3 are down, so no majority is left".
-    Consequence(&'static str),
-    /// Any other cause, as a clause: "all servers are down".
-    Other(&'static str),
-}
-
-impl Cause {
-    /// The cause as a clause that names no node.
-    #[must_use]
-    pub const fn brief(self) -> &'static str {
-        match self {
-            Self::Down(_) => "a node is down",
-            Self::Removed(_) => "a node was removed",
-            Self::Paused(_) => "a node is paused",
-            Self::ClockDrifts(_) => "a clock drifts too much",
-            Self::DiskFull(_) => "a disk is full",
-            Self::DiskSlow(_) => "a disk is slow",
-            Self::Cut(..) => "a link is cut",
-            Self::Held(..) => "a link is held",
-            Self::Lossy(..) => "a link loses messages",
-            Self::SlowLink(..) => "a link is slow",
-            Self::Far(_) => "a node is far away",
-            Self::Consequence(clause) | Self::Other(clause) => clause,
-        }
-    }
-
-    /// The cause as a clause that names its nodes.
-    #[must_use]
-    pub fn describe(self, names: &Names) -> String {
-        let node = |node, state| format!("{}{state}", names.of(node));
-        let link = |a, b, state| format!("the link between {} and {} {state}", names.of(a), names.of(b));
-        match self {
-            Self::Down(id) => node(id, " is down"),
-            Self::Removed(id) => node(id, " was removed"),
-            Self::Paused(id) => node(id, " is paused"),
-            Self::ClockDrifts(id) => node(id, " has a drifting clock"),
-            Self::DiskFull(id) => node(id, " has a full disk"),
-            Self::DiskSlow(id) => node(id, " has a slow disk"),
-            Self::Cut(a, b) => link(a, b, "is cut"),
-            Self::Held(a, b) => link(a, b, "is held"),
-            Self::Lossy(a, b) => link(a, b, "loses messages"),
-            Self::SlowLink(a, b) => link(a, b, "is slow"),
-            Self::Far(id) => node(id, " is far away"),
-            Self::Consequence(clause) | Self::Other(clause) => clause.to_owned(),
-        }
-    }
-}
 
 /// The faults of a cluster at one moment. Each method returns the first fault that it finds, so that `?` chains them.
 ///
@@ -99,12 +37,8 @@ impl<'a> Health<'a> {
 
     /// Checks that a node runs and keeps time, and that none of its writes is stuck on a full or slow disk.
     pub fn node(self, node: NodeId) -> Result<(), Cause> {
-        if self.net.presence(node) != Presence::Present {
-            Err(Cause::Removed(node))
-        } else if !self.net.is_up(node) {
-            Err(Cause::Down(node))
-        } else if self.net.is_paused(node) {
-            Err(Cause::Paused(node))
+        if let Some(cause) = stopped(self.net, node) {
+            Err(cause)
         } else if self.net.clock(node).drift_ppm().unsigned_abs() > Bounds::GENEROUS.drift_ppm {
             Err(Cause::ClockDrifts(node))
         } else {
@@ -175,9 +109,8 @@ impl<'a> Health<'a> {
                 Err(cause) => return Err(cause),
             }
         }
-        let passes = |from, to| self.net.link_up(from, to) && !self.net.link_held(from, to);
         for &a in &running {
-            let touches = |&&b: &&NodeId| a == b || passes(a, b) || passes(b, a);
+            let touches = |&&b: &&NodeId| a == b || is_open(self.net, a, b) || is_open(self.net, b, a);
             self.mesh(&running.iter().filter(touches).copied().collect::<Vec<_>>())?;
         }
         Ok(())

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use check::{At, Citations, Evidence, Names, Property, Reason};
 use view::duration;
 
-use super::health::Cause;
+use super::cause::Cause;
 use super::ledger::{Change, ClientLedger, OUTAGE_FAILURES, Streak};
 use super::limits::ServiceLimits;
 use super::work::ClientFlow;

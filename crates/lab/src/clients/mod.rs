@@ -3,6 +3,7 @@
 //! A lab's [`ClientModel`](crate::definition::ClientModel) enters each unit of work in the [`ClientLedger`]. The property
 //! [`CLIENTS_SERVED`] is violated when a [`ClientFlow`] gets no useful result within its [`ServiceLimits`], and no [`Cause`] explains it.
 
+mod cause;
 mod faults;
 mod health;
 mod history;
@@ -10,6 +11,7 @@ mod judge;
 mod ledger;
 mod limits;
 mod open;
+pub mod reach;
 mod report;
 pub mod request_queue;
 mod sent;
@@ -18,9 +20,10 @@ mod survey;
 mod tests;
 mod work;
 
+pub use cause::Cause;
 pub use faults::Faults;
 pub(crate) use faults::Traffic;
-pub use health::{Cause, Health};
+pub use health::Health;
 pub use history::RecentWork;
 pub use judge::CLIENTS_SERVED;
 pub(crate) use judge::Judge;

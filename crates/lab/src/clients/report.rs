@@ -3,8 +3,8 @@
 use check::{Names, Status, Verdict};
 use view::duration;
 
+use super::cause::Cause;
 use super::faults::Faults;
-use super::health::Cause;
 use super::judge::{CLIENTS_SERVED, FindCause, Miss};
 use super::ledger::ClientLedger;
 use super::survey::{Condition, Share, Survey, Trouble};

@@ -5,6 +5,7 @@ use view::duration;
 use view::scene::{Card, Scene, StatusKind};
 
 use super::{Explanation, Finding, FollowedRequest, Harm, Rank};
+use crate::clients::reach::is_running;
 use crate::clients::{ClientLedger, Service, ServiceReport, TroubleKind};
 use crate::command_text::capital;
 use crate::info::LabInfo;
@@ -54,13 +55,9 @@ impl Sources<'_> {
         }
 
         if !has_own {
-            let running = self.scene.cards.iter().filter(|card| self.is_running(NodeId(card.node as u32)));
+            let running = self.scene.cards.iter().filter(|card| is_running(self.net, NodeId(card.node as u32)));
             findings.extend(running.flat_map(|card| [self.leader(card), self.status(card)]).flatten());
         }
-    }
-
-    fn is_running(&self, node: NodeId) -> bool {
-        self.net.node_ids().any(|id| id == node) && self.net.is_up(node) && !self.net.is_paused(node)
     }
 
     fn callout(&self) -> Option<Finding> {

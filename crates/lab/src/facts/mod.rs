@@ -7,6 +7,7 @@ pub(crate) mod common;
 mod finding;
 mod moves;
 pub(crate) mod node;
+mod repair;
 mod request;
 
 use view::scene::Headline;
@@ -14,6 +15,7 @@ use view::scene::Headline;
 pub use common::{CALLOUT, DAMAGE, LOST_WRITES, NODE_TROUBLE, REQUEST, SERVING, TROUBLE};
 pub use finding::{Explanation, Finding, FindingKey, NextAction, NextStep, Rank};
 pub use moves::{Effect, Move};
+pub use repair::offer_repair;
 pub use request::{FollowedRequest, RequestResult};
 
 use crate::clients::Totals;

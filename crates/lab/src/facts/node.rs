@@ -6,6 +6,7 @@ use view::scene::{Card, StatusKind};
 
 use super::Explanation;
 use super::common::sentence;
+use crate::clients::reach::{is_open, is_running};
 use crate::clients::{Cause, ClientState};
 use crate::names::Names;
 
@@ -85,8 +86,7 @@ impl NodeSources<'_> {
 
     fn describe_peers(&self) -> String {
         let is_silent = |&peer: &NodeId| {
-            let passes = |from, to| self.net.link_up(from, to) && !self.net.link_held(from, to);
-            !self.net.is_up(peer) || self.net.is_paused(peer) || !passes(self.node, peer) || !passes(peer, self.node)
+            !is_running(self.net, peer) || !is_open(self.net, self.node, peer) || !is_open(self.net, peer, self.node)
         };
         let silent: Vec<NodeId> = self.peers.iter().copied().filter(is_silent).collect();
         match (silent.len(), self.peers.len()) {

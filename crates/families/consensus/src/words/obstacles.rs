@@ -1,72 +1,11 @@
-//! Finds and words the faults that stand between nodes, for the answers of Paxos, PBFT and the classic elections.
+//! Words the faults that stand between nodes, for the answers of Paxos, PBFT and the classic elections.
 
-use lab::cmd::LabCommand;
-use lab::facts::{Explanation, Move};
+use lab::facts::Move;
 use lab::prelude::*;
-use sim::{DiskMode, Net, ParamKey, Presence, Protocol};
+use sim::ParamKey;
 
 /// The most nodes that a clause names.
 const LISTED_MAX: usize = 3;
-/// The loss rate at which nothing arrives, in parts per million.
-const TOTAL_LOSS_PPM: u32 = 1_000_000;
-
-/// The reason why a node handles no events.
-pub fn stopped(net: &Net, node: NodeId) -> Option<Cause> {
-    if net.presence(node) != Presence::Present {
-        Some(Cause::Removed(node))
-    } else if !net.is_up(node) {
-        Some(Cause::Down(node))
-    } else {
-        net.is_paused(node).then_some(Cause::Paused(node))
-    }
-}
-
-/// Whether a node is up and not paused.
-pub fn is_running(net: &Net, node: NodeId) -> bool {
-    stopped(net, node).is_none()
-}
-
-/// The reason why a node that writes to disk before it sends cannot answer.
-pub fn stalled<P: Protocol>(world: &World<P>, node: NodeId) -> Option<Cause> {
-    stopped(world, node).or_else(|| (world.disk_mode(node).0 == DiskMode::Full).then_some(Cause::DiskFull(node)))
-}
-
-/// The reason why no message gets from one node to another.
-pub fn severed(net: &Net, from: NodeId, to: NodeId) -> Option<Cause> {
-    if from == to {
-        None
-    } else if !net.link_up(from, to) {
-        Some(Cause::Cut(from, to))
-    } else if net.link_held(from, to) {
-        Some(Cause::Held(from, to))
-    } else {
-        (net.link_profile(from, to).loss_ppm >= TOTAL_LOSS_PPM).then_some(Cause::Lossy(from, to))
-    }
-}
-
-/// The reason why two nodes cannot exchange a request and its reply.
-pub fn severed_either_way(net: &Net, a: NodeId, b: NodeId) -> Option<Cause> {
-    severed(net, a, b).or_else(|| severed(net, b, a))
-}
-
-/// Whether every message, or at least some, gets from one node to another.
-pub fn passes(net: &Net, from: NodeId, to: NodeId) -> bool {
-    severed(net, from, to).is_none()
-}
-
-/// Whether a link loses messages at random.
-pub fn is_lossy(net: &Net, from: NodeId, to: NodeId) -> bool {
-    from != to && net.link_profile(from, to).loss_ppm > 0
-}
-
-/// A link's lowest one-way latency, in µs.
-pub fn shortest_way_us(net: &Net, from: NodeId, to: NodeId) -> u64 {
-    if from == to {
-        return 0;
-    }
-    let (low, high) = net.link_profile(from, to).latency_us;
-    net.longest_way_us(from, to).saturating_sub(high - low)
-}
 
 /// The names of a few nodes, or the number of many.
 pub fn list(nodes: &[NodeId], names: &Names) -> String {
@@ -120,7 +59,7 @@ const fn predicates(cause: Cause) -> Predicates {
 }
 
 fn subject(causes: &[Cause], names: &Names) -> String {
-    let nodes: Vec<NodeId> = causes.iter().filter_map(|&cause| node_of(cause)).collect();
+    let nodes: Vec<NodeId> = causes.iter().filter_map(|cause| cause.node()).collect();
     match *causes {
         _ if !nodes.is_empty() => list(&nodes, names),
         [Cause::Cut(a, b) | Cause::Held(a, b) | Cause::Lossy(a, b) | Cause::SlowLink(a, b)] => {
@@ -128,36 +67,6 @@ fn subject(causes: &[Cause], names: &Names) -> String {
         }
         _ => format!("{} links", causes.len()),
     }
-}
-
-const fn node_of(cause: Cause) -> Option<NodeId> {
-    match cause {
-        Cause::Down(node)
-        | Cause::Removed(node)
-        | Cause::Paused(node)
-        | Cause::DiskFull(node)
-        | Cause::DiskSlow(node) => Some(node),
-        _ => None,
-    }
-}
-
-/// Adds a button that repairs the first of some faults that has a repair.
-pub fn offer_repair(explanation: Explanation, causes: &[Cause]) -> Explanation {
-    match causes.iter().find_map(|&cause| repair(cause)) {
-        Some((label, command)) => explanation.offer(label, vec![command]),
-        None => explanation,
-    }
-}
-
-fn repair(cause: Cause) -> Option<(&'static str, LabCommand)> {
-    Some(match cause {
-        Cause::Down(node) => ("Restart", cmd::restart(node)),
-        Cause::Paused(node) => ("Resume", cmd::resume(node)),
-        Cause::DiskFull(node) | Cause::DiskSlow(node) => ("Repair the disk", cmd::disk(node, DiskMode::Normal)),
-        Cause::Cut(..) => ("Heal", cmd::heal_all()),
-        Cause::Held(from, to) => ("Release", cmd::release(from, to)),
-        _ => return None,
-    })
 }
 
 /// The part of the cluster that a move has acted on.

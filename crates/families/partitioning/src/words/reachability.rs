@@ -1,63 +1,38 @@
 //! Finds the faults that keep two nodes from completing a round trip, and describes them for a caption.
 
+use lab::clients::reach::{severed, stopped};
 use lab::prelude::*;
-use sim::{Net, Presence};
+use sim::Net;
 
 /// The most nodes that one clause names.
 const LISTED_MAX: usize = 3;
 
-/// The fault that stops a node, if it has one.
-pub(crate) fn node_fault(net: &Net, node: NodeId) -> Option<Cause> {
-    if net.presence(node) != Presence::Present {
-        Some(Cause::Removed(node))
-    } else if !net.is_up(node) {
-        Some(Cause::Down(node))
-    } else {
-        net.is_paused(node).then_some(Cause::Paused(node))
-    }
-}
-
 /// The fault that keeps `from` from getting any reply from `to` within a timeout.
 pub(crate) fn obstacle(net: &Net, from: NodeId, to: NodeId, timeout_us: u64) -> Option<Cause> {
-    if let Some(fault) = node_fault(net, to).or_else(|| node_fault(net, from)) {
+    if let Some(fault) = stopped(net, to).or_else(|| stopped(net, from)) {
         return Some(fault);
     }
     if from == to {
         return None;
     }
 
-    let profiles = [net.link_profile(from, to), net.link_profile(to, from)];
-    if !net.link_up(from, to) || !net.link_up(to, from) {
-        Some(Cause::Cut(from, to))
-    } else if net.link_held(from, to) || net.link_held(to, from) {
-        Some(Cause::Held(from, to))
-    } else if profiles.iter().any(|profile| profile.loss_ppm >= 1_000_000) {
-        Some(Cause::Lossy(from, to))
-    } else {
-        (profiles[0].latency_us.0 + profiles[1].latency_us.0 > timeout_us).then_some(Cause::SlowLink(from, to))
+    // The kind of fault decides which one is named, whatever its direction.
+    match [severed(net, from, to), severed(net, to, from)] {
+        [Some(Cause::Cut(..)), _] | [_, Some(Cause::Cut(..))] => Some(Cause::Cut(from, to)),
+        [Some(Cause::Held(..)), _] | [_, Some(Cause::Held(..))] => Some(Cause::Held(from, to)),
+        [Some(_), _] | [_, Some(_)] => Some(Cause::Lossy(from, to)),
+        [None, None] => {
+            let trip_us = net.link_profile(from, to).latency_us.0 + net.link_profile(to, from).latency_us.0;
+            (trip_us > timeout_us).then_some(Cause::SlowLink(from, to))
+        }
     }
-}
-
-/// Whether the link between two present nodes loses messages in either direction.
-pub(crate) fn is_lossy(net: &Net, a: NodeId, b: NodeId) -> bool {
-    a != b && (net.link_profile(a, b).loss_ppm > 0 || net.link_profile(b, a).loss_ppm > 0)
 }
 
 /// The node that a fault affects. For a link, it is the far end.
 pub(crate) const fn affected_node(cause: Cause) -> Option<NodeId> {
     match cause {
-        Cause::Down(node)
-        | Cause::Removed(node)
-        | Cause::Paused(node)
-        | Cause::ClockDrifts(node)
-        | Cause::DiskFull(node)
-        | Cause::DiskSlow(node)
-        | Cause::Far(node)
-        | Cause::Cut(_, node)
-        | Cause::Held(_, node)
-        | Cause::Lossy(_, node)
-        | Cause::SlowLink(_, node) => Some(node),
-        Cause::Consequence(_) | Cause::Other(_) => None,
+        Cause::Cut(_, node) | Cause::Held(_, node) | Cause::Lossy(_, node) | Cause::SlowLink(_, node) => Some(node),
+        _ => cause.node(),
     }
 }
 

@@ -1,11 +1,11 @@
 //! The acceptors from which a proposer can get an answer before its phase times out.
 
+use lab::clients::reach::{is_lossy_either_way, is_running, severed_either_way, shortest_way_us, stalled, stopped};
 use lab::prelude::*;
 use sim::DiskMode;
 use sim::disk::SLOW_FACTOR;
 
 use crate::paxos::Node;
-use crate::words::obstacles::{is_lossy, is_running, severed_either_way, shortest_way_us, stalled, stopped};
 
 pub(super) fn acceptors(world: &World<Node>) -> impl Iterator<Item = NodeId> + use<> {
     (0..world.config().acceptors).map(NodeId)
@@ -48,8 +48,7 @@ pub(super) fn obstacles(world: &World<Node>, proposer: NodeId) -> Vec<Cause> {
 /// Whether every quorum of a proposer includes a link that loses messages.
 pub(super) fn needs_lossy_link(world: &World<Node>, proposer: NodeId) -> bool {
     let is_reliable = |&acceptor: &NodeId| {
-        let loses = is_lossy(world, proposer, acceptor) || is_lossy(world, acceptor, proposer);
-        !loses && answer_us(world, proposer, acceptor).is_ok()
+        !is_lossy_either_way(world, proposer, acceptor) && answer_us(world, proposer, acceptor).is_ok()
     };
     acceptors(world).filter(is_reliable).count() < world.config().quorum()
 }

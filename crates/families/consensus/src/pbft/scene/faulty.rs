@@ -1,10 +1,10 @@
 //! Counts the faulty replicas against f.
 
+use lab::clients::reach::stalled;
 use lab::prelude::*;
 
 use super::Context;
 use crate::pbft::{Behavior, Node};
-use crate::words::obstacles::stalled;
 
 /// A replica's behavior, unless it is stopped or cannot write to its disk.
 pub(super) fn behavior(world: &World<Node>, node: NodeId) -> Option<Behavior> {

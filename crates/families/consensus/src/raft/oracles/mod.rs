@@ -25,7 +25,7 @@ pub use consistency::LINEARIZABILITY;
 pub use elections::{ELECTION_SAFETY, ONE_VOTE_PER_TERM, SPLIT_VOTE};
 pub use liveness::{EVENTUALLY_A_LEADER, HALF_CONNECTED, NO_MAJORITY, SLOW_MAJORITY};
 pub use logs::{CONFLICT, LEADER_APPEND_ONLY, LEADER_COMPLETENESS, LOG_MATCHING, STATE_MACHINE_SAFETY};
-pub(super) use network::{is_blocked, loses_everything};
+pub(super) use network::is_blocked;
 pub use transitions::ServerState;
 
 /// The properties, in display order.

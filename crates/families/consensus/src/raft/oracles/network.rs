@@ -169,11 +169,6 @@ pub fn is_blocked(world: &World<Raft>, node: NodeId) -> bool {
     world.disk_mode(node).0 == DiskMode::Full && world.unsynced_writes(node) > 0
 }
 
-/// Whether a link's loss rate is 100 %.
-pub fn loses_everything(world: &World<Raft>, from: NodeId, to: NodeId) -> bool {
-    world.link_profile(from, to).loss_ppm >= 1_000_000
-}
-
 /// Returns every server that has a configuration or is named in one. A spare machine that has no configuration neither
 /// votes nor campaigns, so it is left out. A member without a machine counts as down. The set is empty if it would
 /// exceed [`SERVERS_MAX`].

@@ -1,5 +1,6 @@
 //! The sites' names and cards.
 
+use lab::clients::reach::{is_open, is_running};
 use lab::prelude::*;
 use lab::scene::*;
 
@@ -19,14 +20,13 @@ pub fn name(site: NodeId) -> &'static str {
 
 /// The number of running sites that a site has two-way links to, counting itself.
 pub fn reached(site: NodeId, world: &World<Site>) -> u32 {
-    let works = |from, to| world.link_up(from, to) && !world.link_held(from, to);
-    let answers = |other| world.is_up(other) && !world.is_paused(other) && works(site, other) && works(other, site);
+    let answers = |other| is_running(world, other) && is_open(world, site, other) && is_open(world, other, site);
     world.config().sites().filter(|&other| other == site || answers(other)).count() as u32
 }
 
 /// Whether a site is running, but cannot reach a majority.
 pub fn is_cut_off(site: NodeId, world: &World<Site>) -> bool {
-    world.is_up(site) && !world.is_paused(site) && 2 * reached(site, world) <= world.config().nodes
+    is_running(world, site) && 2 * reached(site, world) <= world.config().nodes
 }
 
 pub fn card(site: NodeId, customers: &Customers, world: &World<Site>, oracle: &ShopOracle) -> Card {

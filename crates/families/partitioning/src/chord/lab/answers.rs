@@ -1,5 +1,6 @@
 //! The findings from which the caption answers a move: split rings, the user's lookup, and who owns which keys.
 
+use lab::clients::reach::{is_lossy_either_way, stopped};
 use lab::facts::{Explanation, Finding, REQUEST, Rank};
 use lab::prelude::*;
 
@@ -7,7 +8,7 @@ use super::ring_state::RingState;
 use super::scene::{ChordScene, Context};
 use super::words::{hops, key_range, list};
 use crate::chord::{Id, Lookup, Node, Op};
-use crate::words::reachability::{describe, is_lossy, node_fault};
+use crate::words::reachability::describe;
 
 /// The most nodes of a route that are listed.
 const ROUTE_LISTED_MAX: usize = 6;
@@ -90,7 +91,7 @@ impl ChordScene {
     fn lost_answers(&self, ring: &RingState<'_>) -> Option<Finding> {
         let (from, to) = self.lost_answer?;
         let fault = ring.obstacle(from, to).filter(|fault| matches!(fault, Cause::Cut(..)));
-        let is_lossy = || ring.machine_pair_runs(from, to) && is_lossy(ring.world().net(), from, to);
+        let is_lossy = || ring.machine_pair_runs(from, to) && is_lossy_either_way(ring.world().net(), from, to);
         if fault.is_none() && !is_lossy() {
             return None;
         }
@@ -110,7 +111,7 @@ fn request_finding(request: &Request, ring: &RingState<'_>) -> Option<Finding> {
     let name = ring.names().of(node);
     let (rank, phase, explanation) = match (&request.state, op) {
         (RequestState::Refused, _) => {
-            let text = match node_fault(ring.world().net(), node) {
+            let text = match stopped(ring.world().net(), node) {
                 Some(fault) => format!("{}.", describe(&[fault], ring.names())),
                 None if ring.id(node).is_none() => "All identifiers were taken when it was added.".to_owned(),
                 None => "A node must have joined the ring to know a successor.".to_owned(),

@@ -1,5 +1,6 @@
 //! Names the user's requests, and explains a move without a result or a selected node.
 
+use lab::clients::reach::stopped;
 use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 use view::duration;
@@ -9,7 +10,7 @@ use super::ring_state::RingState;
 use super::scene::{ChordScene, Context};
 use super::words::key_range;
 use crate::chord::Op;
-use crate::words::reachability::{describe, node_fault};
+use crate::words::reachability::describe;
 
 impl ChordScene {
     pub(super) fn name_request(&self, machine: NodeId, op: Op, Context { world, names, .. }: Context<'_>) -> String {
@@ -71,7 +72,7 @@ pub(super) fn describe_node(machine: NodeId, context: Context<'_>) -> Option<Exp
     let ring = RingState::new(context);
     let Context { world, oracle, names, .. } = context;
     let id = ring.id(machine)?;
-    match node_fault(world.net(), machine) {
+    match stopped(world.net(), machine) {
         Some(Cause::Paused(_)) => {
             let text = "It keeps its pointers, but answers nobody, so it looks dead until you resume it.";
             return Some(Explanation::new(format!("Node {id} is paused."), text));

@@ -1,12 +1,13 @@
 //! The ring as it really is, for the answers: its members, their neighbors and the faults between them.
 
+use lab::clients::reach::{is_lossy_either_way, is_running};
 use lab::facts::Explanation;
 use lab::prelude::*;
 
 use super::scene::Context;
 use crate::chord::identifiers::{between, successor_in};
 use crate::chord::{Id, Node};
-use crate::words::reachability::{is_lossy, node_fault, obstacle};
+use crate::words::reachability::obstacle;
 
 pub(super) struct RingState<'a> {
     pub context: Context<'a>,
@@ -90,11 +91,11 @@ impl<'a> RingState<'a> {
     }
 
     pub fn machine_pair_runs(&self, a: NodeId, b: NodeId) -> bool {
-        [a, b].iter().all(|&machine| node_fault(self.world().net(), machine).is_none())
+        [a, b].iter().all(|&machine| is_running(self.world().net(), machine))
     }
 
     pub fn is_lossy_between(&self, a: Id, b: Id) -> bool {
-        self.machine(a).zip(self.machine(b)).is_some_and(|(a, b)| is_lossy(self.world().net(), a, b))
+        self.machine(a).zip(self.machine(b)).is_some_and(|(a, b)| is_lossy_either_way(self.world().net(), a, b))
     }
 
     /// The fault for which the nearest running member before `id` has dropped it.

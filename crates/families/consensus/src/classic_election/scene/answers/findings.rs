@@ -1,6 +1,7 @@
 //! The statements that are true of a run now, in the order in which they matter.
 
-use lab::facts::{Explanation, Finding, Rank};
+use lab::clients::reach::{is_lossy, is_running, severed, shortest_way_us, stopped};
+use lab::facts::{Explanation, Finding, Rank, offer_repair};
 use lab::prelude::*;
 use lab::scene::duration;
 
@@ -8,7 +9,7 @@ use super::Situation;
 use super::history::{Election, Trigger};
 use crate::classic_election::oracle::{bounds, leader_of};
 use crate::classic_election::{Bugs, Node};
-use crate::words::obstacles::{describe, is_lossy, is_running, list, offer_repair, severed, shortest_way_us, stopped};
+use crate::words::obstacles::{describe, list};
 
 impl Situation<'_> {
     pub fn findings(self) -> Vec<Finding> {

@@ -1,11 +1,11 @@
 //! Remembers who started the latest election, and who keeps starting them.
 
+use lab::clients::reach::is_running;
 use lab::prelude::*;
 
 use crate::classic_election::oracle::leader_of;
 use crate::classic_election::scene::Context;
 use crate::classic_election::{Msg, Node, Note, Timer};
-use crate::words::obstacles::is_running;
 
 #[derive(Clone, Default)]
 pub(in crate::classic_election::scene) struct History {

@@ -5,12 +5,12 @@ mod history;
 mod moves;
 mod nodes;
 
+use lab::clients::reach::{is_running, passes};
 use lab::prelude::*;
 
 use super::Context;
 use crate::classic_election::oracle::leader_of;
 use crate::classic_election::{Algorithm, Config, Node};
-use crate::words::obstacles::{is_running, passes};
 pub(super) use history::History;
 pub(super) use moves::name_move;
 

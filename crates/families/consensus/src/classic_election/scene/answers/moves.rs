@@ -1,12 +1,13 @@
 //! Names the lab's own move, and says why a move has changed nothing.
 
-use lab::facts::{Effect, Explanation, Move};
+use lab::clients::reach::{is_running, passes, stopped};
+use lab::facts::{Effect, Explanation, Move, offer_repair};
 use lab::prelude::*;
 
 use super::Situation;
 use crate::classic_election::Op;
 use crate::classic_election::oracle::leader_of;
-use crate::words::obstacles::{Touched, describe, is_running, offer_repair, passes, stopped};
+use crate::words::obstacles::{Touched, describe};
 
 pub(in crate::classic_election::scene) fn name_move(made: Move<'_, Op>, names: &Names) -> Option<String> {
     let (node, Op::Elect) = made.request()?;

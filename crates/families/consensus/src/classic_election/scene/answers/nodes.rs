@@ -1,13 +1,14 @@
 //! Says what a selected node waits for.
 
-use lab::facts::Explanation;
+use lab::clients::reach::{is_running, severed, stopped};
+use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
 use lab::scene::duration;
 
 use super::Situation;
 use crate::classic_election::oracle::leader_of;
 use crate::classic_election::{Timer, number};
-use crate::words::obstacles::{describe, is_running, offer_repair, severed, stopped};
+use crate::words::obstacles::describe;
 
 impl Situation<'_> {
     pub fn explain_node(self, node: NodeId) -> Option<Explanation> {

@@ -1,11 +1,11 @@
 //! Remembers why the first value won.
 
+use lab::clients::reach::stopped;
 use lab::prelude::*;
 
 use crate::paxos::lab::{ProposerState, Step};
 use crate::paxos::scene::{Context, reach};
 use crate::paxos::{Msg, Node};
-use crate::words::obstacles::stopped;
 
 /// The ballot that got the first value chosen.
 #[derive(Clone, Copy)]

@@ -1,6 +1,7 @@
 //! The statements that are true of a run now, in the order in which they matter.
 
-use lab::facts::{Explanation, Finding, Rank};
+use lab::clients::reach::{is_running, passes, stopped};
+use lab::facts::{Explanation, Finding, Rank, offer_repair};
 use lab::prelude::*;
 use lab::scene::duration;
 use view::lens::ring::count;
@@ -11,7 +12,7 @@ use crate::paxos::proposer::ANNOUNCE_US;
 use crate::paxos::scene::callouts::{BACKOFF_TEXT, LIVELOCK_TEXT};
 use crate::paxos::scene::{reach, shows_logs};
 use crate::paxos::{Decree, Node};
-use crate::words::obstacles::{describe, is_running, offer_repair, passes, stopped};
+use crate::words::obstacles::describe;
 
 impl Situation<'_> {
     pub fn findings(self) -> Vec<Finding> {

@@ -6,13 +6,14 @@ mod moves;
 mod nodes;
 mod proposal;
 
-use lab::facts::Explanation;
+use lab::clients::reach::stalled;
+use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
 use lab::scene::duration;
 
 use super::{Context, PaxosScene, reach};
 use crate::paxos::{Config, Decree, Node, Note};
-use crate::words::obstacles::{describe, offer_repair, stalled};
+use crate::words::obstacles::describe;
 use choice::Choice;
 pub(super) use moves::name_move;
 use proposal::UserProposal;

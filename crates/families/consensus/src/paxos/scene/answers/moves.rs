@@ -1,5 +1,6 @@
 //! Names the lab's own moves, and says why a move has changed nothing.
 
+use lab::clients::reach::{is_lossy, is_running, stalled};
 use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 use lab::scene::duration;
@@ -7,7 +8,7 @@ use lab::scene::duration;
 use super::{Situation, offer_backoff};
 use crate::paxos::scene::reach;
 use crate::paxos::{Config, Op};
-use crate::words::obstacles::{Touched, is_lossy, is_running, stalled};
+use crate::words::obstacles::Touched;
 
 pub(in crate::paxos::scene) fn name_move(made: Move<'_, Op>, names: &Names) -> Option<String> {
     let switch = |value: (u64, u64)| if value.0 == 0 { "off" } else { "on" };

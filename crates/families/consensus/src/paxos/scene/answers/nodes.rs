@@ -1,12 +1,12 @@
 //! Says what a selected acceptor or proposer waits for.
 
-use lab::facts::Explanation;
+use lab::clients::reach::{is_running, passes, stalled};
+use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
 
 use super::{Situation, offer_backoff};
 use crate::paxos::lab::{AcceptorState, ProposerState, Step};
 use crate::paxos::scene::reach;
-use crate::words::obstacles::{is_running, offer_repair, passes, stalled};
 
 impl Situation<'_> {
     pub fn explain_node(self, node: NodeId) -> Option<Explanation> {

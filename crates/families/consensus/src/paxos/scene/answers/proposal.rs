@@ -1,13 +1,14 @@
 //! Follows the user's latest proposal from the request to its end.
 
-use lab::facts::{Explanation, Finding, Rank};
+use lab::clients::reach::{severed, stopped};
+use lab::facts::{Explanation, Finding, Rank, offer_repair};
 use lab::prelude::*;
 
 use super::{Situation, offer_backoff};
 use crate::paxos::proposer::QUEUE_MAX;
 use crate::paxos::scene::Context;
 use crate::paxos::{Config, Decree, Msg, Node, Note, Op};
-use crate::words::obstacles::{describe_past, offer_repair, severed, stopped};
+use crate::words::obstacles::describe_past;
 
 #[derive(Clone, Copy)]
 pub(super) struct UserProposal {

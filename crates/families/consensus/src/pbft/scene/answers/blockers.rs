@@ -1,15 +1,14 @@
 //! The findings that keep payments from going through.
 
-use lab::facts::{Explanation, Finding, Rank};
+use lab::clients::reach::{is_lossy, is_running, passes, severed, severed_either_way, stalled, stopped};
+use lab::facts::{Explanation, Finding, Rank, offer_repair};
 use lab::prelude::*;
 use lab::scene::duration;
 
 use super::Situation;
 use crate::pbft::Behavior;
 use crate::pbft::scene::faulty;
-use crate::words::obstacles::{
-    describe, is_lossy, is_running, list, offer_repair, passes, severed, severed_either_way, stalled, stopped,
-};
+use crate::words::obstacles::{describe, list};
 
 impl Situation<'_> {
     /// The first thing that stands in the way of a client's payment.

@@ -1,12 +1,13 @@
 //! The statements that are true of a run now, in the order in which they matter.
 
+use lab::clients::reach::{passes, stalled};
 use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 
 use super::{Dismissal, Situation};
 use crate::pbft::scene::harm;
 use crate::pbft::{Behavior, Node};
-use crate::words::obstacles::{describe_past, list, passes, stalled};
+use crate::words::obstacles::{describe_past, list};
 
 impl Situation<'_> {
     pub fn findings(self) -> Vec<Finding> {

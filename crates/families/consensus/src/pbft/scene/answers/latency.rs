@@ -1,11 +1,11 @@
 //! Estimates the time of a payment from the latencies of the links.
 
+use lab::clients::reach::{is_running, passes, shortest_way_us};
 use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 use lab::scene::duration;
 
 use super::Situation;
-use crate::words::obstacles::{is_running, passes, shortest_way_us};
 
 /// The one-way trips of a payment: request, pre-prepare, prepare, commit and reply.
 const TRIPS: u64 = 5;

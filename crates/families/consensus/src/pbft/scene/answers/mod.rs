@@ -7,11 +7,11 @@ mod moves;
 mod nodes;
 mod order;
 
+use lab::clients::reach::{passes, stalled};
 use lab::prelude::*;
 
 use super::{Context, faulty};
 use crate::pbft::{Behavior, Bugs, Config, Node, Note, Replica, View};
-use crate::words::obstacles::{passes, stalled};
 use order::Order;
 
 /// The events that the answers cite, and that the nodes do not remember.

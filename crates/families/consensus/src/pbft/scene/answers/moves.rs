@@ -1,11 +1,12 @@
 //! Names the lab's own moves, and says why a move has changed nothing.
 
+use lab::clients::reach::{is_lossy, is_running};
 use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 
 use super::Situation;
 use crate::pbft::{Behavior, Op};
-use crate::words::obstacles::{Touched, is_lossy, is_running};
+use crate::words::obstacles::Touched;
 
 impl Situation<'_> {
     pub fn name_move(self, made: Move<'_, Op>) -> Option<String> {

@@ -1,11 +1,11 @@
 //! Says what a selected replica or client waits for.
 
-use lab::facts::Explanation;
+use lab::clients::reach::{is_running, stalled};
+use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
 
 use super::Situation;
 use crate::pbft::{Behavior, Client, Node, Op, Replica};
-use crate::words::obstacles::{is_running, offer_repair, stalled};
 
 impl Situation<'_> {
     pub fn explain_node(self, node: NodeId) -> Option<Explanation> {

@@ -1,11 +1,12 @@
 //! Follows the user's latest request: a payment, or an order to a traitor.
 
-use lab::facts::{Explanation, Finding, Rank};
+use lab::clients::reach::stopped;
+use lab::facts::{Explanation, Finding, Rank, offer_repair};
 use lab::prelude::*;
 
 use super::Situation;
 use crate::pbft::{Behavior, Node, Note, Op};
-use crate::words::obstacles::{describe_past, offer_repair, stopped};
+use crate::words::obstacles::describe_past;
 
 #[derive(Clone, Copy)]
 pub(super) struct Order {

@@ -13,6 +13,7 @@ mod writes;
 
 use std::ops::Range;
 
+use lab::clients::reach::{is_running, passes};
 use lab::definition::{Selected, SelectionAction};
 use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
@@ -24,7 +25,7 @@ use self::membership::Membership;
 use self::writes::WriteTracker;
 use super::{RaftLab, is_log_lab};
 use crate::raft::common::PACE;
-use crate::raft::oracles::{is_blocked, loses_everything};
+use crate::raft::oracles::is_blocked;
 use crate::raft::{AppendEntries, Bugs, Config, Msg, Note, Op, Origin, Raft, Server, Term};
 
 /// The number of replication rounds whose acknowledgments get a label.
@@ -263,12 +264,7 @@ fn running_servers(world: &World<Raft>) -> impl Iterator<Item = (NodeId, &Server
 
 /// Whether a node can act: it is up, not paused, and not waiting for a full disk.
 fn is_active(world: &World<Raft>, node: NodeId) -> bool {
-    world.is_up(node) && !world.is_paused(node) && !is_blocked(world, node)
-}
-
-/// Whether messages get from one node to another.
-fn passes(world: &World<Raft>, from: NodeId, to: NodeId) -> bool {
-    world.link_up(from, to) && !world.link_held(from, to) && !loses_everything(world, from, to)
+    is_running(world, node) && !is_blocked(world, node)
 }
 
 /// Whether `node` can send a request to `peer` and get a reply.

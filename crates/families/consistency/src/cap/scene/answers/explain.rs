@@ -1,12 +1,13 @@
 //! Names the user's requests, and explains a selected site and the moves that change nothing.
 
+use lab::clients::reach::is_running;
 use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 use sim::DiskMode;
 use view::duration;
 
 use super::Situation;
-use super::reach::{blocker, is_running, is_sold_out, sale_us, voters};
+use super::reach::{blocker, is_sold_out, sale_us, voters};
 use crate::cap::{Op, Store};
 
 /// Names a move that is a single request.

@@ -1,5 +1,6 @@
 //! The findings about the shop: wrong answers, sites that cannot sell, tolerated faults, settings and recovery.
 
+use lab::clients::reach::{is_lossy_either_way, is_running, longest_round_trip_us};
 use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 use view::duration;
@@ -7,7 +8,7 @@ use view::lens::ring::count;
 
 use super::Situation;
 use super::history::TimedIncident;
-use super::reach::{Blocker, blocker, is_linked, is_running, is_sold_out, is_working, round_trip_us, sale_us, voters};
+use super::reach::{Blocker, blocker, is_linked, is_sold_out, is_working, sale_us, voters};
 use crate::cap::lab::PACE;
 use crate::cap::scene::customers::Incident;
 use crate::cap::{Config, Seating, Store};
@@ -243,7 +244,7 @@ impl Situation<'_> {
     fn links_fast(&self) -> Option<Finding> {
         let sites = self.config.sites();
         let pairs = sites.clone().flat_map(|a| sites.clone().filter(move |&b| a < b).map(move |b| (a, b)));
-        let longest_us = pairs.map(|(a, b)| round_trip_us(self.world, a, b)).max()?;
+        let longest_us = pairs.map(|(a, b)| longest_round_trip_us(self.world, a, b)).max()?;
 
         let text = format!("The longest round trip between two sites takes {}.", duration(longest_us));
         let explanation = Explanation::new("The sites are near each other again.", text);
@@ -272,18 +273,18 @@ impl Situation<'_> {
     fn faulty_link(&self, a: NodeId, b: NodeId) -> Option<Finding> {
         let world = self.world;
         let is_cut = !is_linked(world, a, b);
-        let loses =
-            |a: NodeId, b: NodeId| world.link_profile(a, b).loss_ppm > 0 || world.link_profile(b, a).loss_ppm > 0;
-        let is_lossy = loses(a, b);
-        let link_us = round_trip_us(world, a, b);
+        let is_lossy = is_lossy_either_way(world, a, b);
+        let link_us = longest_round_trip_us(world, a, b);
         let is_slow = self.is_slow(2 * link_us);
         if !(is_cut || is_lossy || is_slow) || !is_working(world, a) || !is_working(world, b) {
             return None;
         }
 
         let both = self.names.list(&[a, b]);
-        let has_reliable_majority =
-            |site: NodeId| voters(world, site).filter(|&voter| !loses(site, voter)).count() + 1 >= self.config.quorum();
+        let has_reliable_majority = |site: NodeId| {
+            voters(world, site).filter(|&voter| !is_lossy_either_way(world, site, voter)).count() + 1
+                >= self.config.quorum()
+        };
         let is_avoidable = |site| sale_us(world, site).is_some_and(|sale_us| sale_us < 2 * link_us);
         let (title, text) = match self.config.store {
             Store::Cp if is_cut || is_lossy && has_reliable_majority(a) && has_reliable_majority(b) => {

@@ -6,6 +6,7 @@ mod history;
 mod reach;
 mod request;
 
+use lab::clients::reach::is_running;
 use lab::prelude::*;
 
 use crate::cap::lab::ShopLab;
@@ -33,7 +34,7 @@ impl<'a> Situation<'a> {
     }
 
     fn running_sites(&self) -> impl Iterator<Item = NodeId> {
-        self.config.sites().filter(|&site| reach::is_running(self.world, site))
+        self.config.sites().filter(|&site| is_running(self.world, site))
     }
 
     /// Lists sites as the subject of a verb, which is given in the singular and the plural: "Paris and Madrid keep".

@@ -1,14 +1,13 @@
 //! Works out which sites can sell, and why the others cannot.
 
-use lab::facts::Explanation;
+use lab::clients::reach::{longest_round_trip_us, passes, stalled};
+use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
-use sim::{DiskMode, Presence};
+use sim::DiskMode;
 use view::duration;
 
 use super::Situation;
 use crate::cap::{Config, Site, Store};
-
-const CERTAIN_LOSS_PPM: u32 = 1_000_000;
 
 /// The reason why a running site cannot sell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,26 +18,13 @@ pub enum Blocker {
     TooFar,
 }
 
-pub fn is_running(world: &World<Site>, site: NodeId) -> bool {
-    world.is_up(site) && !world.is_paused(site)
-}
-
 /// Whether a site runs, and can write its disk. It sends nothing before its writes are durable.
 pub fn is_working(world: &World<Site>, site: NodeId) -> bool {
-    is_running(world, site) && world.disk_mode(site).0 != DiskMode::Full
-}
-
-/// Whether messages get through in one direction.
-pub fn passes(world: &World<Site>, from: NodeId, to: NodeId) -> bool {
-    world.link_up(from, to) && !world.link_held(from, to) && world.link_profile(from, to).loss_ppm < CERTAIN_LOSS_PPM
+    stalled(world, site).is_none()
 }
 
 pub fn is_linked(world: &World<Site>, a: NodeId, b: NodeId) -> bool {
     passes(world, a, b) && passes(world, b, a)
-}
-
-pub fn round_trip_us(world: &World<Site>, a: NodeId, b: NodeId) -> u64 {
-    world.longest_way_us(a, b).saturating_add(world.longest_way_us(b, a))
 }
 
 /// The other sites that can vote on a site's proposals.
@@ -51,7 +37,8 @@ pub fn voters(world: &World<Site>, site: NodeId) -> impl Iterator<Item = NodeId>
 
 /// The time of two round trips to a site's nearest majority, if it has one.
 pub fn sale_us(world: &World<Site>, site: NodeId) -> Option<u64> {
-    let mut round_trips_us: Vec<u64> = voters(world, site).map(|other| round_trip_us(world, site, other)).collect();
+    let mut round_trips_us: Vec<u64> =
+        voters(world, site).map(|other| longest_round_trip_us(world, site, other)).collect();
     round_trips_us.sort_unstable();
     // The site's own vote needs no message.
     round_trips_us.get(world.config().quorum() - 2).map(|round_trip_us| round_trip_us.saturating_mul(2))
@@ -102,11 +89,10 @@ impl Situation<'_> {
         let name = self.names.of(site);
         let sell_anyway = || vec![cmd::set(Config::STORE, Store::Ap)];
         let explanation = match blocker {
-            Blocker::FullDisk => Explanation::new(
-                title,
-                format!("{name} confirms a sale only once it is on disk, and the disk is full."),
-            )
-            .offer("Repair the disk", vec![cmd::disk(site, DiskMode::Normal)]),
+            Blocker::FullDisk => {
+                let text = format!("{name} confirms a sale only once it is on disk, and the disk is full.");
+                offer_repair(Explanation::new(title, text), &[Cause::DiskFull(site)])
+            }
             Blocker::NoMajority => {
                 let text = format!(
                     "A majority is {} of {} sites, but {}.",
@@ -130,15 +116,12 @@ impl Situation<'_> {
 
     /// The word for a site that does not work, after "is" or "are".
     pub(super) fn fault_of(&self, site: NodeId) -> Option<&'static str> {
-        if self.world.presence(site) != Presence::Present {
-            Some("gone")
-        } else if !self.world.is_up(site) {
-            Some("down")
-        } else if self.world.is_paused(site) {
-            Some("paused")
-        } else {
-            (!is_working(self.world, site)).then_some("out of disk space")
-        }
+        stalled(self.world, site).map(|cause| match cause {
+            Cause::Removed(_) => "gone",
+            Cause::Down(_) => "down",
+            Cause::Paused(_) => "paused",
+            _ => "out of disk space",
+        })
     }
 
     /// Describes the sites that cannot vote for a site: "Paris is down, and London cannot reach Madrid".

@@ -1,5 +1,6 @@
 //! The findings from which the caption answers a move: lost keys, unreachable keys, handoffs and the user's request.
 
+use lab::clients::reach::{is_lossy_either_way, is_running, stopped};
 use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 
@@ -7,7 +8,7 @@ use super::super::change_ring;
 use super::faults::{self, Access, KEYS_EXAMINED_MAX, Outage};
 use super::{Context, Rebalance, Request, RingScene, ring, words};
 use crate::hash_ring::{Change, Config, HashRing, KeyOp, Op, RefusalReason, Ret, Rings};
-use crate::words::reachability::{affected_node, describe, is_lossy, node_fault, obstacle};
+use crate::words::reachability::{affected_node, describe, obstacle};
 
 impl RingScene {
     pub(super) fn all_findings(&self, context: Context<'_>) -> Vec<Finding> {
@@ -49,7 +50,7 @@ impl RingScene {
 
     /// The keys whose machines are all gone, disks included, although the ring still names them.
     fn destroyed_keys(&self, Context { world, oracle, names, .. }: Context<'_>) -> Option<Finding> {
-        let is_gone = |&server: &NodeId| node_fault(world.net(), server) == Some(Cause::Removed(server));
+        let is_gone = |&server: &NodeId| stopped(world.net(), server) == Some(Cause::Removed(server));
         let gone = self.members.iter().copied().find(is_gone)?;
         let rings = Rings::new(&self.config, &ring::newest_view(world));
         let keys = faults::examined_keys(world, oracle);
@@ -117,8 +118,8 @@ impl RingScene {
         let (id, client) =
             faults::running_client(world).filter(|_| self.config.give_up && self.config.replicas == 1)?;
         let is_affected = |&server: &NodeId| {
-            node_fault(world.net(), server).is_none()
-                && is_lossy(world.net(), id, server)
+            is_running(world.net(), server)
+                && is_lossy_either_way(world.net(), id, server)
                 && faults::examined_keys(world, oracle).iter().any(|key| client.rings.replicas(key).contains(server))
         };
         let server = self.members.iter().copied().find(is_affected)?;
@@ -271,7 +272,7 @@ pub(super) fn offer_forced_removal(explanation: Explanation, server: NodeId, wor
     let remaining = view.next.as_ref().unwrap_or(&view.current).weights.keys().filter(|&&it| it != server).count();
     let is_possible = view.all_members().contains(&server)
         && remaining >= config.replicas as usize
-        && node_fault(world.net(), config.admin()).is_none();
+        && is_running(world.net(), config.admin());
     if is_possible {
         explanation.offer("Force it out", vec![change_ring(Change::ForceRemove(server))])
     } else {
@@ -339,14 +340,14 @@ fn stopped_clients(Context { world, names, .. }: Context<'_>) -> Option<Finding>
         return None;
     }
     let clients = (config.servers..config.servers + config.clients).map(NodeId);
-    let causes: Vec<Cause> = clients.filter_map(|client| node_fault(world.net(), client)).collect();
+    let causes: Vec<Cause> = clients.filter_map(|client| stopped(world.net(), client)).collect();
     let text = format!("{}. The servers keep their keys.", describe(&causes, names));
     Some(Finding::new("no-client", Rank::Service, Explanation::new("No requests are sent.", text)))
 }
 
 fn admin_state(Context { world, names, .. }: Context<'_>) -> Finding {
     let admin = world.config().admin();
-    let fault = node_fault(world.net(), admin).or_else(|| faults::full_disk(world, admin));
+    let fault = stopped(world.net(), admin).or_else(|| faults::full_disk(world, admin));
     let finding = match fault {
         Some(fault) => {
             let text =

@@ -1,11 +1,12 @@
 //! Works out what the present faults do to the keys and to a handoff.
 
+use lab::clients::reach::stopped;
 use lab::prelude::*;
 use sim::DiskMode;
 
 use super::ring;
 use crate::hash_ring::{Client, Config, HashRing, HashRingOracle, View};
-use crate::words::reachability::{node_fault, obstacle};
+use crate::words::reachability::obstacle;
 
 /// The most keys that are examined. A larger ring is judged by this sample.
 pub(super) const KEYS_EXAMINED_MAX: usize = 200;
@@ -111,7 +112,7 @@ pub(super) fn stall(world: &World<HashRing>, view: &View) -> Option<Stall> {
     let config = world.config();
     let admin_id = config.admin();
     view.next.as_ref()?;
-    if let Some(fault) = node_fault(world.net(), admin_id).or_else(|| full_disk(world, admin_id)) {
+    if let Some(fault) = stopped(world.net(), admin_id).or_else(|| full_disk(world, admin_id)) {
         return Some(Stall { causes: vec![fault], is_tolerated: false });
     }
 

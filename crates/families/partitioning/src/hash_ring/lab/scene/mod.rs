@@ -7,6 +7,7 @@ mod reasons;
 #[cfg(test)]
 mod tests;
 
+use lab::clients::reach::stopped;
 use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
 use lab::scene::*;
@@ -16,7 +17,6 @@ use super::{HashRingLab, PACE, ring, words};
 use crate::hash_ring::{
     Change, Config, HashRing, HashRingOracle, Members, Msg, Note, Op, RefusalReason, Ret, Rings, Scheme, View,
 };
-use crate::words::reachability::node_fault;
 
 type Context<'a> = LabContext<'a, HashRingLab>;
 
@@ -206,7 +206,7 @@ impl RingScene {
                 Command::Request { node, op } => world.last_request(*node).map(|id| Request {
                     id,
                     op: op.clone(),
-                    fault: node_fault(world.net(), *node),
+                    fault: stopped(world.net(), *node),
                     result: None,
                 }),
                 _ => None,

@@ -1,5 +1,6 @@
 //! Names the user's requests, and explains a move without a result or a selected node.
 
+use lab::clients::reach::{is_lossy_either_way, is_running, longest_round_trip_us, stopped};
 use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 use view::duration;
@@ -9,7 +10,7 @@ use super::answers::{offer_forced_removal, stalled_handoff};
 use super::faults::{self, Access};
 use super::{Context, RingScene, ring, words};
 use crate::hash_ring::{Change, HashRing, KeyOp, Op, Rings};
-use crate::words::reachability::{describe, is_lossy, node_fault, obstacle};
+use crate::words::reachability::{describe, obstacle};
 
 pub(super) fn name_request(op: &Op, names: &Names) -> String {
     match op {
@@ -97,8 +98,8 @@ impl RingScene {
     /// Names the client's slowest link, if it is slower than the settings say.
     fn slowest_link(&self, Context { world, names, .. }: Context<'_>) -> Option<Explanation> {
         let (client, _) = faults::running_client(world)?;
-        let running = self.members.iter().copied().filter(|&server| node_fault(world.net(), server).is_none());
-        let trip_us = |server| world.longest_way_us(client, server) + world.longest_way_us(server, client);
+        let running = self.members.iter().copied().filter(|&server| is_running(world.net(), server));
+        let trip_us = |server| longest_round_trip_us(world, client, server);
         let server = running.max_by_key(|&server| trip_us(server))?;
 
         (trip_us(server) > round_trip_us(world.cluster())).then(|| {
@@ -112,7 +113,7 @@ impl RingScene {
         if self.config.is_server(node) {
             return Some(self.describe_server(node, context));
         }
-        if node_fault(context.world.net(), node).is_some() {
+        if !is_running(context.world.net(), node) {
             return None;
         }
         if self.config.is_client(node) { self.describe_client(node, context) } else { Some(describe_admin(context)) }
@@ -134,7 +135,7 @@ impl RingScene {
             format!("about {}% of the keys", 100 * owned / keys.len())
         };
 
-        if let Some(fault) = node_fault(world.net(), server) {
+        if let Some(fault) = stopped(world.net(), server) {
             let remedy = if matches!(fault, Cause::Paused(_)) { "Resume" } else { "Restart" };
             let text =
                 format!("It still owns {share}, because only a ring change moves keys. {remedy} it, or force it out.");
@@ -153,7 +154,7 @@ impl RingScene {
             format!("It is waiting for {} to confirm the keys that move.{reason}", names.of(to))
         } else if let Some(fault) = client.and_then(|id| faults::server_fault(world, id, server, Access::Write)) {
             format!("{}, so requests to it time out.", describe(&[fault], names))
-        } else if client.is_some_and(|id| is_lossy(world.net(), id, server)) {
+        } else if client.is_some_and(|id| is_lossy_either_way(world.net(), id, server)) {
             "Its link to the client loses messages, so some requests time out.".to_owned()
         } else if self.has_arcs() {
             "They hash to the arcs that end at it. Drag it along the ring to change that.".to_owned()

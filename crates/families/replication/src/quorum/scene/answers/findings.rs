@@ -1,13 +1,14 @@
 //! The findings about the cluster: stale reads, missing and moved quorums, tolerated faults, and recovery.
 
+use lab::clients::reach::{is_lossy_either_way, longest_round_trip_us};
 use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::cmd;
-use sim::{NodeId, Presence};
+use sim::NodeId;
 use view::duration;
 use view::lens::ring::count;
 
 use super::Situation;
-use super::reach::{Obstacle, lacks_quorum, obstacle, only_reads, servers_needed, usable_servers};
+use super::reach::{lacks_quorum, obstacle, only_reads, servers_needed, stopped_state, usable_servers};
 use crate::quorum::client::default_order;
 use crate::quorum::{Config, workload};
 
@@ -74,7 +75,7 @@ impl Situation<'_> {
 
     fn client_state(&self, client: NodeId, served: &[NodeId]) -> Finding {
         let name = self.names.of(client);
-        if self.is_running(client) {
+        let Some(state) = stopped_state(self.world, client) else {
             let text = "A client keeps no data. It learns the latest version from a quorum.";
             return Finding::new(
                 "client-runs",
@@ -82,13 +83,8 @@ impl Situation<'_> {
                 Explanation::new(format!("{name} is running again."), text),
             )
             .about(client);
-        }
-
-        let state = match self.world.presence(client) {
-            Presence::Present if self.world.is_up(client) => Obstacle::Paused,
-            Presence::Present => Obstacle::Down,
-            _ => Obstacle::Removed,
         };
+
         let work = if workload::generates_writes(client, self.config) { "writes" } else { "reads" };
         let title = format!("{name} is {}, so it {work} nothing.", state.state());
         let text = match served {
@@ -182,8 +178,8 @@ impl Situation<'_> {
         left_out.truncate(quorum.len());
         left_out.retain(|replica| !quorum.contains(replica));
 
-        let quorum_us = quorum.iter().map(|&server| self.round_trip_us(client, server)).max()?;
-        let round_trips = left_out.iter().map(|&replica| (self.round_trip_us(client, replica), replica));
+        let quorum_us = quorum.iter().map(|&server| longest_round_trip_us(self.world, client, server)).max()?;
+        let round_trips = left_out.iter().map(|&replica| (longest_round_trip_us(self.world, client, replica), replica));
         let (farthest_us, farthest) = round_trips.max()?;
         if farthest_us > quorum_us && self.is_far(farthest_us) && obstacle(self.world, client, farthest).is_none() {
             let text = format!(
@@ -225,7 +221,7 @@ impl Situation<'_> {
             let explanation = Explanation::new(format!("Every {work} by {name} is slower."), text);
             // The key ignores faults, so that the loss of a replica is not blamed for an earlier drag.
             let mut round_trips_us: Vec<u64> =
-                self.config.replicas().map(|replica| self.round_trip_us(client, replica)).collect();
+                self.config.replicas().map(|replica| longest_round_trip_us(self.world, client, replica)).collect();
             round_trips_us.sort_unstable();
             let faultless_us = round_trips_us.get(servers_needed(self.world, client) - 1).copied().unwrap_or(quorum_us);
             Finding::new("quorum-far", self.rank_of_delay(quorum_us), explanation).keyed(faultless_us)
@@ -264,8 +260,7 @@ impl Situation<'_> {
     }
 
     fn lossy_link(&self, client: NodeId, replica: NodeId) -> Option<Finding> {
-        let loses = |from, to| self.world.link_profile(from, to).loss_ppm > 0;
-        if !loses(client, replica) && !loses(replica, client) || obstacle(self.world, client, replica).is_some() {
+        if !is_lossy_either_way(self.world, client, replica) || obstacle(self.world, client, replica).is_some() {
             return None;
         }
 
@@ -279,7 +274,7 @@ impl Situation<'_> {
     fn far_replicas(&self, client: NodeId) -> Vec<Finding> {
         let Some(quorum_us) = self.nearest_quorum_us(client) else { return Vec::new() };
         let of_replica = |replica: NodeId| {
-            let round_trip_us = self.round_trip_us(client, replica);
+            let round_trip_us = longest_round_trip_us(self.world, client, replica);
             if round_trip_us <= quorum_us || !self.is_far(round_trip_us) {
                 return None;
             }

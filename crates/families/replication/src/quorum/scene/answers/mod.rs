@@ -6,6 +6,7 @@ mod nodes;
 mod reach;
 mod request;
 
+use lab::clients::reach::is_running;
 use lab::prelude::Names;
 use sim::{NodeId, Set, World};
 
@@ -33,12 +34,8 @@ impl<'a> Situation<'a> {
         (config.spread && config.bugs == Bugs::default()).then_some(Self { scene, world, config, names })
     }
 
-    fn is_running(&self, node: NodeId) -> bool {
-        self.world.is_up(node) && !self.world.is_paused(node)
-    }
-
     fn running_clients(&self) -> impl Iterator<Item = NodeId> {
-        self.world.node_ids().filter(|&node| node.0 >= self.config.servers() && self.is_running(node))
+        self.world.node_ids().filter(|&node| node.0 >= self.config.servers() && is_running(self.world, node))
     }
 
     /// The quorum that completed a client's latest operation.

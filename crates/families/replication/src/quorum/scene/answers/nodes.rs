@@ -1,5 +1,6 @@
 //! Explains a selected replica or client.
 
+use lab::clients::reach::is_running;
 use lab::facts::Explanation;
 use lab::prelude::cmd;
 use sim::{DiskMode, NodeId};
@@ -12,7 +13,7 @@ use crate::quorum::scene::{DrawnQuorums, stored_at};
 
 impl Situation<'_> {
     pub(in crate::quorum::scene) fn explain_node(&self, node: NodeId) -> Option<Explanation> {
-        if !self.is_running(node) {
+        if !is_running(self.world, node) {
             None
         } else if node.0 < self.config.n {
             Some(self.explain_replica(node))

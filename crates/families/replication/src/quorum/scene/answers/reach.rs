@@ -1,15 +1,14 @@
 //! Works out which servers a client can use, and how far away they are.
 
+use lab::clients::reach::{longest_round_trip_us, loses_everything, stopped};
 use lab::facts::Explanation;
-use lab::prelude::cmd;
-use sim::{DiskMode, NodeId, Presence, World};
+use lab::prelude::{Cause, cmd};
+use sim::{DiskMode, NodeId, World};
 use view::lens::ring::count;
 
 use super::Situation;
 use crate::quorum::client::with_jitter_us;
 use crate::quorum::{Node, workload};
-
-const CERTAIN_LOSS_PPM: u32 = 1_000_000;
 
 /// The reason why a server cannot reply to a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,16 +43,21 @@ pub(super) fn only_reads(world: &World<Node>, client: NodeId) -> bool {
     !workload::generates_writes(client, world.config()) && op.is_none_or(|op| op.is_read())
 }
 
+/// The state of a node that does not run.
+pub(super) fn stopped_state(world: &World<Node>, node: NodeId) -> Option<Obstacle> {
+    stopped(world, node).map(|cause| match cause {
+        Cause::Down(_) => Obstacle::Down,
+        Cause::Paused(_) => Obstacle::Paused,
+        _ => Obstacle::Removed,
+    })
+}
+
 pub(super) fn obstacle(world: &World<Node>, client: NodeId, server: NodeId) -> Option<Obstacle> {
     let directions = [(client, server), (server, client)];
-    let is_cut = |(from, to)| !world.link_up(from, to) || world.link_profile(from, to).loss_ppm >= CERTAIN_LOSS_PPM;
+    let is_cut = |(from, to)| !world.link_up(from, to) || loses_everything(world, from, to);
 
-    if world.presence(server) != Presence::Present {
-        Some(Obstacle::Removed)
-    } else if !world.is_up(server) {
-        Some(Obstacle::Down)
-    } else if world.is_paused(server) {
-        Some(Obstacle::Paused)
+    if let Some(state) = stopped_state(world, server) {
+        Some(state)
     } else if directions.into_iter().any(is_cut) {
         Some(Obstacle::Cut)
     } else if directions.into_iter().any(|(from, to)| world.link_held(from, to)) {
@@ -89,10 +93,6 @@ pub(in crate::quorum::scene) fn lacks_quorum(world: &World<Node>, client: NodeId
 }
 
 impl Situation<'_> {
-    pub(super) fn round_trip_us(&self, client: NodeId, server: NodeId) -> u64 {
-        self.world.longest_way_us(client, server).saturating_add(self.world.longest_way_us(server, client))
-    }
-
     /// The longest round trip on a link that has the lab's own latency.
     pub(super) fn usual_round_trip_us(&self) -> u64 {
         2 * self.world.cluster().link.latency_us.1
@@ -104,8 +104,9 @@ impl Situation<'_> {
 
     /// The round trip to the farthest server of a client's nearest quorum, if it has a quorum.
     pub(super) fn nearest_quorum_us(&self, client: NodeId) -> Option<u64> {
-        let mut round_trips_us: Vec<u64> =
-            usable_servers(self.world, client).map(|server| self.round_trip_us(client, server)).collect();
+        let mut round_trips_us: Vec<u64> = usable_servers(self.world, client)
+            .map(|server| longest_round_trip_us(self.world, client, server))
+            .collect();
         round_trips_us.sort_unstable();
         round_trips_us.get(servers_needed(self.world, client) - 1).copied()
     }

@@ -7,6 +7,7 @@ mod nodes;
 mod requests;
 mod shortage;
 
+use lab::clients::reach::passes;
 use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 use view::duration;
@@ -14,7 +15,7 @@ use view::duration;
 pub(super) use self::history::History;
 pub(super) use self::moves::name_move;
 use super::super::RaftLab;
-use super::{RaftScene, is_active, passes, reaches, reaches_quorum, server};
+use super::{RaftScene, is_active, reaches, reaches_quorum, server};
 use crate::raft::{Members, Raft, Server, majority};
 
 /// The cluster at one moment.

@@ -1,5 +1,6 @@
 //! Explains why a server reaches no majority, and offers the repair.
 
+use lab::clients::reach::stopped;
 use lab::facts::Explanation;
 use lab::prelude::*;
 use sim::{DiskMode, Presence};
@@ -100,13 +101,16 @@ impl<'a> Cluster<'a> {
 
     fn obstacle(&self, node: NodeId, peer: NodeId) -> Option<Obstacle> {
         let world = self.world;
-        Some(match world.presence(peer) {
-            _ if reaches(world, node, peer) => return None,
-            Presence::Absent | Presence::Removed => Obstacle::Missing,
-            Presence::Present if !world.is_up(peer) => Obstacle::Down,
-            Presence::Present if world.is_paused(peer) => Obstacle::Paused,
-            Presence::Present if is_blocked(world, peer) => Obstacle::DiskFull,
-            Presence::Present => Obstacle::CutOff,
+        if reaches(world, node, peer) {
+            return None;
+        }
+
+        Some(match stopped(world, peer) {
+            Some(Cause::Down(_)) => Obstacle::Down,
+            Some(Cause::Paused(_)) => Obstacle::Paused,
+            Some(_) => Obstacle::Missing,
+            None if is_blocked(world, peer) => Obstacle::DiskFull,
+            None => Obstacle::CutOff,
         })
     }
 }

@@ -1,5 +1,6 @@
 //! Explains what a fault or a repair means for causality. While nobody talks, it changes no figure.
 
+use lab::clients::reach::{is_open, is_running};
 use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 
@@ -64,15 +65,12 @@ impl Situation<'_> {
     /// Whether a chain of messages through running processes can lead from one machine to another.
     fn can_influence(&self, from: NodeId, to: NodeId) -> bool {
         let world = self.world;
-        let can_relay = |node: NodeId| world.is_up(node) && !world.is_paused(node);
         let mut unreached: Vec<NodeId> =
-            world.node_ids().filter(|&node| node != from && (node == to || can_relay(node))).collect();
+            world.node_ids().filter(|&node| node != from && (node == to || is_running(world, node))).collect();
 
         let mut senders = vec![from];
         while let Some(sender) = senders.pop() {
-            senders.extend(
-                unreached.extract_if(.., |node| world.link_up(sender, *node) && !world.link_held(sender, *node)),
-            );
+            senders.extend(unreached.extract_if(.., |node| is_open(world, sender, *node)));
         }
         !unreached.contains(&to)
     }

@@ -1,5 +1,6 @@
 //! Compares clock skew with latency. A message seems to arrive before it was sent if the skew is the larger.
 
+use lab::clients::reach::shortest_way_us;
 use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 use view::duration;
@@ -44,8 +45,7 @@ impl Situation<'_> {
     fn worst_route(&self, is_wanted: impl Fn(NodeId, NodeId) -> bool) -> Option<Route> {
         let pairs = self.world.node_ids().flat_map(|from| self.world.node_ids().map(move |to| (from, to)));
         let route = |(from, to)| {
-            let (low_us, high_us) = self.world.link_profile(from, to).latency_us;
-            let latency_us = self.world.longest_way_us(from, to).saturating_sub(high_us - low_us);
+            let latency_us = shortest_way_us(self.world, from, to);
             Route { from, to, lead_us: self.skew_us(from) - self.skew_us(to), latency_us }
         };
         pairs.filter(|&(from, to)| from != to && is_wanted(from, to)).map(route).max_by_key(Route::reversal_us)
