@@ -3,7 +3,7 @@
 use check::works::Bounds;
 use sim::{Net, NodeId};
 
-pub(super) use super::cause::Cause;
+use super::cause::Cause;
 use super::limits::one_way_us;
 use super::reach::{is_open, stopped};
 use crate::distance::Distances;

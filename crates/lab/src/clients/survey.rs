@@ -2,7 +2,7 @@
 
 use sim::NodeId;
 
-use super::health::Cause;
+use super::cause::Cause;
 use super::history::{Episode, Episodes};
 use super::judge::FindCause;
 use super::ledger::{Account, ClientLedger, OUTAGE_FAILURES};

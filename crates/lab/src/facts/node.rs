@@ -6,7 +6,7 @@ use view::scene::{Card, StatusKind};
 
 use super::Explanation;
 use super::common::sentence;
-use crate::clients::reach::{is_open, is_running};
+use crate::clients::reach::{is_running, passes};
 use crate::clients::{Cause, ClientState};
 use crate::names::Names;
 
@@ -86,7 +86,7 @@ impl NodeSources<'_> {
 
     fn describe_peers(&self) -> String {
         let is_silent = |&peer: &NodeId| {
-            !is_running(self.net, peer) || !is_open(self.net, self.node, peer) || !is_open(self.net, peer, self.node)
+            !is_running(self.net, peer) || !passes(self.net, self.node, peer) || !passes(self.net, peer, self.node)
         };
         let silent: Vec<NodeId> = self.peers.iter().copied().filter(is_silent).collect();
         match (silent.len(), self.peers.len()) {

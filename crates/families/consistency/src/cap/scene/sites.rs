@@ -1,6 +1,6 @@
 //! The sites' names and cards.
 
-use lab::clients::reach::{is_open, is_running};
+use lab::clients::reach::{is_running, passes};
 use lab::prelude::*;
 use lab::scene::*;
 
@@ -20,7 +20,7 @@ pub fn name(site: NodeId) -> &'static str {
 
 /// The number of running sites that a site has two-way links to, counting itself.
 pub fn reached(site: NodeId, world: &World<Site>) -> u32 {
-    let answers = |other| is_running(world, other) && is_open(world, site, other) && is_open(world, other, site);
+    let answers = |other| is_running(world, other) && passes(world, site, other) && passes(world, other, site);
     world.config().sites().filter(|&other| other == site || answers(other)).count() as u32
 }
 

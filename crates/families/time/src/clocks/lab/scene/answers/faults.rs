@@ -1,6 +1,6 @@
 //! Explains what a fault or a repair means for causality. While nobody talks, it changes no figure.
 
-use lab::clients::reach::{is_open, is_running};
+use lab::clients::reach::{is_running, passes};
 use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 
@@ -70,7 +70,7 @@ impl Situation<'_> {
 
         let mut senders = vec![from];
         while let Some(sender) = senders.pop() {
-            senders.extend(unreached.extract_if(.., |node| is_open(world, sender, *node)));
+            senders.extend(unreached.extract_if(.., |node| passes(world, sender, *node)));
         }
         !unreached.contains(&to)
     }
