@@ -39,6 +39,8 @@ pub enum Chrome {
 pub struct StartupOptions {
     /// The lab to open.
     pub lab: &'static LabListing,
+    /// The id or alias by which the address names it.
+    lab_name: String,
     /// The requested run, which cannot be validated until the lab's code has loaded.
     request: RunRequest,
     /// Whether to show the home page: the URL names no lab, run, tour or challenge, and asks for neither an
@@ -104,7 +106,11 @@ impl StartupOptions {
     pub fn read_run(&mut self) -> Result<Run, InputError> {
         let mut run = self.read_unnamed_run()?;
         if self.is_plain {
-            run = run.into_plain()?;
+            // A plain opening follows its guide, which is not about the algorithm that an alias may select.
+            let plain = crate::opening_run(run.entry)?.into_plain()?;
+            if plain.alias_changes(&self.lab_name).is_empty() {
+                run = plain;
+            }
         }
         for (id, name) in &self.names {
             if let Err(error) = run.set_name(id, name) {
@@ -134,8 +140,14 @@ impl StartupOptions {
                     }
                     None => fresh.settings = Run::of_opening(entry)?.settings,
                 }
+
+                fresh.select_alias(&self.lab_name);
                 for (key, value) in settings {
-                    fresh.settings.set(entry.info.params, key, value).unwrap_or_else(&mut report);
+                    fresh.set(key, value).unwrap_or_else(&mut report);
+                }
+                if let Err(error) = fresh.fit_identifiers() {
+                    report(error);
+                    fresh.settings.identifiers.clear();
                 }
                 Ok(fresh)
             }
@@ -257,6 +269,7 @@ pub fn read(query: &[(String, String)], fragment: &str) -> StartupOptions {
         && !present;
     StartupOptions {
         lab,
+        lab_name: value("lab").filter(|_| !is_linked && challenge.is_none()).unwrap_or_default().to_owned(),
         request,
         home,
         page: read_page(value("page"), fragment),

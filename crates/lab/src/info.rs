@@ -7,9 +7,10 @@ use view::{PaneInfo, Picture};
 use crate::cmd::TimedCommand;
 use crate::error::InputError;
 use crate::hints::{Action, Hint};
+use crate::identifiers::IdentifierInfo;
 use crate::ops::OpInfo;
 use crate::params::{ParamInfo, Setting};
-use crate::scenario::ScenarioInfo;
+use crate::scenario::{Pairs, ScenarioInfo};
 
 /// The static description of a lab.
 #[derive(Clone, Copy, Debug)]
@@ -23,6 +24,8 @@ pub struct LabInfo {
     pub title: &'static str,
     /// Alternative kebab-case names, accepted wherever the id is.
     pub aliases: &'static [&'static str],
+    /// The aliases that name one of the lab's algorithms, each with the settings that select it, as key and value text.
+    pub alias_settings: &'static [(&'static str, Pairs)],
     /// The title of the lab's family.
     pub family: &'static str,
     /// A one-sentence description.
@@ -41,6 +44,8 @@ pub struct LabInfo {
     pub variants: &'static [VariantInfo],
     /// The configurable parameters.
     pub params: &'static [ParamInfo],
+    /// The setting `identifiers`, if the algorithm tells its nodes apart by numbers.
+    pub identifiers: Option<&'static IdentifierInfo>,
     /// Settings, as key and value text, that the page applies when it opens the lab without a requested variant. They
     /// give a better first scene than the defaults. The run stores them explicitly, so existing links and recordings
     /// keep their meaning.
@@ -177,6 +182,7 @@ impl LabInfo {
         revision: 1,
         title: "",
         aliases: &[],
+        alias_settings: &[],
         family: "",
         summary: "",
         topics: &[],
@@ -186,6 +192,7 @@ impl LabInfo {
         prompt_allows: &[],
         variants: &[],
         params: &[],
+        identifiers: None,
         opens_with: &[],
         plain_settings: &[],
         plain_names: &[],

@@ -21,6 +21,7 @@ pub mod facts;
 pub mod goal;
 pub mod hints;
 pub mod history;
+pub mod identifiers;
 pub mod info;
 pub mod json;
 pub mod kit;

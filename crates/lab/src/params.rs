@@ -255,12 +255,17 @@ pub fn distance_on_us(params: &[ParamInfo]) -> u64 {
 pub const IN_ORDER: ParamInfo =
     ParamInfo { live: true, ..switch("in-order", "Links keep the order of messages", false) };
 
+/// The key of the setting that lists the nodes' [identifiers](crate::identifiers). It is no parameter, because its value is a list.
+pub const IDENTIFIERS_KEY: &str = "identifiers";
+
 /// The explicitly set parameters. All others have their defaults.
 #[derive(Clone, Debug, PartialEq, Eq, Default)]
 pub struct Settings {
     given: Map<&'static str, Setting>,
     /// The user's [script](crate::LabInfo::takes_script) or [system](crate::LabInfo::takes_system). `session::Run` validates it.
     pub source: Option<Arc<str>>,
+    /// The nodes' [identifiers](crate::identifiers), or none for the lab's own. `session::Run` validates them.
+    pub identifiers: Vec<u32>,
 }
 
 impl Settings {
@@ -308,7 +313,13 @@ impl Settings {
         let given = params.iter().filter_map(|param| {
             self.given.get(param.key).map(|&setting| (param.key.to_owned(), param.to_json(setting)))
         });
-        Value::Object(given.collect())
+        let mut settings: serde_json::Map<String, Value> = given.collect();
+
+        if !self.identifiers.is_empty() {
+            let numbers: Vec<String> = self.identifiers.iter().map(u32::to_string).collect();
+            settings.insert(IDENTIFIERS_KEY.to_owned(), numbers.join(",").into());
+        }
+        Value::Object(settings)
     }
 }
 

@@ -3,6 +3,7 @@
 //!
 //! This crate names no lab. Callers pass in the [`Catalog`].
 
+mod alias;
 pub mod answer;
 pub mod catalog;
 pub mod causes;
@@ -11,6 +12,7 @@ pub mod contrast;
 pub mod custom_names;
 pub mod diagram_sheet;
 pub mod explanation;
+mod identifiers;
 mod inspector;
 pub mod link;
 pub mod moment;

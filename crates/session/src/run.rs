@@ -67,6 +67,8 @@ pub struct Run {
     pub revision: u64,
     /// Parameters that the run sets but the lab no longer has. They have no effect.
     pub retired: Set<&'static str>,
+    /// The settings that the alias in a run's file would select elsewhere. A stored run keeps its meaning, so they have no effect.
+    pub ignored_alias_settings: Vec<(&'static ParamInfo, Setting)>,
 }
 
 impl Run {
@@ -91,6 +93,7 @@ impl Run {
             engine: ENGINE_VERSION,
             revision: entry.info.revision,
             retired: Set::new(),
+            ignored_alias_settings: Vec::new(),
         }
     }
 
@@ -203,6 +206,10 @@ impl Run {
         for param in self.entry.info.retired.iter().filter(|param| sets(param)) {
             remarks.push(format!("{} is no longer a parameter, so setting it has no effect", param.key));
         }
+        for (param, value) in &self.ignored_alias_settings {
+            let (key, value) = (param.key, param.to_json(*value));
+            remarks.push(format!("An alias selects no algorithm in a run file; add \"{key}\": {value} to \"set\""));
+        }
         remarks
     }
 
@@ -263,7 +270,8 @@ impl Run {
             ));
         }
         let (engine, revision) = (fields.whole("engine", u64::MAX)?, fields.whole("revision", u64::MAX)?);
-        let mut run = Self::of_lab(catalog, fields.text("lab")?)?;
+        let name = fields.text("lab")?;
+        let mut run = Self::of_lab(catalog, name)?;
         run.engine = engine.unwrap_or(run.engine);
         run.revision = revision.unwrap_or(run.revision);
         if let Some(variant) = fields.get("variant") {
@@ -279,10 +287,13 @@ impl Run {
             for (key, value) in set {
                 match info.retired.iter().find(|param| param.key == key) {
                     Some(param) => drop(run.retired.insert(param.key)),
-                    None => run.settings.set_json(info.params, key, value)?,
+                    None => run.set_json(key, value)?,
                 }
             }
+            run.fit_identifiers()?;
         }
+        run.ignored_alias_settings = run.alias_changes(name);
+        run.ignored_alias_settings.retain(|(param, _)| !run.settings.has(param));
         match fields.get("script") {
             Some(Value::String(source)) => run.set_script(source)?,
             Some(other) => return Err(InputError::expected("script", "a string", kind_of(other))),

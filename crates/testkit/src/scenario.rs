@@ -81,7 +81,7 @@ impl<L: Lab> Scenario<L> {
         let names = self.run.names();
         for setting in settings.split_whitespace() {
             let Some((key, value)) = setting.split_once('=') else { panic!("expected key=value, not {setting}") };
-            self.run.settings.set(self.run.entry.info.params, key, value).expect("a valid setting");
+            self.run.set(key, value).expect("a valid setting");
         }
         assert!(self.run.commands.is_empty() || self.run.names() == names, "set `{settings}` before adding commands");
         self

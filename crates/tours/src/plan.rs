@@ -49,6 +49,8 @@ pub struct ScenarioPlan {
     pub plan: Plan,
     /// The line of each step, counted from 1.
     pub lines: Vec<u32>,
+    /// The lines that play, but may not mean what their author thinks.
+    pub warnings: Vec<TourError>,
 }
 
 impl Plan {

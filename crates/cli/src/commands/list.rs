@@ -5,7 +5,8 @@ use std::io::{self, Write};
 use console::style;
 use formats::export::Subject;
 use lab::Entry;
-use lab::params::ParamInfo;
+use lab::params::{IDENTIFIERS_KEY, ParamInfo};
+use lab::scenario::Pairs;
 use serde_json::Value;
 
 use crate::exit::{self, Failure};
@@ -77,7 +78,10 @@ fn print_lab(entry: &Entry, out: &mut impl Write) -> io::Result<()> {
         (variant.id.to_owned(), text)
     });
     print_table("Variants (--variant)", variants, out)?;
-    print_table("Settings (--set), with their defaults", lab.params.iter().map(describe_setting), out)?;
+    let identifiers = lab.identifiers.map(|info| (format!("{IDENTIFIERS_KEY}=N,N,…"), info.title.to_owned()));
+    let settings = lab.params.iter().map(describe_setting).chain(identifiers);
+    print_table("Settings (--set), with their defaults", settings, out)?;
+    print_table("Aliases that select an algorithm", lab.alias_settings.iter().map(describe_alias), out)?;
     print_table("Operations (--commands)", lab.ops.iter().map(|op| (op.form(), op.title.to_owned())), out)?;
     let tours = catalog::catalog().tours_of(lab.id).map(|tour| (tour.id.to_owned(), tour.title.to_owned()));
     print_table("Tours (netsplit tour)", tours, out)?;
@@ -86,6 +90,11 @@ fn print_lab(entry: &Entry, out: &mut impl Write) -> io::Result<()> {
         writeln!(out, "\n{}\n  {}", style(heading).bold(), names.join(", "))?;
     }
     Ok(())
+}
+
+fn describe_alias(&(alias, settings): &(&str, Pairs)) -> (String, String) {
+    let settings: Vec<String> = settings.iter().map(|(key, value)| format!("{key}={value}")).collect();
+    (alias.to_owned(), settings.join(", "))
 }
 
 fn describe_setting(param: &ParamInfo) -> (String, String) {

@@ -55,7 +55,7 @@ pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
     };
     let (origin, text) = read(source)?;
     let wrong = |error: TourError| input::in_tour(origin, &error);
-    let tour = Tour::read(catalog::catalog(), &text).map_err(wrong)?;
+    let tour = input::read_tour(origin, &text)?;
     if args.check {
         let plan = Plan::of(&tour).map_err(wrong)?;
         check(&tour, &plan, out)?;

@@ -75,6 +75,12 @@ impl<'a> RunConfig<'a> {
         self.settings.source.as_deref()
     }
 
+    /// Returns the run's [identifiers](crate::identifiers), or none if it keeps the lab's own.
+    #[must_use]
+    pub fn identifiers(&self) -> &'a [u32] {
+        &self.settings.identifiers
+    }
+
     /// Returns a parameter as a count, saturating at `u32::MAX`.
     #[must_use]
     pub fn count(&self, param: &ParamInfo) -> u32 {

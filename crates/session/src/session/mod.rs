@@ -79,6 +79,7 @@ impl Run {
 
     /// Opens the run at time 0.
     pub fn open(&self) -> Result<Session, InputError> {
+        self.check_identifiers()?;
         Session::open(self)
     }
 }

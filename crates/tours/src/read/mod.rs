@@ -47,6 +47,9 @@ impl Tour {
     /// Like [`Self::read`], without the scenario compiler, which the page downloads only when it is needed.
     pub fn read_toml(catalog: &Catalog, text: &str) -> Result<Self, TourError> {
         link::check_size(text)?;
+        if scenario::is_blank(text) {
+            return Err(scenario::empty_error());
+        }
         let (value, lines) = source::parse(text)?;
         read_tour(catalog, &value, lines.clone()).map_err(|error| lines.locate(error))
     }
@@ -144,8 +147,8 @@ fn read_settings(fields: &mut Fields<'_>, run: &mut Run) -> Result<(), InputErro
     match fields.get("set") {
         None => Ok(()),
         Some(Value::Object(set)) => {
-            let params = run.entry.info.params;
-            set.iter().try_for_each(|(key, value)| run.settings.set_json(params, key, value))
+            set.iter().try_for_each(|(key, value)| run.set_json(key, value))?;
+            run.fit_identifiers()
         }
         Some(other) => Err(InputError::expected("set", "a table", kind_of(other))),
     }

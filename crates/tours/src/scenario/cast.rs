@@ -1,5 +1,6 @@
 //! The nodes of a scenario's run, and the ways in which a line can name them.
 
+use lab::identifiers::number_in;
 use lab::info::LabInfo;
 use session::run::Run;
 use view::scene::NodeKind;
@@ -180,7 +181,21 @@ impl Cast {
             .or_else(|| {
                 self.members.iter().position(|member| super::text::plain(&member.name).to_lowercase() == lowercase)
             })
+            .or_else(|| self.with_identifier(text))
             .or_else(|| self.with_id(&lowercase))
+    }
+
+    /// Whether a text has the form `N28` or `Node 28`, in a lab where that is an identifier.
+    pub fn is_identifier(&self, text: &str) -> bool {
+        let number = text.strip_prefix('N').filter(|rest| rest.parse::<u32>().is_ok()).or(phrase::after(text, "node"));
+        self.info.identifiers.is_some() && number.is_some_and(|number| number.parse::<u32>().is_ok())
+    }
+
+    /// Finds the node that `N28` or `Node 28` means, however its name writes the number.
+    pub fn with_identifier(&self, text: &str) -> Option<MemberId> {
+        let number = number_in(text).filter(|_| self.is_identifier(text))?;
+        let mut nodes = (0..self.members.len()).filter(|&node| number_in(&self[node].name) == Some(number));
+        nodes.next().filter(|_| nodes.next().is_none())
     }
 
     /// Finds a node by its name, its id or its present role.

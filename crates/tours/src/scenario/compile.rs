@@ -14,11 +14,10 @@ use super::phrase::{self, EXPECT, after, after_any};
 use super::problem::Problem;
 use super::reading::Reading;
 use super::setup::{Setup, lab_of, read_lines};
-use super::text::{CAPTION_CHARS_MAX, Line};
+use super::text::Line;
 use crate::words::{self, Span};
 use crate::{Plan, SPEED_RANGE, ScenarioPlan, Step, StepCommand, StepPlan, Tour, TourError, Wait};
 
-const STATEMENT_CHARS_MAX: usize = 300;
 /// The shortest and the longest time that a step takes to watch, unless its caption takes longer to read.
 const STEP_SECONDS: (f64, f64) = (2.0, 5.0);
 const CHARS_READ_PER_SECOND: f64 = 17.0;
@@ -119,6 +118,8 @@ impl Compiler {
                 }
                 is_derailed |= is_step(line);
             }
+            let warnings = self.performer.warnings.drain(..);
+            self.setup.warnings.extend(warnings.map(|warning| TourError::on_line(line.number, warning)));
             if self.performer.playhead.is_exhausted() {
                 return;
             }
@@ -126,11 +127,6 @@ impl Compiler {
     }
 
     fn play_line(&mut self, index: usize, line: &Line, later: &[&Line], is_last_step: bool) -> Result<(), Problem> {
-        if line.statement.chars().count() > STATEMENT_CHARS_MAX || line.caption.chars().count() > CAPTION_CHARS_MAX {
-            return Err(Problem::new(format!(
-                "an action has at most {STATEMENT_CHARS_MAX} characters, and a caption {CAPTION_CHARS_MAX}"
-            )));
-        }
         let statement = line.action();
         self.performer.next = self.next(later);
         let start = self.draft(line.number, String::new());
@@ -275,8 +271,8 @@ impl Compiler {
             steps.push(self.step(draft, &stop));
             stops.push(stop);
         }
-        let scenario =
-            ScenarioPlan { plan: Plan { stops }, lines: self.drafts.iter().map(|draft| draft.line).collect() };
+        let lines = self.drafts.iter().map(|draft| draft.line).collect();
+        let scenario = ScenarioPlan { plan: Plan { stops }, lines, warnings: self.setup.warnings };
         let summary = steps.first().map(|step| words::plain(&step.words)).unwrap_or_default();
         Tour {
             id: "scenario".to_owned(),

@@ -5,8 +5,11 @@ use session::catalog::{Catalog, LabListing};
 use super::operation::{WRITE, after_verbs};
 use super::phrase::{self, kebab};
 use super::problem::Problem;
-use super::text::{Line, plain};
+use super::text::{HOW_TO_BEGIN, Line, plain};
 use super::vocabulary::{is_listed, means};
+
+/// The most words in a lab's name.
+const NAME_WORDS_MAX: usize = 8;
 
 /// The first line's name for its lab, and its list of servers.
 pub(super) fn split_header(line: &Line) -> (&str, String) {
@@ -18,9 +21,34 @@ pub(super) fn split_header(line: &Line) -> (&str, String) {
     (name, plain(servers))
 }
 
+/// What the first line selects.
+pub(super) struct Choice<'a> {
+    pub lab: &'static LabListing,
+    /// The id or alias by which it names the lab.
+    pub name: &'static str,
+    /// The words after that name: `distributed-lock no-fencing`.
+    pub variant: Option<&'a str>,
+}
+
 /// The lab that plays the lines below a header.
-pub(super) fn choose(catalog: &Catalog, header: &Line, story: &[Line]) -> Result<&'static LabListing, Problem> {
+pub(super) fn choose<'a>(catalog: &Catalog, header: &'a Line, story: &[Line]) -> Result<Choice<'a>, Problem> {
     let (name, _) = split_header(header);
+    let with_variant = || {
+        phrase::splits(name, " ").into_iter().take(NAME_WORDS_MAX).rev().find_map(|(name, rest)| {
+            let variant = phrase::skip(rest.trim_matches(['(', ')']), &["variant"]);
+            Some(Choice { variant: Some(variant), ..find(catalog, name.trim_end_matches(','), story)? })
+        })
+    };
+
+    find(catalog, name, story).or_else(with_variant).ok_or_else(|| {
+        let aliases = catalog.iter().flat_map(|lab| lab.card.aliases.iter().copied());
+        let known: Vec<_> =
+            ["raft", "ring"].into_iter().chain(catalog.iter().map(|lab| lab.card.id)).chain(aliases).collect();
+        Problem::new(format!("{}. {HOW_TO_BEGIN}", Problem::unknown("lab", name, &known).text))
+    })
+}
+
+fn find(catalog: &Catalog, name: &str, story: &[Line]) -> Option<Choice<'static>> {
     let id = kebab(name);
     let id = match id.as_str() {
         "raft" if story.iter().any(changes_members) => "raft-log",
@@ -30,18 +58,15 @@ pub(super) fn choose(catalog: &Catalog, header: &Line, story: &[Line]) -> Result
         "cap" | "cap-theorem" if story.iter().any(writes_value) => "quorum",
         id => id,
     };
-    let spellings = [id, id.trim_end_matches('s'), &format!("{id}s"), id.trim_end_matches("-replication")]
-        .map(|id| catalog.find(id));
-    let lab = spellings.into_iter().flatten().next().or_else(|| catalog.iter().find(|lab| kebab(lab.card.title) == id));
-    lab.ok_or_else(|| {
-        let aliases = catalog.iter().flat_map(|lab| lab.card.aliases.iter().copied());
-        let known: Vec<_> =
-            ["raft", "ring"].into_iter().chain(catalog.iter().map(|lab| lab.card.id)).chain(aliases).collect();
-        Problem::new(format!(
-            "{}. A scenario begins like this: `raft: Oslo, Paris, Tokyo`",
-            Problem::unknown("lab", name, &known).text
-        ))
-    })
+
+    for spelling in [id, id.trim_end_matches('s'), &format!("{id}s"), id.trim_end_matches("-replication")] {
+        if let Ok(lab) = catalog.find(spelling) {
+            let name = lab.card.aliases.iter().copied().find(|alias| *alias == spelling).unwrap_or(lab.card.id);
+            return Some(Choice { lab, name, variant: None });
+        }
+    }
+    let lab = catalog.iter().find(|lab| kebab(lab.card.title) == id)?;
+    Some(Choice { lab, name: lab.card.id, variant: None })
 }
 
 /// A line from each word on at which its verb may stand.

@@ -40,7 +40,14 @@ mod vocabulary;
 pub(crate) use compile::compile;
 pub use preview::example_lines;
 pub(crate) use setup::lab_of;
+pub(crate) use text::empty_error;
 pub use text::{BYTES_MAX, LINES_MAX};
+
+/// Whether a text has nothing but blank lines and comments.
+#[must_use]
+pub fn is_blank(text: &str) -> bool {
+    text::is_blank(text)
+}
 
 /// Whether a text is a scenario or a Mermaid sequence diagram, as opposed to TOML or JSON.
 #[must_use]

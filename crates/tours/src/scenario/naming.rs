@@ -26,11 +26,11 @@ impl Group {
     }
 }
 
-/// Sets the number of a group's nodes, and their names. `list` is a number or a list of names.
-pub(super) fn arrange(run: &mut Run, group: Group, list: &str) -> Result<(), Problem> {
+/// Sets the number of a group's nodes, and their names. `list` is a number or a list of names. It may return a warning.
+pub(super) fn arrange(run: &mut Run, group: Group, list: &str) -> Result<Option<String>, Problem> {
     let (first_word, noun) = list.split_once(' ').unwrap_or((list, ""));
-    if let Some(count) = first_word.parse::<usize>().ok().filter(|_| !noun.contains(',')) {
-        return resize(run, group, count, &[]);
+    if let Some(count) = first_word.parse::<usize>().ok().filter(|_| !noun.contains([',', '>'])) {
+        return resize(run, group, count, &[]).map(|()| None);
     }
     let list = list.replace("->", ",");
     let mut names = phrase::items(&list);
@@ -41,14 +41,17 @@ pub(super) fn arrange(run: &mut Run, group: Group, list: &str) -> Result<(), Pro
     if !names.is_empty() {
         resize(run, group, names.len(), &names)?;
     }
+    let warning = if group == Group::Servers { run.number_nodes(&mut names).err() } else { None };
+
     let free: Vec<_> = group.ids(run)?.into_iter().filter(|id| given.iter().all(|(taken, _)| taken != id)).collect();
     if let Some(extra) = names.get(free.len()) {
         return Err(Problem::new(format!("{} has no node left for \"{extra}\"", run.entry.info.id)));
     }
     given.extend(free.into_iter().zip(names));
-    given.iter().try_for_each(|(id, name)| {
-        run.set_name(id, name).map_err(|error| Problem::new(format!("\"{name}\" {}", error.problem)))
-    })
+    for (id, name) in given {
+        run.set_name(&id, name).map_err(|error| Problem::new(format!("\"{name}\" {}", error.problem)))?;
+    }
+    Ok(warning)
 }
 
 /// Takes the names that say which node they mean, such as "LB" or "Client", and returns them with their ids.

@@ -52,6 +52,8 @@ pub(super) struct Performer {
     /// The run without commands. It gains the names of added nodes.
     pub base: Run,
     pub next: Next,
+    /// The warnings about the present line.
+    pub warnings: Vec<String>,
     /// The nodes that one of the lab's operations has made slow or failing.
     impaired: Vec<MemberId>,
     /// The nodes whose crash or pause has a length, with its end in µs.
@@ -66,6 +68,7 @@ impl Performer {
             playhead: Playhead::new(&base)?,
             base,
             next: Next::Other,
+            warnings: Vec::new(),
             impaired: Vec::new(),
             timed: Vec::new(),
             degraded: Vec::new(),

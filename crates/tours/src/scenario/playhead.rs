@@ -69,6 +69,16 @@ impl Playhead {
         Ok(playhead)
     }
 
+    /// Plays the story so far again if `base` has other settings. They must make no difference up to now.
+    pub fn follow_settings(&mut self, base: &Run) -> Result<(), Problem> {
+        if self.session.run_as_opened().settings != base.settings {
+            let now_us = self.now_us();
+            self.session = Run { settings: base.settings.clone(), ..self.session.run() }.open()?;
+            self.session.seek(now_us);
+        }
+        Ok(())
+    }
+
     pub fn bookmark(&self) -> Bookmark {
         Bookmark {
             time_us: self.now_us(),

@@ -34,7 +34,7 @@ pub(crate) fn lab_of(catalog: &Catalog, text: &str) -> Option<&'static LabListin
     }
     let lines = read_plain_lines(text).ok()?;
     let (header, story) = lines.split_first()?;
-    lab_choice::choose(catalog, header, story).ok()
+    Some(lab_choice::choose(catalog, header, story).ok()?.lab)
 }
 
 /// A scenario's run, before any command.
@@ -48,6 +48,11 @@ pub(super) struct Setup {
     /// The keys of the settings that the author has chosen.
     pub chosen: Vec<&'static str>,
     pub keys: ring::FirstKeys,
+    pub warnings: Vec<TourError>,
+    /// The id or alias by which the first line names the lab.
+    lab_name: &'static str,
+    /// Whether the first line names a variant too.
+    has_header_variant: bool,
     /// The lists of servers and clients, with their lines. They apply last, because settings may change the nodes.
     groups: Vec<(u32, Group, String)>,
 }
@@ -59,7 +64,7 @@ impl Setup {
         lines: &'a [Line],
         errors: &mut Vec<TourError>,
     ) -> Result<(Self, Vec<&'a Line>), TourError> {
-        let (header, rest) = lines.split_first().ok_or_else(|| TourError::whole("is empty"))?;
+        let (header, rest) = lines.split_first().ok_or_else(text::empty_error)?;
         let mut setup =
             Self::new(catalog, header, rest).map_err(|problem| TourError::on_line(header.number, problem.text))?;
         let mut story = Vec::new();
@@ -72,15 +77,24 @@ impl Setup {
             let has_story_begun = !story.iter().all(is_prologue);
             match setup.read_line(line, has_story_begun) {
                 Ok(true) => {}
-                Ok(false) => story.push(line),
+                Ok(false) => match line.check_length() {
+                    Ok(()) => story.push(line),
+                    Err(error) => errors.push(error),
+                },
                 Err(problem) => errors.push(TourError::on_line(line.number, problem.text)),
             }
         }
-        for (line, group, list) in std::mem::take(&mut setup.groups) {
-            if let Err(problem) = naming::arrange(&mut setup.run, group, &list) {
-                // Without its nodes, every later line would be wrong too.
-                return Err(TourError::on_line(line, problem.text));
+
+        for (param, value) in setup.run.alias_changes(setup.lab_name) {
+            if !setup.chosen.contains(&param.key) {
+                setup.run.settings.put(param, value);
             }
+        }
+        for (line, group, list) in std::mem::take(&mut setup.groups) {
+            // Without its nodes, every later line would be wrong too.
+            let warning = naming::arrange(&mut setup.run, group, &list)
+                .map_err(|problem| TourError::on_line(line, problem.text))?;
+            setup.warnings.extend(warning.map(|warning| TourError::on_line(line, warning)));
         }
         setup
             .keys
@@ -90,9 +104,9 @@ impl Setup {
     }
 
     fn new(catalog: &Catalog, header: &Line, rest: &[Line]) -> Result<Self, Problem> {
-        let lab = lab_choice::choose(catalog, header, rest)?;
+        let choice = lab_choice::choose(catalog, header, rest)?;
         let (_, servers) = lab_choice::split_header(header);
-        let mut run = Run::of_opening(lab.entry()?)?;
+        let mut run = Run::of_opening(choice.lab.entry()?)?;
         let info = run.entry.info;
         for (key, value) in
             info.scenario.traffic.iter().map(|&key| (key, "0")).chain(info.scenario.settings.iter().copied())
@@ -112,10 +126,28 @@ impl Setup {
             has_clients: false,
             chosen: Vec::new(),
             keys: ring::FirstKeys::default(),
+            warnings: Vec::new(),
+            lab_name: choice.name,
+            has_header_variant: false,
             groups,
         };
+        if let Some(variant) = choice.variant {
+            setup.set_variant(variant)?;
+            setup.has_header_variant = true;
+        }
         setup.choose(settings);
         Ok(setup)
+    }
+
+    fn set_variant(&mut self, name: &str) -> Result<(), Problem> {
+        let info = self.run.entry.info;
+        let known: Vec<_> = info.variants.iter().map(|variant| variant.id).collect();
+        let variant = info.variant(&kebab(name)).map_err(|_| Problem::unknown("variant", name, &known))?;
+        if self.has_header_variant && variant.id != self.run.variant.id {
+            return Err(Problem::new(format!("the first line already names the variant {}", self.run.variant.id)));
+        }
+        self.run = self.run.clone().with_variant(variant);
+        Ok(())
     }
 
     fn choose(&mut self, settings: Vec<(&'static ParamInfo, Setting)>) {
@@ -149,11 +181,7 @@ impl Setup {
         let value = if rest.is_empty() { plain(&line.caption) } else { rest.to_owned() };
         match keyword {
             "title" => self.set_title(rest, &line.caption)?,
-            "variant" => {
-                let known: Vec<_> = info.variants.iter().map(|variant| variant.id).collect();
-                let variant = info.variant(&kebab(&value)).map_err(|_| Problem::unknown("variant", &value, &known))?;
-                self.run = self.run.clone().with_variant(variant);
-            }
+            "variant" => self.set_variant(&value)?,
             "seed" => self.run.set_seed(
                 value.parse().map_err(|_| Problem::new(format!("a seed is a whole number, not \"{value}\"")))?,
             )?,

@@ -8,7 +8,13 @@ pub const LINES_MAX: usize = 200;
 /// The largest scenario, in bytes.
 pub const BYTES_MAX: usize = 64 * 1024;
 pub(super) const TITLE_CHARS_MAX: usize = 80;
+const STATEMENT_CHARS_MAX: usize = 300;
 pub(super) const CAPTION_CHARS_MAX: usize = 300;
+/// The longest statement that is parsed at all. A set-up line with a list may be longer than an action.
+const PARSED_CHARS_MAX: usize = 12_000;
+
+/// The end of an error about a missing or wrong first line.
+pub(super) const HOW_TO_BEGIN: &str = "A scenario begins like this: `raft: Oslo, Paris, Tokyo`";
 
 /// A line that is neither blank nor a comment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,6 +34,16 @@ impl Line {
     pub fn action(&self) -> &str {
         self.statement.trim_end_matches(['.', ';'])
     }
+
+    /// Fails if it is too long for a line of the story.
+    pub fn check_length(&self) -> Result<(), TourError> {
+        if self.statement.chars().count() > STATEMENT_CHARS_MAX || self.caption.chars().count() > CAPTION_CHARS_MAX {
+            let problem =
+                format!("an action has at most {STATEMENT_CHARS_MAX} characters, and a caption {CAPTION_CHARS_MAX}");
+            return Err(TourError::on_line(self.number, problem));
+        }
+        Ok(())
+    }
 }
 
 /// Whether a text is a scenario, as opposed to TOML or JSON.
@@ -38,6 +54,16 @@ pub(super) fn is_scenario(text: &str) -> bool {
     // A Mermaid diagram may begin with front matter.
     let has_words = first.contains(char::is_alphanumeric) || first == "---";
     has_words && !is_assignment && !first.starts_with(['[', '{']) && !contents.any(|line| line.starts_with("[[step"))
+}
+
+/// Whether a text has nothing but blank lines and comments.
+pub(super) fn is_blank(text: &str) -> bool {
+    text.split(['\n', '\r']).all(|line| content(line).is_none())
+}
+
+/// The error for a text without lines.
+pub(crate) fn empty_error() -> TourError {
+    TourError::whole(format!("is empty. {HOW_TO_BEGIN}"))
 }
 
 pub(super) fn split_all(text: &str) -> Vec<Line> {
@@ -51,6 +77,9 @@ pub(super) fn lines(text: &str, read: fn(&str) -> Result<Vec<Line>, TourError>) 
         return Err(TourError::whole(problem));
     }
     let lines = read(&lab::text::normalize(text))?;
+    if let Some(line) = lines.iter().find(|line| line.statement.chars().count() > PARSED_CHARS_MAX) {
+        line.check_length()?;
+    }
     match lines.get(LINES_MAX) {
         Some(line) => Err(TourError::on_line(
             line.number,

@@ -38,6 +38,21 @@ fn an_error_says_what_is_true_instead() {
 }
 
 #[test]
+fn an_overlong_line_is_refused_before_it_is_parsed() {
+    for words in [100, 2_900, 15_000] {
+        let found = errors(&format!("raft: A, B, C\ncrash A\n{}safe", "not ".repeat(words)));
+        assert_eq!(found, ["line 3: an action has at most 300 characters, and a caption 300"]);
+    }
+}
+
+#[test]
+fn an_empty_text_shows_how_a_scenario_begins() {
+    for text in ["", "\u{feff}\r\n", "# To do\n"] {
+        assert_eq!(errors(text), ["line 1: is empty. A scenario begins like this: `raft: Oslo, Paris, Tokyo`"]);
+    }
+}
+
+#[test]
 fn limits_are_reached_and_then_refused() {
     let longest = format!("raft: A, B, C\n{}say: End\n", "isolate A\nheal\n".repeat(99));
     assert_eq!(compile(&longest).steps.len(), 199);

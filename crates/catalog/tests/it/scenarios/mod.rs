@@ -1,8 +1,10 @@
 //! Scenarios, from their text to the tour that they compile to.
 
+mod aliases;
 mod clocks;
 mod editor;
 mod errors;
+mod identifiers;
 mod lines;
 mod mermaid;
 mod rings;

@@ -13,6 +13,16 @@ const FILE: &str = "scenarios.jsonl";
 /// The labs whose later revisions change none of the pinned runs.
 const UNAFFECTED_LABS: [&str; 2] = ["raft-election", "raft-log"];
 
+/// The sources of the pins that show a wrong result, each with the settings that correct it. `docs/COMPATIBILITY.md` lists the kinds.
+const CORRECTED: [(&str, &[(&str, &str)]); 3] = [
+    // `chang-roberts` ran the bully.
+    ("review: alias", &[("algorithm", "ring")]),
+    // 21 owned key 26.
+    ("review: chord-ids", &[("identifiers", "1,4,9,11,14,18,20,21,28")]),
+    // N12 beat N80.
+    ("review: ring-ids", &[("identifiers", "3,32,5,80,6,12")]),
+];
+
 fn read_pins() -> Vec<Value> {
     let text = std::fs::read_to_string(folder().join(FILE)).unwrap();
     text.lines().map(|line| serde_json::from_str(line).unwrap()).collect()
@@ -38,6 +48,15 @@ fn check_pin(pin: &Value) -> Result<(), String> {
     let tour = Tour::read(catalog::catalog(), text).map_err(|error| error.to_string())?;
     let mut run = Plan::of(&tour).unwrap().whole_run().unwrap().to_json();
     let released = &pin["run"];
+
+    if let Some((_, settings)) = CORRECTED.iter().find(|(source, _)| pin["source"] == *source) {
+        let mut expected = released["set"].clone();
+        for &(key, value) in *settings {
+            expected[key] = value.into();
+        }
+        let is_corrected = run["lab"] == released["lab"] && run["set"] == expected;
+        return if is_corrected { Ok(()) } else { Err(format!("set: expected {expected}, found {}", run["set"])) };
+    }
 
     // A later revision corrects a wrong result of the lab, so a story that it may affect only has to play.
     if run["lab"] == released["lab"] && run["revision"].as_u64() > released["revision"].as_u64() {

@@ -23,7 +23,7 @@ impl Bully {
         }
         self.leadership.forget(fx);
         self.is_electing = true;
-        fx.note(Note::BecameCandidate(me));
+        fx.note(Note::BecameCandidate(fx.config().numbered(me)));
         for node in higher {
             fx.send(node, Msg::Election(me));
         }

@@ -1,12 +1,14 @@
 //! The bully and ring elections, as a lab.
 
+use lab::identifiers::{IDENTIFIER_MAX, IdentifierInfo, Numbering};
+use lab::params::Settings;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
 
 use super::client_model::Followers;
 use super::oracle::{ElectionMetrics, ElectionOracle, bounds, recovery_us};
 use super::scene::ElectionScene;
-use super::{Algorithm, Bugs, Config, Node, Note, Op, Order, number, panes, words};
+use super::{Algorithm, Bugs, Config, Node, Note, Numbers, Op, Order, panes, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<ElectionLab>(&INFO);
@@ -16,7 +18,12 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 static INFO: LabInfo = LabInfo {
     id: "classic-election",
     title: "Bully and ring elections",
-    aliases: &["bully", "chang-roberts"],
+    aliases: &["bully", "chang-roberts", "ring-election"],
+    alias_settings: &[
+        ("bully", &[("algorithm", "bully")]),
+        ("chang-roberts", &[("algorithm", "ring")]),
+        ("ring-election", &[("algorithm", "ring")]),
+    ],
     family: "Consensus and leadership",
     summary: "The highest number leads. Nobody counts votes, so each side of a partition obeys its own leader.",
     topics: &["bully algorithm", "Garcia-Molina", "Chang and Roberts", "coordinator", "leader election", "split brain"],
@@ -54,6 +61,11 @@ static INFO: LabInfo = LabInfo {
         LATENCY.by_default_range(25, 35),
         params::IN_ORDER.by_default(1),
     ],
+    identifiers: Some(&IdentifierInfo {
+        title: "The nodes’ numbers, in the order of the ring",
+        limited_by: None,
+        numbering,
+    }),
     scenario: ScenarioInfo {
         phrases: &[Phrase::new("start election|call election|time out|notice", "elect")],
         events: &[("step down", "stepped-down")],
@@ -83,6 +95,25 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
+fn config_of(run: RunConfig<'_>) -> Config {
+    let config = Config { bugs: run.bugs(), ..run.config() };
+    Config { numbers: Numbers::new(run.identifiers(), config.nodes), ..config }
+}
+
+fn numbering(settings: &Settings) -> Numbering {
+    let config = config_of(RunConfig::new(&INFO, &INFO.variants[0], settings));
+    Numbering { by_node: config.numbers.by_node, max: IDENTIFIER_MAX }
+}
+
+/// Places the nodes so that messages travel clockwise.
+fn ring_layout(config: &Config) -> Vec<layout::Point> {
+    let mut circle = layout::circle(config.nodes as usize);
+    if config.order == Order::Descending {
+        circle.reverse();
+    }
+    config.members().map(|node| circle[config.numbers.place(node)]).collect()
+}
+
 /// Returns the largest minority of `leader` and the nodes just below it.
 fn minority_with(leader: NodeId, names: &Names) -> Vec<NodeId> {
     (0..=leader.0).rev().take((names.len() - 1) / 2).map(NodeId).collect()
@@ -108,13 +139,9 @@ impl Lab for ElectionLab {
     lab::derived!(detail, message_look, narrate);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
-        let config = Config { bugs: run.bugs(), ..run.config() };
+        let config = config_of(run);
         let names = check::Names::servers(config.nodes);
-        // Messages travel clockwise in either order.
-        let mut layout = layout::circle(config.nodes as usize);
-        if config.order == Order::Descending {
-            layout.reverse();
-        }
+        let layout = ring_layout(&config);
         let (timeout_us, oracle) = (config.timeout_us, ElectionOracle::new(names.clone()));
         let chaos_us = 12 * timeout_us;
         Setup {
@@ -137,14 +164,14 @@ impl Lab for ElectionLab {
         run.range_us(&LATENCY).1 <= bounds(&run.config()).way_us
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
-        Box::new(ElectionScene::new())
+    fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
+        Box::new(ElectionScene::new(config_of(run).numbers))
     }
 
     fn role_change(note: &Note) -> Option<RoleChange> {
         match *note {
-            Note::BecameLeader(node) => Some(RoleChange::Holds(number(node))),
-            Note::BecameCandidate(node) => Some(RoleChange::Seeks(number(node))),
+            Note::BecameLeader(node) => Some(RoleChange::Holds(node.number)),
+            Note::BecameCandidate(node) => Some(RoleChange::Seeks(node.number)),
             Note::SteppedDown | Note::Follows(_) => Some(RoleChange::Ends),
             _ => None,
         }

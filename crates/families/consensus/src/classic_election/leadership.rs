@@ -26,7 +26,7 @@ impl Leadership {
             self.forget(fx);
             (self.leader, self.since_us) = (Some(leader), fx.monotonic_us());
             if self.leads(fx) {
-                fx.note(Note::BecameLeader(leader));
+                fx.note(Note::BecameLeader(fx.config().numbered(leader)));
                 fx.set_timer(Timer::Heartbeat, fx.config().round_trip_us());
             } else {
                 fx.note(Note::Follows(leader));

@@ -17,6 +17,7 @@ mod client_model;
 mod excuses;
 mod lab;
 mod leadership;
+mod numbers;
 mod oracle;
 mod panes;
 mod ring;
@@ -27,6 +28,7 @@ use sim::{Actor, Disk, Flags, Fx, Inspect, Message, Named, NodeId, Operation, Pa
 
 use bully::Bully;
 pub use lab::ENTRY;
+use numbers::{Numbered, Numbers};
 use ring::RingMember;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
@@ -38,7 +40,7 @@ enum Algorithm {
     Ring,
 }
 
-/// The order of the numbers in the direction in which messages travel.
+/// The order of the numbers in the direction in which messages travel. Listed identifiers go forward or backward.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Param)]
 enum Order {
     #[default]
@@ -58,6 +60,7 @@ struct Config {
     order: Order,
     #[param("timeout-ms", title = "Failure timeout", default = 300, bounds = 100..=10_000)]
     timeout_us: u64,
+    numbers: Numbers,
     bugs: Bugs,
 }
 
@@ -74,16 +77,20 @@ impl Config {
         NodeId(self.nodes - 1)
     }
 
+    fn numbered(&self, node: NodeId) -> Numbered {
+        Numbered { node, number: self.numbers.of(node) }
+    }
+
     /// The longest round trip that the nodes expect. It is also the time between heartbeats.
     const fn round_trip_us(&self) -> u64 {
         self.timeout_us / 3
     }
 
     /// Iterates once around the ring, from the node after `start` to `start` itself.
-    fn ring_after(&self, start: NodeId) -> impl Iterator<Item = NodeId> + use<> {
-        let nodes = self.nodes;
+    fn ring_after(&self, start: NodeId) -> impl Iterator<Item = NodeId> {
+        let (nodes, start) = (self.nodes as usize, self.numbers.place(start));
         let stride = if self.order == Order::Ascending { 1 } else { nodes - 1 };
-        (1..=nodes).map(move |hops| NodeId((start.0 + hops * stride) % nodes))
+        (1..=nodes).map(move |hops| self.numbers.listed[(start + hops * stride) % nodes])
     }
 }
 
@@ -99,11 +106,6 @@ struct Bugs {
     /// A participant in the ring passes on lower numbers too, so several candidates get their own number back.
     #[title("forwards every number")]
     forwards_every_number: bool,
-}
-
-/// A node's number: 1 for n1.
-const fn number(node: NodeId) -> u64 {
-    node.0 as u64 + 1
 }
 
 /// Selects a leader's hue. The usual leaders (4, 5 and 6) avoid green and red, which mark a majority and a minority in Raft.
@@ -153,13 +155,13 @@ enum Cell {}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
 enum Note {
-    BecameCandidate(NodeId),
-    BecameLeader(NodeId),
+    BecameCandidate(Numbered),
+    BecameLeader(Numbered),
     SteppedDown,
     Follows(NodeId),
     Outranked(NodeId),
-    Forwarded(NodeId),
-    Discarded(NodeId),
+    Forwarded(Numbered),
+    Discarded(Numbered),
     NewSuccessor(NodeId),
 }
 

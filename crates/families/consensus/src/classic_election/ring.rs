@@ -25,7 +25,7 @@ impl RingMember {
     fn start_election(&mut self, fx: &mut Fx<'_, Node>) {
         if !self.leadership.leads(fx) {
             self.leadership.forget(fx);
-            fx.note(Note::BecameCandidate(fx.me()));
+            fx.note(Note::BecameCandidate(fx.config().numbered(fx.me())));
         }
         self.send_election(fx.me(), fx);
     }
@@ -35,7 +35,7 @@ impl RingMember {
             self.announce(candidate, fx);
         } else if candidate > fx.me() {
             self.leadership.forget(fx);
-            fx.note(Note::Forwarded(candidate));
+            fx.note(Note::Forwarded(fx.config().numbered(candidate)));
             self.send_election(candidate, fx);
         } else if self.candidate.is_none() {
             self.start_election(fx);
@@ -43,7 +43,7 @@ impl RingMember {
             // The lower number can get all the way around too.
             self.send_election(candidate, fx);
         } else {
-            fx.note(Note::Discarded(candidate));
+            fx.note(Note::Discarded(fx.config().numbered(candidate)));
         }
     }
 

@@ -2,7 +2,7 @@
 
 use lab::prelude::*;
 
-use super::{Msg, Node, Note, Timer, number};
+use super::{Msg, Node, Note, Timer};
 
 const HEARTBEATS: Topic = ("heartbeat", "heartbeats");
 
@@ -35,10 +35,8 @@ fn narrate_note(note: Note, names: &Names) -> Narration {
             event(format!("follows {}", names.of(node))).plural(format!("follow {}", names.of(node)))
         }
         Note::Outranked(node) => routine("waits for the winner").because(format!("{} has answered", names.of(node))),
-        Note::Forwarded(node) => {
-            event(format!("passes on {}", number(node))).plural(format!("pass on {}", number(node)))
-        }
-        Note::Discarded(node) => event(format!("discards {}", number(node))).because("it has sent a higher number"),
+        Note::Forwarded(node) => event(format!("passes on {}", node.number)).plural(format!("pass on {}", node.number)),
+        Note::Discarded(node) => event(format!("discards {}", node.number)).because("it has sent a higher number"),
         Note::NewSuccessor(node) => event(format!("takes {} as its successor in the ring", names.of(node))),
     }
 }

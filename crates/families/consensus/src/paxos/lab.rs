@@ -32,6 +32,11 @@ static INFO: LabInfo = LabInfo {
     id: "paxos",
     title: "Paxos",
     aliases: &["multi-paxos", "single-decree-paxos", "synod"],
+    alias_settings: &[
+        ("multi-paxos", &[("multi", "on")]),
+        ("single-decree-paxos", &[("multi", "off")]),
+        ("synod", &[("multi", "off")]),
+    ],
     family: "Consensus and leadership",
     summary: "Two proposers can outbid each other forever, but they can never get two different values chosen.",
     topics: &[

@@ -25,6 +25,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     id: "consistency-models",
     title: "Consistency models",
     aliases: &["consistency-levels", "strong-consistency"],
+    alias_settings: &[("strong-consistency", &[("store", "strong")])],
     revision: 2,
     family: "Consistency",
     summary: "One conversation on four stores. See what each guarantees, and which one shows an answer before its question.",

@@ -59,6 +59,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     id: "mvcc",
     title: "MVCC and isolation levels",
     aliases: &["isolation-levels", "snapshot-isolation", "write-skew"],
+    alias_settings: &[("snapshot-isolation", &[("isolation", "snapshot")])],
     family: "Consistency",
     summary: "Two doctors each check that the other is on call, and both leave. See write skew under snapshot isolation, and two fixes.",
     topics: &[

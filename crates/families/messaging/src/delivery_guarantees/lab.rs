@@ -35,6 +35,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     revision: 2,
     title: "Delivery guarantees",
     aliases: &["exactly-once", "webhooks"],
+    alias_settings: &[("exactly-once", &[("guarantee", "deduplicated")])],
     family: "Messaging and events",
     summary: "Crash a worker between an effect and its acknowledgment, and see the effect get lost or doubled.",
     topics: &[

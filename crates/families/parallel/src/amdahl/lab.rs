@@ -27,6 +27,7 @@ static INFO: LabInfo = LabInfo {
     id: "amdahl",
     title: "Amdahl’s law",
     aliases: &["gustafson"],
+    alias_settings: &[("gustafson", &[("law", "scaled")])],
     family: "Parallel computing",
     summary: "Add workers to a job and measure the speedup. Its serial part sets a limit, and coordination has a cost.",
     topics: &[

@@ -36,6 +36,7 @@ static INFO: LabInfo = LabInfo {
     id: "fan-out-fan-in",
     title: "Fan-out, fan-in",
     aliases: &["fan-in", "reorder-buffer"],
+    alias_settings: &[("reorder-buffer", &[("merge", "ordered")])],
     family: "Parallel computing",
     summary: "Spread items over workers and merge the results in order. One empty slot holds back all the full ones behind it.",
     topics: &[

@@ -32,6 +32,7 @@ static INFO: LabInfo = LabInfo {
     revision: 2,
     title: "MapReduce",
     aliases: &["mapreduce", "word-count"],
+    alias_settings: &[("word-count", &[("job", "word-count")])],
     family: "Parallel computing",
     summary: "One hot key idles every reducer but one, and one slow worker holds up the job. A combiner and backup tasks fix them.",
     topics: &[

@@ -52,6 +52,14 @@ impl IdSpace {
         Self { size, ids: ids.into() }
     }
 
+    /// Gives the first machines the chosen identifiers, and the others those that are left. The first `nodes` ascend again.
+    pub fn with_chosen(self, chosen: &[Id], nodes: u32) -> Self {
+        let left = self.ids.iter().filter(|id| !chosen.contains(id));
+        let mut ids: Vec<Id> = chosen.iter().chain(left).copied().take(self.ids.len()).collect();
+        ids[..nodes as usize].sort_unstable();
+        Self { size: self.size, ids: ids.into() }
+    }
+
     /// A machine's identifier, or `None` if they have run out.
     pub fn id(&self, machine: NodeId) -> Option<Id> {
         self.ids.get(machine.index()).copied()

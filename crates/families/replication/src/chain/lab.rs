@@ -24,6 +24,7 @@ static INFO: LabInfo = LabInfo {
     revision: 3,
     title: "Chain replication",
     aliases: &["chain-replication", "craq"],
+    alias_settings: &[("craq", &[("craq", "on")])],
     family: "Replication",
     summary: "Writes enter at the head and commit at the tail, so reads from the tail are never stale. CRAQ lets every server answer them.",
     topics: &[

@@ -27,6 +27,7 @@ static INFO: LabInfo = LabInfo {
     id: "gossip",
     title: "Gossip protocols",
     aliases: &["epidemic", "swim"],
+    alias_settings: &[("swim", &[("swim", "on")])],
     family: "Replication",
     summary: "Each node tells a random peer, and a rumor spreads in a few rounds. Anti-entropy reaches the nodes it missed.",
     topics: &[

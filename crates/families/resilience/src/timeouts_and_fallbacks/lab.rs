@@ -30,6 +30,11 @@ static INFO: LabInfo = LabInfo {
     id: "timeouts-and-fallbacks",
     title: "Timeouts and fallbacks",
     aliases: &["timeout", "timeouts", "fallback", "fallbacks", "deadline"],
+    alias_settings: &[
+        ("fallback", &[("fallback", "on")]),
+        ("fallbacks", &[("fallback", "on")]),
+        ("deadline", &[("deadline", "on")]),
+    ],
     family: "Resilience",
     summary: "One slow service can exhaust a thread pool. Deadlines, bulkheads and fallbacks keep the site up.",
     topics: &[

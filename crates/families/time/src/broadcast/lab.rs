@@ -23,6 +23,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     id: "broadcast",
     title: "Broadcast orders",
     aliases: &["multicast", "reliable-broadcast"],
+    alias_settings: &[("reliable-broadcast", &[("reliable", "on")])],
     summary: "An answer overtakes its question in a group chat. FIFO, causal and total order decide what to hold back.",
     topics: &[
         "FIFO broadcast",

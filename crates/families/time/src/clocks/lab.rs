@@ -30,6 +30,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     id: "clocks",
     title: "Logical clocks",
     aliases: &["logical-clocks", "lamport-clocks", "hybrid-logical-clocks"],
+    alias_settings: &[("hybrid-logical-clocks", &[("all-clocks", "on")])],
     family: "Time and order",
     summary: "Clock skew can put an answer before its question. See what Lamport, vector and hybrid logical clocks do instead.",
     topics: &["causality", "happened before", "Lamport timestamp", "HLC", "CockroachDB", "clock skew", "wall clock"],

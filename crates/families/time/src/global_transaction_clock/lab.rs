@@ -99,6 +99,7 @@ static INFO: LabInfo = LabInfo {
         size: "replicas",
         infrastructure: &["seq"],
         traffic: &["transaction-every-ms"],
+        advice: "For `A broadcasts m1`, begin with `broadcast` and `set order = total`",
         ..ScenarioInfo::DEFAULT
     },
     opens_with: &[("latency-ms", "75..85")],

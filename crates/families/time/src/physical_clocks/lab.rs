@@ -28,6 +28,7 @@ static INFO: LabInfo = LabInfo {
     id: "physical-clocks",
     title: "Clock synchronization",
     aliases: &["clock-synchronization", "ntp", "ptp"],
+    alias_settings: &[("ntp", &[("scheme", "ntp")]), ("ptp", &[("scheme", "ptp-like")])],
     family: "Time and order",
     summary: "NTP, PTP, Cristian and Berkeley correct drifting clocks, but none can detect an asymmetric network delay.",
     topics: &["TrueTime", "Spanner", "clock skew", "clock drift", "IEEE 1588", "slewing", "chrony", "asymmetric delay"],

@@ -55,6 +55,7 @@ static INFO: LabInfo = LabInfo {
     id: "vector-clocks",
     title: "Vector clocks",
     aliases: &["version-vectors", "causal-broadcast"],
+    alias_settings: &[("causal-broadcast", &[("causal-delivery", "on")])],
     family: "Time and order",
     summary: "One counter per process tells whether two events are ordered or concurrent, so conflicts are caught and replies follow their posts.",
     topics: &[
@@ -130,7 +131,12 @@ static INFO: LabInfo = LabInfo {
         ALL_CLOCKS,
     ],
     plain_settings: &[("all-clocks", "off")],
-    scenario: ScenarioInfo { traffic: &["act-every-ms"], settings: &[("chat", "off")], ..ScenarioInfo::DEFAULT },
+    scenario: ScenarioInfo {
+        traffic: &["act-every-ms"],
+        settings: &[("chat", "off")],
+        advice: "For `A broadcasts m1`, begin with `broadcast` and `set order = causal`",
+        ..ScenarioInfo::DEFAULT
+    },
     opens_with: &[
         ("chat", "on"),
         ("act-every-ms", "0"),

@@ -39,6 +39,11 @@ static INFO: LabInfo = LabInfo {
     id: "canary",
     title: "Canary release",
     aliases: &["canary-release", "blue-green", "rolling-update"],
+    alias_settings: &[
+        ("canary-release", &[("strategy", "canary")]),
+        ("blue-green", &[("strategy", "blue-green")]),
+        ("rolling-update", &[("strategy", "rolling")]),
+    ],
     family: "Traffic",
     summary: "Ship a new version to a few users first, so that a bad release has a small blast radius.",
     topics: &[

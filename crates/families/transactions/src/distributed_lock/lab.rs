@@ -25,6 +25,10 @@ static INFO: LabInfo = LabInfo {
     id: "distributed-lock",
     title: "Distributed locks",
     aliases: &["fencing-tokens", "redlock"],
+    alias_settings: &[
+        ("fencing-tokens", &[("fencing", "on")]),
+        ("redlock", &[("store", "majority"), ("wall-clock", "on"), ("fencing", "off")]),
+    ],
     family: "Transactions and coordination",
     summary: "A pause outlasts a lease, and two workers both think they hold the lock. Only a fencing token keeps the data safe.",
     topics: &[

@@ -29,6 +29,7 @@ static INFO: LabInfo = LabInfo {
     id: "idempotency",
     title: "Idempotency keys",
     aliases: &["idempotency-key", "idempotency-keys", "idempotent-receiver"],
+    alias_settings: &[("idempotency-key", &[("key", "on")]), ("idempotency-keys", &[("key", "on")])],
     family: "Transactions and coordination",
     summary: "The receipt is lost, so the client retries. A key lets the server recognize the retry and charge only once.",
     topics: &[

@@ -19,6 +19,7 @@ static INFO: LabInfo = LabInfo {
     id: "lock-ordering",
     title: "Lock ordering",
     aliases: &["deadlock", "deadlock-detection"],
+    alias_settings: &[("deadlock-detection", &[("strategy", "detect")])],
     family: "Transactions and coordination",
     summary: "Two opposite bank transfers deadlock. Taking locks in a fixed order prevents it.",
     topics: &[

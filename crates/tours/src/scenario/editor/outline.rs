@@ -1,5 +1,6 @@
 //! The run and the nodes of a scenario whose story may be unfinished or wrong.
 
+use lab::identifiers::number_in;
 use lab::params::ParamInfo;
 use serde_json::Value;
 use session::{Catalog, Run};
@@ -32,7 +33,12 @@ impl Outline {
     pub fn servers(&self) -> Vec<&str> {
         let first = self.run.entry.info.scenario.named_first;
         let servers = self.cast.members.iter().filter(|it| it.takes_name || it.id == first);
-        servers.map(|server| server.name.as_str()).collect()
+        let mut names: Vec<&str> = servers.map(|server| server.name.as_str()).collect();
+
+        // The order of the identifiers is that of an election ring.
+        let identifiers = &self.run.settings.identifiers;
+        names.sort_by_key(|name| identifiers.iter().position(|&identifier| Some(identifier) == number_in(name)));
+        names
     }
 
     /// A setting's value, as a line has it.

@@ -64,12 +64,17 @@ impl Performer {
                 self.playhead.info().id
             )));
         }
-        if self.playhead.cast.named(name).is_some() {
+        // Where `N5` is the node with that identifier, it is not the id n5.
+        let cast = &self.playhead.cast;
+        let known = if cast.is_identifier(name) { cast.with_identifier(name) } else { cast.named(name) };
+        if known.is_some() {
             return Err(Problem::new(format!("there is already a node \"{name}\"")));
         }
         let index = self.playhead.cast.members.len();
         let id = self.base.names().of(sim::NodeId(index as u32)).to_owned();
         self.base.set_name(&id, name).map_err(|error| Problem::new(format!("\"{name}\" {}", error.problem)))?;
+        self.warnings.extend(self.base.number_added_node(sim::NodeId(index as u32), name).err());
+        self.playhead.follow_settings(&self.base)?;
         self.playhead.apply(&json!({"do": "add-node", "node": id}))?;
         self.playhead.play_for(0)?;
         name.clone_into(&mut self.playhead.cast.members[index].name);

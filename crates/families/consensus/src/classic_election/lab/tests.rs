@@ -14,7 +14,7 @@ fn elect(number: u64) -> cmd::LabCommand {
 }
 
 fn leaders(run: &Trial<ElectionLab>) -> Vec<u64> {
-    run.oracle().leaders.keys().copied().map(number).collect()
+    run.oracle().leaders.keys().map(|node| u64::from(node.0) + 1).collect()
 }
 
 fn partition() -> cmd::LabCommand {
@@ -52,6 +52,19 @@ fn with_all_starting_a_descending_ring_is_quadratic() {
             let ring = cluster(&format!("algorithm=ring nodes={n} order={order}")).seed(n);
             let run = ring.commands((1..=n).map(|node| elect(node).at_ms(150))).run_until_ms(5_000);
             assert_eq!(run.metrics(["election-messages", "announcements"]), [messages + n, n]);
+        }
+    }
+}
+
+#[test]
+fn any_order_of_identifiers_elects_the_highest_running_one() {
+    for algorithm in ["bully", "ring", "ring order=descending"] {
+        for identifiers in ["3,32,5,80,6,12", "80,0,32,12,6,5", "7,2"] {
+            let settings = format!("nodes=6 identifiers={identifiers} algorithm={algorithm}");
+            let mut run = cluster(&settings).at_ms(150, cmd::crash("n6")).run_until_ms(5_000);
+            assert_eq!((leaders(&run), run.suspended()), (vec![5], vec![]), "{settings}");
+            run.apply(cmd::restart("n6")).run_until_ms(9_000).assert_no_violation();
+            assert_eq!(leaders(&run), [6], "{settings}");
         }
     }
 }
@@ -105,7 +118,7 @@ fn a_false_suspicion_makes_two_leaders_only_if_nobody_overrules_it() {
 
 #[test]
 fn the_scene_fits_through_an_election() {
-    for settings in ["nodes=6", "algorithm=ring nodes=12"] {
+    for settings in ["nodes=6", "algorithm=ring nodes=12", "algorithm=ring identifiers=3,32,5,65535,6,12"] {
         testkit::scene::check(&mut cluster(settings).at_ms(150, elect(1)).session_at_ms(0), 800_000);
     }
 }

@@ -8,13 +8,14 @@ use lab::scene::*;
 
 use super::lab::{ElectionLab, PACE};
 use super::oracle::leader_of;
-use super::{Algorithm, Msg, Node, Op, Timer, color, number};
+use super::{Algorithm, Msg, Node, Numbers, Op, Timer, color};
 use answers::{History, Situation};
 
 type Context<'a> = LabContext<'a, ElectionLab>;
 
 #[derive(Clone)]
 pub(super) struct ElectionScene {
+    numbers: Numbers,
     leaders: Level,
     messages: Level,
     election_message: LastSeen,
@@ -22,9 +23,10 @@ pub(super) struct ElectionScene {
 }
 
 impl ElectionScene {
-    pub fn new() -> Self {
+    pub fn new(numbers: Numbers) -> Self {
         let level = Level::new(PACE.window_us);
         Self {
+            numbers,
             leaders: level.clone(),
             messages: level,
             election_message: LastSeen::default(),
@@ -82,7 +84,7 @@ fn card(node: NodeId, world: &World<Node>) -> Card {
     Card {
         role,
         title: Some(title),
-        remark: state.leader().map(|leader| format!("number {} leads", number(leader))),
+        remark: state.leader().map(|leader| format!("number {} leads", world.config().numbers.of(leader))),
         hue: state.leader().and_then(|leader| hue(color(leader))),
         in_charge,
         contends: state.is_electing() && !in_charge,
@@ -126,14 +128,18 @@ impl SceneModel<ElectionLab> for ElectionScene {
         self.messages.set(record.time_us, metrics.election_messages);
     }
 
-    fn identity(&self, _: NodeId, _: &Names) -> Identity {
-        Identity::new("", NodeKind::Service)
+    fn identity(&self, node: NodeId, _: &Names) -> Identity {
+        let name = match self.numbers.by_node.get(node.index()) {
+            Some(number) if self.numbers.are_chosen => format!("Node {number}"),
+            _ => String::new(),
+        };
+        Identity::new(name, NodeKind::Service)
     }
 
     fn scene(&self, context: Context<'_>) -> Scene {
         let (world, now_us) = (context.world, context.world.time_us());
         let mut controls = vec![Control::switch("algorithm", "Algorithm")];
-        if world.config().algorithm == Algorithm::Ring {
+        if world.config().algorithm == Algorithm::Ring && !self.numbers.are_chosen {
             controls.push(Control::switch("order", "Order"));
         }
         Scene {
@@ -153,9 +159,9 @@ impl SceneModel<ElectionLab> for ElectionScene {
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         Some(MessageLabel::new(match *msg {
-            Msg::Election(candidate) => format!("elect {}?", number(candidate)),
+            Msg::Election(candidate) => format!("elect {}?", self.numbers.of(candidate)),
             Msg::Answer => "I’m higher".into(),
-            Msg::Coordinator(winner) => format!("leader: {}", number(winner)),
+            Msg::Coordinator(winner) => format!("leader: {}", self.numbers.of(winner)),
             Msg::Heartbeat(_) | Msg::Ping | Msg::Pong => return None,
         }))
     }

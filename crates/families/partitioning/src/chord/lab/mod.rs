@@ -9,6 +9,8 @@ mod scene;
 mod tests;
 mod words;
 
+use lab::identifiers::{IdentifierInfo, Numbering};
+use lab::params::Settings;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 
@@ -80,6 +82,11 @@ static INFO: LabInfo = LabInfo {
         PEER_LATENCY,
         param(Config::DRAGGABLE),
     ],
+    identifiers: Some(&IdentifierInfo {
+        title: "The nodes’ identifiers, then those of added nodes",
+        limited_by: Some(Config::BITS.key),
+        numbering,
+    }),
     plain_settings: &[("draggable", "on")],
     scenario: ScenarioInfo {
         traffic: &["lookup-ms"],
@@ -153,7 +160,13 @@ fn config_of(run: RunConfig<'_>) -> Config {
     let mut config = Config { bugs: run.bugs(), ..run.config() };
     config.bits = config.bits.max(config.nodes.next_power_of_two().ilog2());
     config.successors = config.successors.min(config.nodes - 1);
-    Config { space: IdSpace::new(config.bits, config.nodes), ..config }
+    let space = IdSpace::new(config.bits, config.nodes).with_chosen(run.identifiers(), config.nodes);
+    Config { space, ..config }
+}
+
+fn numbering(settings: &Settings) -> Numbering {
+    let space = config_of(RunConfig::new(&INFO, &INFO.variants[0], settings)).space;
+    Numbering { by_node: space.first(u32::MAX).to_vec(), max: space.size - 1 }
 }
 
 pub(super) struct ChordLab;

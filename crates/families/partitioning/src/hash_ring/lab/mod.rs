@@ -28,6 +28,7 @@ static INFO: LabInfo = LabInfo {
     id: "hash-ring",
     title: "Consistent hashing",
     aliases: &["consistent-hashing", "dynamo-ring", "rendezvous-hashing"],
+    alias_settings: &[("dynamo-ring", &[("rendezvous", "off")]), ("rendezvous-hashing", &[("rendezvous", "on")])],
     family: "Partitioning",
     summary: "Each key belongs to the next server clockwise on a hash ring, so adding or removing a server moves only a fraction of the keys.",
     topics: &["hash ring", "Dynamo", "Cassandra", "quorum", "sharding", "virtual nodes", "hinted handoff"],

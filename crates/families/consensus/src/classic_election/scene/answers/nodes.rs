@@ -6,8 +6,8 @@ use lab::prelude::*;
 use lab::scene::duration;
 
 use super::Situation;
+use crate::classic_election::Timer;
 use crate::classic_election::oracle::leader_of;
-use crate::classic_election::{Timer, number};
 use crate::words::obstacles::describe;
 
 impl Situation<'_> {
@@ -81,7 +81,10 @@ impl Situation<'_> {
             }
             _ if self.is_ring() => Explanation::new(
                 title,
-                format!("It wins only if its own number, {}, comes back around the ring.", number(node)),
+                format!(
+                    "It wins only if its own number, {}, comes back around the ring.",
+                    self.config.numbers.of(node)
+                ),
             ),
             _ => Explanation::new(title, "A higher node has overruled it. If no winner speaks up, it tries again."),
         }
