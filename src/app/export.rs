@@ -10,7 +10,7 @@ use render::reveal::Reveal;
 use serde_json::Value;
 use session::story_log::captions;
 use session::{LoadError, Run, Session, picture};
-use view::{PaneQuery, Picture, Theme};
+use view::{PaneQuery, Theme};
 
 use crate::loader::split_point;
 use crate::platform::theme;
@@ -127,20 +127,30 @@ impl ExportRequest {
         match self.format {
             Format::Trace(format) => trace(&self.run, self.times_us[0], format).map(Value::from),
             Format::Caption => {
-                let texts = captions(&mut self.run.open()?.with_display_names(), &self.times_us);
+                let texts = captions(&mut self.open()?, &self.times_us);
                 Ok(self.answer(texts.into_iter().map(Value::from).collect()))
             }
             Format::Svg => self.frames(),
         }
     }
 
+    fn open(&self) -> Result<Session, InputError> {
+        let mut session = self.run.open()?.with_display_names();
+        session.set_reveal(self.reveal.clone());
+        Ok(session)
+    }
+
     /// Draws the present moment. Returns `None` for a pane that needs the code of other labs.
     fn draw(&self, session: &Session) -> Option<String> {
         let (time_us, theme, size) = (session.time_us() as f64, self.theme, self.size);
+        // A scenario or an explainer keeps room for what it hides. The frames of a clip must all have the same size.
+        let is_cropped = self.reveal.is_partial() && size.is_none() && !self.listed;
         Some(match self.subject {
-            Subject::Stage(Picture::Network) => picture::network(session, time_us, theme, size),
-            Subject::Stage(Picture::Ring) => picture::ring(session, time_us, theme, size),
-            Subject::Stage(Picture::SpaceTime) => picture::diagram(session, time_us, theme, size),
+            Subject::Stage(view) => {
+                let canvas = picture::canvas(view, session, time_us, size);
+                let canvas = if is_cropped { canvas.cropped() } else { canvas };
+                canvas.svg(theme, &picture::title(session, time_us))
+            }
             Subject::Pane(info) => {
                 picture::pane(session, info, &session.whole_pane(catalog::catalog(), info.id, &self.ask)?, theme, size)
             }
@@ -148,8 +158,7 @@ impl ExportRequest {
     }
 
     fn frames(&self) -> Result<Value, InputError> {
-        let mut session = self.run.open()?.with_display_names();
-        session.set_reveal(self.reveal.clone());
+        let mut session = self.open()?;
         let (mut frames, mut bytes) = (Vec::new(), 0);
         for &at_us in &self.times_us {
             session.seek(at_us);

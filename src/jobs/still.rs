@@ -78,16 +78,19 @@ pub fn answer(mut request: Request) -> Result<String, Problems> {
     if let Some(caption) = fields["caption"].as_str() {
         caption.clone_into(&mut still.caption);
     }
-    let session = still.play()?;
+    let mut session = still.play()?;
+    let (digest, nodes) = (session.digest(), session.stage().nodes);
+    if fields["at_us"].is_null() {
+        still.rewind_to_evidence(&mut session);
+    }
     let theme = if options.theme == Some("dark") { Theme::Dark } else { Theme::Light };
     let size = fields["size"][0].as_f64().zip(fields["size"][1].as_f64());
-    let nodes = session.stage().nodes;
     let answer = json!({
         "svg": still.draw(&session, options.picture, theme, size),
         "caption": still.caption,
         "lab": info.id,
         "time_us": still.time_us,
-        "digest": session.digest(),
+        "digest": digest,
         "link": tour.as_deref().map(tours::link::encode).transpose()?,
         "nodes": nodes.iter().map(|node| json!({"id": node.id, "name": node.identity.name})).collect::<Value>(),
         "ops": info.ops.iter().map(|op| json!({"id": op.id, "form": op.form()})).collect::<Value>(),

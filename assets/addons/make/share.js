@@ -29,7 +29,8 @@ export function copyLink() {
 
 export async function copyPicture() {
   const { steps, index } = netsplit.getTour();
-  const picture = png(netsplit.exportSvg(), [{ time_us: netsplit.getState().time_us, text: steps[index].words }]);
+  const caption = { time_us: netsplit.getState().time_us, text: steps[index].words };
+  const picture = netsplit.export({}).then((svg) => png(svg, [caption]));
   try {
     await navigator.clipboard.write([new ClipboardItem({ "image/png": picture })]);
     return "The picture is copied.";

@@ -3,11 +3,12 @@
 use lab::InputError;
 use render::export_footer;
 use render::reveal::Reveal;
+use render::svg::Canvas;
 use session::{Run, Session, picture};
 use tours::{Plan, Tour, words};
 use view::{Picture, Theme};
 
-/// The size without the caption, in pixels. It fits a column of text with little scaling.
+/// The size that a picture is laid out for, in pixels. It fits a column of text with little scaling.
 const SIZE: (f64, f64) = (800.0, 460.0);
 
 /// The most events that are simulated for one picture.
@@ -23,6 +24,8 @@ pub struct Still {
     pub reveal: Reveal,
     /// The text below the picture. May be empty.
     pub caption: String,
+    /// For a step of a scenario, the last simulation step before it.
+    base_step: Option<u64>,
 }
 
 impl Still {
@@ -38,13 +41,14 @@ impl Still {
             return Err(InputError::expected("step", format!("a number from 1 to {count}"), number.unwrap_or(0)));
         };
         let caption = words::plain(if step.slide.is_empty() { &step.words } else { &step.slide });
-        Ok(Self { run: stop.full().clone(), time_us: stop.end_us, reveal: step.reveal.clone(), caption })
+        let base_step = tour.scenario.is_some().then_some(stop.base_step);
+        Ok(Self { run: stop.full().clone(), time_us: stop.end_us, reveal: step.reveal.clone(), caption, base_step })
     }
 
     /// A moment of a run, without a caption.
     #[must_use]
     pub fn of_run(run: Run, time_us: u64) -> Self {
-        Self { run, time_us, reveal: Reveal::default(), caption: String::new() }
+        Self { run, time_us, reveal: Reveal::default(), caption: String::new(), base_step: None }
     }
 
     /// Plays the run up to the moment.
@@ -64,11 +68,39 @@ impl Still {
         Ok(session)
     }
 
-    /// Draws the session that [`Self::play`] returned, as SVG. The default view is the lab's own.
+    /// Takes the session that [`Self::play`] returned back to the first violation within a scenario's step, if there is
+    /// one. By the end of the step, the cluster often looks healthy again.
+    pub fn rewind_to_evidence(&self, session: &mut Session) {
+        if let Some(violation) = self.base_step.and_then(|step| session.violation_since(step + 1)) {
+            session.seek(violation.time_us.min(self.time_us));
+        }
+    }
+
+    /// Draws the session that [`Self::play`] returned, as SVG. The default view is the lab's own. Without a size, the
+    /// picture is cropped to its content.
     #[must_use]
     pub fn draw(&self, session: &Session, view: Option<Picture>, theme: Theme, size: picture::Size) -> String {
         let view = view.unwrap_or(self.run.entry.info.picture);
-        let svg = picture::of(view, session, self.time_us as f64, theme, size.or(Some(SIZE)));
-        export_footer::append(&svg, &self.caption)
+        let time_us = session.time_us() as f64;
+        let canvas = match size {
+            Some(_) => picture::canvas(view, session, time_us, size),
+            None => Self::canvas(session, view).cropped(),
+        };
+        self.with_caption(&canvas.svg(theme, &picture::title(session, time_us)), session)
+    }
+
+    /// Draws a session's present moment at the default size, uncropped.
+    #[must_use]
+    pub fn canvas(session: &Session, view: Picture) -> Canvas {
+        picture::canvas(view, session, session.time_us() as f64, Some(SIZE))
+    }
+
+    /// Writes the caption below a picture of the session. A scenario also gets its latest violation there.
+    #[must_use]
+    pub fn with_caption(&self, picture: &str, session: &Session) -> String {
+        let violations = if self.base_step.is_some() { session.violations() } else { Vec::new() };
+        let past = violations.iter().filter(|violation| violation.step <= session.step_count());
+        let alert = past.max_by_key(|violation| violation.step).map_or("", |violation| &violation.text);
+        export_footer::append(picture, alert, &self.caption)
     }
 }

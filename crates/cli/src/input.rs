@@ -9,8 +9,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use catalog::address;
 use lab::error::closest;
 use lab::{InputError, text};
-use session::{LabListing, Run, link};
+use session::{LabListing, Run, Session, link};
 use tours::{Plan, Tour, TourError};
+use view::Wording;
 
 use crate::exit::Failure;
 use crate::output::say;
@@ -104,6 +105,15 @@ pub fn tour(path: &str) -> Result<String, Failure> {
     Ok(text)
 }
 
+/// Reads a tour or a scenario, and prints its warnings.
+pub fn read_tour(path: &str, text: &str) -> Result<Tour, Failure> {
+    let tour = Tour::read(catalog::catalog(), text).map_err(|error| in_tour(path, &error))?;
+    for warning in tour.scenario.iter().flat_map(|scenario| &scenario.warnings) {
+        say(&format!("warning: {}: {warning}", name(path)));
+    }
+    Ok(tour)
+}
+
 /// Reports all errors of a tour or a scenario. The last one is the failure.
 pub fn in_tour(path: &str, error: &TourError) -> Failure {
     for earlier in error.all().take(error.others.len()) {
@@ -117,7 +127,8 @@ fn is_scenario(path: &str, text: &str) -> bool {
     let has_ending = Path::new(path).extension().is_some_and(|ending| ending.eq_ignore_ascii_case("netsplit"));
     let names_lab =
         || Tour::lab_of(catalog::catalog(), text).is_some() && Run::from_text(catalog::catalog(), text).is_err();
-    tours::scenario::is_scenario(text) && (has_ending || names_lab())
+    let is_empty = has_ending && tours::scenario::is_blank(text) && !link::looks_like_link(text.trim());
+    is_empty || tours::scenario::is_scenario(text) && (has_ending || names_lab())
 }
 
 /// The text of the scenario in a file or a link. None for a lab or a run.
@@ -131,16 +142,29 @@ pub fn scenario(what: &str) -> Result<Option<String>, Failure> {
     Ok(tours::link::decode(what.trim()).ok().filter(|text| tours::scenario::is_scenario(text)))
 }
 
-fn scenario_run(path: &str, text: &str) -> Result<Run, Failure> {
-    let plan = Tour::read(catalog::catalog(), text).and_then(|tour| Plan::of(&tour));
-    Ok(plan.map_err(|error| in_tour(path, &error))?.whole_run()?)
+fn scenario_run(path: &str, text: &str) -> Result<(Run, Origin), Failure> {
+    let invalid = |error| in_tour(path, &error);
+    let tour = read_tour(path, text)?;
+    let run = Plan::of(&tour).map_err(invalid)?.whole_run()?;
+    Ok((run, Origin::Scenario(tour.steps[0].reveal.wording.clone())))
 }
 
 /// The kind of text that a run came from.
-#[derive(Clone, Copy)]
 pub enum Origin {
-    Scenario,
+    /// A scenario, with its words for keys and values.
+    Scenario(Wording),
     Other,
+}
+
+impl Origin {
+    /// Opens the run. A scenario's session uses the names and values that its picture shows.
+    pub fn open(&self, run: &Run) -> Result<Session, InputError> {
+        let session = run.open()?;
+        Ok(match self {
+            Self::Scenario(wording) => session.with_display_names().with_wording(wording.clone()),
+            Self::Other => session,
+        })
+    }
 }
 
 /// The run in a file, a link or an address. A file that exists is read, whatever its name looks like.
@@ -148,7 +172,7 @@ pub fn run(what: &str) -> Result<(Run, Origin), Failure> {
     if exists(what) {
         let text = read_file(what)?;
         if is_scenario(what, &text) {
-            return Ok((scenario_run(what, &text)?, Origin::Scenario));
+            return scenario_run(what, &text);
         }
         let run = from_address(&text).unwrap_or_else(|| Run::from_text(catalog::catalog(), &text));
         if let Ok(count @ 2..) = link::runs_in(&text).map(|runs| runs.len()) {
@@ -159,7 +183,7 @@ pub fn run(what: &str) -> Result<(Run, Origin), Failure> {
     if let Ok(text) = tours::link::decode(what.trim())
         && tours::scenario::is_scenario(&text)
     {
-        return Ok((scenario_run("the link", &text)?, Origin::Scenario));
+        return scenario_run("the link", &text);
     }
     if let Some(run) = from_address(what) {
         return Ok((run?, Origin::Other));

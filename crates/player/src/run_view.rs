@@ -163,6 +163,13 @@ impl RunView {
         svg::picture(stage, viewport, picture::caption(&self.session), time_us, theme, &title)
     }
 
+    pub(crate) fn set_reveal(&mut self, reveal: render::reveal::Reveal) {
+        if reveal.wording != self.session.reveal().wording {
+            self.story.invalidate();
+        }
+        self.session.set_reveal(reveal);
+    }
+
     pub(crate) fn take_changes(&mut self) -> Changes {
         std::mem::take(&mut self.changes)
     }

@@ -1,4 +1,4 @@
-//! The strip below an exported picture, with the author's caption.
+//! The strip below an exported picture, with the author's caption and any violation.
 
 use view::shapes::Anchor;
 
@@ -8,18 +8,27 @@ use crate::svg::portable_markup;
 use crate::text::Font;
 
 const FONT: Font = Font { size: 19.0, bold: false };
-const LINE_HEIGHT: f64 = 26.0;
+const ALERT_FONT: Font = Font { size: 15.0, bold: true };
+/// The space between two lines.
+const LEADING: f64 = 7.0;
 const MARGIN: f64 = 16.0;
 
-/// Extends a standalone picture downward, and writes a caption there.
+/// Extends a standalone picture downward, and writes an alert and a caption there. Either may be empty.
 #[must_use]
-pub fn append(picture: &str, caption: &str) -> String {
-    let Some((width, height)) = size(picture).filter(|_| !caption.is_empty()) else { return picture.to_owned() };
+pub fn append(picture: &str, alert: &str, caption: &str) -> String {
+    let Some((width, height)) = size(picture) else { return picture.to_owned() };
     let (mut text, mut bottom) = (Drawing::default(), height);
-    for line in wrap(caption, width - 2.0 * MARGIN) {
-        text.text((width / 2.0, bottom + LINE_HEIGHT / 2.0), &line, FONT, Anchor::Middle, Color::Ink);
-        bottom += LINE_HEIGHT;
+    for (paragraph, font, color) in [(alert, ALERT_FONT, Color::Fault), (caption, FONT, Color::Ink)] {
+        for line in wrap(paragraph, font, width - 2.0 * MARGIN) {
+            let line_height = font.size + LEADING;
+            text.text((width / 2.0, bottom + line_height / 2.0), &line, font, Anchor::Middle, color);
+            bottom += line_height;
+        }
     }
+    if text.0.is_empty() {
+        return picture.to_owned();
+    }
+
     let total = bottom + MARGIN;
     // The first two heights are those of the document and of its background.
     let resized = picture.replacen(&format!("0 0 {width} {height}\""), &format!("0 0 {width} {total}\""), 1).replacen(
@@ -36,12 +45,12 @@ fn size(picture: &str) -> Option<(f64, f64)> {
 }
 
 /// Wraps at spaces, and within text that has none, such as Japanese.
-fn wrap(text: &str, room: f64) -> Vec<String> {
+fn wrap(text: &str, font: Font, room: f64) -> Vec<String> {
     let mut lines = Vec::new();
-    for words in text.lines().flat_map(|paragraph| FONT.wrap(paragraph, room)) {
+    for words in text.lines().flat_map(|paragraph| font.wrap(paragraph, room)) {
         let mut line = String::new();
         for character in words.chars() {
-            if FONT.width(&format!("{line}{character}")) > room + 1.0 {
+            if font.width(&format!("{line}{character}")) > room + 1.0 {
                 lines.push(std::mem::take(&mut line));
             }
             line.push(character);

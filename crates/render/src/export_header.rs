@@ -9,7 +9,7 @@ use crate::draw::HEADLINE_HEIGHT;
 use crate::figure::{Drawing, Figure};
 use crate::text::Font;
 
-const HEADLINE_PITCH: f64 = 192.0;
+pub const HEADLINE_PITCH: f64 = 192.0;
 /// The least width of a caption beside the headlines. A narrower caption also has smaller text.
 const WIDE_CAPTION: f64 = 500.0;
 const MARGIN: f64 = 14.0;

@@ -8,6 +8,7 @@ pub mod architecture;
 mod arranger;
 pub mod audit;
 pub mod board;
+mod bounds;
 mod color;
 pub mod details;
 mod dial;
@@ -33,7 +34,6 @@ pub mod svg;
 mod text;
 pub mod thumbnail;
 pub mod time_axis;
-pub mod wording;
 
 pub use arranger::Arranger;
 pub use color::Color;

@@ -8,9 +8,7 @@ use view::lens::comparison::Clock;
 use view::lens::space_time::SpaceTime;
 use view::scene::{NodeKind, Scene};
 use view::sides::Sides;
-use view::{Condition, Node, Stage};
-
-use crate::wording::Wording;
+use view::{Condition, Node, Stage, Wording};
 
 /// A part of a picture that can be shown or hidden.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -130,7 +128,7 @@ pub struct Reveal {
     parts: Option<BTreeSet<Part>>,
     /// The nodes that are shown or hidden by id. They override [`Part::Servers`] and [`Part::Clients`].
     nodes: BTreeMap<String, bool>,
-    /// A scenario's own words for the lab's keys, values and examples.
+    /// A scenario's own words for the lab's keys, values and examples. A session puts them into all of its texts.
     pub wording: Wording,
     /// It takes the place of the diagram whose axis is time.
     pub worksheet: Option<Arc<Worksheet>>,
@@ -218,7 +216,6 @@ impl Reveal {
             self.clear_unless(Part::Terms, &mut node.label);
             self.clear_unless(Part::Statuses, &mut node.remark);
         }
-        self.wording.apply(stage);
         center_lone_node(stage);
         let is_side_shown = |side: &usize| stage.sides.members(*side).any(|node| !stage.nodes[node].is_hidden);
         if (0..stage.sides.count()).filter(is_side_shown).count() < 2 {

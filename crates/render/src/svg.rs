@@ -2,21 +2,27 @@
 
 use std::fmt::Write as _;
 
-use view::scene::Headline;
+use view::scene::{Callout, Headline};
 use view::shapes::Anchor;
 use view::{Stage, Theme};
 
 use crate::arranger::Arranger;
 use crate::color::Color;
-use crate::draw;
 pub use crate::export_header::Caption;
-use crate::export_header::Header;
+use crate::export_header::{HEADLINE_PITCH, Header};
 use crate::figure::{Figure, StyleClass, push_number};
 use crate::layout::{Layout, Viewport};
+use crate::rect::Rect;
 use crate::text::Font;
+use crate::{bounds, draw};
 
 /// The style of text in a file. The fallback fonts are close to Inter in width.
 const TEXT_STYLE: &str = "font-family:Inter,Helvetica,Arial,sans-serif;text-rendering:geometricPrecision";
+
+/// The space around the content of a cropped picture, in pixels.
+const CROP_MARGIN: f64 = 20.0;
+/// The least width of a cropped picture, which leaves room for a caption, in pixels.
+const CROP_WIDTH_MIN: f64 = 480.0;
 
 /// Returns the figures as SVG elements. Colors are classes, and lines take their caps and joins from an ancestor.
 #[must_use]
@@ -106,65 +112,120 @@ fn attribute(out: &mut String, before: &str, numbers: &[f64], after: &str) {
     out.push_str(after);
 }
 
-/// Lays out a stage and returns it as a standalone picture of the viewport's size, with its caption and headlines at the top.
-/// A large architecture gets a larger picture.
+/// Returns [`Canvas::of_stage`] as a standalone picture.
 #[must_use]
-pub fn picture(
-    mut stage: Stage,
-    viewport: Viewport,
-    caption: Caption,
-    time_us: f64,
-    theme: Theme,
-    title: &str,
-) -> String {
-    let headlines = stage.scene.as_ref().map(|scene| scene.headlines.clone()).unwrap_or_default();
-    let height = viewport.height - Header::new(viewport.width.round(), headlines.len(), caption).height;
-    let mut arranger = Arranger::default();
-    arranger.may_grow = true;
-    let layout = arranger.arrange(&mut stage, Viewport { height, ..viewport });
-    document(&stage, &layout.expect("every lab's stage has a scene"), &headlines, caption, time_us, theme, title)
+pub fn picture(stage: Stage, viewport: Viewport, caption: Caption, time_us: f64, theme: Theme, title: &str) -> String {
+    Canvas::of_stage(stage, viewport, caption, time_us).svg(theme, title)
 }
 
-/// Returns a stage that is already laid out as a standalone picture, without headlines. A caption adds to its height.
+/// Returns [`Canvas::laid_out`] as a standalone picture.
 #[must_use]
 pub fn laid_out(stage: &Stage, layout: &Layout, caption: Caption, time_us: f64, theme: Theme, title: &str) -> String {
-    document(stage, layout, &[], caption, time_us, theme, title)
+    Canvas::laid_out(stage, layout, caption, time_us).svg(theme, title)
 }
 
-fn document(
-    stage: &Stage,
-    layout: &Layout,
-    headlines: &[Headline],
+/// A standalone picture that is drawn but not yet written, so that it can be measured and cropped.
+pub struct Canvas {
+    figures: Vec<Figure>,
+    /// The pixels per unit of the figures.
+    scale: f64,
+    /// The part of the figures that is shown, in pixels. The caption and the headlines go above it.
+    area: Rect,
     caption: Caption,
-    time_us: f64,
-    theme: Theme,
-    title: &str,
-) -> String {
-    let custom = layout.custom.as_ref().map(|custom| format!("{} ", custom.description));
-    let description = custom.unwrap_or_default() + &view::description::describe(stage);
-    let width = (stage.size().0 * layout.scale).round();
-    let header = Header::new(width, headlines.len(), caption);
-    let height = (header.height + layout.height_px()).round();
-    let mut out = open_document((width, height), theme, title, &description, &[]);
-    let mut group = |x: f64, y: f64, scale: f64, figures: &[Figure]| {
-        let place = format!("translate({x} {y}) scale({scale:.3})");
-        let round = "stroke-linecap=\"round\" stroke-linejoin=\"round\"";
-        let _ = writeln!(out, "<g transform=\"{place}\" {round}>{}</g>", portable_markup(figures));
-    };
-    let pitch = header.headline_pitch;
-    for (index, headline) in headlines.iter().enumerate() {
-        let x = width - pitch * (headlines.len() - index) as f64;
-        group(x, header.headlines_top, 1.0, &draw::headline(headline, pitch - 10.0));
+    callout: Option<Callout>,
+    headlines: Vec<Headline>,
+    description: String,
+}
+
+impl Canvas {
+    /// A picture of figures whose unit is the pixel.
+    pub(crate) fn new(figures: Vec<Figure>, (width, height): (f64, f64), description: String) -> Self {
+        let area = Rect::new(0.0, 0.0, width.round(), height.round());
+        Self { figures, scale: 1.0, area, caption: Caption::Hidden, callout: None, headlines: Vec::new(), description }
     }
-    let mut figures = draw::all(stage, layout, time_us);
-    if caption == Caption::Shown
-        && let Some(callout) = stage.scene.as_ref().and_then(|scene| scene.callout.as_ref())
-    {
-        group(0.0, 0.0, 1.0, &header.caption(callout));
-        figures.extend(draw::halo_over(stage, layout, callout.target, &figures));
+
+    /// Lays out a stage and draws it at the viewport's size, with its caption and headlines at the top. A large architecture gets
+    /// a larger picture.
+    #[must_use]
+    pub fn of_stage(mut stage: Stage, viewport: Viewport, caption: Caption, time_us: f64) -> Self {
+        let headlines = stage.scene.as_ref().map(|scene| scene.headlines.clone()).unwrap_or_default();
+        let height = viewport.height - Header::new(viewport.width.round(), headlines.len(), caption).height;
+        let mut arranger = Arranger::default();
+        arranger.may_grow = true;
+        let layout = arranger.arrange(&mut stage, Viewport { height, ..viewport });
+
+        Self { headlines, ..Self::laid_out(&stage, &layout.expect("every lab's stage has a scene"), caption, time_us) }
     }
-    group(0.0, header.height, layout.scale, &figures);
-    out + "</svg>\n"
+
+    /// Draws a stage that is already laid out, without headlines. A caption adds to its height.
+    #[must_use]
+    pub fn laid_out(stage: &Stage, layout: &Layout, caption: Caption, time_us: f64) -> Self {
+        let mut figures = draw::all(stage, layout, time_us);
+        let callout = match &stage.scene {
+            Some(scene) if caption == Caption::Shown => scene.callout.clone(),
+            _ => None,
+        };
+        if let Some(callout) = &callout {
+            figures.extend(draw::halo_over(stage, layout, callout.target, &figures));
+        }
+
+        let custom = layout.custom.as_ref().map(|custom| format!("{} ", custom.description));
+        let description = custom.unwrap_or_default() + &view::description::describe(stage);
+        let size = (stage.size().0 * layout.scale, layout.height_px());
+        Self { scale: layout.scale, caption, callout, ..Self::new(figures, size, description) }
+    }
+
+    /// The part of the picture that has something in it, with a margin, in pixels.
+    #[must_use]
+    pub fn content(&self) -> Rect {
+        let Some(ink) = bounds::of(&self.figures) else { return self.area };
+        let [x, y, width, height] = [ink.x, ink.y, ink.width, ink.height].map(|it| (it * self.scale).round());
+        let content = Rect::new(x, y, width, height).grown(CROP_MARGIN);
+
+        let width = content.width.max(CROP_WIDTH_MIN).max(HEADLINE_PITCH * self.headlines.len() as f64);
+        let x = (content.center().0 - width / 2.0).round();
+        Rect::new(x, content.y, width.min(self.area.width), content.height.min(self.area.height)).within(&self.area)
+    }
+
+    /// Shows only an area such as [`Self::content`], and keeps no room for a callout that is not there.
+    #[must_use]
+    pub fn cropped_to(self, area: Rect) -> Self {
+        let caption = if self.callout.is_some() { self.caption } else { Caption::Hidden };
+        Self { area, caption, ..self }
+    }
+
+    /// Shows only the content.
+    #[must_use]
+    pub fn cropped(self) -> Self {
+        let content = self.content();
+        self.cropped_to(content)
+    }
+
+    /// Writes the picture.
+    #[must_use]
+    pub fn svg(&self, theme: Theme, title: &str) -> String {
+        let Self { area, headlines, .. } = self;
+        let header = Header::new(area.width, headlines.len(), self.caption);
+        let size = (area.width, (header.height + area.height).round());
+        let mut out = open_document(size, theme, title, &self.description, &[]);
+        let mut group = |x: f64, y: f64, scale: f64, figures: &[Figure]| {
+            let place = format!("translate({x} {y}) scale({scale:.3})");
+            let round = "stroke-linecap=\"round\" stroke-linejoin=\"round\"";
+            let _ = writeln!(out, "<g transform=\"{place}\" {round}>{}</g>", portable_markup(figures));
+        };
+
+        let pitch = header.headline_pitch;
+        for (index, headline) in headlines.iter().enumerate() {
+            let x = area.width - pitch * (headlines.len() - index) as f64;
+            group(x, header.headlines_top, 1.0, &draw::headline(headline, pitch - 10.0));
+        }
+        if let Some(callout) = &self.callout {
+            group(0.0, 0.0, 1.0, &header.caption(callout));
+        }
+        // Negating 0 would print as -0.
+        group(0.0 - area.x, header.height - area.y, self.scale, &self.figures);
+        out + "</svg>\n"
+    }
 }
 
 /// Starts a standalone picture: its title, description, colors, further CSS rules and background.

@@ -1,5 +1,7 @@
 //! Text measurement without a browser, from the advance widths of the page's font.
 
+use view::Renames;
+
 /// The widths of the printable ASCII characters in Inter at weight 400, in hundredths of the font size, rounded up.
 const REGULAR: [u8; 95] = [
     29, 29, 47, 64, 65, 99, 65, 30, 37, 37, 51, 67, 29, 46, 29, 37, 64, 41, 61, 62, 65, 60, 63, 57, 62, 63, 29, 31, 67,
@@ -58,6 +60,31 @@ impl Font {
         start + "…"
     }
 
+    /// Shortens a node's name. If other nodes' names begin in the same way, it keeps the part that differs: "mem…01".
+    pub fn shorten_name(self, name: &str, renames: &Renames, room: f64) -> String {
+        if self.width(name) <= room {
+            return name.to_owned();
+        }
+        self.shorten_among(name, renames.new_names().collect(), room)
+    }
+
+    fn shorten_among(self, name: &str, mut others: Vec<&str>, room: f64) -> String {
+        let short = self.shorten(name, room);
+        let Some(kept) = short.strip_suffix('…') else { return short };
+        others.retain(|other| *other != name && other.starts_with(kept));
+        let Some(shared @ 1..) = others.iter().map(|other| shared_bytes(name, other)).min() else { return short };
+
+        for start in [word_start(name, shared), shared] {
+            let (head, tail) = name.split_at(start);
+            let head_room = room - self.width(tail);
+            if head_room >= self.size {
+                return self.shorten(head, head_room) + tail;
+            }
+        }
+        let tails = others.iter().map(|other| &other[shared..]).collect();
+        format!("…{}", self.shorten_among(&name[shared..], tails, room - self.size).trim_start_matches('…'))
+    }
+
     /// Returns the text if it fits, or else its first word if that does.
     pub fn whole_or_first_word(self, text: &str, room: f64) -> Option<&str> {
         let word = text.split([' ', '’', ':', ',']).next().unwrap_or_default();
@@ -80,6 +107,17 @@ impl Font {
     }
 }
 
+/// The length of the beginning that two texts have in common.
+fn shared_bytes(a: &str, b: &str) -> usize {
+    a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(a, _)| a.len_utf8()).sum()
+}
+
+/// The start of the word or number that has this position in it.
+fn word_start(text: &str, at: usize) -> usize {
+    let is_number = text[at..].starts_with(char::is_numeric);
+    text[..at].trim_end_matches(if is_number { char::is_numeric } else { char::is_alphabetic }).len()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -92,5 +130,31 @@ mod tests {
         assert_eq!(font.whole_or_first_word("Alice’s bank", 50.0), Some("Alice"));
         assert_eq!(font.whole_or_first_word("Coordinator", 50.0), None);
         assert_eq!(font.wrap("so the money stays locked", 90.0), ["so the money", "stays locked"]);
+    }
+
+    #[test]
+    fn shortened_names_fit_and_stay_distinct() {
+        let shorten = |names: &[&str], room: f64| -> Vec<String> {
+            let renames = Renames::new(names.iter().map(|&name| (String::new(), name.to_owned())).collect());
+            names.iter().map(|name| Font::BODY.shorten_name(name, &renames, room)).collect()
+        };
+        assert_eq!(
+            shorten(&["memcached-01", "memcached-02", "Frankfurt am Main"], 60.0),
+            ["mem…01", "mem…02", "Frankfu…"]
+        );
+
+        for names in [
+            ["cache-east-1", "cache-east-2", "cache-west-1", "cache-west-2"],
+            ["payments", "payments-eu", "payments-us", "payments-us-2"],
+            ["東京サーバー一", "東京サーバー二", "東京サーバー三", "大阪サーバー一"],
+        ] {
+            for room in (55..100).map(f64::from) {
+                let short = shorten(&names, room);
+                let is_sound = |(index, name): (usize, &String)| {
+                    Font::BODY.width(name) <= room + 0.001 && !short[..index].contains(name)
+                };
+                assert!(short.iter().enumerate().all(is_sound), "{room}: {short:?}");
+            }
+        }
     }
 }

@@ -1,10 +1,10 @@
 //! Renders a run's stage and panes as standalone SVG.
 
 use render::ring::{Input, RingArranger};
-use render::svg::{self, Caption};
+use render::svg::{self, Canvas, Caption};
 use render::{Arranger, Viewport, thumbnail};
 use view::lens::ring;
-use view::{Pane, PaneInfo, Picture, Theme};
+use view::{Pane, PaneInfo, Picture, Stage, Theme};
 
 use crate::run::Run;
 use crate::session::Session;
@@ -36,7 +36,17 @@ pub fn stage(session: &Session, time_us: f64, theme: Theme) -> String {
 /// Like [`stage()`], but renders the given view.
 #[must_use]
 pub fn of(stage: Picture, session: &Session, time_us: f64, theme: Theme, size: Size) -> String {
-    draw(stage, session, time_us, theme, size, caption(session))
+    canvas(stage, session, time_us, size).svg(theme, &title(session, time_us))
+}
+
+/// Draws a view for a file, where there is nothing to press or drag.
+#[must_use]
+pub fn canvas(view: Picture, session: &Session, time_us: f64, size: Size) -> Canvas {
+    let mut stage = session.revealed_stage();
+    for part in stage.scene.iter_mut().flat_map(|scene| &mut scene.board) {
+        part.remove_controls();
+    }
+    draw(view, session, stage, time_us, size, caption(session))
 }
 
 /// An explainer has its own words, so its pictures go without the lab's callout.
@@ -45,18 +55,18 @@ pub const fn caption(session: &Session) -> Caption {
     if session.reveal().is_partial() { Caption::Hidden } else { Caption::Shown }
 }
 
-fn draw(view: Picture, session: &Session, time_us: f64, theme: Theme, size: Size, caption: Caption) -> String {
+fn draw(view: Picture, session: &Session, mut stage: Stage, time_us: f64, size: Size, caption: Caption) -> Canvas {
     let ring = match view {
         Picture::Network => None,
         Picture::Ring => session.ask(&ring::Query::default()),
-        Picture::SpaceTime => return diagram(session, time_us, theme, size),
+        Picture::SpaceTime => return crate::diagram_sheet::whole_run(session, time_us, size).into_canvas(),
     };
-    let (mut stage, mut viewport, title) =
-        (session.revealed_stage(), viewport(size).for_reveal(session.reveal()), title(session, time_us));
-    let Some(ring) = ring else { return svg::picture(stage, viewport, caption, time_us, theme, &title) };
+    let mut viewport = viewport(size).for_reveal(session.reveal());
+    let Some(ring) = ring else { return Canvas::of_stage(stage, viewport, caption, time_us) };
+
     viewport.height -= caption.height(viewport.width);
     let layout = RingArranger::default().arrange(&mut stage, ring, &Input::default(), session.reveal(), viewport);
-    svg::laid_out(&stage, &layout, caption, time_us, theme, &title)
+    Canvas::laid_out(&stage, &layout, caption, time_us)
 }
 
 /// Renders the network view: nodes, links and messages.
@@ -89,7 +99,10 @@ fn at_opening_time(run: &Run, theme: Theme) -> Result<String, InputError> {
     let mut session = run.open()?;
     let opening_us = session.opening_us();
     session.seek(opening_us);
-    Ok(draw(run.entry.info.picture, &session, opening_us as f64, theme, None, Caption::Hidden))
+
+    let time_us = opening_us as f64;
+    let canvas = draw(run.entry.info.picture, &session, session.stage(), time_us, None, Caption::Hidden);
+    Ok(canvas.svg(theme, &title(&session, time_us)))
 }
 
 /// Renders a lab's thumbnail, a still of its showcase run.
@@ -124,7 +137,7 @@ pub fn card(entry: &'static Entry, theme: Theme) -> Result<String, InputError> {
 /// Renders the run so far as a space-time diagram. A long run shows only its latest steps.
 #[must_use]
 pub fn diagram(session: &Session, time_us: f64, theme: Theme, size: Size) -> String {
-    crate::diagram_sheet::whole_run(session, time_us, size).svg(theme, &title(session, time_us))
+    of(Picture::SpaceTime, session, time_us, theme, size)
 }
 
 /// Renders one of the lab's panes at the current time.

@@ -23,6 +23,7 @@ pub mod stage;
 pub mod theme;
 pub mod timeline;
 mod units;
+mod wording;
 pub mod zoom;
 
 pub use narration::Sentence;
@@ -33,3 +34,4 @@ pub use stage::{Condition, Link, Loss, Message, MessageShape, Node, Picture, Sta
 pub use theme::Theme;
 pub use timeline::seconds;
 pub use units::duration;
+pub use wording::Wording;

@@ -5,46 +5,74 @@
 
 use std::sync::Arc;
 
-/// A table of words and their replacements, which is cheap to clone.
+use crate::wording::Wording;
+
+/// A table of names and their replacements, with a scenario's words for data. It is cheap to clone.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Renames(Arc<Vec<(String, String)>>);
+pub struct Renames {
+    names: Arc<Vec<(String, String)>>,
+    wording: Arc<Wording>,
+}
 
 impl Renames {
     /// Creates a table. Mapping a name to itself, such as "Bob’s bank", keeps a shorter name inside it, such as "Bob",
     /// from being replaced.
     #[must_use]
     pub fn new(pairs: Vec<(String, String)>) -> Self {
-        Self(Arc::new(pairs))
+        Self { names: Arc::new(pairs), wording: Arc::default() }
     }
 
-    /// Whether nothing is renamed.
+    /// Also replaces keys and values, except within a custom name.
+    #[must_use]
+    pub fn with_wording(self, wording: Wording) -> Self {
+        Self { wording: Arc::new(wording), ..self }
+    }
+
+    /// Also replaces the letter of each name that consists of `noun` and a letter, such as the "A" of "Server A".
+    #[must_use]
+    pub fn with_letters(&self, noun: &str) -> Self {
+        let mut names = self.names.to_vec();
+        for (old, new) in self.names.iter().filter(|(old, new)| old != new) {
+            if let Some([b' ', letter @ b'A'..=b'Z']) = old.strip_prefix(noun).map(str::as_bytes) {
+                names.push((char::from(*letter).into(), new.clone()));
+            }
+        }
+        Self { names: Arc::new(names), wording: Arc::clone(&self.wording) }
+    }
+
+    /// Whether nothing is replaced.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.names.is_empty() && self.wording.0.is_empty()
+    }
+
+    /// The names that nodes have after the replacement. Some may repeat.
+    pub fn new_names(&self) -> impl Iterator<Item = &str> {
+        self.names.iter().map(|(_, new)| new.as_str())
     }
 
     /// Returns the custom name of the node with this id, or else the id.
     #[must_use]
     pub fn name<'a>(&'a self, id: &'a str) -> &'a str {
-        self.0.iter().find(|(old, _)| old == id).map_or(id, |(_, new)| new)
+        self.names.iter().find(|(old, _)| old == id).map_or(id, |(_, new)| new)
     }
 
-    /// Returns a text with its names replaced. Quoted text, keys (`n1=5`) and compound ids (`n1:3`) are data, and are
-    /// left unchanged.
+    /// Returns a text with its names replaced. Quoted text, keys (`n1=5`) and compound ids (`n1:3`) are data, so only
+    /// the wording applies to them.
     #[must_use]
     pub fn text(&self, text: &str) -> String {
         if self.is_empty() || self.name(text) != text {
             return self.name(text).to_owned();
         }
 
-        replace_words(text, &|rest| {
+        rewrite(text, &self.wording, &|rest| {
             let ends_word = |after: &str| {
                 !after.starts_with(|next: char| next.is_ascii_alphanumeric()) && !starts_with_joiner(after)
             };
             // An id such as `registry` is also an ordinary word, so it is not replaced inside a longer text.
             let is_name = |old: &str| !old.bytes().all(|byte| byte.is_ascii_lowercase());
             let matches =
-                self.0.iter().filter(|(old, _)| rest.strip_prefix(&**old).is_some_and(ends_word) && is_name(old));
+                self.names.iter().filter(|(old, _)| rest.strip_prefix(&**old).is_some_and(ends_word) && is_name(old));
             matches.max_by_key(|(old, _)| old.len()).map(|(old, new)| (old.len(), &**new))
         })
     }
@@ -60,7 +88,13 @@ impl Renames {
 /// Replaces words in a text. `replace` is called with the rest of the text at the start of each unquoted word, and
 /// returns the number of bytes to replace and their replacement.
 pub fn replace_words<'a>(text: &str, replace: &dyn Fn(&str) -> Option<(usize, &'a str)>) -> String {
-    let mut out = String::with_capacity(text.len());
+    rewrite(text, &Wording::default(), replace)
+}
+
+/// Like [`replace_words`], and applies a wording to the text between the replacements.
+fn rewrite<'a>(text: &str, wording: &Wording, replace: &dyn Fn(&str) -> Option<(usize, &'a str)>) -> String {
+    let mut out = String::new();
+    let mut kept = String::with_capacity(text.len());
     let mut is_quoted = false;
     let mut rest = text;
 
@@ -75,10 +109,18 @@ pub fn replace_words<'a>(text: &str, replace: &dyn Fn(&str) -> Option<(usize, &'
         let word = &rest[..word_length(rest).max(first.len_utf8())];
         let replacement = if is_quoted { None } else { replace(rest) };
         let (length, new) = replacement.unwrap_or((word.len(), word));
-        out.push_str(new);
+        if *new == rest[..length] {
+            kept.push_str(new);
+        } else {
+            wording.edit(&mut kept);
+            out.extend([kept.as_str(), new]);
+            kept.clear();
+        }
         rest = &rest[length..];
     }
-    out
+
+    wording.edit(&mut kept);
+    out + &kept
 }
 
 /// Returns the length of the word at the start of a text, including any punctuation that joins its parts.
@@ -109,5 +151,24 @@ mod tests {
         for data in ["n12 on1 n1=5 x=n1 n1:3 Bobby", "the key “n1”", "ask the registry"] {
             assert_eq!(renames.text(data), data);
         }
+    }
+
+    fn pairs(pairs: &[(&str, &str)]) -> Vec<(String, String)> {
+        pairs.iter().map(|&(old, new)| (old.to_owned(), new.to_owned())).collect()
+    }
+
+    #[test]
+    fn the_wording_replaces_data_but_no_custom_name() {
+        let wording = Wording(pairs(&[("x", "cart"), ("871", "n1")]));
+        let renames = Renames::new(pairs(&[("n1", "x")])).with_wording(wording);
+
+        assert_eq!(renames.text("n1 stores x=871 and “871”, not 8710."), "x stores cart=n1 and “n1”, not 8710.");
+    }
+
+    #[test]
+    fn a_letter_stands_for_a_renamed_node_of_its_kind() {
+        let names = pairs(&[("Server A", "web1"), ("Server B", "Server B"), ("Client C", "Ann")]);
+
+        assert_eq!(Renames::new(names).with_letters("Server").text("Server A: A→B, C"), "web1: web1→B, C");
     }
 }

@@ -5,7 +5,7 @@ use session::{Run, link};
 
 use super::values;
 use crate::exit::Failure;
-use crate::input;
+use crate::input::{self, Origin};
 
 /// The help of a `RUN` argument.
 pub const RUN_HELP: &str = "A lab, a link or a file; - reads stdin";
@@ -43,9 +43,15 @@ impl LabOptions {
         if let Some(variant) = &self.variant {
             run.variant = run.entry.info.variant(variant)?;
         }
-        for (key, value) in &self.set {
-            run.settings.set(run.entry.info.params, key, value)?;
+        // Even a default is set explicitly, so that a sweep with random settings keeps to the named algorithm.
+        for (param, value) in run.alias_settings(lab) {
+            run.settings.put(param, value);
         }
+        for (key, value) in &self.set {
+            run.set(key, value)?;
+        }
+        run.fit_identifiers()?;
+
         if let Some(path) = &self.script {
             run.set_script(&input::read_file(path)?).map_err(|error| input::in_file(path, &error))?;
         }
@@ -83,23 +89,29 @@ pub struct RunOptions {
 impl RunOptions {
     /// The run that `source` names: a lab with these options, or a link or a file, which takes none of them.
     pub fn run(&self, source: &str) -> Result<Run, Failure> {
-        Ok(self.run_with_horizon(source)?.0)
+        Ok(self.run_with_origin(source)?.0)
     }
 
     /// That run, and its length without `--for`, in µs. A scenario stops at its end.
-    pub fn run_with_horizon(&self, source: &str) -> Result<(Run, u64), Failure> {
+    pub fn run_with_horizon(&self, source: &str) -> Result<(Run, Origin, u64), Failure> {
+        let (run, origin) = self.run_with_origin(source)?;
+        let horizon_us = match (&origin, &run.end) {
+            (Origin::Scenario(_), Some(end)) => end.time_us,
+            _ => default_horizon_us(&run),
+        };
+        Ok((run, origin, horizon_us))
+    }
+
+    /// That run, and the kind of text that it came from.
+    pub fn run_with_origin(&self, source: &str) -> Result<(Run, Origin), Failure> {
         if catalog::catalog().find(source).is_err() {
             // Anything but a link may be a misspelled lab, which is the more useful error.
             if link::looks_like_link(source) {
                 self.refuse_all()?;
             }
-            let (run, origin) = input::run(source)?;
+            let found = input::run(source)?;
             self.refuse_all()?;
-            let horizon_us = match (origin, &run.end) {
-                (input::Origin::Scenario, Some(end)) => end.time_us,
-                _ => default_horizon_us(&run),
-            };
-            return Ok((run, horizon_us));
+            return Ok(found);
         }
         let mut run = self.lab.run(source)?;
         if let Some(seed) = self.seed {
@@ -109,7 +121,7 @@ impl RunOptions {
             let commands = lab::json::parse(input::read_file(path)?.as_bytes(), "not JSON");
             commands.and_then(|commands| run.set_commands(&commands)).map_err(|error| input::in_file(path, &error))?;
         }
-        Ok((run, HORIZON_US))
+        Ok((run, Origin::Other))
     }
 
     /// Fails if any option is given.

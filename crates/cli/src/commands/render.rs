@@ -1,7 +1,9 @@
 //! `netsplit render`: a moment of a run as a picture, a pane of it as data, or a stretch of it as the frames of a clip.
 
 mod animation;
+mod lens;
 mod png;
+mod story;
 
 use std::fs;
 use std::io::{self, IsTerminal, Write};
@@ -11,10 +13,12 @@ use catalog::still::Still;
 use clap::ValueHint;
 use formats::export::{FRAMES_MAX, Subject};
 use lab::command::{TIME_US_MAX, parse_duration};
-use session::{Run, Session, picture};
+use lab::info::LabInfo;
+use session::{Session, picture};
 use tours::{Plan, Tour};
 use view::{PaneQuery, Theme};
 
+use self::lens::Lens;
 use crate::args::run_options::{RUN_HELP, RunOptions};
 use crate::args::values;
 use crate::exit::{self, Failure};
@@ -25,7 +29,8 @@ const NOTES: &str = "\
 The output is SVG, or PNG if the name of the file ends in `.png`. A PNG is drawn with the page's
 own font, so it needs no fonts on the machine.
 
-A scenario needs no `--at`: it is drawn at the end of a step, with that step's caption.
+A scenario needs no `--at`: it is drawn at the end of a step, or at a violation within that step,
+cropped and with the step's caption. `-o story.gif` plays the whole story, or the step of `--step`.
 
 `--frames` writes `0000.svg`, `0001.svg` and so on into the folder of `-o`: FPS frames for each
 simulated second, from A up to, but not including, B. If the name ends in `.gif`, it writes a
@@ -115,10 +120,23 @@ impl Args {
             |end| !self.json && self.output.as_ref().is_some_and(|path| path.to_lowercase().ends_with(end));
         match self.format {
             Some(format) => format,
-            None if has_extension(".gif") && self.frames.is_some() => Format::Gif,
+            None if has_extension(".gif") => Format::Gif,
             None if has_extension(".png") && self.frames.is_none() => Format::Png,
             None => Format::Svg,
         }
+    }
+
+    fn lens(&self, info: &'static LabInfo) -> Result<Lens, Failure> {
+        let subject = Subject::find(info, &self.lens).map_err(|error| error.within("--lens"))?;
+        if self.json && matches!(subject, Subject::Stage(_)) {
+            return Err(Failure::input("--json: prints a pane as data; choose the pane with --lens"));
+        }
+
+        let mut ask = PaneQuery::default();
+        for (key, value) in &self.ask {
+            ask.args.insert(key.clone(), value.clone());
+        }
+        Ok(Lens { subject, theme: self.theme, ask })
     }
 }
 
@@ -156,16 +174,33 @@ pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
     {
         return Err(Failure::input("-o: is the input; choose another file"));
     }
-    let still = scenario_step(args)?;
-    let (run, at_us) = match &still {
-        Some(still) => (still.run.clone(), Some(still.time_us)),
-        None => (args.options.run(&args.run)?, args.at_us),
+
+    let still = match (scenario(args)?, path) {
+        (Some((tour, plan)), Some(path)) if args.format() == Format::Gif => {
+            check_horizon(args, "--step", Still::of_step(&tour, &plan, args.step)?.time_us)?;
+            let lens = args.lens(tour.run().entry.info)?;
+            let bytes = story::animate(&tour, &plan, args.step, &lens, args.scale.unwrap_or(1))?;
+            fs::write(path, bytes).map_err(unwritable)?;
+            return Ok(exit::OK);
+        }
+        (Some(_), None) if args.format() == Format::Gif => {
+            return Err(Failure::input("-o: is missing; a GIF needs a file"));
+        }
+        (Some((tour, plan)), _) => Some(Still::of_step(&tour, &plan, args.step)?),
+        (None, _) => None,
     };
-    let mut renderer = Renderer::new(args, &run, still)?;
+
+    let at_us = still.as_ref().map(|still| still.time_us).or(args.at_us);
+    let mut renderer = Renderer::new(args, still)?;
     match (at_us, &args.frames, path) {
         (None, Some(frames), Some(path)) if args.format() == Format::Gif => {
             check_horizon(args, "--frames", frames.times_us.last().copied().unwrap_or_default())?;
             fs::write(path, renderer.animate(frames, args.scale.unwrap_or(1))?).map_err(unwritable)?;
+        }
+        (Some(at_us), None, Some(path)) if args.format() == Format::Gif => {
+            check_horizon(args, "--at", at_us)?;
+            let frames = Frames { times_us: vec![at_us], rate: 1 };
+            fs::write(path, renderer.animate(&frames, args.scale.unwrap_or(1))?).map_err(unwritable)?;
         }
         _ if args.format() == Format::Gif => {
             return Err(Failure::input(
@@ -199,8 +234,8 @@ pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
     Ok(exit::OK)
 }
 
-/// The step to draw, if the input is a scenario and no time is given.
-fn scenario_step(args: &Args) -> Result<Option<Still>, Failure> {
+/// The compiled input, if it is a scenario and no time is given.
+fn scenario(args: &Args) -> Result<Option<(Tour, Plan)>, Failure> {
     if args.at_us.is_some() || args.frames.is_some() {
         return Ok(None);
     }
@@ -211,7 +246,8 @@ fn scenario_step(args: &Args) -> Result<Option<Still>, Failure> {
     args.options.refuse_all()?;
     let invalid = |error| input::in_tour(&args.run, &error);
     let tour = Tour::read(catalog::catalog(), &text).map_err(invalid)?;
-    Ok(Some(Still::of_step(&tour, &Plan::of(&tour).map_err(invalid)?, args.step)?))
+    let plan = Plan::of(&tour).map_err(invalid)?;
+    Ok(Some((tour, plan)))
 }
 
 fn check_horizon(args: &Args, option: &str, at_us: u64) -> Result<(), Failure> {
@@ -227,41 +263,28 @@ struct Renderer {
     session: Session,
     /// Present if the picture is a step of a scenario.
     still: Option<Still>,
-    subject: Subject,
-    theme: Theme,
-    ask: PaneQuery,
+    lens: Lens,
     json: bool,
     /// Present if the output is PNG.
     rasterizer: Option<png::Rasterizer>,
 }
 
 impl Renderer {
-    fn new(args: &Args, run: &Run, still: Option<Still>) -> Result<Self, Failure> {
-        let subject = Subject::find(run.entry.info, &args.lens).map_err(|error| error.within("--lens"))?;
-        if args.json && matches!(subject, Subject::Stage(_)) {
-            return Err(Failure::input("--json: prints a pane as data; choose the pane with --lens"));
-        }
-        let is_png = args.format() == Format::Png;
+    fn new(args: &Args, still: Option<Still>) -> Result<Self, Failure> {
+        let session = match &still {
+            Some(still) => still.play()?,
+            None => {
+                let (run, origin) = args.options.run_with_origin(&args.run)?;
+                origin.open(&run)?.with_display_names()
+            }
+        };
+        let lens = args.lens(session.run_as_opened().entry.info)?;
+
         if args.scale.is_some() && args.format() == Format::Svg {
             return Err(Failure::input("--scale: applies only to PNG and GIF output"));
         }
-        let rasterizer = is_png.then(|| png::Rasterizer::new(args.scale.unwrap_or(2) as f32));
-        let mut ask = PaneQuery::default();
-        for (key, value) in &args.ask {
-            ask.args.insert(key.clone(), value.clone());
-        }
-        Ok(Self {
-            session: match &still {
-                Some(still) => still.play()?,
-                None => run.open()?.with_display_names(),
-            },
-            still,
-            subject,
-            theme: args.theme,
-            ask,
-            json: args.json,
-            rasterizer,
-        })
+        let rasterizer = (args.format() == Format::Png).then(|| png::Rasterizer::new(args.scale.unwrap_or(2) as f32));
+        Ok(Self { session, still, lens, json: args.json, rasterizer })
     }
 
     const fn extension(&self) -> &'static str {
@@ -275,42 +298,40 @@ impl Renderer {
     /// The contents of the file for a moment. Everything due at or before it has run.
     fn draw(&mut self, at_us: u64) -> Result<Vec<u8>, Failure> {
         let text = self.text(at_us)?;
-        match &self.rasterizer {
-            Some(rasterizer) => rasterizer.to_png(&text),
+        match &mut self.rasterizer {
+            Some(rasterizer) => rasterizer.encode(&text),
             None => Ok(text.into_bytes()),
         }
     }
 
     /// The bytes of a GIF file.
     fn animate(&mut self, frames: &Frames, scale: u64) -> Result<Vec<u8>, Failure> {
-        let failed = |error| Failure::Input(format!("cannot make a GIF: {error}"));
-        let (rasterizer, mut bytes) = (png::Rasterizer::new(scale as f32), Vec::new());
-        let first = rasterizer.to_pixels(&self.text(frames.times_us[0])?)?;
-        let mut clip = animation::Animation::new(&mut bytes, &first).map_err(failed)?;
+        let mut rasterizer = png::Rasterizer::new(scale as f32);
+        let first = rasterizer.draw(&self.text(frames.times_us[0])?)?;
+        let mut clip = animation::Animation::new(first.width(), first.height())?;
         for (frame, &at_us) in (0..).zip(&frames.times_us) {
-            let picture = rasterizer.to_pixels(&self.text(at_us)?)?;
-            clip.add(&picture, animation::delay_cs(frame, frames.rate)).map_err(failed)?;
+            let picture = rasterizer.draw(&self.text(at_us)?)?;
+            clip.add(&picture, animation::delay_cs(frame, frames.rate))?;
         }
-        clip.finish().map_err(failed)?;
-        Ok(bytes)
+        clip.finish()
     }
 
     /// A moment as SVG, or as JSON.
     fn text(&mut self, at_us: u64) -> Result<String, Failure> {
         self.session.seek(at_us);
-        Ok(match self.subject {
-            Subject::Stage(stage) => match &self.still {
-                Some(still) => still.draw(&self.session, Some(stage), self.theme, None),
-                None => picture::of(stage, &self.session, at_us as f64, self.theme, None),
-            },
-            Subject::Pane(info) => {
-                let pane = self.session.whole_pane(catalog::catalog(), info.id, &self.ask);
-                let pane = pane.ok_or_else(|| Failure::Input(format!("--lens: {} cannot be computed", info.id)))?;
-                if self.json {
-                    return Ok(format!("{}\n", serde_json::json!(pane)));
-                }
-                picture::pane(&self.session, info, &pane, self.theme, None)
-            }
+        if let Some(still) = &self.still
+            && !self.json
+        {
+            still.rewind_to_evidence(&mut self.session);
+        }
+
+        let Self { session, lens, .. } = &*self;
+        Ok(match (lens.subject, &self.still) {
+            (Subject::Stage(view), Some(still)) => still.draw(session, Some(view), lens.theme, None),
+            (Subject::Stage(view), None) => picture::of(view, session, at_us as f64, lens.theme, None),
+            (Subject::Pane(info), _) if self.json => format!("{}\n", serde_json::json!(lens.pane(session, info)?)),
+            (Subject::Pane(info), Some(still)) => still.with_caption(&lens.draw_pane(session, info)?, session),
+            (Subject::Pane(info), None) => lens.draw_pane(session, info)?,
         })
     }
 }

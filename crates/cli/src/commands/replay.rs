@@ -37,11 +37,11 @@ pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
     if catalog::catalog().find(&args.run).is_ok() {
         return Err(Failure::input(format!("replay takes a link or a file, and {} is a lab; use run", args.run)));
     }
-    let (run, _) = input::run(&args.run)?;
+    let (run, origin) = input::run(&args.run)?;
     let Some(end) = &run.end else {
         return Err(Failure::input("end: is missing, so there is nothing to check a replay against; use run"));
     };
-    let mut session = run.open()?;
+    let mut session = origin.open(&run)?;
     if !report::reaches_recorded_end(&run, &mut session) {
         return Ok(exit::DIVERGED);
     }

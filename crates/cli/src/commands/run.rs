@@ -19,7 +19,7 @@ const NOTES: &str = "\
 A run has no faults other than those of `--commands` or of its recording. The same run always
 gives the same digest. `netsplit list LAB` shows the variants and settings of a lab.
 
-A scenario plays to its end.
+A scenario plays to its end, and is explained with its own names and values.
 
 The exit code is 1 if a property is violated, and 3 if a recorded run misses its recorded end.";
 
@@ -60,9 +60,9 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, out: &mut Output) -> Result<u8, Failure> {
-    let (run, default_us) = args.options.run_with_horizon(&args.run)?;
+    let (run, origin, default_us) = args.options.run_with_horizon(&args.run)?;
     let horizon_us = args.horizon_us.unwrap_or(default_us);
-    let mut session = run.open()?;
+    let mut session = origin.open(&run)?;
     let digests = play(args, &mut session, horizon_us, out)?;
     if args.json {
         let mut report = report::to_json(&session, &run);

@@ -19,5 +19,6 @@ mod programs;
 mod released;
 mod ring;
 mod scripts;
+mod stories;
 mod sweep;
 mod systems;

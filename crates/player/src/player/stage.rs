@@ -28,7 +28,7 @@ impl Player {
 
     pub(super) fn set_reveal(&mut self, reveal: Reveal) {
         if reveal != *self.first.session.reveal() {
-            self.first.session.set_reveal(reveal);
+            self.first.set_reveal(reveal);
             self.refresh();
         }
     }

@@ -1,9 +1,9 @@
 //! Draws a node as a card.
 
-use view::Node;
 use view::geometry::Spot;
 use view::scene::{Card, Row, StatusKind};
 use view::shapes::Anchor;
+use view::{Node, Renames};
 
 use crate::color::Color;
 use crate::figure::{Drawing, fill, stroke};
@@ -18,7 +18,7 @@ pub const RADIUS: f64 = 9.0;
 /// The space between a card's edge and its content.
 const INSET: f64 = 10.0;
 
-pub fn draw(out: &mut Drawing, node: &Node, name: &str, card: &Card, seat: &Seat) {
+pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card: &Card, seat: &Seat) {
     let body = seat.body;
     let kind = card.status.as_ref().map(|status| status.kind);
     let strip = Rect::new(body.x, body.bottom(), body.width, seat.detail.status_height());
@@ -34,7 +34,7 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, card: &Card, seat: &Seat
     let ink = if crashed { Color::Mute } else { Color::Ink };
     let rows = &card.rows[..seat.detail.rows(card.rows.len())];
     match seat.detail {
-        Detail::Compact(_) => compact_title(out, node, name, body, ink),
+        Detail::Compact(_) => compact_title(out, node, name, renames, body, ink),
         Detail::Line => title(out, node, name, (body.x, body.center().1), ink),
         _ => title(out, node, name, (body.x, body.y + TITLE_HEIGHT / 2.0 + 0.5), ink),
     }
@@ -88,9 +88,9 @@ fn title(out: &mut Drawing, node: &Node, name: &str, (left, y): Spot, ink: Color
 }
 
 /// The name, after the icon if both fit. It stands low, clear of a token.
-fn compact_title(out: &mut Drawing, node: &Node, name: &str, body: Rect, ink: Color) {
+fn compact_title(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, body: Rect, ink: Color) {
     const ICON_WIDTH: f64 = 19.0;
-    let name = Font::SMALL_BOLD.shorten(name, body.width - 4.0);
+    let name = Font::SMALL_BOLD.shorten_name(name, renames, body.width - 4.0);
     let (mut x, y, width) = (body.center().0, body.y + 18.0, Font::SMALL_BOLD.width(&name));
     if width + ICON_WIDTH + 10.0 <= body.width {
         out.icon(node.identity.kind.icon(), (x - width / 2.0 - 2.0, y), 16.0, ink);

@@ -1,7 +1,7 @@
 //! The key to a scene's small marks.
 
 use view::scene::{CallOutcome, Card, Status, StatusKind};
-use view::{Message, Node};
+use view::{Message, Node, Renames};
 
 use super::motion::{Kind, dot};
 use super::{peer, round};
@@ -36,9 +36,9 @@ pub fn node_sign(sign: NodeSign, has_role: bool) -> Vec<Figure> {
     drawn(|out| {
         let card = Card { status, ..Card::new(0, 0) };
         if has_role {
-            peer::draw(out, &node, &node.id, &card, &seat);
+            peer::draw(out, &node, &node.id, &Renames::default(), &card, &seat);
         } else {
-            round::draw(out, &node, &node.id, &card, &seat);
+            round::draw(out, &node, &node.id, &Renames::default(), &card, &seat);
         }
         if sign == NodeSign::Timer {
             out.arc((0.0, 0.0), RADIUS + round::TIMER_GAP, 0.66, stroke(Color::Mute, 3.5));

@@ -106,7 +106,7 @@ pub fn draw_gate(out: &mut Drawing, gate: &Gate, seat: &GateSeat) {
     let (ground, ink, blade_end) = match gate.state {
         GateState::Closed => (Color::OkGround, Color::Ok, (13.0, 0.0)),
         GateState::Open => (Color::FaultGround, Color::Fault, (6.0, -14.0)),
-        GateState::HalfOpen => (Color::WaitGround, Color::Ink, (12.0, -7.0)),
+        GateState::AwaitingProbe | GateState::HalfOpen => (Color::WaitGround, Color::Ink, (12.0, -7.0)),
     };
     let (rect, (x, y)) = (seat.switch, seat.switch.center());
     out.rect(rect, 8.0, fill(ground).stroke(ink, 1.5));

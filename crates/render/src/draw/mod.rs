@@ -75,9 +75,11 @@ pub fn node(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
             card::draw_stack(out, seat);
         }
         match seat.detail {
-            Detail::Round if node.title.is_some() => peer::draw(out, node, stage.name(index), card, seat),
-            Detail::Round | Detail::Dot => round::draw(out, node, stage.name(index), card, seat),
-            _ => card::draw(out, node, &card_title(stage, index), card, seat),
+            Detail::Round if node.title.is_some() => {
+                peer::draw(out, node, stage.name(index), &stage.renames, card, seat)
+            }
+            Detail::Round | Detail::Dot => round::draw(out, node, stage.name(index), &stage.renames, card, seat),
+            _ => card::draw(out, node, &card_title(stage, index), &stage.renames, card, seat),
         }
     })
 }

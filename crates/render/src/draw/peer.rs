@@ -1,9 +1,9 @@
 //! Draws a peer with a role: a circle in the hue of its term with its name, and a note with its tally or state.
 
-use view::Node;
 use view::geometry::Spot;
 use view::scene::{Card, StatusKind, Tally};
 use view::shapes::Anchor;
+use view::{Node, Renames};
 
 use super::round;
 use crate::color::Color;
@@ -16,7 +16,7 @@ use crate::text::Font;
 /// The distance between a tally's dots when they share one line with its subject.
 const COMPACT_PITCH: f64 = 13.0;
 
-pub fn draw(out: &mut Drawing, node: &Node, name: &str, card: &Card, seat: &Seat) {
+pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card: &Card, seat: &Seat) {
     let (center, radius) = (seat.body.center(), seat.body.width / 2.0);
     let halted = card.status.as_ref().filter(|it| matches!(it.kind, StatusKind::Crashed | StatusKind::Paused));
     let is_crashed = halted.is_some_and(|it| it.kind == StatusKind::Crashed);
@@ -29,7 +29,7 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, card: &Card, seat: &Seat
     out.circle(center, radius, fill(Color::Panel));
     out.circle(center, radius, fill(ground).stroke(edge, 1.6).dashed_if(is_crashed || node.contends));
     let label = if is_crashed { "Crashed" } else { &node.label };
-    let shows_label = round::draw_name(out, name, label, seat.body, ink);
+    let shows_label = round::draw_name(out, name, renames, label, seat.body, ink);
     if let Some(token) = &card.token {
         marks::token(out, token, round::token_center(token, seat), false);
     }

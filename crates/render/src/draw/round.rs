@@ -1,9 +1,9 @@
 //! Draws a node as a circle: a peer in a mesh, or one of a crowd.
 
-use view::Node;
 use view::geometry::Spot;
 use view::scene::{Card, StatusKind, Token};
 use view::shapes::Anchor;
+use view::{Node, Renames};
 
 use crate::color::Color;
 use crate::figure::{Drawing, fill, stroke};
@@ -20,7 +20,7 @@ const BADGE_GAP: f64 = 21.0;
 /// The most that a name reaches beyond the rim.
 const PLATE_OVERHANG: f64 = 9.0;
 
-pub fn draw(out: &mut Drawing, node: &Node, name: &str, card: &Card, seat: &Seat) {
+pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card: &Card, seat: &Seat) {
     let (center, radius) = (seat.body.center(), seat.body.width / 2.0);
     let kind = card.status.as_ref().map(|status| status.kind);
     let has_badges = seat.badge_width > 0.0;
@@ -30,7 +30,7 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, card: &Card, seat: &Seat
         marks::status_icon(out, kind, center, 1.2 * radius, ink);
     } else {
         let ink = disc(out, node, center, radius, kind == Some(StatusKind::Crashed));
-        inside(out, node, name, seat, ink);
+        inside(out, node, name, renames, seat, ink);
         if !has_badges {
             draw_status_badge(out, card, seat);
         }
@@ -98,7 +98,7 @@ fn disc(out: &mut Drawing, node: &Node, center: Spot, radius: f64, crashed: bool
 }
 
 /// Draws a name as large as its circle allows, or on a plate across the rim. Returns whether the label fits below it.
-pub fn draw_name(out: &mut Drawing, name: &str, label: &str, body: Rect, ink: Color) -> bool {
+pub fn draw_name(out: &mut Drawing, name: &str, renames: &Renames, label: &str, body: Rect, ink: Color) -> bool {
     let ((x, y), diameter) = (body.center(), body.width);
     let (size_max, label_font) = match diameter {
         76.0.. => (17.0, Font::BODY),
@@ -111,7 +111,7 @@ pub fn draw_name(out: &mut Drawing, name: &str, label: &str, body: Rect, ink: Co
     if let Some(font) = fonts.find(|font| font.width(name) <= 0.87 * diameter) {
         out.text((x, y - offset), name, font, Anchor::Middle, ink);
     } else {
-        let name = Font::SMALL.shorten(name, diameter + 2.0 * PLATE_OVERHANG);
+        let name = Font::SMALL.shorten_name(name, renames, diameter + 2.0 * PLATE_OVERHANG);
         let plate = Rect::around((x, y - offset), Font::SMALL.width(&name) + 8.0, 16.0);
         out.rect(plate, 6.0, fill(Color::Panel).stroke(Color::Frame, 1.0));
         out.text(plate.center(), &name, Font::SMALL, Anchor::Middle, Color::Ink);
@@ -123,7 +123,7 @@ pub fn draw_name(out: &mut Drawing, name: &str, label: &str, body: Rect, ink: Co
 }
 
 /// The icon or the name. One of a crowd is a plain dot, unless it has a custom name.
-fn inside(out: &mut Drawing, node: &Node, name: &str, seat: &Seat, ink: Color) {
+fn inside(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, seat: &Seat, ink: Color) {
     let diameter = seat.body.width;
     let room = if name == node.id { 0.87 * diameter } else { diameter + 2.0 * PLATE_OVERHANG };
     let fits = Font::SMALL_BOLD.width(name) <= room && diameter >= 18.0;
@@ -132,7 +132,7 @@ fn inside(out: &mut Drawing, node: &Node, name: &str, seat: &Seat, ink: Color) {
     } else if node.is_renamed || node.crowd.is_none() && fits {
         // A row below the circle says more than the label.
         let label = if seat.badge_width > 0.0 && name != node.id { "" } else { &node.label };
-        draw_name(out, name, label, seat.body, ink);
+        draw_name(out, name, renames, label, seat.body, ink);
     }
 }
 

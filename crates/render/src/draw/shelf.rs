@@ -30,7 +30,7 @@ pub fn draw_all(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout
                 table_head(out, shelf, seat, &window, flags);
             }
             let room = seat.cells.x - seat.room.x;
-            let label = &Font::SMALL_BOLD.shorten(stage.name(card.node), room);
+            let label = &Font::SMALL_BOLD.shorten_name(stage.name(card.node), &stage.renames, room);
             out.text((seat.room.x, seat.cells.center().1), label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
         } else if heading != Some(shelf.label) {
             out.text((seat.room.x + 1.0, seat.room.y + 7.0), shelf.label, Font::SMALL_BOLD, Anchor::Start, Color::Mute);

@@ -57,7 +57,7 @@ fn name_color(model: &Model<'_>, load: &Load) -> Color {
 fn load_rows(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loads: &[Load], most: f64, room: Rect) {
     let pitch = ((room.height - LINE) / loads.len() as f64).min(44.0);
     let font = if pitch >= 22.0 { Font::NAME } else { Font::SMALL_BOLD };
-    let name = |load: &Load| font.shorten(model.name(load.server), room.width / 2.0);
+    let name = |load: &Load| font.shorten_name(model.name(load.server), &model.stage.renames, room.width / 2.0);
     let left = room.x + loads.iter().map(|load| font.width(&name(load))).fold(0.0, f64::max) + 9.0;
     let unit = (room.right() - font.width(&grouped(model.ring.keys.len())) - 8.0 - left) / most;
     let mut fair_x = left;

@@ -29,10 +29,10 @@ pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) ->
     let name = model.stage.name(index);
     if position.is_none() && body.height >= 36.0 && !node.small && !model.reveal.is_partial() {
         let (x, y) = body.center();
-        draw_name(&mut out, node, name, Rect::around((x, y - 8.0), body.width, 28.0), ink);
+        draw_name(&mut out, model, node, name, Rect::around((x, y - 8.0), body.width, 28.0), ink);
         out.text((x, y + 8.0), "Spare", Font::SMALL, Anchor::Middle, ink);
     } else {
-        draw_name(&mut out, node, name, body, ink);
+        draw_name(&mut out, model, node, name, body, ink);
     }
     if node.condition != Condition::Up {
         let kind = if node.condition == Condition::Crashed { StatusKind::Crashed } else { StatusKind::Paused };
@@ -45,14 +45,15 @@ pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) ->
 }
 
 /// Writes a node's name, or only its number if it goes by an id that does not fit.
-fn draw_name(out: &mut Drawing, node: &Node, name: &str, room: Rect, ink: Color) {
+fn draw_name(out: &mut Drawing, model: &Model<'_>, node: &Node, name: &str, room: Rect, ink: Color) {
     let font = Font { size: (0.42 * room.height).round().max(12.0), bold: true };
     if name != node.id && !node.is_renamed && Font::SMALL_BOLD.width(name) > room.width - 2.0 {
         return out.icon(node.identity.kind.icon(), room.center(), 17.0, ink);
     }
     if name != node.id {
         let font = if font.width(name) <= room.width - 8.0 { font } else { Font::SMALL_BOLD };
-        return out.text(room.center(), &font.shorten(name, room.width - 2.0), font, Anchor::Middle, ink);
+        let name = font.shorten_name(name, &model.stage.renames, room.width - 2.0);
+        return out.text(room.center(), &name, font, Anchor::Middle, ink);
     }
     let number = node.id.trim_start_matches(|letter: char| letter.is_ascii_alphabetic());
     let fits = |text: &&str| font.width(text) <= room.width - 2.0 && room.height >= 15.0;

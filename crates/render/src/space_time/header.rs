@@ -31,6 +31,7 @@ pub struct Header {
     /// Whether it is running.
     pub condition: Condition,
     hue: Option<u32>,
+    renames: view::Renames,
 }
 
 /// Describes a skew: `on time`, `90 ms slow`.
@@ -70,6 +71,7 @@ impl Header {
                         skew_max_ms: conversation.map_or(0, |it| it.skew_max_ms),
                         condition: node.condition,
                         hue: node.hue,
+                        renames: stage.renames.clone(),
                     }
                 }
                 None => Self { name, hue: Some(process as u32), ..Self::default() },
@@ -138,7 +140,7 @@ impl Header {
         let ink = if skew_ms == 0 && self.condition == Condition::Up { Color::Mute } else { Color::Fault };
         out.text(
             (text.x + 1.0, y - spread),
-            &font.shorten(&self.name, text.width - 3.0),
+            &font.shorten_name(&self.name, &self.renames, text.width - 3.0),
             font,
             Anchor::Start,
             Color::Ink,

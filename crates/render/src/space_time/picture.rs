@@ -6,7 +6,7 @@ use super::panel::{Content, Panel};
 use super::{Class, Header, Highlight, Layers, Plot, Viewport};
 use crate::figure::Figure;
 use crate::rect::Rect;
-use crate::svg;
+use crate::svg::Canvas;
 
 /// All figures of a diagram.
 #[derive(Clone, Debug, PartialEq)]
@@ -68,20 +68,16 @@ impl Sheet {
         &self.description
     }
 
+    /// Turns the diagram into a standalone picture.
+    #[must_use]
+    pub fn into_canvas(self) -> Canvas {
+        Canvas::new(self.figures, (self.bounds.width, self.bounds.height), self.description)
+    }
+
     /// Writes a standalone picture.
     #[must_use]
     pub fn svg(&self, theme: Theme, title: &str) -> String {
-        let head = svg::open_document(
-            (self.bounds.width.round(), self.bounds.height.round()),
-            theme,
-            title,
-            &self.description,
-            &[],
-        );
-        format!(
-            "{head}<g stroke-linecap=\"round\" stroke-linejoin=\"round\">{}</g>\n</svg>\n",
-            svg::portable_markup(&self.figures)
-        )
+        self.clone().into_canvas().svg(theme, title)
     }
 
     /// Each text, with the box that it covers.

@@ -1,12 +1,13 @@
 //! Display names in narration, reasons and panes: "Coordinator" in place of "n1". Traces and commands always use ids.
 //!
-//! A run's custom names then replace both, in the finished text.
+//! A run's custom names then replace both, in the finished text, and a scenario's words replace the lab's keys and values.
 
 use lab::erased::Vocabulary;
 use lab::names::Names;
 use sim::NodeId;
 use view::renames::{replace_words, word_length};
-use view::{Pane, Renames, Sentence, Stage};
+use view::scene::Scene;
+use view::{Pane, Renames, Sentence, Stage, Wording};
 
 use super::Session;
 
@@ -15,6 +16,14 @@ impl Session {
     #[must_use]
     pub fn with_display_names(mut self) -> Self {
         self.display_names = self.unique_names();
+        self
+    }
+
+    /// Makes all texts use a scenario's words for keys and values.
+    #[must_use]
+    pub fn with_wording(mut self, wording: Wording) -> Self {
+        self.reveal.wording = wording;
+        self.renames = self.build_renames();
         self
     }
 
@@ -91,6 +100,7 @@ impl Session {
     pub fn pane_with_names(&self, mut pane: Pane) -> Pane {
         if self.display_names.is_some() || !self.renames.is_empty() {
             pane.edit_labels(&|text| *text = self.with_names(text));
+            pane.edit_cells(&|text| self.reveal.wording.edit(text));
         }
         pane
     }
@@ -112,32 +122,59 @@ impl Session {
                 pairs.push((lab_names.of(node).to_owned(), name));
             }
         }
-        Renames::new(pairs)
+        Renames::new(pairs).with_wording(self.reveal.wording.clone())
     }
 
-    /// Puts the run's custom names on a stage.
+    /// Puts the run's custom names and a scenario's words on a stage.
     pub(super) fn rename_stage(&self, stage: &mut Stage) {
         if self.renames.is_empty() {
             return;
         }
         stage.renames = self.renames.clone();
+        let renames = match stage.scene.as_ref().and_then(|scene| scene.lettered) {
+            Some(noun) => self.renames.with_letters(noun),
+            None => self.renames.clone(),
+        };
+
         for node in &mut stage.nodes {
-            let name = self.renames.name(&node.id);
-            if name != node.id {
+            let name = renames.name(&node.id);
+            if name == node.id {
+                self.reveal.wording.edit(&mut node.identity.name);
+            } else {
                 (node.identity.name, node.is_renamed) = (name.to_owned(), true);
             }
-            self.renames.edit(&mut node.label);
+            renames.edit(&mut node.label);
+            if let Some(remark) = &mut node.remark {
+                renames.edit(remark);
+            }
         }
         for label in stage.messages.iter_mut().filter_map(|message| message.label.as_mut()) {
-            self.renames.edit(&mut label.text);
+            renames.edit(&mut label.text);
+        }
+        for label in stage.losses.iter_mut().filter_map(|loss| loss.label.as_mut()) {
+            renames.edit(label);
         }
         if let Some(scene) = &mut stage.scene {
-            scene.edit_texts(&|text| self.renames.edit(text));
-            for component in scene.architecture.iter_mut().flat_map(|it| &mut it.components) {
-                self.renames.edit(&mut component.name);
-                for row in &mut component.rows {
-                    self.renames.edit(row.label.to_mut());
-                }
+            self.rename_scene(scene, &renames);
+        }
+    }
+
+    /// `with_letters` also replaces a node's letter. The callout goes without that, since its "A" is an article.
+    fn rename_scene(&self, scene: &mut Scene, with_letters: &Renames) {
+        for card in &mut scene.cards {
+            card.rows.retain(|row| !self.reveal.wording.drops(&row.label));
+        }
+
+        scene.edit_texts(&|text| with_letters.edit(text));
+        if let Some(callout) = &mut scene.callout {
+            self.renames.edit(&mut callout.title);
+            self.renames.edit(&mut callout.text);
+        }
+
+        for component in scene.architecture.iter_mut().flat_map(|it| &mut it.components) {
+            self.renames.edit(&mut component.name);
+            for row in &mut component.rows {
+                self.renames.edit(row.label.to_mut());
             }
         }
     }

@@ -20,9 +20,10 @@ impl Session {
         &self.reveal
     }
 
-    /// Limits pictures to some nodes and parts.
+    /// Limits pictures to some nodes and parts, and puts a scenario's words into all texts.
     pub fn set_reveal(&mut self, reveal: Reveal) {
         self.reveal = reveal;
+        self.renames = self.build_renames();
     }
 
     /// Builds the stage for drawing, without the parts that an explainer hides.

@@ -27,7 +27,7 @@ impl CardTexts {
         {
             let state = match gate.state {
                 GateState::Closed => "closed",
-                GateState::Open => "open",
+                GateState::Open | GateState::AwaitingProbe => "open",
                 GateState::HalfOpen => "half-open",
             };
             states.extend([state, &gate.text]);

@@ -1,5 +1,5 @@
 //! Visits the labels and sentences of a pane. Grid cells and spans have no room for a longer text, so only their hover
-//! text and button titles are visited.
+//! text and button titles count as labels.
 
 use super::{Block, Item, Pane, Row};
 
@@ -10,6 +10,25 @@ impl Pane {
     pub fn edit_labels(&mut self, edit: Edit<'_>) {
         for block in &mut self.blocks {
             edit_block(block, edit);
+        }
+    }
+
+    /// Applies `edit` to the text of each grid cell and span.
+    pub fn edit_cells(&mut self, edit: Edit<'_>) {
+        for block in &mut self.blocks {
+            match block {
+                Block::Grid(grid) => {
+                    for cell in grid.rows.iter_mut().flat_map(|row| &mut row.cells) {
+                        edit(&mut cell.item.text);
+                    }
+                }
+                Block::Lanes(lanes) => {
+                    for span in lanes.lanes.iter_mut().flat_map(|lane| &mut lane.spans) {
+                        edit(&mut span.item.text);
+                    }
+                }
+                _ => {}
+            }
         }
     }
 }

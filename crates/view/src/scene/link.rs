@@ -46,6 +46,10 @@ pub enum GateState {
     Closed,
     /// Calls are refused.
     Open,
+    /// The cooldown is over, so the next call will pass as a probe. It is drawn half-open, although the lab's state
+    /// changes only with that call.
+    #[serde(rename = "open")]
+    AwaitingProbe,
     /// A probe passes.
     HalfOpen,
 }

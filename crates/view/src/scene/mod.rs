@@ -42,6 +42,10 @@ pub struct Scene {
     /// The role of nodes without a card, such as added machines that the lab does not use.
     #[serde(skip)]
     pub default_role: &'static str,
+    /// The noun of the nodes that texts may call by their letter alone: "Server" if "A" stands for "Server A". Custom
+    /// names then replace such letters, except in the callout.
+    #[serde(skip)]
+    pub lettered: Option<&'static str>,
     /// The links in use. Other links appear when they are cut, carry a message or have the pointer near them.
     pub wires: Vec<Wire>,
     /// Makes the picture an architecture diagram.

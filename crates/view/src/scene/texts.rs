@@ -5,7 +5,7 @@ use super::{BoardPart, Cell, Content, Row, Scene, Status};
 type Edit<'a> = &'a dyn Fn(&mut String);
 
 impl Scene {
-    /// Edits every text that may mention a node.
+    /// Edits every text that may mention a node, except the callout.
     pub fn edit_texts(&mut self, edit: Edit<'_>) {
         for card in &mut self.cards {
             edit_state(&mut card.rows, &mut card.status, edit);
@@ -28,10 +28,6 @@ impl Scene {
             edit_part(part, edit);
         }
 
-        if let Some(callout) = &mut self.callout {
-            edit(&mut callout.title);
-            edit(&mut callout.text);
-        }
         for headline in &mut self.headlines {
             edit(headline.label.to_mut());
             edit(&mut headline.value);

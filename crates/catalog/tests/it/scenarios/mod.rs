@@ -8,6 +8,7 @@ mod identifiers;
 mod lines;
 mod mermaid;
 mod rings;
+mod stills;
 mod stories;
 mod text;
 

@@ -2,10 +2,12 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::io::Write;
+use std::fmt::Display;
 
-use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
+use gif::{DisposalMethod, Encoder, Frame, Repeat};
 use resvg::tiny_skia::{Pixmap, PixmapPaint, Transform};
+
+use crate::exit::Failure;
 
 /// The palette index of a transparent pixel.
 const UNCHANGED: u8 = 255;
@@ -18,24 +20,23 @@ pub fn delay_cs(frame: u64, rate: u64) -> u16 {
 }
 
 /// A GIF that is being written.
-pub struct Animation<W: Write> {
-    encoder: Encoder<W>,
+pub struct Animation {
+    encoder: Encoder<Vec<u8>>,
     shown: Pixmap,
 }
 
-impl<W: Write> Animation<W> {
-    /// Starts a GIF of the size of its first frame.
-    pub fn new(out: W, first: &Pixmap) -> Result<Self, EncodingError> {
-        let side = |pixels: u32| u16::try_from(pixels).map_err(|_| std::io::Error::other("too large; see --scale"));
-        let mut encoder = Encoder::new(out, side(first.width())?, side(first.height())?, &[])?;
-        encoder.set_repeat(Repeat::Infinite)?;
-        let mut shown = first.clone();
-        shown.data_mut().fill(0);
-        Ok(Self { encoder, shown })
+impl Animation {
+    /// Starts a GIF of this many pixels.
+    pub fn new(width: u32, height: u32) -> Result<Self, Failure> {
+        let too_large = || failed("too large; see --scale");
+        let side = |pixels: u32| u16::try_from(pixels).map_err(|_| too_large());
+        let mut encoder = Encoder::new(Vec::new(), side(width)?, side(height)?, &[]).map_err(failed)?;
+        encoder.set_repeat(Repeat::Infinite).map_err(failed)?;
+        Ok(Self { encoder, shown: Pixmap::new(width, height).ok_or_else(too_large)? })
     }
 
-    /// Appends a frame. One that is larger than the first is scaled down to fit.
-    pub fn add(&mut self, picture: &Pixmap, delay_cs: u16) -> Result<(), EncodingError> {
+    /// Appends a frame. One that is larger than the GIF is scaled down to fit.
+    pub fn add(&mut self, picture: &Pixmap, delay_cs: u16) -> Result<(), Failure> {
         let (width, height) = (self.shown.width(), self.shown.height());
         let scale = (width as f32 / picture.width() as f32).min(height as f32 / picture.height() as f32).min(1.0);
         let mut next = self.shown.clone();
@@ -51,13 +52,17 @@ impl<W: Write> Animation<W> {
         let pixels: Vec<u8> = is_changed.iter().map(index).collect();
         let frame = Frame::from_palette_pixels(width as u16, height as u16, pixels, palette, Some(UNCHANGED));
         self.shown = next;
-        self.encoder.write_frame(&Frame { delay: delay_cs, dispose: DisposalMethod::Keep, ..frame })
+        self.encoder.write_frame(&Frame { delay: delay_cs, dispose: DisposalMethod::Keep, ..frame }).map_err(failed)
     }
 
-    /// Ends the GIF.
-    pub fn finish(self) -> Result<(), EncodingError> {
-        Ok(self.encoder.into_inner()?.flush()?)
+    /// Ends the GIF, and returns the bytes of its file.
+    pub fn finish(self) -> Result<Vec<u8>, Failure> {
+        self.encoder.into_inner().map_err(failed)
     }
+}
+
+fn failed(cause: impl Display) -> Failure {
+    Failure::Input(format!("cannot make a GIF: {cause}"))
 }
 
 /// Returns a palette of 256 RGB colors, and each RGBA pixel's index in it. The most common colors stay exact, so that a moving

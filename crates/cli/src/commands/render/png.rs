@@ -37,12 +37,12 @@ impl Rasterizer {
     }
 
     /// The bytes of a PNG file.
-    pub fn to_png(&self, svg: &str) -> Result<Vec<u8>, Failure> {
-        self.to_pixels(svg)?.encode_png().map_err(|error| failed(error.to_string()))
+    pub fn encode(&mut self, svg: &str) -> Result<Vec<u8>, Failure> {
+        self.draw(svg)?.encode_png().map_err(|error| failed(error.to_string()))
     }
 
     /// The pixels of a picture.
-    pub fn to_pixels(&self, svg: &str) -> Result<Pixmap, Failure> {
+    pub fn draw(&mut self, svg: &str) -> Result<Pixmap, Failure> {
         let tree = Tree::from_str(svg, &self.options).map_err(|error| failed(error.to_string()))?;
         // Rounding up would leave a half-transparent edge.
         let [width, height] = [tree.size().width(), tree.size().height()].map(|length| (length * self.scale) as u32);

@@ -86,11 +86,12 @@ pub fn print(session: &Session, out: &mut impl Write) -> io::Result<()> {
     }
     let summary = session.checks_summary();
     for verdict in session.verdicts() {
+        let basis = session.with_names(&verdict.basis);
         let why = match (&verdict.reason, verdict.step) {
-            (Some(reason), Some(step)) => format!(" at step {step}: {reason}"),
-            _ if verdict.suspended.is_some() => format!(": suspended: {}", verdict.basis),
-            _ if verdict.basis.is_empty() || summary.lines().any(|line| line.text == verdict.basis) => String::new(),
-            _ => format!(": {}", verdict.basis),
+            (Some(reason), Some(step)) => format!(" at step {step}: {}", session.with_names(reason)),
+            _ if verdict.suspended.is_some() => format!(": suspended: {basis}"),
+            _ if basis.is_empty() || summary.lines().any(|line| line.text == basis) => String::new(),
+            _ => format!(": {basis}"),
         };
         let status = match verdict.status {
             "violated" => style(verdict.status).red().bold(),

@@ -33,7 +33,26 @@ pub(super) fn narrate(record: &Record<Member>, names: &Names) -> Narration {
             Note::Delivered(_) | Note::AnswerFirst(_) | Note::Released | Note::Rescued => return None,
         })
     };
-    narrate_parts(record.notes().filter_map(part).collect()).unwrap_or_else(|| narrate_plumbing(record, names))
+    let narration = narrate_parts(record.notes().filter_map(part).collect());
+    narration.map_or_else(|| narrate_plumbing(record, names), with_all_parts)
+}
+
+/// Tells the events of a step in order. Leaving out a delivery would make causal order look violated.
+fn with_all_parts(mut narration: Narration) -> Narration {
+    const LISTED_MAX: usize = 8;
+    let count = narration.parts.len();
+    if count == 0 {
+        return narration;
+    }
+
+    let mut actions: Vec<_> =
+        narration.parts.iter().take(LISTED_MAX).map(|part| part.statement.action.clone()).collect();
+    if count > LISTED_MAX {
+        actions.push(format!("handles {} more", count - LISTED_MAX));
+    }
+    narration.statement.action = actions.join(", then ");
+    narration.statement.plural = None;
+    narration
 }
 
 /// Isolates keep custom node names out of the author's text.

@@ -5,6 +5,7 @@
 //! throughout a run.
 
 mod charts;
+mod controls;
 mod graph;
 mod ruler;
 mod spoken;

@@ -114,6 +114,7 @@ impl SceneModel<ElectionLab> for ElectionScene {
         }
         Scene {
             flow: Flow::Right,
+            lettered: Some("Server"),
             cards,
             wires,
             callout: self.callout(context),

@@ -87,7 +87,15 @@ fn narrate_note(record: &Record<Raft>, note: &Note, names: &Names) -> Narration 
                 StepDownReason::Removed => "it is no longer a member".to_owned(),
                 StepDownReason::Wiped => String::new(),
             };
-            milestone(if *was_leader { "steps down" } else { "abandons its candidacy" }).because(reason)
+            let action = if *was_leader { "steps down" } else { "abandons its candidacy" };
+            let vote = record.notes().find_map(|note| match note {
+                Note::GrantedVote { candidate, pre_vote: false, .. } => Some(names.of(*candidate)),
+                _ => None,
+            });
+            match vote {
+                Some(candidate) => milestone(format!("{action} and votes for {candidate}")).because(reason),
+                None => milestone(action).because(reason),
+            }
         }
         Note::GrantedVote { term, candidate, pre_vote, log_ends: Aside([own, theirs]) } => {
             let candidate = names.of(*candidate);

@@ -100,6 +100,7 @@ impl SceneModel<ChainLab> for ChainScene {
         let letters: Vec<String> = view.chain.iter().map(|&node| self.letter(node)).collect();
         let mut scene = Scene {
             flow: Flow::Down,
+            lettered: Some("Server"),
             wires: view.chain.windows(2).map(|pair| link(pair[0], pair[1], world)).collect(),
             callout: self.callout(view, world),
             headlines: vec![

@@ -92,7 +92,10 @@ impl Breakers {
             Some(State::Closed { failures }) => {
                 (GateState::Closed, "Breaker closed", progress(service, failures, world))
             }
-            Some(State::Open { until_us }) => (GateState::Open, "Breaker open", countdown(until_us, world)),
+            Some(State::Open { until_us }) => match countdown(until_us, world) {
+                Some(text) => (GateState::Open, "Breaker open", text),
+                None => (GateState::AwaitingProbe, "Breaker half-open", "next call is a probe".into()),
+            },
             Some(State::HalfOpen { succeeded, .. }) => {
                 (GateState::HalfOpen, "Breaker half-open", format!("{succeeded} of {} probes ok", config.probes))
             }
@@ -135,13 +138,13 @@ fn progress(service: NodeId, failures: u32, world: &World<Node>) -> String {
     }
 }
 
-/// Describes the rest of an open period that ends at `until_us` on the gateway's clock.
-fn countdown(until_us: u64, world: &World<Node>) -> String {
+/// Describes the rest of an open period that ends at `until_us` on the gateway's clock, if any is left.
+fn countdown(until_us: u64, world: &World<Node>) -> Option<String> {
     let now_us = world.time_us();
     match world.clock(CALLER).true_time_of(until_us, now_us).saturating_sub(now_us).div_ceil(100_000) {
-        0 => "next call is a probe".into(),
-        tenths @ ..100 => format!("tries again in {}.{} s", tenths / 10, tenths % 10),
-        tenths => format!("tries again in {} s", tenths.div_ceil(10)),
+        0 => None,
+        tenths @ ..100 => Some(format!("tries again in {}.{} s", tenths / 10, tenths % 10)),
+        tenths => Some(format!("tries again in {} s", tenths.div_ceil(10))),
     }
 }
 

@@ -102,6 +102,14 @@ fn receipt_and_delivery_are_drawn_apart() {
 }
 
 #[test]
+fn the_story_tells_each_delivery_of_a_step_in_order() {
+    let session =
+        quiet("order=causal").at_ms(0, cmd::delay("n1", "n3", 160)).at_ms(10, post("n1", "Lunch?")).session_at_ms(300);
+    let story: Vec<_> = (1..=session.step_count()).filter_map(|step| Some(session.sentence(step)?.text)).collect();
+    assert!(story.iter().any(|text| text == "n3 delivers n1’s “Lunch?”, then delivers n2’s “Yes!”"), "{story:#?}");
+}
+
+#[test]
 fn the_diagram_opens_with_few_words_and_the_network_view_fits() {
     let mut session = Scenario::<BroadcastLab>::opening(&ENTRY).session_at_ms(super::EXAMPLE_END_US / 1_000);
     let sheet = session::diagram_sheet::on_stage(&session, (1_366.0, 409.0), None);

@@ -184,6 +184,7 @@ impl SceneModel<DiscoveryLab> for DiscoveryScene {
             |history: &History| history.first_timeout_us.is_some_and(|us| world.time_us() < us + PACE.key_moment_us);
         let mut scene = Scene {
             flow: Flow::Down,
+            lettered: Some("Instance"),
             board: vec![self.list(context)],
             callout: self.callout(context),
             headlines: self.headlines(context),

@@ -1,0 +1,27 @@
+//! The view of a run that `--lens`, `--ask` and `--theme` choose.
+
+use formats::export::Subject;
+use session::{Session, picture};
+use view::{Pane, PaneInfo, PaneQuery, Theme};
+
+use crate::exit::Failure;
+
+/// A view, with its colors.
+pub struct Lens {
+    pub subject: Subject,
+    pub theme: Theme,
+    pub ask: PaneQuery,
+}
+
+impl Lens {
+    /// A pane at the session's time, as data.
+    pub fn pane(&self, session: &Session, info: &PaneInfo) -> Result<Pane, Failure> {
+        let pane = session.whole_pane(catalog::catalog(), info.id, &self.ask);
+        pane.ok_or_else(|| Failure::Input(format!("--lens: {} cannot be computed", info.id)))
+    }
+
+    /// A pane at the session's time, as SVG.
+    pub fn draw_pane(&self, session: &Session, info: &PaneInfo) -> Result<String, Failure> {
+        Ok(picture::pane(session, info, &self.pane(session, info)?, self.theme, None))
+    }
+}
