@@ -1,6 +1,7 @@
 //! `netsplit render`: a moment of a run as a picture, a pane of it as data, or a stretch of it as the frames of a clip.
 
 mod animation;
+mod fonts;
 mod lens;
 mod png;
 mod story;
@@ -27,7 +28,8 @@ use crate::input::{self, STANDARD_STREAM};
 
 const NOTES: &str = "\
 The output is SVG, or PNG if the name of the file ends in `.png`. A PNG is drawn with the page's
-own font, so it needs no fonts on the machine.
+own font. Only for characters that it lacks, such as Cyrillic or Japanese, does a PNG or GIF use
+the machine's fonts.
 
 A scenario needs no `--at`: it is drawn at the end of a step, or at a violation within that step,
 cropped and with the step's caption. `-o story.gif` plays the whole story, or the step of `--step`.
@@ -245,7 +247,7 @@ fn scenario(args: &Args) -> Result<Option<(Tour, Plan)>, Failure> {
     };
     args.options.refuse_all()?;
     let invalid = |error| input::in_tour(&args.run, &error);
-    let tour = Tour::read(catalog::catalog(), &text).map_err(invalid)?;
+    let tour = input::read_tour(&args.run, &text)?;
     let plan = Plan::of(&tour).map_err(invalid)?;
     Ok(Some((tour, plan)))
 }

@@ -33,6 +33,34 @@ fn the_format_can_be_named() {
     refused(&format!("{RENDER} --scale 3"), "--scale: applies only to PNG and GIF output");
 }
 
+/// Only on Linux can a test choose the machine's fonts.
+#[cfg(target_os = "linux")]
+#[test]
+fn the_machines_fonts_draw_only_what_the_pages_font_lacks() {
+    let folder = empty_folder("png-fonts");
+    let with_cyrillic = concat!(env!("CARGO_MANIFEST_DIR"), "/../../fixtures/fonts");
+    let without_fonts = folder.to_str().unwrap();
+    let render = |caption: &str, fonts: &str| {
+        fs::write(folder.join("fonts.conf"), format!("<fontconfig><dir>{fonts}</dir></fontconfig>")).unwrap();
+        fs::write(folder.join("a.netsplit"), format!("raft: A, B, C\nsay: {caption}\n")).unwrap();
+        let mut call = command("render png-fonts/a.netsplit --format png --scale 1");
+        let output = call.env("FONTCONFIG_FILE", folder.join("fonts.conf")).output().unwrap();
+        assert!(output.status.success());
+        (output.stdout, String::from_utf8(output.stderr).unwrap())
+    };
+
+    assert!(render("Moscow", with_cyrillic) == render("Moscow", without_fonts));
+
+    let (drawn, warning) = render("To Москва", with_cyrillic);
+    assert_eq!(warning, "");
+    let (blank, warning) = render("To Москва", without_fonts);
+    assert!(warning.contains("no installed font has \"М\"") && drawn != blank, "{warning}");
+
+    let (mixed, warning) = render("東 Москва", with_cyrillic);
+    assert!(warning.contains('東') && warning.lines().count() == 1, "{warning}");
+    assert!(mixed != render("東 Москва", without_fonts).0);
+}
+
 #[test]
 fn a_gif_plays_in_real_time_and_stores_only_changes() {
     let folder = empty_folder("gif");
