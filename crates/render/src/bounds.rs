@@ -2,6 +2,7 @@
 
 use view::geometry::Spot;
 
+use crate::color::Color;
 use crate::figure::Figure;
 use crate::rect::Rect;
 
@@ -10,6 +11,8 @@ pub fn of(figures: &[Figure]) -> Option<Rect> {
     let mut points = Vec::new();
     for figure in figures {
         match figure {
+            // A mask has the color of the background.
+            Figure::Path { fill: Color::Ground, stroke: Color::None, .. } => {}
             Figure::Path { d, .. } => trace(d, &mut points),
             Figure::Icon { x, y, size, .. } => points.extend([(*x, *y), (x + size, y + size)]),
             Figure::Text { .. } => points.extend(figure.text_box().iter().flat_map(Rect::corners)),
@@ -85,7 +88,6 @@ fn arc_extremes(from: Spot, to: Spot, arguments: &[f64]) -> impl Iterator<Item =
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::color::Color;
 
     #[test]
     fn paths_are_measured_with_their_arcs() {

@@ -180,11 +180,15 @@ impl Canvas {
     pub fn content(&self) -> Rect {
         let Some(ink) = bounds::of(&self.figures) else { return self.area };
         let [x, y, width, height] = [ink.x, ink.y, ink.width, ink.height].map(|it| (it * self.scale).round());
-        let content = Rect::new(x, y, width, height).grown(CROP_MARGIN);
+        let ink = Rect::new(x, y, width, height);
+        // What the picture cuts off must not show in the margin.
+        if !self.area.grown(1.0).encloses(&ink) {
+            return self.area;
+        }
 
+        let content = ink.grown(CROP_MARGIN);
         let width = content.width.max(CROP_WIDTH_MIN).max(HEADLINE_PITCH * self.headlines.len() as f64);
-        let x = (content.center().0 - width / 2.0).round();
-        Rect::new(x, content.y, width.min(self.area.width), content.height.min(self.area.height)).within(&self.area)
+        Rect { x: (content.center().0 - width / 2.0).round(), width, ..content }
     }
 
     /// Shows only an area such as [`Self::content`], and keeps no room for a callout that is not there.

@@ -65,24 +65,27 @@ impl Font {
         if self.width(name) <= room {
             return name.to_owned();
         }
-        self.shorten_among(name, renames.new_names().collect(), room)
-    }
 
-    fn shorten_among(self, name: &str, mut others: Vec<&str>, room: f64) -> String {
-        let short = self.shorten(name, room);
-        let Some(kept) = short.strip_suffix('…') else { return short };
-        others.retain(|other| *other != name && other.starts_with(kept));
-        let Some(shared @ 1..) = others.iter().map(|other| shared_bytes(name, other)).min() else { return short };
-
-        for start in [word_start(name, shared), shared] {
-            let (head, tail) = name.split_at(start);
+        let others: Vec<&str> = renames.new_names().filter(|other| *other != name).collect();
+        let mut tails: Vec<usize> = name.char_indices().map(|(at, _)| at).chain([name.len()]).collect();
+        tails.sort_by_key(|&at| (is_within_word(name, at), name.len() - at));
+        for at in tails {
+            let (head, tail) = name.split_at(at);
             let head_room = room - self.width(tail);
-            if head_room >= self.size {
-                return self.shorten(head, head_room) + tail;
+            let short = self.shorten(head, head_room);
+            let kept = short.trim_end_matches('…');
+            if head_room >= self.size && !others.iter().any(|other| other.starts_with(kept) && other.ends_with(tail)) {
+                return short + tail;
             }
         }
-        let tails = others.iter().map(|other| &other[shared..]).collect();
-        format!("…{}", self.shorten_among(&name[shared..], tails, room - self.size).trim_start_matches('…'))
+
+        // The difference is in the middle, far from both ends.
+        match others.iter().map(|other| shared_bytes(name, other)).max() {
+            Some(shared @ 1..) if room >= 3.0 * self.size => {
+                format!("…{}", self.shorten(&name[shared..], room - self.size))
+            }
+            _ => self.shorten(name, room),
+        }
     }
 
     /// Returns the text if it fits, or else its first word if that does.
@@ -112,10 +115,11 @@ fn shared_bytes(a: &str, b: &str) -> usize {
     a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(a, _)| a.len_utf8()).sum()
 }
 
-/// The start of the word or number that has this position in it.
-fn word_start(text: &str, at: usize) -> usize {
-    let is_number = text[at..].starts_with(char::is_numeric);
-    text[..at].trim_end_matches(if is_number { char::is_numeric } else { char::is_alphabetic }).len()
+/// Whether a position is between two letters, or between two digits.
+fn is_within_word(text: &str, at: usize) -> bool {
+    let (before, after) = text.split_at(at);
+    let joins = |is_kind: fn(char) -> bool| before.ends_with(is_kind) && after.starts_with(is_kind);
+    joins(char::is_alphabetic) || joins(char::is_numeric)
 }
 
 #[cfg(test)]
@@ -140,11 +144,12 @@ mod tests {
         };
         assert_eq!(
             shorten(&["memcached-01", "memcached-02", "Frankfurt am Main"], 60.0),
-            ["mem…01", "mem…02", "Frankfu…"]
+            ["mem…01", "mem…02", "Frankf…"]
         );
 
         for names in [
             ["cache-east-1", "cache-east-2", "cache-west-1", "cache-west-2"],
+            ["region-a-database", "region-b-database", "region-c-database", "region-d-database"],
             ["payments", "payments-eu", "payments-us", "payments-us-2"],
             ["東京サーバー一", "東京サーバー二", "東京サーバー三", "大阪サーバー一"],
         ] {

@@ -4,6 +4,7 @@ use render::ring::{Input, RingArranger};
 use render::svg::{self, Canvas, Caption};
 use render::{Arranger, Viewport, thumbnail};
 use view::lens::ring;
+use view::pane::Block;
 use view::{Pane, PaneInfo, Picture, Stage, Theme};
 
 use crate::run::Run;
@@ -144,12 +145,14 @@ pub fn diagram(session: &Session, time_us: f64, theme: Theme, size: Size) -> Str
 #[must_use]
 pub fn pane(session: &Session, info: &PaneInfo, pane: &Pane, theme: Theme, size: Size) -> String {
     let title = format!("{}: {}", info.heading, title(session, session.time_us() as f64));
-    render::pane::picture(
-        &session.pane_with_names(pane.clone()),
-        size.map_or(PANE_WIDTH, |(width, _)| width),
-        theme,
-        &title,
-    )
+    let mut pane = pane.clone();
+    for block in &mut pane.blocks {
+        // An editor keeps its node's id, for the edits. As text, it can have the node's name.
+        if let Block::Editor(editor) = block {
+            *block = Block::Facts(editor.facts());
+        }
+    }
+    render::pane::picture(&session.pane_with_names(pane), size.map_or(PANE_WIDTH, |(width, _)| width), theme, &title)
 }
 
 /// Returns the title of a picture of the run at `time_us`.

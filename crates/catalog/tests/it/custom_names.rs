@@ -5,7 +5,7 @@ use lab::InputError;
 use serde_json::{Value, json};
 use session::{Run, Session, picture};
 use tours::{Player, Tour, words};
-use view::{Picture, Theme};
+use view::{PaneQuery, Picture, Theme};
 
 use crate::systems::entries;
 
@@ -41,6 +41,11 @@ fn no_lab_shows_the_id_or_old_name_of_a_renamed_node() {
         texts.extend([session.goal().title, session.goal().text]);
         texts.extend(session.checks_summary().lines().map(|line| line.text.clone()));
         texts.extend(session.strip().bands.into_iter().map(|band| band.label));
+        for info in entry.info.panes() {
+            if let Some(pane) = session.pane(info.id, &PaneQuery::default()) {
+                texts.extend(drawn_texts(&picture::pane(&session, info, &pane, Theme::Light, None)));
+            }
+        }
         // A lab on one machine may never mention it.
         assert!(before.processes().len() == 1 || texts.iter().any(|text| text.contains('Ω')), "{}", entry.info.id);
         texts.retain(|text| session.renames().text(text) != *text);

@@ -7,9 +7,12 @@ use lab::names::Names;
 use sim::NodeId;
 use view::renames::{replace_words, word_length};
 use view::scene::Scene;
-use view::{Pane, Renames, Sentence, Stage, Wording};
+use view::{Renames, Sentence, Stage, Wording};
 
 use super::Session;
+
+/// A longer id without a number, such as `registry`, is taken for an ordinary word.
+const ABBREVIATION_BYTES_MAX: usize = 3;
 
 impl Session {
     /// Makes sentences call nodes by their display names. A node keeps its id if it has no name, or shares its name.
@@ -93,16 +96,6 @@ impl Session {
             Some(names) => self.renames.text(&replace_ids(text, &self.names, names)),
             None => self.renames.text(text),
         }
-    }
-
-    /// The same for the labels and sentences of a pane. Its ids and actions stay as they are.
-    #[must_use]
-    pub fn pane_with_names(&self, mut pane: Pane) -> Pane {
-        if self.display_names.is_some() || !self.renames.is_empty() {
-            pane.edit_labels(&|text| *text = self.with_names(text));
-            pane.edit_cells(&|text| self.reveal.wording.edit(text));
-        }
-        pane
     }
 
     /// The replacements that put the run's custom names into a text.
@@ -192,12 +185,14 @@ impl Session {
 fn replace_ids(text: &str, ids: &Names, names: &check::Names) -> String {
     replace_words(text, &|rest| {
         let word = &rest[..word_length(rest)];
-        // Ids without a number, such as `registry`, are ordinary words too.
-        if !word.ends_with(|letter: char| letter.is_ascii_digit()) {
+        let is_numbered = word.ends_with(|letter: char| letter.is_ascii_digit());
+        if !is_numbered && word.len() > ABBREVIATION_BYTES_MAX {
             return None;
         }
         let name = names.of((0..ids.len() as u32).map(NodeId).find(|&node| ids.of(node) == word)?);
-        (!text.contains(name)).then_some((word.len(), name))
+        // An id that is a word of its node's name, such as `log`, is an ordinary word too. One such as `db` is not.
+        let is_word = !is_numbered && name.split(' ').any(|part| part.eq_ignore_ascii_case(word));
+        (!is_word && !text.contains(name)).then_some((word.len(), name))
     })
 }
 
@@ -211,5 +206,12 @@ mod tests {
         for data in ["n12 on1 n1=5 x=n1 n1:3", "the key “n1” and \"n2\"", "Cache (n1)"] {
             assert_eq!(replace(data), data);
         }
+    }
+
+    #[test]
+    fn an_abbreviation_becomes_a_name_and_a_word_stays() {
+        let ids = check::Names::new(["db", "log"].map(String::from)).into();
+        let names = check::Names::new(["Database", "Shared log"].map(String::from));
+        assert_eq!(super::replace_ids("db reads the log", &ids, &names), "Database reads the log");
     }
 }

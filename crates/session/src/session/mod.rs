@@ -17,6 +17,7 @@ mod gestures;
 mod guide;
 mod handled;
 mod lab_actions;
+mod pane_names;
 mod queries;
 mod restart;
 mod stage;
