@@ -56,6 +56,15 @@ fn expect(page: &mut Page, title: &str, text: &str) {
     assert!(is_shown(page), "{:?}", page.caption());
 }
 
+/// Cuts off Tokyo and Paris, and waits until Lima leads the others.
+fn with_two_leaders() -> Page {
+    let mut page = open("raft-election");
+    apply(&mut page, json!({"do": "partition", "groups": [["n1", "n3"], ["n2", "n4", "n5", "c1", "c2"]]}));
+    expect(&mut page, "Two leaders.", "Lima leads term 2");
+    page.wait(2_000);
+    page
+}
+
 #[track_caller]
 fn take_next_step(page: &mut Page, label: &str) {
     assert_eq!(page.caption().next_step.as_ref().map(|step| step.label), Some(label));
@@ -87,7 +96,7 @@ fn a_follower_without_heartbeats_forces_an_election_unless_it_needs_a_pre_vote()
 }
 
 #[test]
-fn a_fault_between_followers_changes_nothing() {
+fn a_fault_between_followers_matters_only_to_an_election() {
     for command in [
         json!({"do": "cut", "from": "n1", "to": "n2"}),
         json!({"do": "link", "from": "n1", "to": "n2", "latency_us": 400_000}),
@@ -95,7 +104,7 @@ fn a_fault_between_followers_changes_nothing() {
     ] {
         let mut page = open("raft-election");
         apply(&mut page, command);
-        expect(&mut page, "Nothing changes.", "Followers only talk to the leader.");
+        expect(&mut page, "Tokyo stays the leader.", "but a candidate would.");
         assert_eq!(status(&page), "Progress is not guaranteed", "the link could spoil the next election");
     }
 }
@@ -155,6 +164,86 @@ fn a_write_without_a_majority_says_what_it_waits_for_and_commits_after_the_repai
 
     take_next_step(&mut page, "Restart");
     expect(&mut page, "x = 7 is committed.", "");
+}
+
+#[test]
+fn a_change_at_an_old_leader_is_lost_only_once_that_steps_down() {
+    let mut page = with_two_leaders();
+    request(&mut page, "n3", json!({"add-server": "n6"}));
+    expect(&mut page, "The change is stuck at an old leader.", "Tokyo does not know that Lima leads term 2.");
+
+    apply(&mut page, json!({"do": "heal-all"}));
+    expect(&mut page, "The change was lost.", "Lima leads now, and its log does not have the change.");
+}
+
+#[test]
+fn an_old_leader_that_reaches_everybody_lacks_no_members() {
+    let mut page = with_two_leaders();
+    apply(&mut page, json!({"do": "heal-all"}));
+    let answer = ask(&mut page, "n3");
+    assert!(answer.contains("Tokyo steps down once it hears of that."), "{answer}");
+}
+
+#[test]
+fn a_joint_configuration_does_not_wait_for_a_removal() {
+    let mut page = open("raft-log");
+    request(&mut page, "n3", json!({"change-members": ["n1", "n2", "n3", "n6", "n7"]}));
+    expect(&mut page, "Cairo and Delhi are missing, but still count.", "For now, a commit needs majorities");
+}
+
+#[test]
+fn a_server_that_has_only_voted_is_not_said_to_ask_for_votes() {
+    let mut page = open("raft-election");
+    apply(&mut page, json!({"do": "partition", "groups": [["n1", "n2"], ["n3", "n4", "n5", "c1", "c2"]]}));
+
+    let has_one_voter = (0..60).any(|_| {
+        page.wait(500);
+        let answers = format!("{} {}", ask(&mut page, "n1"), ask(&mut page, "n2"));
+        answers.contains("asks for votes in vain") && answers.contains("cannot win an election")
+    });
+    assert!(has_one_voter, "{:?}", page.caption());
+}
+
+#[test]
+fn a_candidate_with_a_full_disk_forces_no_election() {
+    let mut page = open("raft-log");
+    apply(&mut page, json!({"do": "disk", "node": "n2", "mode": "full"}));
+    request(page.wait(3_000), "n2", json!("time-out"));
+    expect(&mut page, "Lima cannot ask for votes.", "the disk is full");
+}
+
+#[test]
+fn a_leader_with_a_bare_majority_speaks_only_for_itself() {
+    let mut page = open("raft-log");
+    for peer in ["n4", "n5"] {
+        apply(&mut page, json!({"do": "cut", "from": "n3", "to": peer}));
+    }
+    let answer = ask(&mut page, "n3");
+    assert!(answer.contains("the leader has no member to spare"), "{answer}");
+}
+
+#[test]
+fn a_lossy_link_between_a_client_and_the_leader_affects_that_client() {
+    let mut page = open("raft-log");
+    apply(&mut page, json!({"do": "link", "from": "n3", "to": "c1", "loss_ppm": 500_000}));
+    expect(&mut page, "Only Alice's own requests feel that.", "must be sent again");
+}
+
+#[test]
+fn a_lease_changes_the_answers_about_reads_and_drift() {
+    let mut run = catalog::opening_run(entry("raft-log")).unwrap().into_plain().unwrap().to_json();
+    run["set"]["lease-reads"] = json!(1);
+    let mut page = Page::open(&run);
+    page.frame_ms = 100.0;
+    page.play();
+
+    request(page.wait(5_000), "c2", json!({"get": "x"}));
+    expect(&mut page, "The read found no value for x.", "A leader that holds a lease reads without asking a majority.");
+
+    apply(&mut page, json!({"do": "clock", "node": "n1", "offset_us": 0, "drift_ppm": 10_000}));
+    let is_shown = |page: &Page| page.caption().text.contains("only while the drift stays small");
+    page.watch(30_000.0, is_shown);
+    assert!(is_shown(&page), "{:?}", page.caption());
 }
 
 #[test]

@@ -168,7 +168,9 @@ impl Cluster<'_> {
 
         if let Some(mut explanation) = self.missing_members() {
             let words = explanation.title.clone();
-            explanation.text = format!("Until the leader removes a member, a commit needs {}.", self.quorum_text());
+            // A joint configuration ends by itself.
+            let opening = if self.members.is_joint() { "For now" } else { "Until the leader removes a member" };
+            explanation.text = format!("{opening}, a commit needs {}.", self.quorum_text());
             findings.push(role_finding("missing-members", leader, explanation).keyed_by_text(&words));
         }
 
@@ -215,21 +217,23 @@ impl Cluster<'_> {
         let needed = self.needed();
         match reached.saturating_sub(needed) {
             _ if self.members.is_joint() => format!("A commit needs {}.", self.quorum_text()),
-            0 => format!("A majority is {needed}, so one more failure would stop all writes."),
+            0 => format!("A majority is {needed}, so the leader has no member to spare."),
             spare => format!("A majority is {needed}, so {spare} more can fail."),
         }
     }
 
     /// Explains a leader that has not heard of its successor.
     pub(super) fn old_leader(&self, node: NodeId, own: &Server) -> Explanation {
-        let text = format!(
-            "Term {} has elected another. With {} of {} members, {} cannot commit.",
-            self.scene.leader_term,
-            reach_count(self.world, node, own),
-            own.members().len(),
-            self.name(node)
-        );
-        Explanation::new(format!("{} still thinks it is the leader.", self.name(node)), text)
+        let name = self.name(node);
+        let outlook = if reaches_quorum(self.world, node) {
+            format!("{name} steps down once it hears of that.")
+        } else {
+            let reached = reach_count(self.world, node, own);
+            format!("With {reached} of {} members, {name} cannot commit.", own.members().len())
+        };
+
+        let text = format!("Term {} has elected another. {outlook}", self.scene.leader_term);
+        Explanation::new(format!("{name} still thinks it is the leader."), text)
     }
 
     fn leader_finding(&self, leader: NodeId, own: &Server) -> Finding {
@@ -328,7 +332,10 @@ impl Cluster<'_> {
         let is_guarded = config.vote_guard || config.check_quorum || config.reads == Reads::Lease;
 
         if has_campaigned && !reaches_quorum(self.world, node) {
-            let title = format!("{name} asks for votes in vain, and {leader_name} still leads.");
+            // A follower has the higher term from another server's campaign.
+            let is_follower = matches!(own.role, Role::Follower { .. });
+            let predicate = if is_follower { "cannot win an election" } else { "asks for votes in vain" };
+            let title = format!("{name} {predicate}, and {leader_name} still leads.");
             ("minority-candidate", self.shortage(title, node, own))
         } else if is_pre_candidate {
             let text = format!("The others still hear {leader_name}, so they refuse, and the term stays.");

@@ -6,7 +6,7 @@ use view::duration;
 
 use super::super::{is_active, reach_count, reaches};
 use super::{Cluster, differs_clearly, ping_us, quorum_ping_us};
-use crate::raft::{Config, KvOp, Op};
+use crate::raft::{Config, KvOp, Op, Reads};
 
 const NOTHING_CHANGES: &str = "Nothing changes.";
 
@@ -48,24 +48,32 @@ impl Cluster<'_> {
             | Command::Hold { from, to, .. }
             | Command::Release { from, to, .. }
             | Command::Link { from, to, .. }
-                if let Some(reason) = self.unused_link_reason([from, to], leader) =>
+                if let Some(explanation) = self.explain_unused_link([from, to], leader) =>
             {
-                reason
+                return Some(explanation);
             }
             Command::Link { from, to, change, .. }
                 if change.loss_ppm > Some(0) && (config.is_client(from) || config.is_client(to)) =>
             {
-                "A client repeats its request until it gets an answer."
+                let client = if from == leader { to } else { from };
+                return Some(self.only_client(client, "A request must be sent again if it or its reply is lost."));
             }
             Command::Link { change, .. } if change.loss_ppm > Some(0) => {
-                "Raft repeats what is lost. Only a long gap in the heartbeats starts an election."
+                let text = "Raft repeats what is lost. Only a long gap in the heartbeats starts an election.";
+                return Some(self.stays_leader(leader, text));
             }
             Command::Link { from, to, change, .. } if change.latency_us.is_some() => {
                 return self.explain_distance(if from == leader { to } else { from }, leader);
             }
             Command::Message { .. } => "Raft tolerates lost, late and repeated messages.",
             Command::Clock { drift_ppm: 0, .. } => "Raft orders events by terms, not by the time of day.",
-            Command::Clock { .. } => "A drifting clock only makes timers run out sooner or later.",
+            Command::Clock { .. } => {
+                let text = match config.reads {
+                    Reads::ReadIndex => "A drifting clock only makes timers run out sooner or later.",
+                    Reads::Lease => "Lease reads are correct only while the drift stays small.",
+                };
+                return Some(self.stays_leader(leader, text));
+            }
             Command::Request { op: Op::TimeOut, .. } if config.pre_vote => {
                 "With pre-vote, servers that hear a leader refuse to start an election."
             }
@@ -84,28 +92,36 @@ impl Cluster<'_> {
                     duration(config.heartbeat_us),
                     duration(config.election_timeout_us.0)
                 );
-                return Some(Explanation::new(format!("{} stays the leader.", self.name(leader)), text));
+                return Some(self.stays_leader(leader, text));
             }
             _ => {
                 let reached = reach_count(self.world, leader, own);
                 let text = format!("A commit needs {}, and it reaches {reached}.", self.quorum_text());
-                return Some(Explanation::new(format!("{} stays the leader.", self.name(leader)), text).at(leader));
+                return Some(self.stays_leader(leader, text).at(leader));
             }
         };
         Some(Explanation::new(NOTHING_CHANGES, reason))
     }
 
-    /// Says why a link carries nothing that matters, if that is so.
-    fn unused_link_reason(&self, ends: [NodeId; 2], leader: NodeId) -> Option<&'static str> {
+    fn stays_leader(&self, leader: NodeId, text: impl Into<String>) -> Explanation {
+        Explanation::new(format!("{} stays the leader.", self.name(leader)), text)
+    }
+
+    fn only_client(&self, client: NodeId, text: impl Into<String>) -> Explanation {
+        Explanation::new(format!("Only {}'s own requests feel that.", self.name(client)), text)
+    }
+
+    /// Says why a link carries nothing that matters now, if that is so.
+    fn explain_unused_link(&self, ends: [NodeId; 2], leader: NodeId) -> Option<Explanation> {
         let has_client = ends.iter().any(|&end| self.world.config().is_client(end));
         if !has_client && !ends.iter().all(|end| self.members.all().contains(end)) {
-            Some("A server outside the cluster does not count.")
+            Some(Explanation::new(NOTHING_CHANGES, "A server outside the cluster does not count."))
         } else if ends.contains(&leader) {
             None
         } else if has_client {
-            Some("A client needs only its link to the leader.")
+            Some(Explanation::new(NOTHING_CHANGES, "A client needs only its link to the leader."))
         } else {
-            Some("Followers only talk to the leader.")
+            Some(self.stays_leader(leader, "The leader does not use that link, but a candidate would."))
         }
     }
 
@@ -118,7 +134,7 @@ impl Cluster<'_> {
 
         let explanation = if world.config().is_client(node) && is_connected {
             let text = format!("A round trip to the leader takes about {}.", duration(own_us));
-            Explanation::new(format!("Only {}'s own requests feel that.", self.name(node)), text)
+            self.only_client(node, text)
         } else {
             let is_far = is_connected && own_us > quorum_us && differs_clearly(own_us, quorum_us);
             let title = if is_far { "A far follower costs nothing." } else { "Writes take about as long as before." };

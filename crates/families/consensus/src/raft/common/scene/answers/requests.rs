@@ -11,7 +11,8 @@ use super::super::writes::{short_text, writes};
 use super::super::{is_active, reach_count, reaches, reaches_quorum, running_servers, server};
 use super::history::{Request, RequestState};
 use super::{Cluster, differs_clearly};
-use crate::raft::{KvOp, KvRet, Op, Origin, Payload, Raft, RefusalReason, Ret, Role, Server};
+use crate::raft::oracles::is_blocked;
+use crate::raft::{KvOp, KvRet, Op, Origin, Payload, Raft, Reads, RefusalReason, Ret, Role, Server};
 
 /// The stages of a request. Each is a finding of its own.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -177,13 +178,23 @@ impl Cluster<'_> {
             KvRet::Value(Some(value)) => format!("The addition is committed: {key} = {value}."),
         };
         let text = match request.earlier_write_us {
-            _ if op.is_read() => format!("The answer took {time}. A leader needs a majority even to read."),
+            _ if op.is_read() => format!("The answer took {time}. {}", self.read_rule()),
             Some(earlier_us) if differs_clearly(earlier_us, time_us) => {
                 format!("The write took {time}, and the one before it {}.", duration(earlier_us))
             }
-            _ => format!("The leader replied after {time}, once a majority had it on disk."),
+            _ => format!("The answer took {time}. The leader replied once a majority had the entry."),
         };
         Explanation::new(title, text)
+    }
+
+    /// Says whether a leader asks a majority before it answers a read.
+    fn read_rule(&self) -> &'static str {
+        let config = self.world.config();
+        match config.reads {
+            _ if config.bugs.stale_leader_reads => "With this bug, a leader reads without asking a majority.",
+            Reads::Lease => "A leader that holds a lease reads without asking a majority.",
+            Reads::ReadIndex => "A leader needs a majority even to read.",
+        }
     }
 
     fn retried(&self, client: NodeId, op: &KvOp, state: &str) -> Progress {
@@ -217,8 +228,11 @@ impl Cluster<'_> {
             if was_lost && client.is_some() {
                 return self.retried(node, op, "is on its way");
             }
-            let step = if op.is_read() { "confirm that it still leads" } else { "have it on disk" };
-            let text = format!("The leader replies once {} {step}.", self.quorum_text());
+            let text = if op.is_read() {
+                self.read_rule().to_owned()
+            } else {
+                format!("The leader replies once {} have the entry.", self.quorum_text())
+            };
             return (Phase::UnderWay, Explanation::new(format!("{subject} is on its way."), text));
         }
 
@@ -283,11 +297,17 @@ impl Cluster<'_> {
         };
 
         let is_pending = self.members != committed || committed.is_joint();
+        let is_at_old_leader = server(self.world, request.id.node)
+            .is_some_and(|own| own.current_term == request.term && self.scene.is_deposed(own));
+        let ask = |explanation: Explanation, leader: NodeId| {
+            explanation.offer("Ask the leader", vec![cmd::request(leader, request.op.clone())])
+        };
+
         let (phase, explanation) = match self.leader {
             _ if is_done => {
                 let mut text = format!("A commit now needs {}.", self.quorum_text());
-                if !committed.all().contains(&subject) && server(self.world, subject).is_some_and(Server::is_candidate)
-                {
+                let is_unaware = |own: &Server| own.is_candidate() && own.members().contains(&subject);
+                if !committed.all().contains(&subject) && server(self.world, subject).is_some_and(is_unaware) {
                     text += &format!(" {} was never told, so it asks for votes in vain.", self.name(subject));
                 }
                 (
@@ -295,14 +315,22 @@ impl Cluster<'_> {
                     self.with_missing_members(Explanation::new(title(done, "The new members have taken over."), text)),
                 )
             }
+            Some((leader, own)) if is_at_old_leader => {
+                let text = format!(
+                    "{} does not know that {} leads term {}.",
+                    self.name(request.id.node),
+                    self.name(leader),
+                    own.current_term
+                );
+                (Phase::CutOff, ask(Explanation::new("The change is stuck at an old leader.", text), leader))
+            }
             Some(_) if is_pending => {
                 let text = format!("The change commits once {} have it.", self.quorum_text());
                 (Phase::UnderWay, Explanation::new(title(pending, "The members are changing."), text))
             }
             Some((leader, _)) => {
-                let explanation =
-                    Explanation::new("The change was lost.", "Its leader was replaced before a majority had it.");
-                (Phase::Failed, explanation.offer("Ask the leader", vec![cmd::request(leader, request.op.clone())]))
+                let text = format!("{} leads now, and its log does not have the change.", self.name(leader));
+                (Phase::Failed, ask(Explanation::new("The change was lost.", text), leader))
             }
             None => (Phase::WithoutMajority, self.without_leader("The change cannot commit yet.".to_owned())),
         };
@@ -321,6 +349,11 @@ impl Cluster<'_> {
         if own.current_term != request.term {
             let is_stuck = own.is_candidate() && is_active(self.world, node) && !reaches_quorum(self.world, node);
             return is_stuck.then(|| self.shortage(format!("{name} keeps calling elections in vain."), node, own));
+        }
+
+        if own.is_candidate() && is_blocked(self.world, node) {
+            let text = "A new term must be on disk first, and the disk is full.";
+            return Some(Explanation::new(format!("{name} cannot ask for votes."), text));
         }
 
         let title = format!("{name} forced an election for term {}.", request.term);
