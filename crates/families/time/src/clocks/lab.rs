@@ -52,6 +52,8 @@ pub(super) static INFO: LabInfo = LabInfo {
             "You set {who}’s clock.",
             "Skew can fool the wall clock, but never a Lamport clock, which counts events.",
         )
+        // The hint concludes the opening button. Until then, a clock that the reader drags gets its own answer.
+        .once(Predicate::finding(scene::SYNCHRONIZED))
         .allowing(&["clock", "say"])
         .with_actions(&[action("Let both talk at once", || {
             vec![

@@ -99,19 +99,55 @@ fn a_replica_says_why_it_refuses_a_write() {
 }
 
 #[test]
+fn a_lossy_link_costs_a_retry_only_if_its_reply_is_needed() {
+    let mut page = open("quorum");
+    make(&mut page, json!({"do": "link", "from": "n5", "to": "c1", "loss_ppm": 500_000}));
+    expect_with(&mut page, "Lost messages can delay Writer.", "only if it needs the reply from Rome");
+}
+
+#[test]
+fn a_stopped_client_is_not_said_to_carry_on() {
+    let mut page = open("quorum");
+    make(&mut page, json!({"do": "crash", "node": "c1"}));
+    page.wait(3_000);
+    make(&mut page, json!({"do": "crash", "node": "n4"}));
+    expect(&mut page, "Reader carries on without Oslo.");
+}
+
+#[test]
+fn a_shop_whose_customers_only_read_is_not_said_to_be_selling() {
+    let mut page = open("cap");
+    make(&mut page, json!({"do": "set", "key": "read-percent", "value": 100}));
+    page.wait(3_000);
+    make(&mut page, json!({"do": "pause", "node": "n3"}));
+    expect_with(&mut page, "Madrid is paused, and serves no customers.", "London and Paris can still sell");
+}
+
+#[test]
+fn a_distant_site_says_whether_reads_time_out_too() {
+    let mut page = open("cap");
+    stretch(&mut page, "n3", &[("n1", 150), ("n2", 150)]);
+    expect_with(&mut page, "Madrid is too far from the others to sell.", "Madrid needs 600 ms for two round trips");
+
+    let mut page = open("cap");
+    stretch(&mut page, "n3", &[("n1", 400), ("n2", 400)]);
+    expect_with(&mut page, "Madrid is too far away to sell or to read.", "Madrid needs 800 ms for one round trip");
+}
+
+#[test]
 fn overselling_leaves_the_caption_after_a_heal_and_a_crash() {
     let mut page = open("cap");
     make(&mut page, json!({"do": "set", "key": "store", "value": 1}));
     expect(&mut page, "Each site now sells at once, from its own copy.");
     make(&mut page, json!({"do": "partition", "groups": [["n3"], ["n1", "n2"]]}));
-    expect(&mut page, "Madrid keeps selling from its own copy.");
+    expect(&mut page, "Madrid can still sell from its own copy.");
     page.watch(40_000.0, |it| it.caption().source == CaptionSource::Violation);
     assert_eq!(page.caption().source, CaptionSource::Violation);
 
     make(&mut page, json!({"do": "heal-all"}));
     expect(&mut page, "Merging the copies revealed the double sales.");
     make(&mut page, json!({"do": "crash", "node": "n2"}));
-    expect_with(&mut page, "Paris is down, and serves no customers.", "London and Madrid keep selling");
+    expect_with(&mut page, "Paris is down, and serves no customers.", "London and Madrid can still sell");
 }
 
 #[test]
@@ -137,6 +173,45 @@ fn a_local_event_a_message_and_a_skew_are_explained_by_their_timestamps() {
 
     make(&mut page, json!({"do": "clock", "node": "n2", "offset_us": 70_000}));
     expect_with(&mut page, "Wall clocks keep Bob’s messages in order.", "20 ms ahead of Bob’s");
+}
+
+#[test]
+fn the_headline_counts_a_receive_that_sorts_before_its_send() {
+    let mut page = open("clocks");
+    // Bob's clock is slow at both of his receives and at his reply.
+    assert_eq!(headline_values(page.session())[0], "3");
+
+    request(&mut page, "n3", json!({"one-way": ["n2", "b", "c"]}));
+    expect(&mut page, "By wall clock, the receive sorts before the send.");
+    assert_eq!(headline_values(page.session())[0], "4");
+}
+
+#[test]
+fn a_skewed_clock_gets_its_answer_and_the_button_gets_the_hint() {
+    let mut page = open("clocks");
+    make(&mut page, json!({"do": "clock", "node": "n1", "offset_us": 2_000_000}));
+    expect_with(&mut page, "A message to Bob can seem to arrive before it left.", "Alice’s clock is 2.1 s ahead");
+    assert!(!page.session().is_free_play());
+
+    let mut page = open("clocks");
+    page.press();
+    expect(&mut page, "You set Bob’s clock.");
+}
+
+#[test]
+fn a_skew_that_equals_the_latency_is_a_tie() {
+    let mut page = open("clocks");
+    make(&mut page, json!({"do": "set", "key": "latency-ms", "value": 90}));
+    expect(&mut page, "A message to Bob can seem to take no time.");
+}
+
+#[test]
+fn a_skew_across_a_partition_misorders_no_message_yet() {
+    let mut page = open("clocks");
+    make(&mut page, json!({"do": "partition", "groups": [["n2"], ["n1", "n3"]]}));
+    page.wait(3_000);
+    make(&mut page, json!({"do": "clock", "node": "n2", "offset_us": -900_000}));
+    expect_with(&mut page, "A message to Bob would seem to arrive before it left.", "no message goes that way");
 }
 
 #[test]

@@ -56,7 +56,7 @@ impl Situation<'_> {
             Store::Cp => format!("Two round trips to a majority take {}.", duration(sale_us(self.world, site)?)),
             Store::Ap => "On an AP store, a sale waits for no other site.".to_owned(),
         };
-        Some(Explanation::new(format!("{} sells about as fast as before.", self.names.of(site)), text).at(site))
+        Some(Explanation::new(format!("{} can still sell in time.", self.names.of(site)), text).at(site))
     }
 
     pub fn explain_node(&self, node: NodeId) -> Option<Explanation> {
@@ -92,8 +92,8 @@ impl Situation<'_> {
             (Some(_), Some(proposal)) => format!("{name} asks whether seat {} is free.", proposal.ticket),
             (Some(Op::Read), None) => format!("{name} waits to learn the latest sale."),
             (Some(Op::Buy), None) => {
-                let text = "Another site has bid for the same seat. Two ballots at once would cancel each other.";
-                return Some(Explanation::new(format!("{name} lets a rival go first."), text));
+                let text = "A site lets a rival’s bid go first, and proposes no sale that would end too late.";
+                return Some(Explanation::new(format!("{name} has no ballot under way."), text));
             }
         };
         let voters: Vec<NodeId> = voters(self.world, node).collect();

@@ -97,13 +97,14 @@ impl Situation<'_> {
         let fault = self.fault_of(site).filter(|_| !is_running(self.world, site))?;
         let text = match self.config.store {
             _ if sellers.is_empty() => "No other site can sell either.".to_owned(),
+            _ if sellers.iter().any(|&seller| is_sold_out(self.world, seller)) => "The show is sold out.".to_owned(),
             Store::Cp => format!(
-                "{} selling, because {} of {} sites are enough to agree.",
-                self.subject(sellers, "keeps", "keep"),
+                "{} still sell, because {} of {} sites are enough to agree.",
+                self.subject(sellers, "can", "can"),
                 self.config.quorum(),
                 self.config.nodes
             ),
-            Store::Ap => format!("{} selling: an AP store needs no majority.", self.subject(sellers, "keeps", "keep")),
+            Store::Ap => format!("{} still sell: an AP store needs no majority.", self.subject(sellers, "can", "can")),
         };
 
         let title = format!("{} is {fault}, and serves no customers.", self.names.of(site));
@@ -118,6 +119,7 @@ impl Situation<'_> {
         let title = match blocker {
             Blocker::FullDisk => format!("{name} cannot complete a sale."),
             Blocker::NoMajority => format!("{name} has no majority, so it cannot sell."),
+            Blocker::TooFar if self.is_too_far_to_read(site) => format!("{name} is too far away to sell or to read."),
             Blocker::TooFar => format!("{name} is too far from the others to sell."),
         };
         let explanation = self.explain_blocker(title, site, blocker);
@@ -169,7 +171,7 @@ impl Situation<'_> {
 
         let name = self.names.of(site);
         let text = format!("{name} hears nothing from {}, so it may sell the same seats.", self.names.list(&unheard));
-        let explanation = Explanation::new(format!("{name} keeps selling from its own copy."), text);
+        let explanation = Explanation::new(format!("{name} can still sell from its own copy."), text);
         let finding = Finding::new("selling-alone", Rank::Role, explanation).about(site);
         Some(unheard.iter().fold(finding, |finding, &other| finding.about(other)))
     }
@@ -196,7 +198,7 @@ impl Situation<'_> {
             }
             (Store::Cp, Seating::Reserved) => Explanation::new(
                 "On a CP store, even a read asks a majority.",
-                "A read takes one round trip instead of a sale’s two, and is never stale.",
+                "A read takes one round trip instead of a sale’s two, and misses no agreed sale.",
             ),
             _ => Explanation::new(
                 "A read comes from the site’s own copy.",
@@ -230,7 +232,7 @@ impl Situation<'_> {
         }
 
         let text = match self.config.store {
-            Store::Cp => "Sales needed only a majority, so they went on wherever one was in reach.",
+            Store::Cp => "A cut stops only the sites that it leaves without a majority.",
             Store::Ap => "Gossip carries the sales between the sites, which merge their copies.",
         };
         Some(Finding::new("connected", Rank::Role, Explanation::new("Every link works again.", text)))
@@ -277,6 +279,9 @@ impl Situation<'_> {
         let link_us = longest_round_trip_us(world, a, b);
         let is_slow = self.is_slow(2 * link_us);
         if !(is_cut || is_lossy || is_slow) || !is_working(world, a) || !is_working(world, b) {
+            return None;
+        }
+        if is_sold_out(world, a) || is_sold_out(world, b) {
             return None;
         }
 

@@ -7,7 +7,7 @@ use sim::DiskMode;
 use view::duration;
 
 use super::Situation;
-use crate::cap::{Config, Site, Store};
+use crate::cap::{Config, Seating, Site, Store};
 
 /// The reason why a running site cannot sell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,6 +84,12 @@ impl Situation<'_> {
         4 * self.world.cluster().link.latency_us.1
     }
 
+    /// Whether even the single round trip of a read takes longer than a customer waits.
+    pub(super) fn is_too_far_to_read(&self, site: NodeId) -> bool {
+        self.config.seating == Seating::Reserved
+            && sale_us(self.world, site).is_some_and(|sale_us| sale_us / 2 > self.config.patience_us)
+    }
+
     /// Explains why a site cannot sell, and offers a way out.
     pub(super) fn explain_blocker(&self, title: impl Into<String>, site: NodeId, blocker: Blocker) -> Explanation {
         let name = self.names.of(site);
@@ -103,9 +109,15 @@ impl Situation<'_> {
                 Explanation::new(title, text).offer("Sell anyway", sell_anyway())
             }
             Blocker::TooFar => {
+                let sale_us = sale_us(self.world, site).unwrap_or(0);
+                let (trips, trips_us) = if self.is_too_far_to_read(site) {
+                    ("one round trip", sale_us / 2)
+                } else {
+                    ("two round trips", sale_us)
+                };
                 let text = format!(
-                    "Two round trips to a majority take {}, and a customer waits only {}.",
-                    duration(sale_us(self.world, site).unwrap_or(0)),
+                    "{name} needs {} for {trips} to a majority, and a customer waits only {}.",
+                    duration(trips_us),
                     duration(self.config.patience_us)
                 );
                 Explanation::new(title, text).offer("Sell anyway", sell_anyway())

@@ -128,7 +128,7 @@ impl Situation<'_> {
                     Some(Blocker::NoMajority) => "Without a majority, a CP store cannot know which seats are free.",
                     Some(Blocker::TooFar) => "The nearest majority was too far away to agree before the timeout.",
                     Some(Blocker::FullDisk) => "The site could not write its vote to its full disk.",
-                    None => "A majority was in reach, but it did not agree before the timeout.",
+                    None => "No majority agreed before the timeout.",
                 };
                 ("timed-out", turned_away(reason))
             }
@@ -193,10 +193,10 @@ impl Situation<'_> {
 
         let time = duration(took_us);
         let text = match (request.op, store) {
-            (Op::Buy, Store::Cp) => format!("A majority agreed, so nobody else can get it. That took {time}."),
+            (Op::Buy, Store::Cp) => format!("A majority agreed, so no other majority can sell it. That took {time}."),
             (Op::Buy, Store::Ap) => format!("{name} sold it from its own copy, without asking the other sites."),
             (Op::Read, Store::Cp) if self.config.seating == Seating::Reserved => {
-                format!("A CP store misses no completed sale. The answer took {time}.")
+                format!("A CP store misses no sale that a majority agreed on. The answer took {time}.")
             }
             (Op::Read, _) => format!("{name} answered from its own copy, without asking the other sites."),
         };

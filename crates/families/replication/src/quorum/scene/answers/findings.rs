@@ -12,6 +12,8 @@ use super::reach::{lacks_quorum, obstacle, only_reads, servers_needed, stopped_s
 use crate::quorum::client::default_order;
 use crate::quorum::{Config, workload};
 
+const SLOPPY_REASON: &str = "Spare servers count in a sloppy quorum, so quorums need not overlap.";
+
 impl Situation<'_> {
     /// Lists the findings. Within a rank, a repair comes before its consequences, and a fault after them.
     pub(in crate::quorum::scene) fn findings(&self) -> Vec<Finding> {
@@ -49,8 +51,8 @@ impl Situation<'_> {
             let majority = n as u64 / 2 + 1;
             Explanation::new(title, format!("{w} + {r} is not more than {n}, so its quorum missed the latest write."))
                 .offer("Use majorities", vec![cmd::set(Config::W, majority), cmd::set(Config::R, majority)])
-        } else if self.config.sloppy && self.config.spares > 0 {
-            Explanation::new(title, "Spare servers count in a sloppy quorum, so quorums need not overlap.")
+        } else if self.is_sloppy() {
+            Explanation::new(title, SLOPPY_REASON)
         } else {
             Explanation::new(title, "The latest write was stored under earlier settings, and this quorum missed it.")
         };
@@ -111,6 +113,8 @@ impl Situation<'_> {
         let explanation = if w + r <= n {
             let title = format!("{w} + {r} is not more than {n}: reads can be stale.");
             Explanation::new(title, "A read quorum can miss every replica that has the latest write.")
+        } else if self.is_sloppy() {
+            Explanation::new(format!("{w} + {r} is more than {n}, but the quorums are sloppy."), SLOPPY_REASON)
         } else {
             let needed = w.max(r);
             let tolerance = match n - needed {
@@ -241,7 +245,9 @@ impl Situation<'_> {
         }
 
         let name = self.names.of(client);
-        let is_shared = blocked.is_empty() && self.running_clients().all(|other| self.obstacles(other) == obstacles);
+        let is_shared = blocked.is_empty()
+            && self.running_clients().count() > 1
+            && self.running_clients().all(|other| self.obstacles(other) == obstacles);
         let who = if is_shared { "Clients carry".to_owned() } else { format!("{name} carries") };
         let without = if missing.len() <= 2 { self.names.list(&missing) } else { count(missing.len(), "replica") };
 
@@ -265,8 +271,8 @@ impl Situation<'_> {
         }
 
         let name = self.names.of(client);
-        let text = format!("If a reply from {} is missing, {name} times out and retries.", self.names.of(replica));
-        let explanation = Explanation::new(format!("Lost messages can only delay {name}."), text);
+        let text = format!("{name} times out and retries only if it needs the reply from {}.", self.names.of(replica));
+        let explanation = Explanation::new(format!("Lost messages can delay {name}."), text);
         Some(Finding::new("lossy-link", Rank::Role, explanation).about(client).about(replica))
     }
 

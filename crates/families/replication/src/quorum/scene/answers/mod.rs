@@ -38,6 +38,11 @@ impl<'a> Situation<'a> {
         self.world.node_ids().filter(|&node| node.0 >= self.config.servers() && is_running(self.world, node))
     }
 
+    /// Whether spare servers can count toward a quorum.
+    const fn is_sloppy(&self) -> bool {
+        self.config.sloppy && self.config.spares > 0
+    }
+
     /// The quorum that completed a client's latest operation.
     fn quorum_of(&self, client: NodeId) -> Option<&Set<NodeId>> {
         self.scene.clients.get(&client).map(|log| &log.quorum).filter(|quorum| !quorum.is_empty())

@@ -53,7 +53,7 @@ impl Situation<'_> {
                 ))
             }
             Command::HealAll if self.running_clients().all(|client| !lacks_quorum(self.world, client)) => {
-                Some(Explanation::new("Reads and writes go on as before.", "No quorum depended on the cut links."))
+                Some(Explanation::new("Nothing changes for the clients.", "No quorum depended on the cut links."))
             }
             Command::Clock { .. } => Some(Explanation::new(
                 "Clocks do not order the writes.",

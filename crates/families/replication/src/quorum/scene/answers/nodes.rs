@@ -89,10 +89,18 @@ impl Situation<'_> {
                 format!("{name} asks {} for the version.", count(read_quorum, "replica")),
                 "Its write needs a higher version than any of theirs.",
             ),
-            Some(Phase::Propagate { .. }) if is_read => Explanation::new(
-                format!("{name} writes back the value that it found."),
-                format!("It answers once {write_quorum} have it, so that no later read goes back in time."),
-            ),
+            Some(Phase::Propagate { .. }) if is_read => {
+                let quorums_overlap = write_quorum + read_quorum > self.config.n as usize && !self.is_sloppy();
+                let result = if quorums_overlap {
+                    "so that no later read goes back in time"
+                } else {
+                    "but a later read can miss them all"
+                };
+                Explanation::new(
+                    format!("{name} writes back the value that it found."),
+                    format!("It answers once {write_quorum} have it, {result}."),
+                )
+            }
             Some(Phase::Propagate { .. }) => Explanation::new(
                 format!("{name} waits for {}.", count(write_quorum, "acknowledgment")),
                 "The write is done once that many replicas have it on disk.",

@@ -117,13 +117,17 @@ impl QuorumScene {
         }
 
         let Progress::Stored(write) = &mut request.progress else { return };
+        if write.overwritten_by.is_some() {
+            return;
+        }
         if op.is_read() && *stored == Some(write.stored) && write.first_read.is_none() {
             let answers = world.node(client).and_then(Node::client).into_iter().flat_map(|client| client.answers());
             let sources = answers.filter(|(_, answer)| *answer == stored).map(|(&replica, _)| replica);
             write.first_read = Some((client, sources.collect()));
         }
-        if let Some(latest) = self.writes.get(&op.key()).filter(|latest| latest.stored != write.stored) {
-            write.overwritten_by.get_or_insert(latest.stored.version.writer.client);
+        // With small quorums, a later write can get a lower version, and then it replaces nothing.
+        if let Some(latest) = self.writes.get(&op.key()).filter(|latest| latest.stored > write.stored) {
+            write.overwritten_by = Some(latest.stored.version.writer.client);
         }
     }
 }

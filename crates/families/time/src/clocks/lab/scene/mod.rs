@@ -22,6 +22,9 @@ use answers::{Situation, UserEvents};
 use callouts::{Finding, Reading};
 use misordered::Misordered;
 
+/// The id of the finding that holds while Bob's clock is synchronized.
+pub(super) const SYNCHRONIZED: &str = "synchronized";
+
 /// A callout of this age gives way to any finding, in µs.
 const STALE_US: u64 = 400_000;
 /// A callout of this age disappears when the next message arrives, in µs.
@@ -155,6 +158,17 @@ impl ClocksScene {
     }
 }
 
+/// Returns the send event that a step receives or replies to.
+fn remote_cause(record: &Record<Process>) -> Option<&Stamp> {
+    if let Event::Deliver { msg, .. } = &record.event {
+        return Some(msg.stamp());
+    }
+    record.notes().find_map(|note| match note {
+        Note::Chatted { question, .. } => question.as_ref(),
+        Note::Happened { .. } | Note::Compared { .. } => None,
+    })
+}
+
 /// Returns the finding for a comparison whose result contradicts the two vector clocks.
 fn wrong_comparison(node: NodeId, note: &Note) -> Option<Finding> {
     let Note::Compared { first, second, order, .. } = note else { return None };
@@ -198,9 +212,7 @@ impl SceneModel<ClocksLab> for ClocksScene {
         let Some((stamp, kind)) = first_event(record) else { return };
         let dot = events(record).last().map_or(stamp, |(last, _)| last);
         let now_us = record.time_us;
-        if events(record).any(|(_, kind)| !matches!(kind, EventKind::Received(_))) {
-            self.misordered.add(dot, now_us, context.oracle);
-        }
+        self.misordered.add(dot, remote_cause(record), now_us, context.oracle);
 
         let is_command = matches!(record.event, Event::Command(_));
         if let Event::Deliver { msg, .. } = &record.event {

@@ -97,12 +97,12 @@ impl Situation<'_> {
                 let title = format!("New events of {} are concurrent.", self.names.list(&[a, b]));
                 return Some(Explanation::new(
                     title,
-                    "No chain of messages can link them, whatever the wall clocks say.",
+                    "For now, no chain of messages can link them, whatever the wall clocks say.",
                 ));
             }
         };
         let title = format!("{}’s new events cannot influence {}.", self.names.of(from), self.names.of(to));
-        Some(Explanation::new(title, "No chain of messages leads that way."))
+        Some(Explanation::new(title, "For now, no chain of messages leads that way."))
     }
 
     fn explain_network(&self) -> Explanation {

@@ -32,6 +32,7 @@ impl Situation<'_> {
         findings.extend(self.request_finding());
         findings.extend(self.world.node_ids().filter_map(|node| self.clock_finding(node)));
         findings.extend(self.latency_finding());
+        findings.extend(self.synchronized_finding());
         findings
     }
 

@@ -177,8 +177,8 @@ impl Situation<'_> {
                 ),
             ),
             None => Explanation::new(
-                "Every earlier event happened before that one.",
-                format!("So its Lamport time, {}, is the highest so far.", event.lamport.0),
+                "Everyone’s latest event happened before that one.",
+                format!("The new Lamport time, {}, is higher than that of any cause.", event.lamport.0),
             ),
         };
         explanation.at(event.event.machine())

@@ -1,11 +1,13 @@
 //! Compares clock skew with latency. A message seems to arrive before it was sent if the skew is the larger.
 
-use lab::clients::reach::shortest_way_us;
+use lab::clients::reach::{passes, shortest_way_us};
 use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 use view::duration;
 
 use super::Situation;
+use crate::clocks::lab::N2;
+use crate::clocks::lab::scene::SYNCHRONIZED;
 
 /// One direction of a link.
 #[derive(Clone, Copy)]
@@ -58,18 +60,29 @@ impl Situation<'_> {
         let lead = duration(route.lead_us.unsigned_abs());
         let latency = duration(route.latency_us);
 
+        if route.reversal_us() == 0 {
+            let text = format!("{from}’s clock is {lead} ahead of {to}’s, and a message can take exactly that long.");
+            return Explanation::new(format!("A message to {to} can seem to take no time."), text).at(route.to);
+        }
         if route.lead_us == 0 {
             let text = format!("{from}’s and {to}’s clocks agree, so a receive cannot get the earlier time.");
             return Explanation::new(format!("Wall clocks keep {scope} in order."), text);
         }
-        if route.reversal_us() <= 0 {
+        if route.reversal_us() < 0 {
             let relation = if route.lead_us > 0 { "ahead of" } else { "behind" };
-            let text = format!("{from}’s clock is {lead} {relation} {to}’s, but a message takes {latency}.");
+            let text = format!("{from}’s clock is {lead} {relation} {to}’s, but a message takes at least {latency}.");
             return Explanation::new(format!("Wall clocks keep {scope} in order."), text);
         }
 
-        let text = format!("{from}’s clock is {lead} ahead of {to}’s, and a message takes only {latency}.");
-        Explanation::new(format!("A message to {to} can seem to arrive before it left."), text).at(route.to)
+        let world = self.world;
+        let is_open = world.is_up(route.from) && world.is_up(route.to) && passes(world, route.from, route.to);
+        let (verb, delivery) = if is_open {
+            ("can", format!("and a message can arrive in {latency}"))
+        } else {
+            ("would", "but no message goes that way for now".to_owned())
+        };
+        let text = format!("{from}’s clock is {lead} ahead of {to}’s, {delivery}.");
+        Explanation::new(format!("A message to {to} {verb} seem to arrive before it left."), text).at(route.to)
     }
 
     pub(super) fn clock_finding(&self, node: NodeId) -> Option<Finding> {
@@ -86,6 +99,13 @@ impl Situation<'_> {
         let explanation = self.explain_route(self.worst_route(|_, _| true)?, "every message");
         let (low_us, high_us) = self.world.cluster().link.latency_us;
         Some(Finding::new("latency", Rank::Role, explanation).keyed(low_us).keyed(high_us))
+    }
+
+    pub(super) fn synchronized_finding(&self) -> Option<Finding> {
+        self.world.config().synchronized.then(|| {
+            let title = format!("{}’s clock is synchronized.", self.names.of(N2));
+            Finding::new(SYNCHRONIZED, Rank::Tolerated, Explanation::new(title, "The initial skew no longer applies."))
+        })
     }
 
     pub(super) fn explain_link(&self, a: NodeId, b: NodeId) -> Option<Explanation> {
