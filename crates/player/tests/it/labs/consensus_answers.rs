@@ -124,6 +124,85 @@ fn a_far_acceptor_costs_nothing_and_a_far_proposer_loses_the_duel() {
 }
 
 #[test]
+fn paxos_promises_no_lasting_choice_once_the_acceptors_are_gone() {
+    let mut page = open("paxos");
+    crash(&mut page, "p2");
+    expect(&mut page, "Proposer 1 has no rival.", "No other proposer is starting ballots");
+    expect(&mut page, "10 is chosen.", "nobody outbid Proposer 1");
+    page.wait(4_000);
+    for node in ["n1", "n2", "n3"] {
+        make(&mut page, json!({"do": "remove-node", "node": node}));
+    }
+    page.wait(3_000);
+    make(&mut page, json!({"do": "disk", "node": "p1", "mode": "full"}));
+    expect(&mut page, "Still no ballot can get a majority.", "and has 0");
+}
+
+#[test]
+fn the_status_of_pbft_warns_as_soon_as_the_primary_is_lost() {
+    for (command, warning) in [
+        (json!({"do": "crash", "node": "n1"}), "Paris: Cannot lead"),
+        (json!({"do": "partition", "groups": [["n1"], ["n2", "n3", "n4", "c1"]]}), "Paris: Cannot lead"),
+        (json!({"do": "remove-node", "node": "n1"}), "Lima: View is stuck"),
+    ] {
+        let mut page = open("pbft");
+        make(&mut page, command);
+        expect(&mut page, "New payments need a new primary.", "Paris");
+        assert_eq!(status(&page), warning);
+
+        page.watch(LIMIT_MS, |it| status(it) == "Checks hold");
+        assert_eq!(status(&page), "Checks hold");
+        assert_eq!(page.session().metrics()["view"], 1);
+    }
+}
+
+#[test]
+fn pbft_says_when_a_cut_leaves_only_quorums_with_a_traitor() {
+    let mut page = open("pbft");
+    make(&mut page, json!({"do": "partition", "groups": [["n4"], ["n1", "n2", "n3", "c1"]]}));
+    page.wait(8_000);
+    request(&mut page, "n2", json!({"fake-prepare": ["n4", 1]}));
+    expect(&mut page, "Every intact quorum includes a traitor.", "No 3 honest replicas");
+}
+
+#[test]
+fn pbft_says_that_a_lie_on_a_cut_link_is_dropped() {
+    let mut page = open("pbft");
+    make(&mut page, json!({"do": "cut", "from": "n2", "to": "n4"}));
+    page.wait(3_000);
+    request(&mut page, "n2", json!({"fake-prepare": ["n4", 1]}));
+    expect(&mut page, "The network has dropped that lie.", "Lima still counts as a traitor");
+}
+
+#[test]
+fn pbft_says_that_a_false_pre_prepare_for_an_unused_number_pays_eve() {
+    let mut page = open("pbft");
+    make(&mut page, json!({"do": "set", "key": "pay-every-ms", "value": 0}));
+    page.wait(5_000);
+    let next = page.session().metrics()["requests-executed"].as_u64().unwrap() + 1;
+    request(&mut page, "n1", json!({"fake-pre-prepare": ["n4", next]}));
+    expect(&mut page, "Eve got paid, in a traitor's own name.", "only agrees on an order");
+}
+
+#[test]
+fn pbft_does_not_say_that_payments_go_on_without_a_client() {
+    let mut page = open("pbft");
+    make(&mut page, json!({"do": "remove-node", "node": "c1"}));
+    page.wait(10_000);
+    make(&mut page, json!({"do": "cut", "from": "n2", "to": "n3"}));
+    expect(&mut page, "Nobody makes payments.", "That does not change this.");
+}
+
+#[test]
+fn pbft_claims_no_spare_replica_after_a_restart() {
+    let mut page = open("pbft");
+    crash(&mut page, "n4");
+    page.wait(3_000);
+    make(&mut page, json!({"do": "restart", "node": "n4"}));
+    expect(&mut page, "All 4 replicas take part.", "Each is in the latest view, and hears a quorum.");
+}
+
+#[test]
 fn pbft_names_a_crash_and_a_liar_as_beyond_f() {
     let mut page = open("pbft");
     crash(&mut page, "n1");
@@ -212,6 +291,34 @@ fn a_far_leader_is_taken_for_dead_once() {
     drag(&mut page, "n6", 380_000);
     expect(&mut page, "n6's heartbeats arrive late.", "380 ms");
     expect(&mut page, "n5 has stepped down, and n6 leads alone.", "For a while both led");
+}
+
+#[test]
+fn a_late_heartbeat_has_its_mean_latency_and_a_later_move_does_not_call_it_punctual() {
+    let mut page = open("classic-election");
+    make(&mut page, json!({"do": "link", "from": "n1", "to": "n6", "latency_us": "100000..120000"}));
+    expect(&mut page, "n6's heartbeats reach n1 late.", "can take 110 ms");
+    page.wait(3_000);
+    make(&mut page, json!({"do": "cut", "from": "n2", "to": "n4"}));
+    expect(&mut page, "n6 still leads.", "n4. Followers talk to each other only in an election.");
+}
+
+#[test]
+fn more_loss_is_not_said_to_leave_the_heartbeats_as_they_were() {
+    let mut page = open("classic-election");
+    make(&mut page, json!({"do": "link", "from": "n2", "to": "n6", "loss_ppm": 500_000}));
+    page.wait(1_000);
+    make(&mut page, json!({"do": "link", "from": "n2", "to": "n6", "loss_ppm": 600_000}));
+    expect(&mut page, "n6 still leads.", "n2 suspects n6 only after 300 ms");
+}
+
+#[test]
+fn a_paused_leader_is_not_said_to_lead_on() {
+    let mut page = open("classic-election");
+    make(&mut page, json!({"do": "pause", "node": "n6"}));
+    page.wait(1_000);
+    make(&mut page, json!({"do": "disk", "node": "n2", "mode": "full"}));
+    expect(&mut page, "That does not change who leads.", "nothing on disk");
 }
 
 #[test]

@@ -52,6 +52,17 @@ pub(super) fn warn_beyond_f(cards: &mut [Card], context: Context<'_>) {
     }
 }
 
+/// Marks a primary that can order no request, which keeps the status from being green until a payment is overdue.
+///
+/// A backup gets the mark if the primary has no card, or already shows a status.
+pub(super) fn warn_lost_primary(cards: &mut [Card], primary: NodeId) {
+    if let Some(card) = cards.iter_mut().find(|card| card.node == primary.index() && card.status.is_none()) {
+        card.status = Some(Status::new(StatusKind::Trouble, "Cannot lead"));
+    } else if let Some(card) = cards.iter_mut().find(|card| card.role == "backup" && card.status.is_none()) {
+        card.status = Some(Status::new(StatusKind::Trouble, "View is stuck"));
+    }
+}
+
 fn client_card(client: &Client, is_deceived: bool, card: Card) -> Card {
     let balance = client.accepted.map(|receipt| format!("${}", receipt.balance)).unwrap_or_default();
     Card {

@@ -149,7 +149,11 @@ impl SceneModel<PbftLab> for PbftScene {
         let (world, now_us) = (context.world, context.world.time_us());
         let view = replicas(world).map(|(_, replica)| replica.promises.entered_view()).max().unwrap_or(0);
         let mut cards: Vec<Card> = world.node_ids().map(|node| cards::card(node, view, context)).collect();
-        cards::warn_beyond_f(&mut cards, context);
+        if faulty::beyond_f(context).is_some() {
+            cards::warn_beyond_f(&mut cards, context);
+        } else if let Some(primary) = Situation::new(&self.history, context).lost_primary() {
+            cards::warn_lost_primary(&mut cards, primary);
+        }
 
         Scene {
             flow: Flow::Mesh,

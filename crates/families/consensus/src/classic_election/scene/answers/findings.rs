@@ -152,15 +152,15 @@ impl Situation<'_> {
         let assumed_us = bounds(self.config).way_us;
         let way_us = |node| shortest_way_us(self.world, leader, node);
         let far: Vec<NodeId> = self.running().filter(|&node| way_us(node) > assumed_us).collect();
-        let longest_us = far.iter().map(|&node| way_us(node)).max()?;
+        let mean_us = |&node: &NodeId| way_us(node).midpoint(self.world.longest_way_us(leader, node));
+        let longest_us = far.iter().map(mean_us).max()?;
 
         let name = self.names.of(leader);
         let title = match far[..] {
             [node] => format!("{name}'s heartbeats reach {} late.", self.names.of(node)),
             _ => format!("{name}'s heartbeats arrive late."),
         };
-        let text =
-            format!("A heartbeat takes up to {}, and a timeout cannot tell slow from dead.", duration(longest_us));
+        let text = format!("A heartbeat can take {}, and a timeout cannot tell slow from dead.", duration(longest_us));
         let finding = Finding::new("late-heartbeats", Rank::Service, Explanation::new(title, text));
         Some(finding.about(leader).keyed(longest_us).keyed(far.len() as u64))
     }
@@ -174,10 +174,7 @@ impl Situation<'_> {
         let followers = move || self.running().filter(move |&node| node != leader);
         let pairs = followers().flat_map(move |a| followers().filter(move |&b| a < b).map(move |b| (a, b)));
         pairs.filter(move |&(a, b)| is_faulty(a, b) || is_faulty(b, a)).map(move |(a, b)| {
-            let is_late = is_faulty(leader, a) || is_faulty(leader, b);
-            let heartbeats = if is_late { "" } else { "Heartbeats still arrive in time. " };
-            let text = format!("{heartbeats}{}", self.follower_link_rule());
-            let explanation = Explanation::new(self.leader_stays(leader), text).at(leader);
+            let explanation = Explanation::new(self.leader_stays(leader), self.follower_link_rule()).at(leader);
             Finding::new("idle-link", Rank::Service, explanation).about(a).about(b)
         })
     }

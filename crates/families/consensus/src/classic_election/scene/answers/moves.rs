@@ -3,6 +3,7 @@
 use lab::clients::reach::{is_running, passes, stopped};
 use lab::facts::{Effect, Explanation, Move, offer_repair};
 use lab::prelude::*;
+use lab::scene::duration;
 
 use super::Situation;
 use crate::classic_election::Op;
@@ -26,8 +27,8 @@ impl Situation<'_> {
 
         let leaders: Vec<NodeId> = self.leaders().collect();
         let title = match leaders[..] {
-            [] => "That does not change the election.".to_owned(),
-            [leader] => self.leader_stays(leader),
+            [leader] if is_running(self.world, leader) => self.leader_stays(leader),
+            [] | [_] => "That does not change who leads.".to_owned(),
             [_, _] => format!("{} both lead either way.", self.names.list(&leaders)),
             _ => format!("{} nodes lead at once either way.", leaders.len()),
         };
@@ -67,8 +68,8 @@ impl Situation<'_> {
             {
                 "Nobody waits for a follower. Only a silent leader starts an election."
             }
-            Touched::Position(_) => "Late heartbeats still arrive as often, so no timeout runs out.",
-            Touched::Message => "One heartbeat does not matter: a follower waits for three.",
+            Touched::Position(_) => "Distance delays heartbeats, but does not make them rarer.",
+            Touched::Message => "A follower's timeout outlasts one missing heartbeat.",
             Touched::Link(a, b) => return self.link_reason(a.min(b), a.max(b)),
             _ => return None,
         };
@@ -89,7 +90,7 @@ impl Situation<'_> {
             return None;
         }
         Some(if passes(self.world, lower, higher) {
-            format!("{high}'s heartbeats reach {low} as often as before, however late.")
+            format!("{low} suspects {high} only after {} or more of silence.", duration(self.config.timeout_us))
         } else {
             format!("Heartbeats go only from {high} to {low}, and need no reply.")
         })

@@ -20,6 +20,10 @@ impl Situation<'_> {
         findings.extend(self.conflict());
         findings.extend(self.scene.history.proposal.map(|proposal| proposal.finding(self)));
         findings.extend(self.no_majority());
+        // The other findings assume that a slot has one value.
+        if self.conflict().is_some() {
+            return findings;
+        }
 
         findings.extend(self.chosen_unknown());
         if let Some(value) = self.only_value().filter(|_| self.scene.history.learner.is_some()) {
@@ -58,7 +62,7 @@ impl Situation<'_> {
 
     fn no_majority(self) -> Option<Finding> {
         let causes = self.missing_acceptors()?;
-        let title = match self.only_value() {
+        let title = match self.final_value() {
             Some(value) => format!("{value} stays chosen, but no new ballot can finish."),
             None => "No new ballot can get a majority.".to_owned(),
         };
@@ -102,7 +106,7 @@ impl Situation<'_> {
     }
 
     fn chosen_unknown(self) -> Option<Finding> {
-        let value = self.only_value().filter(|_| !self.is_value_known())?;
+        let value = self.final_value().filter(|_| !self.is_value_known())?;
         let title = format!("{value} is chosen, but no proposer knows it.");
         let text = "A majority has accepted it, so any later ballot that finishes must propose it.";
         Some(Finding::new("chosen-unknown", Rank::Service, Explanation::new(title, text)))
@@ -195,7 +199,7 @@ impl Situation<'_> {
 
         let slots = self.context.oracle.metrics().chosen as usize;
         let is_waiting = |proposer| self.world.node(proposer).is_some_and(Node::is_busy);
-        if slots > 0 && !reach::proposers(self.world).any(is_waiting) {
+        if self.config.has_log() && slots > 0 && !reach::proposers(self.world).any(is_waiting) {
             let text = format!("The log has {}. Another proposal would get the next slot.", count(slots, "value"));
             let explanation = Explanation::new("No value is left waiting.", text);
             return Some(Finding::new("log-complete", Rank::Service, explanation));
@@ -232,7 +236,7 @@ impl Situation<'_> {
             return None;
         }
         let title = format!("{} has no rival.", self.names.of(proposer));
-        let explanation = Explanation::new(title, "Nobody can outbid its next ballot.");
+        let explanation = Explanation::new(title, "No other proposer is starting ballots to outbid it.");
         Some(Finding::new("unopposed", Rank::Service, explanation).about(proposer))
     }
 

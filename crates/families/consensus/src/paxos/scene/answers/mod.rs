@@ -6,13 +6,13 @@ mod moves;
 mod nodes;
 mod proposal;
 
-use lab::clients::reach::stalled;
+use lab::clients::reach::{stalled, stopped};
 use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
 use lab::scene::duration;
 
 use super::{Context, PaxosScene, reach};
-use crate::paxos::{Config, Decree, Node, Note};
+use crate::paxos::{Bugs, Config, Decree, Node, Note};
 use crate::words::obstacles::describe;
 use choice::Choice;
 pub(super) use moves::name_move;
@@ -84,6 +84,18 @@ impl<'a> Situation<'a> {
     /// The value that single-decree Paxos has chosen.
     fn only_value(self) -> Option<Decree> {
         if super::shows_logs(self.context) { None } else { self.context.oracle.slots.get(&1).map(|slot| slot.decree) }
+    }
+
+    /// Whether later ballots can find a chosen value, and must keep it: no bug is on, and a majority still has its disks.
+    fn is_choice_safe(self) -> bool {
+        let is_left = |&node: &NodeId| !matches!(stopped(self.world, node), Some(Cause::Removed(_)));
+        self.config.bugs == Bugs::default()
+            && reach::acceptors(self.world).filter(is_left).count() >= self.config.majority()
+    }
+
+    /// The only value, if it is sure to stay chosen.
+    fn final_value(self) -> Option<Decree> {
+        if self.is_choice_safe() { self.only_value() } else { None }
     }
 
     fn has_learned(self, proposer: NodeId) -> bool {

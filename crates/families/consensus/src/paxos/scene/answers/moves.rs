@@ -41,15 +41,17 @@ impl Situation<'_> {
         let has_duel =
             self.is_duel() || self.context.oracle.slots.is_empty() && reach::contenders(self.world).count() > 1;
         let is_stuck = !reach::proposers(self.world).any(|proposer| reach::can_finish(self.world, proposer));
-        let title = match self.only_value() {
+        let title = match self.final_value() {
             Some(value) => format!("{value} stays chosen."),
             None if self.missing_acceptors().is_some() => "Still no ballot can get a majority.".to_owned(),
             None if has_duel => "The duel goes on.".to_owned(),
             None if is_stuck => "Still no proposer can finish a ballot.".to_owned(),
-            None if !self.context.oracle.slots.is_empty() => "The log keeps its values.".to_owned(),
+            None if !self.context.oracle.slots.is_empty() && self.is_choice_safe() => {
+                "The log keeps its values.".to_owned()
+            }
             None => "That does not change the outcome.".to_owned(),
         };
-        let text = self.reason_anywhere(touched).unwrap_or_else(|| match self.only_value() {
+        let text = self.reason_anywhere(touched).unwrap_or_else(|| match self.final_value() {
             Some(_) => self.reason_after_choice(touched),
             None => self.reason_before_choice(touched),
         });
@@ -110,7 +112,7 @@ impl Situation<'_> {
                 _ => format!("A ballot needs only {} of the {total} acceptors.", self.config.quorum()),
             },
             Touched::Node(node) if !is_running(self.world, node) => {
-                "Chosen values are on the acceptors, so any other proposer can carry on.".to_owned()
+                "Chosen values are on the acceptors' disks, so no proposer is essential.".to_owned()
             }
             Touched::Link(a, b) => {
                 let reach = self.describe_reach(a.max(b));

@@ -155,7 +155,7 @@ impl UserProposal {
             (None, false) if situation.config.has_log() => {
                 format!("{holder} needs a majority to accept it for a slot.")
             }
-            (None, false) => format!("{holder} must first ask a majority whether they have accepted a value."),
+            (None, false) => format!("{holder} needs promises from a majority, and then votes."),
         };
         let explanation = Explanation::new(title, text);
         if situation.is_duel() { offer_backoff(explanation) } else { explanation }

@@ -47,6 +47,18 @@ impl Situation<'_> {
         Some(Finding::new("beyond-f", rank, explanation).keyed(faulty.len() as u64).keyed(case))
     }
 
+    /// At most f replicas are faulty, but the network keeps the honest ones apart.
+    pub(super) fn needs_traitor(self) -> Option<Finding> {
+        if faulty::beyond_f(self.context).is_some() || self.honest_quorum().is_some() || !self.has_active_quorum() {
+            return None;
+        }
+
+        let quorum = self.config.quorum();
+        let text = format!("No {quorum} honest replicas all hear each other, so payments may need a traitor's vote.");
+        let explanation = Explanation::new("Every intact quorum includes a traitor.", text);
+        Some(Finding::new("needs-traitor", Rank::Service, offer_repair(explanation, &self.severed_links())))
+    }
+
     fn describe_faulty(self, faulty: &[NodeId]) -> String {
         let causes: Vec<Cause> = faulty.iter().filter_map(|&node| stalled(self.world, node)).collect();
         let mut clauses = Vec::from_iter((!causes.is_empty()).then(|| describe(&causes, self.names)));

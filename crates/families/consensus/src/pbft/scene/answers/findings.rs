@@ -6,7 +6,7 @@ use lab::prelude::*;
 
 use super::{Dismissal, Situation};
 use crate::pbft::scene::harm;
-use crate::pbft::{Behavior, Node};
+use crate::pbft::{Behavior, Node, Payee};
 use crate::words::obstacles::{describe_past, list};
 
 impl Situation<'_> {
@@ -21,6 +21,8 @@ impl Situation<'_> {
         findings.extend(self.no_client());
         findings.extend(self.primary_lost());
         findings.extend(self.takeover());
+        findings.extend(self.eve_paid());
+        findings.extend(self.needs_traitor());
         findings.extend(order.and_then(|order| order.lie(self)));
         findings.extend(self.clients().filter_map(|client| self.detour(client)));
         findings.extend(self.clients().filter_map(|client| self.slow_payments(client)));
@@ -46,7 +48,7 @@ impl Situation<'_> {
         Some(Finding::new("harm", Rank::Safety, explanation).about(node))
     }
 
-    fn no_client(self) -> Option<Finding> {
+    pub(super) fn no_client(self) -> Option<Finding> {
         let explanation =
             Explanation::new("Nobody makes payments.", "No client is left, and replicas only act on requests.");
         self.clients().next().is_none().then(|| Finding::new("no-client", Rank::Service, explanation))
@@ -75,6 +77,18 @@ impl Situation<'_> {
         Some(Finding::new("takeover", Rank::Service, Explanation::new(title, text)).about(self.primary))
     }
 
+    /// A traitor's own request has been executed, as any signed request may be.
+    fn eve_paid(self) -> Option<Finding> {
+        let has_paid = |node| self.replica(node).is_some_and(|it| it.bank.balances.contains_key(&Payee::Eve));
+        if !self.config.replicas().any(has_paid) {
+            return None;
+        }
+
+        let text = "PBFT only agrees on an order. Refusing a signed request is the bank's job.";
+        let explanation = Explanation::new("Eve got paid, in a traitor's own name.", text);
+        Some(Finding::new("eve-paid", Rank::Service, explanation))
+    }
+
     fn primary_is(self) -> Finding {
         let name = self.names.of(self.primary);
         let text = format!("The primary of view {} numbers the requests.", self.history.view());
@@ -101,8 +115,7 @@ impl Situation<'_> {
     }
 
     fn quorum(self) -> Option<Finding> {
-        let is_linked = |from, to| self.behavior(from) == Some(Behavior::Honest) && passes(self.world, from, to);
-        let members = self.find_quorum(&is_linked, None)?;
+        let members = self.honest_quorum()?;
         let text = format!(
             "{} are honest and reach each other. Stalled replicas resend what was missed.",
             list(&members, self.names)
@@ -205,7 +218,7 @@ impl Situation<'_> {
         }
 
         let title = format!("All {} replicas take part.", self.config.nodes);
-        let text = format!("Each is up to date and hears a quorum, so f = {} may fail.", self.config.f());
+        let text = "Each is in the latest view, and hears a quorum.";
         Some(Finding::new("all-in-step", Rank::Role, Explanation::new(title, text)))
     }
 }

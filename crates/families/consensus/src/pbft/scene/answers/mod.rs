@@ -93,6 +93,11 @@ impl<'a> Situation<'a> {
         Self { history, context, world: context.world, config, names: context.names, primary }
     }
 
+    /// The primary, if it can order no request.
+    pub fn lost_primary(self) -> Option<NodeId> {
+        self.primary_fault().map(|_| self.primary)
+    }
+
     fn replica(self, node: NodeId) -> Option<&'a Replica> {
         self.world.node(node)?.replica()
     }
@@ -155,6 +160,12 @@ impl<'a> Situation<'a> {
                 && members(set).all(|node| heard[node.index()] & set == set)
         };
         (0..1 << self.config.nodes).find(is_quorum).map(|set| members(set).collect())
+    }
+
+    /// Finds a quorum of honest replicas that all hear each other, in any view.
+    fn honest_quorum(self) -> Option<Vec<NodeId>> {
+        let is_linked = |from, to| self.behavior(from) == Some(Behavior::Honest) && passes(self.world, from, to);
+        self.find_quorum(&is_linked, None)
     }
 
     /// Whether a replica's votes in the latest view reach another.

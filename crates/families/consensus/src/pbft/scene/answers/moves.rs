@@ -44,12 +44,13 @@ impl Situation<'_> {
 
         let running = self.clients().find(|&client| is_running(self.world, client));
         let blocker = running.or(self.clients().next()).and_then(|client| self.blocker(client));
-        match blocker.or_else(|| self.beyond_f()) {
+        let title = if self.config.pay_every_us > 0 { "Payments go on as before." } else { "Nothing changes." };
+        match blocker.or_else(|| self.no_client()).or_else(|| self.beyond_f()).or_else(|| self.needs_traitor()) {
             Some(finding) => {
                 let text = format!("That does not change this. {}", finding.explanation.text);
                 Some(Explanation { text, ..finding.explanation })
             }
-            None => Some(Explanation::new("Payments go on as before.", self.reason_while_working(touched)?)),
+            None => Some(Explanation::new(title, self.reason_while_working(touched)?)),
         }
     }
 

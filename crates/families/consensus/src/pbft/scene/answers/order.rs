@@ -26,6 +26,10 @@ enum Fate {
     Turned,
     /// The replica has sent a single lie.
     Lied,
+    /// The replica has sent a false pre-prepare as the primary of its view.
+    Equivocated,
+    /// The network has dropped the replica's lie.
+    Lost,
     /// A payment with this timestamp is unfinished.
     Paying(u64),
     Paid,
@@ -95,24 +99,28 @@ impl Order {
 
     /// The finding about a single lie.
     pub fn lie(self, situation: Situation<'_>) -> Option<Finding> {
-        if !matches!(self.fate, Fate::Lied) {
+        if !matches!(self.fate, Fate::Lied | Fate::Equivocated | Fate::Lost) {
             return None;
         }
 
         let Situation { config, names, .. } = situation;
         let name = names.of(self.node);
         let explanation = match self.op {
+            _ if matches!(self.fate, Fate::Lost) => Explanation::new(
+                "The network has dropped that lie.",
+                format!("{name} still counts as a traitor, of which PBFT tolerates {}.", config.f()),
+            ),
             Op::Forge => Explanation::new(
                 "No replica accepts the forged request.",
                 format!("The request names {}, but bears {name}'s signature.", names.of(config.client(1))),
             ),
             _ if !situation.is_guaranteed() => return None,
-            Op::FakePrePrepare(..) if self.node != situation.primary => Explanation::new(
+            Op::FakePrePrepare(..) if matches!(self.fate, Fate::Lied) => Explanation::new(
                 "A backup's pre-prepare is ignored.",
                 "Only the primary of a view may number a request.",
             ),
             Op::FakePrePrepare(..) => Explanation::new(
-                "One false pre-prepare pays nobody.",
+                "A false pre-prepare is not yet a payment.",
                 format!("Eve needs {} votes, and two requests with one number would expose {name}.", config.quorum()),
             ),
             Op::FakeReply(number) => Explanation::new(
@@ -160,12 +168,15 @@ impl Fate {
             return Self::Refused(cause);
         }
 
-        let has_lied =
-            record.outcomes.iter().any(|it| matches!(it, Outcome::Lost { .. })) || record.sent(world).next().is_some();
+        let has_sent = record.outcomes.iter().any(|it| matches!(it, Outcome::Sent { .. }));
+        let has_lost = record.outcomes.iter().any(|it| matches!(it, Outcome::Lost { .. }));
+        let has_equivocated = record.notes().any(|note| matches!(note, Note::Equivocated(_)));
         let has_turned = record.notes().any(|note| matches!(note, Note::Turned(it) if *it != Behavior::LiesOnRequest));
         match (world.node(node).and_then(Node::client), op) {
             (Some(client), Op::Pay) => Self::Paying(client.timestamp + client.unfinished - 1),
-            _ if has_lied => Self::Lied,
+            _ if has_sent && has_equivocated => Self::Equivocated,
+            _ if has_sent => Self::Lied,
+            _ if has_lost => Self::Lost,
             _ if has_turned => Self::Turned,
             _ => Self::Ignored,
         }
