@@ -1,7 +1,7 @@
 //! Free play in the hash ring and in Chord: the answers to the moves that readers make first.
 
-use netsplit_player::Event;
 use netsplit_player::ring::RingEvent;
+use netsplit_player::{Event, Selection};
 use serde_json::{Value, json};
 
 use super::entry;
@@ -16,6 +16,10 @@ fn open(lab: &str) -> Page {
 
 fn request(node: &str, op: Value) -> Event {
     Event::ExecuteJson(json!({"do": "request", "node": node, "op": op}))
+}
+
+fn partition(one: &[&str], other: &[&str]) -> Event {
+    Event::ExecuteJson(json!({"do": "partition", "groups": [one, other]}))
 }
 
 /// Watches until the caption has a title, and returns its smaller line.
@@ -43,7 +47,7 @@ fn second_headline(page: &Page) -> String {
 fn a_crash_costs_only_that_servers_keys_and_three_replicas_mask_it() {
     let mut page = open("hash-ring");
     let text = watch_for(page.send(crash("n3")), "1 of 24 keys is out of reach.");
-    assert!(text.ends_with("Other keys are intact, but wait behind each timeout."), "{text}");
+    assert!(text.ends_with("Other keys can be read, but wait behind each timeout."), "{text}");
     assert!(description(&page).contains("1 key out of reach"));
 
     let totals = page.send(Event::Seek(30_000_000)).session().facts().totals;
@@ -75,6 +79,45 @@ fn a_dead_server_blocks_its_handoff_until_it_is_forced_out_with_its_keys() {
     assert_eq!(second_headline(&page), "Keys lost: 13");
     assert!(description(&page).contains("13 keys lost") && !description(&page).contains("moved"));
     assert_eq!(page.session().facts().harm.lost_writes, 13);
+}
+
+#[test]
+fn a_running_server_that_is_forced_out_hands_over_some_of_its_keys() {
+    let mut page = open("hash-ring");
+    let text = watch_for(page.send(request("a1", json!({"force-remove": "n2"}))), "9 of 24 keys were lost.");
+    assert!(text.ends_with("4 other keys moved."), "{text}");
+}
+
+#[test]
+fn a_handoff_that_waits_for_one_server_names_it_in_its_reason() {
+    let mut page = open("hash-ring");
+    page.send(partition(&["n4"], &["n1", "n2", "n3", "c1", "a1"])).wait(4_000);
+    page.send(request("a1", json!({"virtual-nodes": 16}))).wait(4_000);
+
+    let text = watch_for(&mut page, "The handoff is waiting for Oslo.");
+    assert!(text.contains("gets no reply from Oslo, and the ring cannot change without it."), "{text}");
+}
+
+#[test]
+fn a_full_disk_blocks_only_writes() {
+    let mut page = open("hash-ring");
+    page.send(Event::ExecuteJson(json!({"do": "disk", "node": "n4", "mode": "full"})));
+    watch_for(&mut page, "5 of 24 keys are read-only.");
+
+    page.send(Event::Select(Some(Selection::Node("n4".into()))));
+    assert_eq!(page.caption().text, "Oslo has a full disk, so writes to it time out.");
+    page.send(Event::Select(Some(Selection::Node("c1".into()))));
+    assert_eq!(page.caption().title, "Client’s writes to 1 server time out.");
+}
+
+#[test]
+fn new_names_are_not_said_to_place_a_server_that_was_moved_by_hand() {
+    let mut page = open("hash-ring");
+    page.send(request("a1", json!({"token": ["n2", 0, 1_u32 << 31]}))).wait(8_000);
+    page.send(request("a1", json!({"hash-names": "cache-a, cache-b"})));
+
+    let text = watch_for(&mut page, "The ring now hashes the new names.");
+    assert!(text.ends_with("owns 41% of the ring."), "{text}");
 }
 
 #[test]
@@ -136,5 +179,49 @@ fn a_node_that_was_cut_off_stays_apart_until_it_restarts() {
     watch_for(&mut page, "Node 1 is in a ring of its own.");
 
     page.wait(10_000).send(Event::ExecuteJson(json!({"do": "heal-all"}))).wait(8_000);
+    assert_eq!(page.run().status().unwrap().brief, "2 separate rings");
     watch_for(page.send(Event::TakeNextStep), "Node 1 now owns keys 57–1.");
+}
+
+#[test]
+fn a_heal_after_a_short_split_is_followed_until_the_ring_is_whole() {
+    let mut page = open("chord");
+    page.send(partition(&["n1", "n2", "n3", "n4", "n5"], &["n6", "n7", "n8", "n9", "n10"])).wait(4_000);
+    watch_for(page.send(Event::ExecuteJson(json!({"do": "heal-all"}))), "The ring is not whole yet.");
+
+    let text = watch_for(&mut page, "The members form one ring.");
+    assert!(text.contains("lookups name the right owner"), "{text}");
+}
+
+#[test]
+fn a_lookup_that_fails_with_its_node_does_not_hide_the_takeover() {
+    let mut page = open("chord");
+    page.wait(5_000).send(Event::ExecuteJson(json!({"do": "remove-node", "node": "n10"})));
+    watch_for(&mut page, "Node 1 took over keys 52–56.");
+    assert!(page.session().facts().totals.failed > 0);
+}
+
+#[test]
+fn a_newcomer_that_crashes_before_it_is_linked_leaves_nothing_to_repair() {
+    let mut page = open("chord");
+    page.send(Event::ExecuteJson(json!({"do": "add-node", "node": "n11"}))).wait(500);
+    let text = watch_for(page.send(crash("n11")), "Node 32 owns keys 22–26.");
+    assert!(text.contains("Node 21 was not pointing to Node 26"), "{text}");
+}
+
+#[test]
+fn two_nodes_that_join_with_one_identifier_are_both_reported() {
+    let mut page = open("chord");
+    page.send(request("n9", json!({"rejoin": 30}))).wait(5_000);
+    watch_for(page.send(request("n10", json!({"rejoin": 30}))), "Two nodes have identifier 30.");
+
+    let caption = page.wait(20_000).caption();
+    assert!(caption.text.contains("Both have joined"), "{caption:?}");
+}
+
+#[test]
+fn a_node_that_moves_during_a_split_joins_one_of_the_rings() {
+    let mut page = open("chord");
+    page.send(partition(&["n1", "n3", "n5", "n7", "n9"], &["n2", "n4", "n6", "n8", "n10"])).wait(25_000);
+    watch_for(page.send(request("n4", json!({"rejoin": 18}))), "Node 18 has joined, and the rings stay apart.");
 }

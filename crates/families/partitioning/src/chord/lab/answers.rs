@@ -44,6 +44,15 @@ pub(super) struct Arrival {
     pub former: Option<Id>,
 }
 
+/// The machine that has most recently crashed or been removed.
+#[derive(Clone, Copy)]
+pub(super) struct Departure {
+    pub machine: NodeId,
+    pub is_latest_command: bool,
+    /// Whether a node has since dropped it as its successor.
+    pub is_noticed: bool,
+}
+
 impl ChordScene {
     pub(super) fn all_findings(&self, context: Context<'_>) -> Vec<Finding> {
         let ring = RingState::new(context);
@@ -54,7 +63,11 @@ impl ChordScene {
             return findings;
         }
 
+        let shared = ring.members.iter().copied().find(|&id| ring.is_shared(id));
         findings.extend(separate_rings(&ring));
+        if let Some(id) = shared {
+            findings.push(Finding::new("shared-id", Rank::Service, shared_identifier(id)).keyed(id.into()));
+        }
         if let Some(split) = split_network(&ring) {
             findings.push(split);
             findings.extend(paused_members(&ring));
@@ -66,12 +79,14 @@ impl ChordScene {
         findings.extend(lossy_neighbors(&ring));
         findings.extend(self.lost_answers(&ring));
         findings.extend(self.stale_answers(&ring));
-        if context.oracle.rings.len() <= 1 {
+
+        if context.oracle.rings.len() > 1 {
+            findings.extend(self.arrival.and_then(|arrival| arrival_after_split(arrival, &ring)));
+            findings.extend(self.departure.and_then(|departure| departure_after_split(departure.machine, &ring)));
+        } else if shared.is_none() {
             findings.extend(self.arrival.and_then(|arrival| arrival_finding(arrival, &ring)));
-            findings.extend(self.departure.and_then(|machine| departure_finding(machine, &ring)));
-            findings.extend(whole_ring(&ring));
-        } else {
-            findings.extend(self.departure.and_then(|machine| departure_after_split(machine, &ring)));
+            findings.extend(self.departure.and_then(|departure| departure_finding(departure, &ring)));
+            findings.extend(recovery(&ring));
         }
         findings
     }
@@ -129,7 +144,7 @@ fn request_finding(request: &Request, ring: &RingState<'_>) -> Option<Finding> {
         }
         (RequestState::TimedOut, Op::Lookup(key)) => {
             let key = key % ring.world().config().space.size;
-            let text = "A node on its route stopped, or its answer was lost on the way back.";
+            let text = "A node on its route stopped, or a message was lost or late.";
             let explanation = Explanation::new(format!("The lookup of key {key} timed out."), text);
             (Rank::Service, 2, explanation.offer("Try again", vec![cmd::request(node, op)]))
         }
@@ -163,10 +178,14 @@ fn right_answer(lookup: &Lookup, owner: Id, ring: &RingState<'_>) -> Explanation
 
 fn wrong_answer(lookup: &Lookup, owner: Id, rightful: Option<Id>, ring: &RingState<'_>) -> Explanation {
     let last = lookup.path.last().copied().unwrap_or_default();
+    let is_apart = |members: &Vec<Id>| members.contains(&last) && rightful.is_some_and(|id| !members.contains(&id));
+    let rings = &ring.context.oracle.rings;
+    let is_in_other_ring = rings.len() > 1 && rings.iter().any(is_apart);
+
     let rightful = rightful.map_or_else(|| "no node".to_owned(), |id| format!("Node {id}"));
     let text = if !ring.members.contains(&owner) {
         format!("Node {last} had not noticed that Node {owner} was gone. The key is {rightful}’s.")
-    } else if ring.context.oracle.rings.len() > 1 {
+    } else if is_in_other_ring {
         format!("A lookup stays within its own ring, and {rightful} is not on it.")
     } else {
         format!("{rightful} comes first, but Node {last} did not have it as its successor.")
@@ -196,7 +215,13 @@ fn separate_rings(ring: &RingState<'_>) -> Option<Finding> {
         Explanation::new(title, "Each side took the other for dead, and now has its own owner for every key.")
     };
     let finding = Finding::new("separate-rings", Rank::Safety, ring.about(explanation, smallest[0]));
-    Some(finding.keyed(is_connected.into()))
+    // The past tense also tells the status that this harm is a state, which is not "earlier" while it lasts.
+    Some(finding.keyed(is_connected.into()).in_past("For a while, there were separate rings."))
+}
+
+pub(super) fn shared_identifier(id: Id) -> Explanation {
+    let text = "Both have joined, and claim the same keys. Move one to a free identifier.";
+    Explanation::new(format!("Two nodes have identifier {id}."), text)
 }
 
 /// The running members fall into groups that cannot reach each other.
@@ -216,6 +241,7 @@ fn split_network(ring: &RingState<'_>) -> Option<Finding> {
     let title = match smaller[..] {
         [] => return None,
         [alone] => format!("{} is cut off from the ring.", ring.names().of(alone)),
+        _ if ring.context.oracle.rings.len() > 1 => "The network is split.".to_owned(),
         _ => "The ring is breaking apart.".to_owned(),
     };
     let explanation = Explanation::new(title, "Silence looks like a crash, so each side drops the other’s nodes.");
@@ -254,7 +280,7 @@ fn skipped_members(ring: &RingState<'_>) -> Option<Finding> {
 fn lossy_neighbors(ring: &RingState<'_>) -> Option<Finding> {
     let id = ring.members.iter().copied().find(|&id| ring.is_lossy_between(ring.predecessor(id), id))?;
     let text =
-        format!("One lost message makes Node {} drop it, until stabilizing finds it again.", ring.predecessor(id));
+        format!("One lost message can make Node {} drop it, until stabilizing finds it again.", ring.predecessor(id));
     let explanation = Explanation::new(format!("Node {id} can look dead at any time."), text);
     Some(Finding::new("lossy-neighbors", Rank::Service, ring.about(explanation, id)).keyed(id.into()))
 }
@@ -284,15 +310,28 @@ fn arrival_finding(Arrival { machine, former }: Arrival, ring: &RingState<'_>) -
     Some(Finding::new(phase, rank, explanation).about(machine).keyed(id.into()).keyed(rank as u64))
 }
 
+fn arrival_after_split(arrival: Arrival, ring: &RingState<'_>) -> Option<Finding> {
+    let node = ring.world().node(arrival.machine)?;
+    if !node.is_member() {
+        return arrival_finding(arrival, ring);
+    }
+
+    let text = "A new member copies the pointers of one node, so it knows only that node’s ring.";
+    let explanation = Explanation::new(format!("Node {} has joined, and the rings stay apart.", node.id), text);
+    Some(Finding::new("joined-split-ring", Rank::Role, explanation).about(arrival.machine).keyed(node.id.into()))
+}
+
 /// Says what a node that has not joined yet is waiting for.
 pub(super) fn joining(machine: NodeId, id: Id, ring: &RingState<'_>) -> (Rank, Explanation) {
-    let blocked = |text: &str| (Rank::Service, Explanation::new(format!("Node {id} cannot join."), text));
     let is_reachable = |&member: &Id| ring.machine(member).is_some_and(|it| ring.obstacle(machine, it).is_none());
     if ring.members.contains(&id) {
-        return blocked("Another node already has that identifier. Move it to a free one.");
+        // It can still get in while no node points to the first one.
+        let text = "The second has not joined. Move it to a free identifier.";
+        return (Rank::Service, Explanation::new(format!("Two nodes have identifier {id}."), text));
     }
     if !ring.members.iter().any(is_reachable) {
-        return blocked("A node can only join through a member, and it reaches none.");
+        let text = "A node can only join through a member, and it reaches none.";
+        return (Rank::Service, Explanation::new(format!("Node {id} cannot join."), text));
     }
 
     let predecessor = ring.predecessor(id);
@@ -323,22 +362,30 @@ fn moved_keys(former: Id, id: Id, ring: &RingState<'_>) -> String {
     }
 }
 
-fn departure_finding(machine: NodeId, ring: &RingState<'_>) -> Option<Finding> {
+fn departure_finding(departure: Departure, ring: &RingState<'_>) -> Option<Finding> {
+    let Departure { machine, is_latest_command, is_noticed } = departure;
     let id = ring.id(machine).filter(|id| !ring.members.contains(id) && ring.world().node(machine).is_none())?;
     let predecessor = ring.predecessor(id);
     let heir = ring.next_after(id);
     let keys = key_range(predecessor, id, ring.size());
+    // As the answer to a crash, it must outrank the report of the lookups that failed with the node.
+    let rank = if is_latest_command { Rank::Service } else { Rank::Role };
 
     let finding = match ring.successor_of(predecessor)? {
+        successor if successor == heir && !is_noticed => {
+            let text = format!("Node {predecessor} was not pointing to Node {id}, so it has nothing to repair.");
+            let explanation = Explanation::new(format!("Node {heir} owns {keys}."), text);
+            Finding::new("taken-over", rank, ring.about(explanation, heir))
+        }
         successor if successor == heir => {
             let text = format!("Node {predecessor} got no reply, and moved on to the next live node that it knew.");
             let explanation = Explanation::new(format!("Node {heir} took over {keys}."), text);
-            Finding::new("taken-over", Rank::Role, ring.about(explanation, heir))
+            Finding::new("taken-over", rank, ring.about(explanation, heir))
         }
         successor if !ring.members.contains(&successor) => {
             let text = format!("Until a query times out, lookups of {keys} name a dead node.");
             let explanation = Explanation::new(format!("Node {predecessor} still points to Node {successor}."), text);
-            Finding::new("stale-successor", Rank::Role, ring.about(explanation, predecessor))
+            Finding::new("stale-successor", rank, ring.about(explanation, predecessor))
         }
         _ => return None,
     };
@@ -352,15 +399,32 @@ fn departure_after_split(machine: NodeId, ring: &RingState<'_>) -> Option<Findin
     Some(Finding::new("left-split-ring", Rank::Role, explanation).keyed(id.into()))
 }
 
-fn whole_ring(ring: &RingState<'_>) -> Option<Finding> {
-    let is_linked = |&id: &Id| {
+/// Whether the ring is whole, once no fault separates any neighbors.
+fn recovery(ring: &RingState<'_>) -> Option<Finding> {
+    let has_fault = |&id: &Id| {
         let predecessor = ring.predecessor(id);
-        ring.successor_of(predecessor) == Some(id)
-            && ring.obstacle_between(predecessor, id).is_none()
-            && !ring.is_lossy_between(predecessor, id)
+        ring.obstacle_between(predecessor, id).is_some() || ring.is_lossy_between(predecessor, id)
     };
-    ring.members.iter().all(is_linked).then(|| {
-        let text = "Stabilization has given every member the right successor.";
-        Finding::new("one-ring", Rank::Role, Explanation::new("The members form one ring.", text))
-    })
+    if ring.members.iter().any(has_fault) {
+        return None;
+    }
+
+    let is_misled = |&id: &Id| ring.successor_of(id) != Some(ring.next_after(id));
+    let Some(misled) = ring.members.iter().copied().find(is_misled) else {
+        let text = "Every member has the right successor, so lookups name the right owner.";
+        return Some(Finding::new("one-ring", Rank::Role, Explanation::new("The members form one ring.", text)));
+    };
+
+    // Skipping a settled member makes lookups fail. A join or a crash alone skips none, and has findings of its own.
+    let skips_settled = |&id: &Id| {
+        let first_key = (id + 1) % ring.size();
+        ring.successor_of(id).is_some_and(|successor| ring.context.oracle.skipped(first_key, successor).is_some())
+    };
+    let skipper = ring.members.iter().copied().find(skips_settled);
+    let rank = if skipper.is_some() { Rank::Service } else { Rank::Role };
+    let id = skipper.unwrap_or(misled);
+
+    let text = format!("Node {id} has yet to find its successor, Node {}, by stabilizing.", ring.next_after(id));
+    let explanation = ring.about(Explanation::new("The ring is not whole yet.", text), id);
+    Some(Finding::new("ring-not-whole", rank, explanation).keyed(rank as u64))
 }

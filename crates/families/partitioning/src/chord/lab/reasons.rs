@@ -5,7 +5,7 @@ use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 use view::duration;
 
-use super::answers::joining;
+use super::answers::{joining, shared_identifier};
 use super::ring_state::RingState;
 use super::scene::{ChordScene, Context};
 use super::words::key_range;
@@ -89,6 +89,9 @@ pub(super) fn describe_node(machine: NodeId, context: Context<'_>) -> Option<Exp
 
     let node = world.node(machine)?;
     let Some(&successor) = node.successors.first() else { return Some(joining(machine, id, &ring).1) };
+    if ring.is_shared(id) {
+        return Some(shared_identifier(id));
+    }
     if let Some(own) = oracle.rings.iter().find(|own| oracle.rings.len() > 1 && own.contains(&id)) {
         let (before, _) = RingState::neighbors_in(own, id)?;
         let text =

@@ -48,6 +48,12 @@ impl<'a> RingState<'a> {
         self.world().node_ids().find(|&machine| self.world().node(machine).is_some_and(is_member))
     }
 
+    /// Whether several machines have joined with one identifier.
+    pub fn is_shared(&self, id: Id) -> bool {
+        let nodes = self.world().node_ids().filter_map(|machine| self.world().node(machine));
+        nodes.filter(|node| node.id == id && node.is_member()).count() > 1
+    }
+
     /// Puts the halo on a member.
     pub fn about(&self, explanation: Explanation, id: Id) -> Explanation {
         match self.machine(id) {

@@ -5,7 +5,7 @@ use lab::prelude::*;
 use lab::scene::overlay::{Overlay, Peer, Route, Shortcut};
 use lab::scene::*;
 
-use super::answers::{Arrival, Request, RequestState};
+use super::answers::{Arrival, Departure, Request, RequestState};
 use super::{ChordLab, INFO, reasons, words};
 use crate::chord::identifiers::successor_in;
 use crate::chord::{Id, IdSpace, Lookup, Msg, Node, Note, Op, Purpose};
@@ -28,8 +28,7 @@ pub(super) struct ChordScene {
     /// The latest command, if it is a request.
     pub request: Option<Request>,
     pub arrival: Option<Arrival>,
-    /// The machine that has most recently crashed or been removed.
-    pub departure: Option<NodeId>,
+    pub departure: Option<Departure>,
     /// The sender and the receiver of the latest answer that an application's lookup has lost.
     pub lost_answer: Option<(NodeId, NodeId)>,
     /// The latest node that an answer named although it had left, and the time of that answer.
@@ -73,6 +72,10 @@ impl ChordScene {
         self.followed = None;
         self.latest = None;
         self.request = None;
+        if let Some(departure) = &mut self.departure {
+            departure.is_latest_command = false;
+        }
+
         match *command {
             Command::Request { node, op } => {
                 self.request = Some(Request { node, op, step, state: RequestState::Refused })
@@ -80,7 +83,9 @@ impl ChordScene {
             Command::AddNode(machine) | Command::Restart(machine) => {
                 self.arrival = Some(Arrival { machine, former: None })
             }
-            Command::Crash(machine) | Command::RemoveNode(machine) => self.departure = Some(machine),
+            Command::Crash(machine) | Command::RemoveNode(machine) => {
+                self.departure = Some(Departure { machine, is_latest_command: true, is_noticed: false })
+            }
             _ => {}
         }
     }
@@ -238,6 +243,11 @@ impl SceneModel<ChordLab> for ChordScene {
 
         for (node, note) in record.noted() {
             self.follow_request(node, note, context);
+            if let Note::SuccessorDropped { silent, .. } = note
+                && let Some(departure) = &mut self.departure
+            {
+                departure.is_noticed |= self.space.id(departure.machine) == Some(*silent);
+            }
             if let Note::Found { lookup, owner } = note {
                 if !context.oracle.members().contains(owner) {
                     self.stale_answer = Some((*owner, record.time_us));

@@ -44,7 +44,12 @@ impl RingScene {
 
         let verb = if lost == 1 { "was" } else { "were" };
         let title = format!("{lost} of {} {verb} lost.", words::count(rebalance.keys, "key"));
-        let text = "No other server had a copy, so the new owner starts empty and serves new writes.";
+        // A server that is forced out while it runs may hand over some keys in time.
+        let others = match rebalance.moved.saturating_sub(lost as u32) {
+            0 => String::new(),
+            moved => format!(" {} moved.", words::count(moved, "other key")),
+        };
+        let text = format!("No other server had the latest values, and the ring changed anyway.{others}");
         Some(Finding::new("keys-lost", Rank::Safety, Explanation::new(title, text)).keyed(server.0.into()))
     }
 
@@ -97,7 +102,7 @@ impl RingScene {
             _ => ", so they have no quorum",
         };
         let others = match (keys == total, config.give_up) {
-            (false, true) if access == Access::Read => " Other keys are intact, but wait behind each timeout.",
+            (false, true) if access == Access::Read => " Other keys can be read, but wait behind each timeout.",
             (true, _) | (false, true) => "",
             (false, false) => " A request for one blocks its client.",
         };
@@ -200,14 +205,11 @@ impl RingScene {
         let (id, mut explanation) = if self.is_moving() && *moved > 0 && !is_forced {
             let title = format!("{fraction} {} moving{route}.", if *moved == 1 { "is" } else { "are" });
             ("keys-moving", Explanation::new(title, "Until the handoff ends, requests use both rings."))
-        } else if !self.has_change_ended() {
+        } else if !self.has_change_ended() || self.lost_count(oracle) > 0 {
             return None;
-        } else if self.lost_count(oracle) > 0 {
-            let title = format!("{} now owns the lost keys.", names.list(&receivers[..receivers.len().min(1)]));
-            ("ring-changed", Explanation::new(title, "Reads find nothing until a key is written again."))
         } else if *moved > 0 && matches!(rebalance.change, Change::HashNames(_)) {
             // This sets a ring up, so neither the headline nor the caption counts its moves.
-            let title = "The servers now sit where their names hash.";
+            let title = "The ring now hashes the new names.";
             ("ring-changed", Explanation::new(title, self.reason_for_moves(rebalance, names)))
         } else if *moved == 0 {
             let text = match rebalance.change {
@@ -244,7 +246,7 @@ impl RingScene {
             }
             Change::Vnodes(_) | Change::HashNames(_) => {
                 let percent = self.busiest.map_or(0, |busiest| busiest.largest_percent);
-                format!("The ring has other arcs, and the busiest server now owns {percent}%.")
+                format!("The arcs have changed, and the busiest server now owns {percent}% of the ring.")
             }
         }
     }
@@ -305,13 +307,14 @@ pub(super) fn stalled_handoff(Context { world, names, .. }: Context<'_>) -> Opti
     }
 
     let (rank, mut explanation) = if stall.is_tolerated {
-        let text = format!("{faults}. After a timeout, the handoff ends without it.");
+        let text = format!("{faults}. After a timeout, the handoff ends anyway.");
         (Rank::Role, Explanation::new("The handoff waits for a timeout.", text))
     } else if culprit == world.config().admin() {
         (Rank::Service, Explanation::new("The handoff is blocked.", format!("{faults}, and only it can switch rings.")))
     } else {
-        let risk = if world.config().replicas == 1 { "loses the keys that it has" } else { "may lose writes" };
-        let text = format!("{faults}, and the ring cannot change without it. Forcing it out {risk}.");
+        let fault = describe(&stall.causes[..1], names);
+        let risk = if world.config().replicas == 1 { "its keys" } else { "writes" };
+        let text = format!("{fault}, and the ring cannot change without it. Forcing it out can lose {risk}.");
         let title = format!("The handoff is waiting for {}.", names.of(culprit));
         (Rank::Service, offer_forced_removal(Explanation::new(title, text), culprit, world))
     };
@@ -386,7 +389,8 @@ fn request_finding(request: &Request, Context { world, oracle, names, .. }: Cont
     let causes =
         world.node(node).and_then(HashRing::client).map(|it| faults::key_faults(world, (node, it), key, access));
     let causes = causes.filter(|causes| !causes.is_empty());
-    let obstacle = causes.map(|causes| format!("{}, and the key needs it.", describe(&causes, names)));
+    let verb = if access == Access::Write { "written" } else { "read" };
+    let obstacle = causes.map(|causes| format!("{}, so the key cannot be {verb}.", describe(&causes, names)));
 
     match request.result {
         None if let Some(text) = obstacle => finding(Rank::Service, format!("Your {noun} is waiting."), text),

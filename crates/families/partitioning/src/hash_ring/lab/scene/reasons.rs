@@ -50,7 +50,8 @@ impl RingScene {
                 Some(Explanation::new("No key moves.", "Only a server’s place on the ring decides its keys."))
             }
             (Effect::None, Command::Partition(groups)) if groups.contains(&vec![config.admin()]) => {
-                Some(Explanation::new("The ring cannot change.", "Reads and writes go on: each node knows the ring."))
+                let text = "Reads and writes do not need it: each node knows the ring.";
+                Some(Explanation::new("The ring cannot change.", text))
             }
             (
                 Effect::None,
@@ -76,12 +77,7 @@ impl RingScene {
         }
 
         if ends.contains(&config.admin()) {
-            let text = if has_client {
-                "That link only carries news of a new ring, which servers pass on too."
-            } else {
-                "That link matters only when the ring changes."
-            };
-            Some(Explanation::new("Requests are not affected.", text))
+            Some(Explanation::new("Requests are not affected.", "That link matters only when the ring changes."))
         } else if has_client {
             None
         } else if config.replicas == 1 {
@@ -153,7 +149,7 @@ impl RingScene {
             let reason = fault.map(|fault| format!(" {}.", describe(&[fault], names))).unwrap_or_default();
             format!("It is waiting for {} to confirm the keys that move.{reason}", names.of(to))
         } else if let Some(fault) = client.and_then(|id| faults::server_fault(world, id, server, Access::Write)) {
-            format!("{}, so requests to it time out.", describe(&[fault], names))
+            format!("{}, so {} to it time out.", describe(&[fault], names), blocked_work(&[fault]))
         } else if client.is_some_and(|id| is_lossy_either_way(world.net(), id, server)) {
             "Its link to the client loses messages, so some requests time out.".to_owned()
         } else if self.has_arcs() {
@@ -175,13 +171,19 @@ impl RingScene {
         }
 
         let reaction = match (self.config.replicas, self.config.give_up) {
-            (1, true) => "It gives up on those keys, and goes on to others.",
-            (1, false) => "It retries such a key until the server is back.",
+            (1, true) => "It gives up on each, and goes on to the next request.",
+            (1, false) => "It retries until it gets a reply.",
             _ => "After a timeout, it tries the key’s next replica.",
         };
-        let title = format!("{name}’s requests to {} time out.", words::count(causes.len() as u32, "server"));
+        let servers = words::count(causes.len() as u32, "server");
+        let title = format!("{name}’s {} to {servers} time out.", blocked_work(&causes));
         Some(Explanation::new(title, format!("{}. {reaction}", describe(&causes, names))))
     }
+}
+
+/// The work that each of some faults blocks. A server with a full disk still answers reads.
+fn blocked_work(causes: &[Cause]) -> &'static str {
+    if causes.iter().any(|cause| matches!(cause, Cause::DiskFull(_))) { "writes" } else { "requests" }
 }
 
 fn unchanged(reason: &str) -> Explanation {
