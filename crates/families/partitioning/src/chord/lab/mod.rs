@@ -33,7 +33,6 @@ static INFO: LabInfo = LabInfo {
     topics: &["finger table", "peer-to-peer", "P2P", "overlay network", "successor list", "stabilization", "churn"],
     prompt: ("No node knows the whole ring. Who owns key 54?", "A key belongs to the next node clockwise."),
     actions: &[action("Look up key 54", || vec![cmd::request("n2", Op::Lookup(54))])],
-    prompt_allows: &["lookup"],
     hints: &[
         hint(
             Predicate::Note("found"),
@@ -62,6 +61,7 @@ static INFO: LabInfo = LabInfo {
             "Rings that have forgotten each other never merge.",
             "Only after a short split can a leftover pointer still pull them together.",
         )
+        .once(Predicate::finding("separate-rings"))
         .allowing(&["lookup"])
         .leads_to("chord-explained"),
     ],
