@@ -68,6 +68,20 @@ test("a mistake leaves the last good picture, also after a reload, and stays amo
   await expect(editor(page)).toContainText("crash Nobody");
 });
 
+test("a warning shows beside the picture of its text, and goes with its cause", async ({ page }) => {
+  await open(page, "?lab=chord&make=1");
+  await expectShown(page, "chord");
+  await editor(page).press("ControlOrMeta+End");
+  await page.keyboard.insertText("add Node 99: Too large.");
+  await expectShown(page, "add Node 99");
+  await expect(button(page, /^Line \d+: .*only a label/)).toBeVisible();
+
+  await editor(page).press("ControlOrMeta+a");
+  await page.keyboard.insertText("chord\nadd Node 45: It fits.");
+  await expectShown(page, "add Node 45");
+  await expect(button(page, /^Line \d+: /)).toHaveCount(0);
+});
+
 test("a linked scenario can be edited, and Back returns to it", async ({ page }) => {
   await open(page, "#scenario=raft%0Asay:%20Mine");
   await button(page, "Edit").click();

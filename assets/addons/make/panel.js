@@ -4,7 +4,7 @@ import { make } from "../kit/dom.js";
 import { showExamples, showSetup } from "./dialogs.js";
 import { beginDraft, saveDraft } from "./draft.js";
 import { scenarioMode } from "./mode.js";
-import { preview, stepAt, stepLines } from "./preview.js";
+import { preview, stepAt, stepLines, warnings } from "./preview.js";
 import { copyLink, copyMarkdown, copyPicture, present } from "./share.js";
 
 const TYPING_MS = 450;
@@ -104,7 +104,11 @@ export class Panel {
     const errors = await preview(text, line);
     if (errors.length === 0) this.#shown = text;
     this.#editor.markErrors(errors);
-    this.#errors.replaceChildren(...errors.map((error) => make("button", { onclick: () => this.#editor.goToLine(error.line) }, `Line ${error.line}: ${error.message}`)));
+
+    const hasErrors = errors.length > 0;
+    const problems = hasErrors ? errors : warnings();
+    this.#errors.classList.toggle("warnings", !hasErrors);
+    this.#errors.replaceChildren(...problems.map((problem) => make("button", { onclick: () => this.#editor.goToLine(problem.line) }, `Line ${problem.line}: ${problem.message}`)));
     this.#shadeStep();
   }
 

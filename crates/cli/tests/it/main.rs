@@ -12,6 +12,7 @@ mod inputs;
 mod interrupts;
 mod jobs;
 mod manual;
+mod names;
 mod open;
 mod png;
 #[cfg(unix)]

@@ -192,7 +192,7 @@ impl Cast {
     }
 
     /// Finds the node that `N28` or `Node 28` means, however its name writes the number.
-    pub fn with_identifier(&self, text: &str) -> Option<MemberId> {
+    fn with_identifier(&self, text: &str) -> Option<MemberId> {
         let number = number_in(text).filter(|_| self.is_identifier(text))?;
         let mut nodes = (0..self.members.len()).filter(|&node| number_in(&self[node].name) == Some(number));
         nodes.next().filter(|_| nodes.next().is_none())

@@ -84,7 +84,7 @@ fn numbers_that_do_not_fit_stay_labels_with_a_warning() {
         assert_eq!(digest(&text), digest(&format!("{lab}: A, B, C\nwait 1s")));
     }
 
-    for (name, why) in [("64", "64 is too large"), ("Peer 8", "another node has the identifier 8")] {
+    for (name, why) in [("64", "64 is too large"), ("N8", "another node has the identifier 8")] {
         let text = format!("chord\nwait 1s\nadd {name}");
         let start = format!("line 3: the number in \"{name}\" is only a label, because {why}");
         assert!(matches!(&warnings(&text)[..], [warning] if warning.starts_with(&start)), "{:?}", warnings(&text));

@@ -66,8 +66,8 @@ impl Performer {
         }
         // Where `N5` is the node with that identifier, it is not the id n5.
         let cast = &self.playhead.cast;
-        let known = if cast.is_identifier(name) { cast.with_identifier(name) } else { cast.named(name) };
-        if known.is_some() {
+        let is_namesake = |node: MemberId| !cast.is_identifier(name) || cast[node].name.eq_ignore_ascii_case(name);
+        if cast.named(name).is_some_and(is_namesake) {
             return Err(Problem::new(format!("there is already a node \"{name}\"")));
         }
         let index = self.playhead.cast.members.len();
