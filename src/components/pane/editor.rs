@@ -74,7 +74,7 @@ pub fn EditorView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoVi
             timers::after_ms(GATHER_MS, give);
         }
     };
-    let name = move || editor.with(|editor| editor.node.clone());
+    let name = move || playground.renamed(&editor.with(|editor| editor.node.clone()));
     let class = move || format!("typed {}", editor.with(|editor| editor.hue.map_or(Color::Mute, Color::Hue).name()));
     view! {
         <label class="pane-editor">
