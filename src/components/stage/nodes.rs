@@ -181,7 +181,12 @@ fn NodeView(index: usize) -> impl IntoView {
             }
             on:pointerenter=move |_| point(true)
             on:pointerleave=move |_| point(false)
-            on:focus=move |_| point(true)
+            on:focus=move |event| {
+                // A tap focuses the node too, and no pointer would leave it again.
+                if event_target::<web_sys::Element>(&event).matches(":focus-visible").unwrap_or(true) {
+                    point(true);
+                }
+            }
             on:blur=move |_| point(false)
             on:dblclick=move |event| {
                 if double_click.began_here(&event)
