@@ -42,10 +42,32 @@ pub fn footprint(seat: &Seat) -> Rect {
     }
 }
 
+/// The space that a node takes.
+#[derive(Clone, Copy)]
+struct Room {
+    bounds: Rect,
+    /// Whether it takes only the circle within its bounds.
+    is_round: bool,
+}
+
+impl Room {
+    fn of(seat: &Seat) -> Self {
+        Self { bounds: footprint(seat), is_round: seat.detail == Detail::Round }
+    }
+
+    fn touches(self, other: Self) -> bool {
+        if !(self.is_round && other.is_round) {
+            return self.bounds.intersects(&other.bounds);
+        }
+        let (here, there) = (self.bounds.center(), other.bounds.center());
+        (here.0 - there.0).hypot(here.1 - there.1) < f64::midpoint(self.bounds.width, other.bounds.width)
+    }
+}
+
 /// Seats every node as near to its wish as there is room. If a card finds none, the dropped cards keep their planned seats.
 pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
     let (planned, area) = (plan.seats.clone(), plan.seat_area());
-    let mut taken = Vec::new();
+    let mut taken: Vec<Room> = Vec::new();
     let mut unsettled = Vec::new();
     for (node, (seat, wish)) in plan.seats.iter_mut().zip(wishes).enumerate() {
         if let Wish::Default(point) | Wish::Dropped(point) | Wish::Held(point) = *wish {
@@ -56,15 +78,17 @@ pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
             Wish::Held(_) => {}
             Wish::Dropped(_) => unsettled.push(node),
             // The default point of a node that was added later may be occupied.
-            Wish::Default(_) if taken.iter().any(|room: &Rect| room.grown(-OVERLAP_MAX).intersects(&seat.core())) => {
+            Wish::Default(_) if taken.iter().any(|room| room.bounds.grown(-OVERLAP_MAX).intersects(&seat.core())) => {
                 unsettled.push(node)
             }
-            Wish::Default(_) | Wish::Planned => taken.push(footprint(seat)),
+            Wish::Default(_) | Wish::Planned => taken.push(Room::of(seat)),
         }
     }
     for &node in &unsettled {
         let area = plan.seats[node].area.unwrap_or(area);
-        match nearest_free(&plan.seats[node], area, &taken, &|_| true) {
+        let is_round = plan.seats[node].detail == Detail::Round && matches!(wishes[node], Wish::Dropped(_));
+        let is_free = |bounds| !taken.iter().any(|room| room.touches(Room { bounds, is_round }));
+        match nearest_free(&plan.seats[node], area, &[], &is_free) {
             Some(point) => move_to(&mut plan.seats[node], point, area),
             None if plan.flow == Flow::Mesh && plan.regions.is_none() => {}
             None => {
@@ -74,7 +98,7 @@ pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
                 return;
             }
         }
-        taken.push(footprint(&plan.seats[node]));
+        taken.push(Room::of(&plan.seats[node]));
     }
 }
 
@@ -101,4 +125,18 @@ pub fn nearest_free(seat: &Seat, area: Rect, taken: &[Rect], accepts: &dyn Fn(Re
         }
     }
     best
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn round_nodes_may_share_the_corners_of_their_bounds() {
+        let room = |center, is_round| Room { bounds: Rect::around(center, 100.0, 100.0), is_round };
+
+        assert!(!room((0.0, 0.0), true).touches(room((75.0, 75.0), true)));
+        assert!(room((0.0, 0.0), true).touches(room((65.0, 65.0), true)));
+        assert!(room((0.0, 0.0), true).touches(room((75.0, 75.0), false)));
+    }
 }
