@@ -146,7 +146,7 @@ impl ServiceReport {
         let Some(Trouble { condition, kind, .. }) = &self.trouble else { return "Serving".to_owned() };
         match condition {
             Condition::Outage { clients, .. } => match clients.len() {
-                0 => format!("No {kind} succeeds"),
+                0 => format!("No recent {kind} succeeded"),
                 1 => format!("No service for {}", names.list(clients)),
                 count => format!("No service for {count} clients"),
             },

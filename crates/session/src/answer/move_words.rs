@@ -7,6 +7,7 @@ use lab::names::Names;
 use lab::ops::OpInfo;
 use serde_json::Value;
 use sim::{Command, DiskMode, LinkChange, MessageAct, NodeId};
+use view::scene::NodeKind;
 
 use super::LatestMove;
 use crate::Session;
@@ -117,7 +118,7 @@ impl Session {
             Command::Release { from, to, both } => on_link("released the messages on", from, to, both),
             Command::Link { from, to, both, change } => on_link(link_verb(change), from, to, both),
             Command::HealAll => Clause::new("healed", "all links", ""),
-            Command::Partition(groups) => partition_clause(groups, names),
+            Command::Partition(groups) => self.partition_clause(groups),
             Command::Message { id, act } => {
                 let message = format!("a message from {} to {}", names.of(id.from), names.of(id.to));
                 Clause::new(message_verb(*act), message, "messages")
@@ -136,6 +137,22 @@ impl Session {
                 Clause::new("set", format!("“{setting}”"), "").then(done.trim_start_matches("set"))
             }
             Command::Request { node, op } => self.request_clause(names.of(*node), op),
+        }
+    }
+
+    fn partition_clause(&self, groups: &[Vec<NodeId>]) -> Clause {
+        let smallest = groups.iter().min_by_key(|group| group.len());
+        let Some(side) = smallest.filter(|side| groups.len() == 2 && side.len() <= LISTED_MAX) else {
+            return Clause::new("split", "the network", "");
+        };
+
+        // A client with some servers sees the other side as cut off, and so may the picture.
+        let listed = self.vocabulary().shown.list(side);
+        let is_client = |&node: &NodeId| self.core().identity(node, self.names()).kind == NodeKind::Client;
+        if side.iter().any(is_client) && !side.iter().all(is_client) {
+            Clause::new("separated", listed, "").then(" from the rest")
+        } else {
+            Clause::new("cut off", listed, "")
         }
     }
 
@@ -194,15 +211,6 @@ fn changed_side(whole: Move<'_, Value>) -> Option<NodeId> {
     let Some(Command::Partition(groups)) = commands.next() else { return None };
     let [node] = groups.first()?[..] else { return None };
     commands.any(|command| matches!(command, Command::Heal { from, .. } if *from == node)).then_some(node)
-}
-
-fn partition_clause(groups: &[Vec<NodeId>], names: &Names) -> Clause {
-    match groups.iter().min_by_key(|group| group.len()) {
-        Some(smallest) if groups.len() == 2 && smallest.len() <= LISTED_MAX => {
-            Clause::new("cut off", names.list(smallest), "")
-        }
-        _ => Clause::new("split", "the network", ""),
-    }
 }
 
 fn link_verb(change: &LinkChange) -> &'static str {

@@ -133,7 +133,7 @@ fn an_outage_that_goes_on_is_not_told_in_the_past_tense() {
     page.send(Event::ExecuteJson(json!({"do": "pause", "node": "n1"})));
     page.send(Event::ExecuteJson(json!({"do": "pause", "node": "n3"}))).wait(4_000);
     let titles = titles_after(&mut page, json!({"do": "cut", "from": "n2", "to": "log"}));
-    assert_eq!(page.run().status().unwrap().brief, "No command succeeds");
+    assert_eq!(page.run().status().unwrap().brief, "No recent command succeeded");
     assert!(titles.iter().all(|title| !title.contains("for a while")), "{titles:?}");
 }
 

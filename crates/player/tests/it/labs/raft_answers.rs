@@ -308,3 +308,15 @@ fn a_server_that_could_not_join_is_reused_by_the_next_press() {
     add_server(page.wait(2_000));
     expect(&mut page, "Cairo is a member now.", "4 of 6 members");
 }
+
+#[test]
+fn a_side_with_a_client_and_servers_is_not_called_cut_off() {
+    for (groups, named) in [
+        (json!([["n1", "n2"], ["n3", "n4", "n5", "c1", "c2"]]), "You cut off Paris and Lima."),
+        (json!([["n1", "c1"], ["n2", "n3", "n4", "n5", "c2"]]), "You separated Paris and Alice from the rest."),
+    ] {
+        let mut page = open("raft-election");
+        apply(&mut page, json!({"do": "partition", "groups": groups}));
+        assert_eq!(page.caption().title, named);
+    }
+}
