@@ -33,11 +33,21 @@ pub struct QuickField {
 
 impl QuickRequest {
     /// The lab's write if the node takes it, or else the node's first operation. There is none if that is a fault, needs more
-    /// than one typed value, or is already one of the lab's own buttons.
+    /// than one typed value, or is already one of the lab's own buttons. Nor has a reader one: a node with a button for reads.
     pub fn of(player: &Player, id: &str) -> Option<Self> {
         let run = player.run(Side::First);
         let lab = run.session().run_as_opened().entry.info;
         let node = run.stage().nodes.iter().find(|node| node.id == id)?;
+
+        let actions = run.session().lab_actions(id);
+        let has_button = |wanted: &str| {
+            let is_wanted =
+                |command: &NamedCommand| matches!(command, NamedCommand::Request { op, .. } if op.id == wanted);
+            actions.iter().any(|action| action.commands.iter().any(is_wanted))
+        };
+        if lab.scenario.store.is_some_and(|store| has_button(store.read)) {
+            return None;
+        }
 
         let mut ops = lab.ops.iter().filter(|op| is_meant_for(node, op, run.stage()));
         let write = lab.scenario.store.and_then(|store| Some((ops.clone().find(|op| op.id == store.write)?, store)));
@@ -46,10 +56,7 @@ impl QuickRequest {
             None => Self::new(id, ops.next()?, None),
         }?;
 
-        let is_same =
-            |command: &NamedCommand| matches!(command, NamedCommand::Request { op, .. } if op.id == request.op.id);
-        let has_button = run.session().lab_actions(id).iter().any(|action| action.commands.iter().any(is_same));
-        (request.op.fault == OpFault::Never && !has_button).then_some(request)
+        (request.op.fault == OpFault::Never && !has_button(request.op.id)).then_some(request)
     }
 
     fn new(node: &str, op: &'static OpInfo, store: Option<Store>) -> Option<Self> {

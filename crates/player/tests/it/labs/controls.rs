@@ -137,6 +137,7 @@ fn a_client_writes_a_typed_value_under_the_stages_name_for_its_key() {
 fn a_first_operation_with_at_most_one_value_is_one_step() {
     assert_eq!(Page::of_lab(entry("paxos")).submit("p1", "7"), json!({"propose": 7}));
     assert_eq!(Page::of_lab(entry("cap")).submit("n1", ""), json!("buy"));
+    assert!(QuickRequest::of(&Page::of_lab(entry("quorum")).player, "c2").is_none(), "the reader has a button to read");
     for (lab, reason) in [("quorum", "clients write"), ("pbft", "it is a fault"), ("two-phase-commit", "three values")]
     {
         assert!(QuickRequest::of(&Page::of_lab(entry(lab)).player, "n1").is_none(), "{lab}: {reason}");
