@@ -72,7 +72,8 @@ fn a_line_around_two_servers_names_them_and_their_keys() {
 fn a_dead_server_blocks_its_handoff_until_it_is_forced_out_with_its_keys() {
     let mut page = open("hash-ring");
     page.send(crash("n2")).wait(1_000).send(Event::Ring(RingEvent::ToggleMember("n2".into())));
-    watch_for(&mut page, "The handoff is waiting for Lima.");
+    let text = watch_for(&mut page, "The handoff is waiting for Lima.");
+    assert!(text.contains("Lima is down, so the switch to this new ring cannot finish."), "{text}");
     assert_eq!(second_headline(&page), "Keys last moved: –");
 
     watch_for(page.send(Event::TakeNextStep), "13 of 24 keys were lost.");
@@ -95,7 +96,7 @@ fn a_handoff_that_waits_for_one_server_names_it_in_its_reason() {
     page.send(request("a1", json!({"virtual-nodes": 16}))).wait(4_000);
 
     let text = watch_for(&mut page, "The handoff is waiting for Oslo.");
-    assert!(text.contains("gets no reply from Oslo, and the ring cannot change without it."), "{text}");
+    assert!(text.contains("gets no reply from Oslo, so the switch to this new ring cannot finish."), "{text}");
 }
 
 #[test]
@@ -190,7 +191,29 @@ fn a_heal_after_a_short_split_is_followed_until_the_ring_is_whole() {
     watch_for(page.send(Event::ExecuteJson(json!({"do": "heal-all"}))), "The ring is not whole yet.");
 
     let text = watch_for(&mut page, "The members form one ring.");
-    assert!(text.contains("lookups name the right owner"), "{text}");
+    assert!(text.contains("Every member has the right successor."), "{text}");
+}
+
+#[test]
+fn a_whole_ring_does_not_promise_the_lookups_whose_answers_were_lost() {
+    let mut page = open("chord");
+    page.wait(3_000).send(Event::ExecuteJson(json!({"do": "cut", "from": "n1", "to": "n2", "both": false})));
+    page.wait(20_000).send(Event::ExecuteJson(json!({"do": "heal-all"})));
+
+    let text = watch_for(&mut page, "The members form one ring.");
+    assert!(text.contains("A lookup that began earlier can still fail."), "{text}");
+    let failed = page.session().facts().totals.failed;
+    assert!(page.wait(20_000).session().facts().totals.failed > failed);
+}
+
+#[test]
+fn a_pause_is_answered_while_another_node_is_taken_for_dead() {
+    let mut page = open("chord");
+    let pause = |node: &str| Event::ExecuteJson(json!({"do": "pause", "node": node}));
+    watch_for(page.send(pause("n4")), "Node 21 is taken for dead.");
+
+    watch_for(page.send(pause("n6")), "Node 38 answers nobody.");
+    watch_for(&mut page, "Several live nodes are taken for dead.");
 }
 
 #[test]

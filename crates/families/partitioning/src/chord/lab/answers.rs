@@ -68,14 +68,8 @@ impl ChordScene {
         if let Some(id) = shared {
             findings.push(Finding::new("shared-id", Rank::Service, shared_identifier(id)).keyed(id.into()));
         }
-        if let Some(split) = split_network(&ring) {
-            findings.push(split);
-            findings.extend(paused_members(&ring));
-        } else if let Some(skipped) = skipped_members(&ring) {
-            findings.push(skipped);
-        } else {
-            findings.extend(paused_members(&ring));
-        }
+        findings.extend(split_network(&ring).or_else(|| skipped_members(&ring)));
+        findings.extend(paused_members(&ring));
         findings.extend(lossy_neighbors(&ring));
         findings.extend(self.lost_answers(&ring));
         findings.extend(self.stale_answers(&ring));
@@ -411,7 +405,7 @@ fn recovery(ring: &RingState<'_>) -> Option<Finding> {
 
     let is_misled = |&id: &Id| ring.successor_of(id) != Some(ring.next_after(id));
     let Some(misled) = ring.members.iter().copied().find(is_misled) else {
-        let text = "Every member has the right successor, so lookups name the right owner.";
+        let text = "Every member has the right successor. A lookup that began earlier can still fail.";
         return Some(Finding::new("one-ring", Rank::Role, Explanation::new("The members form one ring.", text)));
     };
 

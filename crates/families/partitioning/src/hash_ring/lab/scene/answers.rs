@@ -314,8 +314,11 @@ pub(super) fn stalled_handoff(Context { world, names, .. }: Context<'_>) -> Opti
     } else {
         let fault = describe(&stall.causes[..1], names);
         let risk = if world.config().replicas == 1 { "its keys" } else { "writes" };
-        let text = format!("{fault}, and the ring cannot change without it. Forcing it out can lose {risk}.");
-        let title = format!("The handoff is waiting for {}.", names.of(culprit));
+        let name = names.of(culprit);
+        // The stage draws the new ring from the start of the handoff.
+        let text =
+            format!("{fault}, so the switch to this new ring cannot finish. Forcing {name} out can lose {risk}.");
+        let title = format!("The handoff is waiting for {name}.");
         (Rank::Service, offer_forced_removal(Explanation::new(title, text), culprit, world))
     };
     explanation.subject = present_node(stall.causes[0], world).map(super::target);
