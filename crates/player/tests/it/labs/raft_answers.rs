@@ -230,6 +230,36 @@ fn a_lossy_link_between_a_client_and_the_leader_affects_that_client() {
 }
 
 #[test]
+fn a_client_that_only_misses_the_replies_still_reaches_the_leader() {
+    let mut page = open("raft-log");
+    apply(&mut page, json!({"do": "cut", "from": "n3", "to": "c2", "both": false}));
+    expect(&mut page, "Bob gets no replies from the leader.", "A write can still commit");
+    let answer = ask(&mut page, "c2");
+    assert!(answer.contains("could reach the leader, Tokyo, but would get no answer"), "{answer}");
+
+    request(&mut page, "c2", json!({"put": ["x", 7]}));
+    expect(&mut page, "x = 7 gets no answer from the leader.", "the replies do not get through");
+}
+
+#[test]
+fn a_client_whose_requests_are_cut_cannot_reach_the_leader() {
+    let mut page = open("raft-log");
+    apply(&mut page, json!({"do": "cut", "from": "c2", "to": "n3", "both": false}));
+    expect(&mut page, "Bob cannot reach the leader.", "a write would wait");
+}
+
+#[test]
+fn a_handover_gets_credit_only_for_an_election_that_it_started() {
+    let mut page = open("raft-election");
+    request(&mut page, "n3", json!({"transfer": "n2"}));
+    expect(&mut page, "Tokyo has handed over to Lima.", "Lima started an election at once");
+
+    let mut page = with_two_leaders();
+    request(&mut page, "n3", json!({"transfer": "n2"}));
+    expect(&mut page, "Lima leads, but not through the handover.", "Lima won term 2 in an election of its own.");
+}
+
+#[test]
 fn a_lease_changes_the_answers_about_reads_and_drift() {
     let mut run = catalog::opening_run(entry("raft-log")).unwrap().into_plain().unwrap().to_json();
     run["set"]["lease-reads"] = json!(1);

@@ -32,6 +32,8 @@ pub(in super::super) struct History {
     write_us: Option<u64>,
     /// The term and time of each server's latest campaign, unless the user or a leader asked for it.
     campaigns: sim::Map<NodeId, (Term, u64)>,
+    /// The term of each server's latest campaign that a leader asked for.
+    pub(super) handovers: sim::Map<NodeId, Term>,
 }
 
 /// An election that a follower has forced on a leader that had a majority.
@@ -147,11 +149,11 @@ impl History {
         world: &World<Raft>,
     ) {
         match *note {
-            Note::BecameCandidate { term }
-                if !matches!(record.event, Event::Command(_) | Event::Deliver { msg: Msg::TimeoutNow { .. }, .. }) =>
-            {
-                self.campaigns.insert(node, (term, record.time_us));
-            }
+            Note::BecameCandidate { term } => match record.event {
+                Event::Command(_) => {}
+                Event::Deliver { msg: Msg::TimeoutNow { .. }, .. } => _ = self.handovers.insert(node, term),
+                _ => _ = self.campaigns.insert(node, (term, record.time_us)),
+            },
             Note::BecameLeader { term, .. } => {
                 if let Some(leader) = leader {
                     self.on_deposed(leader, term, world);

@@ -1,5 +1,6 @@
 //! The findings about who leads, who follows, and why nobody does.
 
+use lab::clients::reach::passes;
 use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 use view::duration;
@@ -192,12 +193,14 @@ impl Cluster<'_> {
         }
 
         for client in world.node_ids().filter(|&node| world.config().is_client(node) && is_active(world, node)) {
-            let (id, verb, text) = if reaches(world, client, leader) {
-                ("client-connected", "can", "That is the only link that a client needs.")
+            let (id, predicate, text) = if reaches(world, client, leader) {
+                ("client-connected", "can reach", "That is the only link that a client needs.")
+            } else if passes(world, client, leader) {
+                ("client-unanswered", "gets no replies from", "A write can still commit, but would get no answer.")
             } else {
-                ("client-cut-off", "cannot", "Followers do not forward requests, so a write would wait.")
+                ("client-cut-off", "cannot reach", "Followers do not forward requests, so a write would wait.")
             };
-            let title = format!("{} {verb} reach the leader.", self.name(client));
+            let title = format!("{} {predicate} the leader.", self.name(client));
             findings.push(role_finding(id, client, Explanation::new(title, text)));
         }
     }

@@ -1,5 +1,6 @@
 //! Explains a selected node: what it waits for, why, and what would help.
 
+use lab::clients::reach::passes;
 use lab::facts::Explanation;
 use lab::prelude::*;
 
@@ -33,6 +34,9 @@ impl Cluster<'_> {
         let text = match self.leader {
             Some((leader, _)) if reaches(self.world, node, leader) => {
                 format!("The leader, {}, is within reach.", self.name(leader))
+            }
+            Some((leader, _)) if passes(self.world, node, leader) => {
+                format!("A new one could reach the leader, {}, but would get no answer.", self.name(leader))
             }
             Some((leader, _)) => {
                 format!("A new one would wait, because the leader, {}, is out of reach.", self.name(leader))

@@ -1,5 +1,6 @@
 //! Follows the user's requests to their end, with the reason for each wait and refusal.
 
+use lab::clients::reach::passes;
 use lab::command_text::capital;
 use lab::facts::{Explanation, Finding, REQUEST, Rank};
 use lab::prelude::*;
@@ -271,9 +272,13 @@ impl Cluster<'_> {
                 (Phase::Failed, explanation.offer("Retry", vec![cmd::request(node, Op::Kv(op.clone()))]))
             }
             (None, Some((leader, _))) => {
-                let text =
-                    format!("{name} is cut off from {}, and followers do not forward requests.", self.name(leader));
-                let explanation = Explanation::new(format!("{subject} cannot reach the leader."), text);
+                let leader_name = self.name(leader);
+                let text = if passes(world, node, leader) {
+                    format!("{name} can send to {leader_name}, but the replies do not get through.")
+                } else {
+                    format!("{name} is cut off from {leader_name}, and followers do not forward requests.")
+                };
+                let explanation = Explanation::new(format!("{subject} gets no answer from the leader."), text);
                 (Phase::CutOff, explanation.offer("Heal", vec![cmd::heal_all()]))
             }
             _ => (Phase::WithoutLeader, self.without_leader(format!("{subject} is waiting for a leader."))),
@@ -372,12 +377,18 @@ impl Cluster<'_> {
         let successor = self.name(target);
         let in_term = |node, term| server(self.world, node).filter(|own| own.current_term == term);
         let old = in_term(request.id.node, request.term).and_then(Server::leader_state);
-        let new = in_term(target, request.term + 1);
+        let next_term = request.term + 1;
+        let new = in_term(target, next_term);
+        let has_won = new.is_some_and(Server::is_leader);
+        let was_told = self.scene.history.handovers.get(&target) == Some(&next_term);
 
-        let (phase, title, text) = if new.is_some_and(Server::is_leader) {
-            let text = format!("{successor} started an election at once, and won term {}.", request.term + 1);
+        let (phase, title, text) = if has_won && was_told {
+            let text = format!("{successor} started an election at once, and won term {next_term}.");
             (Phase::Done, format!("{name} has handed over to {successor}."), text)
-        } else if new.is_some_and(Server::is_candidate) || old?.transfer_target.is_some() {
+        } else if has_won {
+            let text = format!("{successor} won term {next_term} in an election of its own.");
+            (Phase::Failed, format!("{successor} leads, but not through the handover."), text)
+        } else if was_told && new.is_some_and(Server::is_candidate) || old?.transfer_target.is_some() {
             let text = format!("{name} takes no writes, and tells {successor} to start an election.");
             (Phase::Done, format!("{name} is handing over to {successor}."), text)
         } else {
