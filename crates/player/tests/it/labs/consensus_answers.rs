@@ -285,6 +285,31 @@ fn the_second_highest_node_takes_a_cut_link_for_a_crash() {
     expect(&mut page, "n5 and n6 both lead.", "n5 cannot hear n6");
 }
 
+/// Splits the classic election's network, and waits until each side has a leader.
+fn split_election(groups: &Value) -> Page {
+    let mut page = open("classic-election");
+    make(&mut page, json!({"do": "partition", "groups": groups}));
+    page.watch(LIMIT_MS, |it| status(it) == "2 leaders at once");
+    assert_eq!(status(page.wait(8_000)), "2 leaders at once");
+    page
+}
+
+#[test]
+fn two_leaders_are_not_called_earlier_while_both_lead_after_a_heal() {
+    let mut page = split_election(&json!([["n1"], ["n2", "n3", "n4", "n5", "n6"]]));
+    make(&mut page, json!({"do": "heal-all"}));
+    assert_eq!(status(&page), "2 leaders at once");
+    expect(&mut page, "n1 has stepped down, and n6 leads alone.", "For a while both led");
+}
+
+#[test]
+fn the_crash_of_a_second_leader_is_not_said_to_leave_only_one() {
+    let mut page = split_election(&json!([["n1", "n3"], ["n2", "n4", "n5", "n6"]]));
+    crash(&mut page, "n3");
+    expect(&mut page, "The others carry on without n3.", "until it stopped. A silent leader starts an election.");
+    expect(&mut page, "n1 and n6 both lead.", "n1 cannot hear n6");
+}
+
 #[test]
 fn a_far_leader_is_taken_for_dead_once() {
     let mut page = open("classic-election");

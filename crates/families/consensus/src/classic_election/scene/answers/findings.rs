@@ -43,7 +43,8 @@ impl Situation<'_> {
         let explanation = self.explain_rivalry(lower, higher, title).at(lower);
         let is_lasting = !self.hears(lower, higher) || !is_running(self.world, lower);
         let finding = Finding::new("split-brain", Rank::Safety, explanation).keyed(is_lasting.into());
-        let finding = if is_lasting { finding.in_past("For a while, more than one node led.") } else { finding };
+        // The past tense also marks the harm as a state, so the status does not call it earlier while it holds.
+        let finding = finding.in_past(format!("For a while, {} nodes led at once.", leaders.len()));
         Some(leaders.into_iter().fold(finding, Finding::about))
     }
 
@@ -269,7 +270,7 @@ impl Situation<'_> {
         };
         let text = match self.history.last_leader_of(node) {
             Some(leader) if leader == node => {
-                format!("{name} acted as a leader until it stopped. Now only one node does.")
+                format!("{name} acted as a leader until it stopped. A silent leader starts an election.")
             }
             _ if self.is_ring() => {
                 format!("The ring bypasses {name} after a missed ping. Only a silent leader starts an election.")
