@@ -21,7 +21,7 @@ pub(super) struct Client {
     replies: Map<NodeId, Reply>,
 }
 
-const fn replies_needed(config: &Config) -> usize {
+pub(super) const fn replies_needed(config: &Config) -> usize {
     if bug!(config, trusts_one_reply) {
         // The fastest replica may be a traitor.
         return 1;

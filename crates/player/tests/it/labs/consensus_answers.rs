@@ -124,6 +124,22 @@ fn a_far_acceptor_costs_nothing_and_a_far_proposer_loses_the_duel() {
 }
 
 #[test]
+fn paxos_says_that_a_value_stays_chosen_only_if_the_choice_came_before_the_move() {
+    let mut page = open("paxos");
+    for acceptor in ["n1", "n2", "n3"] {
+        make(&mut page, json!({"do": "link", "from": "p1", "to": acceptor, "latency_us": 70_000}));
+    }
+    page.wait(3_000);
+    make(&mut page, json!({"do": "link", "from": "n2", "to": "p2", "loss_ppm": 500_000}));
+    expect(&mut page, "20 is chosen.", "Proposer 2");
+    assert!(page.caption().next_step.is_none());
+
+    page.wait(6_400);
+    make(&mut page, json!({"do": "cut", "from": "n1", "to": "p1"}));
+    expect(&mut page, "20 stays chosen.", "A choice is final");
+}
+
+#[test]
 fn paxos_promises_no_lasting_choice_once_the_acceptors_are_gone() {
     let mut page = open("paxos");
     crash(&mut page, "p2");
@@ -163,6 +179,13 @@ fn pbft_says_when_a_cut_leaves_only_quorums_with_a_traitor() {
     page.wait(8_000);
     request(&mut page, "n2", json!({"fake-prepare": ["n4", 1]}));
     expect(&mut page, "Every intact quorum includes a traitor.", "No 3 honest replicas");
+}
+
+#[test]
+fn pbft_promises_no_reply_from_a_replica_that_cannot_commit() {
+    let mut page = open("pbft");
+    make(&mut page, json!({"do": "partition", "groups": [["n1", "c1"], ["n2", "n3", "n4"]]}));
+    expect(&mut page, "Alice cannot confirm a payment.", "needs 2 matching replies, and hears only 1 working replica.");
 }
 
 #[test]

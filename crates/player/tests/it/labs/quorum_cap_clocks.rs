@@ -77,6 +77,41 @@ fn no_quorum_is_drawn_across_a_partition_or_for_a_blocked_client() {
 }
 
 #[test]
+fn a_writer_with_w_replicas_but_not_r_is_told_why_and_its_side_has_no_quorum() {
+    let mut page = open("quorum");
+    make(&mut page, json!({"do": "set", "key": "w", "value": 1}));
+    page.wait(15_000);
+    make(&mut page, json!({"do": "partition", "groups": [["c1", "n1", "n2"], ["c2", "n3", "n4", "n5"]]}));
+    let reason = "needs R = 3 replicas to read the version and can use 2";
+    expect_with(&mut page, "Writer has no quorum, and must wait.", reason);
+    assert_eq!(scene(page.session()).quorum.unwrap().needed, 3);
+}
+
+#[test]
+fn a_selected_reader_explains_its_stale_read() {
+    let mut page = open("quorum");
+    make(&mut page, json!({"do": "set", "key": "w", "value": 1}));
+    make(&mut page, json!({"do": "set", "key": "r", "value": 2}));
+    page.watch(30_000.0, |it| headline_values(it.session())[1] != "0");
+
+    let answer = page.session().explain_node("c2", &[]).unwrap();
+    assert_eq!(answer.title, "Reader’s last read was stale.");
+    assert!(answer.text.starts_with("It heard from Oslo and Rome, and missed x="), "{}", answer.text);
+    assert!(answer.text.ends_with("had acknowledged."), "{}", answer.text);
+}
+
+#[test]
+fn only_the_reader_has_a_button_for_a_read() {
+    let mut page = open("quorum");
+    assert!(["c1", "n1"].iter().all(|node| page.session().lab_actions(node).is_empty()));
+
+    let button = page.session().lab_actions("c2").remove(0);
+    assert_eq!(button.label, "Read");
+    page.send(Event::ExecuteAll(button.commands));
+    assert_eq!(page.caption().title, "You asked Reader to read x.");
+}
+
+#[test]
 fn the_users_write_is_followed_until_it_is_overwritten() {
     let mut page = open("quorum");
     request(&mut page, "c1", json!({"write": [1, 99]}));
@@ -121,6 +156,16 @@ fn a_shop_whose_customers_only_read_is_not_said_to_be_selling() {
     page.wait(3_000);
     make(&mut page, json!({"do": "pause", "node": "n3"}));
     expect_with(&mut page, "Madrid is paused, and serves no customers.", "London and Paris can still sell");
+}
+
+#[test]
+fn a_site_with_a_full_disk_is_not_said_to_sell_on_the_ap_store() {
+    let mut page = open("cap");
+    make(&mut page, json!({"do": "disk", "node": "n2", "mode": "full"}));
+    page.wait(7_500);
+    make(&mut page, json!({"do": "set", "key": "store", "value": 1}));
+    let reason = "London and Madrid sell at once, but Paris cannot sell.";
+    expect_with(&mut page, "A sale no longer waits for a majority.", reason);
 }
 
 #[test]

@@ -138,6 +138,18 @@ fn doubling_outgrows_a_timeout_that_is_too_short() {
 }
 
 #[test]
+fn a_client_that_trusts_one_reply_is_not_said_to_wait_for_two() {
+    for (variant, awaited, reason) in [
+        ("correct", "waits for 2 matching replies.", "at least one is honest"),
+        ("trusts-one-reply", "waits for 1 reply.", "believes the first reply"),
+    ] {
+        let answer = bank(4).variant(variant).session_at_ms(20).explain_node("c1", &[]).unwrap();
+        assert!(answer.title.ends_with(awaited), "{}", answer.title);
+        assert!(answer.text.contains(reason), "{}", answer.text);
+    }
+}
+
+#[test]
 fn the_callout_calls_a_client_by_its_name() {
     use testkit::scene::{callout_title, step_until};
     let mut session = bank(4).at_ms(1, cmd::crash("n1")).session_at_ms(0);

@@ -10,14 +10,14 @@ mod tests;
 use algorithms::bounded::LastN;
 use algorithms::client::Origin;
 use lab::facts::{Effect, Explanation, Finding, Move};
-use lab::prelude::{Command, Event, LabContext, Names, Record};
+use lab::prelude::{Command, Event, LabContext, Names, Record, cmd};
 use lab::scene::*;
 use sim::{Map, NodeId, Set, World, cell};
 
 use self::answers::{Situation, UserRequest, lacks_quorum, name_request};
 use super::lab::{PACE, QuorumLab};
 use super::words::key_name;
-use super::{Cell as DiskCell, Config, Msg, Node, Note, Op, StoreReason, Version, Versioned, WorkloadMix};
+use super::{Cell as DiskCell, Config, Msg, Node, Note, Op, StoreReason, Version, Versioned, WorkloadMix, workload};
 
 pub(super) use siblings::{SiblingScene, writer_hue};
 
@@ -472,6 +472,17 @@ impl SceneModel<QuorumLab> for QuorumScene {
         })
     }
 
+    /// A client that generates only reads has a button for one more.
+    fn actions(&self, selected: Selected, _: LabContext<'_, QuorumLab>) -> Vec<SelectionAction> {
+        let config = &self.initial;
+        match selected {
+            Selected::Node(node) if workload::makes_load(node, config) && !workload::generates_writes(node, config) => {
+                vec![SelectionAction { label: "Read", commands: vec![cmd::request(node, Op::Read(self.key))] }]
+            }
+            _ => Vec::new(),
+        }
+    }
+
     fn findings(&self, context: LabContext<'_, QuorumLab>) -> Vec<Finding> {
         Situation::new(self, context.world, context.names).map(|situation| situation.findings()).unwrap_or_default()
     }
@@ -494,15 +505,17 @@ impl SceneModel<QuorumLab> for QuorumScene {
     }
 }
 
-/// The servers that count toward W, for the labels of a partition.
+/// The servers that a write needs, for the labels of a partition.
 fn write_quorum(config: &Config) -> lab::scene::Quorum {
+    // A write first reads the version from R servers, unless it takes the version from a clock.
+    let queried = if config.bugs.wall_clock_versions { 0 } else { config.read_quorum() };
     lab::scene::Quorum {
         voters: (0..config.servers())
             .map(NodeId)
             .filter(|&server| config.counts_for_quorum(server))
             .map(NodeId::index)
             .collect(),
-        needed: config.write_quorum(),
+        needed: config.write_quorum().max(queried),
         with: "Enough replicas for a write",
         without: "Too few replicas for a write",
     }

@@ -11,6 +11,7 @@ use crate::paxos::{Msg, Node};
 #[derive(Clone, Copy)]
 pub(super) struct Choice {
     pub proposer: NodeId,
+    pub time_us: u64,
     advantage: Advantage,
 }
 
@@ -37,7 +38,7 @@ impl Choice {
         let decree = oracle.slots.values().next()?.decree;
         let is_adopted = decree.by != proposer && !decree.is_no_op();
         let advantage = if is_adopted { Advantage::Adopted(decree.by) } else { Advantage::of(proposer, world) };
-        Some(Self { proposer, advantage })
+        Some(Self { proposer, time_us: record.time_us, advantage })
     }
 
     pub fn reason(self, names: &Names) -> String {

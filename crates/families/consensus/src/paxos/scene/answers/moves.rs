@@ -37,6 +37,13 @@ impl Situation<'_> {
             return None;
         }
 
+        // A value that was chosen after the move is news, although the move did not cause it.
+        if let (Some(value), Some(choice)) = (self.final_value(), self.scene.history.choice)
+            && choice.time_us > made.time_us()
+        {
+            return Some(Explanation::new(format!("{value} is chosen."), choice.reason(self.names)));
+        }
+
         let touched = Touched::by(made);
         let has_duel =
             self.is_duel() || self.context.oracle.slots.is_empty() && reach::contenders(self.world).count() > 1;
@@ -57,7 +64,7 @@ impl Situation<'_> {
         });
 
         let explanation = Explanation::new(title, text);
-        Some(if self.is_duel() { offer_backoff(explanation) } else { explanation })
+        Some(if self.is_duel() && self.final_value().is_none() { offer_backoff(explanation) } else { explanation })
     }
 
     const fn is_acceptor(self, node: NodeId) -> bool {

@@ -7,6 +7,7 @@ use lab::scene::duration;
 
 use super::Situation;
 use crate::pbft::Behavior;
+use crate::pbft::client::replies_needed;
 use crate::pbft::scene::faulty;
 use crate::words::obstacles::{describe, list};
 
@@ -118,7 +119,6 @@ impl Situation<'_> {
 
     pub(super) fn client_cut_off(self, client: NodeId) -> Option<Finding> {
         let name = self.names.of(client);
-        let needed = self.config.f() + 1;
         let heard = self.heard_by(client);
         let (title, text, causes) = if let Some(cause) = stopped(self.world, client) {
             let text = format!("{}, and replicas only act on a client's request.", describe(&[cause], self.names));
@@ -129,8 +129,13 @@ impl Situation<'_> {
             let text = format!("{name} keeps retrying, but reaches no working replica.");
             let links = self.voters().filter_map(|node| severed(self.world, client, node));
             (format!("{name}'s payments cannot get through."), text, links.collect())
-        } else if heard < needed && !self.config.bugs.trusts_one_reply {
-            let text = format!("{name} needs {needed} matching replies, and can get {heard}.");
+        } else if heard < replies_needed(self.config) {
+            let senders = match heard {
+                0 => "no working replica".to_owned(),
+                1 => "only 1 working replica".to_owned(),
+                _ => format!("only {heard} working replicas"),
+            };
+            let text = format!("{name} needs {}, and hears {senders}.", self.awaited_replies());
             let links = self.voters().filter_map(|node| severed(self.world, node, client));
             (format!("{name} cannot confirm a payment."), text, links.collect())
         } else {
@@ -229,6 +234,10 @@ impl Situation<'_> {
 
     /// A client that has sound links to enough honest replicas for a result, but not to a whole quorum.
     pub(super) fn few_replies(self, client: NodeId) -> Option<Finding> {
+        if self.config.bugs.trusts_one_reply {
+            return None;
+        }
+
         let is_sound =
             |from, to| passes(self.world, from, to) && !is_lossy(self.world, from, to) && !self.is_slow(from, to);
         let is_reliable = |&node: &NodeId| {

@@ -6,6 +6,7 @@ use lab::prelude::*;
 use lab::scene::duration;
 
 use super::Situation;
+use crate::pbft::client::replies_needed;
 
 /// The one-way trips of a payment: request, pre-prepare, prepare, commit and reply.
 const TRIPS: u64 = 5;
@@ -27,8 +28,8 @@ impl Situation<'_> {
         } else if self.is_slow(client, self.primary) {
             let way = duration(shortest_way_us(self.world, client, self.primary));
             format!("A request takes {way} to reach the primary, {primary}.")
-        } else if self.voters().filter(|&node| !self.is_slow(node, client)).count() <= self.config.f() {
-            format!("{name} needs {} matching replies, and must wait for a slow link.", self.config.f() + 1)
+        } else if self.voters().filter(|&node| !self.is_slow(node, client)).count() < replies_needed(self.config) {
+            format!("{name} needs {}, and must wait for a slow link.", self.awaited_replies())
         } else {
             format!("Each phase waits for {} votes, and some must cross a slow link.", self.config.quorum())
         };
@@ -52,7 +53,7 @@ impl Situation<'_> {
         // The pre-prepare is the primary's vote.
         let prepared = self.next_phase(&told, quorum);
         let committed = self.next_phase(&prepared, quorum);
-        self.arrival_us(&committed, client, self.config.f() + 1)
+        self.arrival_us(&committed, client, replies_needed(self.config))
     }
 
     fn next_phase(self, departures: &[(NodeId, u64)], needed: usize) -> Departures {

@@ -11,6 +11,7 @@ use lab::clients::reach::{passes, stalled};
 use lab::prelude::*;
 
 use super::{Context, faulty};
+use crate::pbft::client::replies_needed;
 use crate::pbft::{Behavior, Bugs, Config, Node, Note, Replica, View};
 use order::Order;
 
@@ -118,6 +119,14 @@ impl<'a> Situation<'a> {
     /// The number of voters whose messages reach a node, which may be one of them.
     fn heard_by(self, node: NodeId) -> usize {
         self.voters().filter(|&voter| passes(self.world, voter, node)).count()
+    }
+
+    /// The replies that a client waits for, in words.
+    fn awaited_replies(self) -> String {
+        match replies_needed(self.config) {
+            1 => "1 reply".to_owned(),
+            needed => format!("{needed} matching replies"),
+        }
     }
 
     /// Whether a replica has given up on the latest view.

@@ -67,17 +67,17 @@ impl Situation<'_> {
 
     fn reason_while_working(self, touched: Touched<Op>) -> Option<String> {
         let quorum = self.config.quorum();
-        let replies = self.config.f() + 1;
+        let replies = self.awaited_replies();
         let nodes = self.config.nodes;
         Some(match touched {
             Touched::Link(a, b) if !self.config.is_replica(a.max(b)) => {
-                format!("{} needs only the first {replies} matching replies of {nodes}.", self.names.of(a.max(b)))
+                format!("{} needs only {replies} of {nodes}.", self.names.of(a.max(b)))
             }
             Touched::Link(a, b) if is_lossy(self.world, a, b) || is_lossy(self.world, b, a) => {
                 format!("A replica needs only {quorum} of the {nodes} votes, and asks again for what it misses.")
             }
             Touched::Network => {
-                format!("A payment needs only {quorum} of the {nodes} votes, and its client only {replies} replies.")
+                format!("A payment needs only {quorum} of the {nodes} votes, and its client only {replies}.")
             }
             Touched::Link(..) | Touched::Message => {
                 format!("A replica needs only the first {quorum} matching votes of {nodes}.")

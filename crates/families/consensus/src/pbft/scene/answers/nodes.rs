@@ -23,10 +23,13 @@ impl Situation<'_> {
         let replies = self.config.f() + 1;
         let title = match client.unfinished {
             0 => format!("{name} has no payment under way."),
-            _ => format!("{name} waits for {replies} matching replies."),
+            _ => format!("{name} waits for {}.", self.awaited_replies()),
         };
         match self.blocker(node).or_else(|| self.slow_payments(node)).or_else(|| self.beyond_f()) {
             Some(finding) => Explanation { title, ..finding.explanation },
+            None if self.config.bugs.trusts_one_reply => {
+                Explanation::new(title, "It believes the first reply, even if that comes from a traitor.")
+            }
             None => Explanation::new(
                 title,
                 format!("Of {replies} replicas that report the same result, at least one is honest."),

@@ -31,7 +31,7 @@ impl Situation<'_> {
         findings.extend(self.apologies());
         findings.extend(self.sold_out());
         findings.extend(self.selling_alone(&sellers));
-        findings.push(self.store());
+        findings.push(self.store(&sellers));
         findings.push(self.reads());
         findings.extend(sellers.iter().map(|&site| self.open_site(site)));
         findings.extend(self.connected());
@@ -176,18 +176,34 @@ impl Situation<'_> {
         Some(unheard.iter().fold(finding, |finding, &other| finding.about(other)))
     }
 
-    fn store(&self) -> Finding {
+    fn store(&self, sellers: &[NodeId]) -> Finding {
         let explanation = match self.config.store {
             Store::Cp => Explanation::new(
                 "Each sale now waits for a majority.",
                 "Agreeing takes two round trips, but a site that is cut off cannot sell a seat twice.",
             ),
-            Store::Ap => Explanation::new(
-                "Each site now sells at once, from its own copy.",
-                "The others hear of a sale later, so two sites can sell the same seat.",
-            ),
+            Store::Ap => self.explain_ap_store(sellers),
         };
         Finding::new("store", Rank::Role, explanation).keyed(self.config.store as u64)
+    }
+
+    fn explain_ap_store(&self, sellers: &[NodeId]) -> Explanation {
+        let (open, closed): (Vec<NodeId>, Vec<NodeId>) =
+            self.config.sites().partition(|&site| sellers.contains(&site) && !is_sold_out(self.world, site));
+        if closed.is_empty() {
+            return Explanation::new(
+                "Each site now sells at once, from its own copy.",
+                "The others hear of a sale later, so two sites can sell the same seat.",
+            );
+        }
+
+        let text = if open.is_empty() {
+            "But no site can sell a seat now.".to_owned()
+        } else {
+            let cannot_sell = self.subject(&closed, "cannot sell", "cannot sell");
+            format!("{} at once, but {cannot_sell}.", self.subject(&open, "sells", "sell"))
+        };
+        Explanation::new("A sale no longer waits for a majority.", text)
     }
 
     fn reads(&self) -> Finding {

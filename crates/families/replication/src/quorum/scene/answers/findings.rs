@@ -8,7 +8,9 @@ use view::duration;
 use view::lens::ring::count;
 
 use super::Situation;
-use super::reach::{lacks_quorum, obstacle, only_reads, servers_needed, stopped_state, usable_servers};
+use super::reach::{
+    is_bound_by_version_query, lacks_quorum, obstacle, only_reads, servers_needed, stopped_state, usable_servers,
+};
 use crate::quorum::client::default_order;
 use crate::quorum::{Config, workload};
 
@@ -98,8 +100,8 @@ impl Situation<'_> {
 
     fn has_quorum(&self, client: NodeId, blocked: &[NodeId]) -> Finding {
         let name = self.names.of(client);
-        let usable = count(usable_servers(self.world, client).count(), "replica");
-        let mut text = format!("{name} can use {usable}, and needs {}.", servers_needed(self.world, client));
+        let usable = usable_servers(self.world, client).count();
+        let mut text = format!("{name} needs {}, and can use {usable}.", self.describe_need(client));
         if !blocked.is_empty() {
             text += &format!(" {} none.", self.subject(blocked, "still has", "still have"));
         }
@@ -221,7 +223,11 @@ impl Situation<'_> {
         let usual = duration(self.usual_round_trip_us());
 
         let finding = if self.is_far(quorum_us) {
-            let text = format!("A round trip to even the nearest quorum takes {time}, instead of {usual}.");
+            let text = if is_bound_by_version_query(self.world, client) {
+                format!("{name} needs {}, which takes {time} instead of {usual}.", self.describe_need(client))
+            } else {
+                format!("A round trip to even the nearest quorum takes {time}, instead of {usual}.")
+            };
             let explanation = Explanation::new(format!("Every {work} by {name} is slower."), text);
             // The key ignores faults, so that the loss of a replica is not blamed for an earlier drag.
             let mut round_trips_us: Vec<u64> =

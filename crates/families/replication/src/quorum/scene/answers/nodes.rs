@@ -6,10 +6,10 @@ use lab::prelude::cmd;
 use sim::{DiskMode, NodeId};
 use view::lens::ring::count;
 
-use super::reach::{Obstacle, lacks_quorum, obstacle, servers_needed, usable_servers};
+use super::reach::{Obstacle, lacks_quorum, obstacle, usable_servers};
 use super::{Situation, assignment};
 use crate::quorum::client::Phase;
-use crate::quorum::scene::{DrawnQuorums, stored_at};
+use crate::quorum::scene::{Anomaly, DrawnQuorums, has_timed_out, stored_at};
 
 impl Situation<'_> {
     pub(in crate::quorum::scene) fn explain_node(&self, node: NodeId) -> Option<Explanation> {
@@ -76,6 +76,10 @@ impl Situation<'_> {
             return Some(self.explain_shortage(format!("{name} has no quorum, and must wait."), node));
         }
 
+        if let Some(explanation) = self.explain_wrong_read(node) {
+            return Some(explanation);
+        }
+
         let client = self.world.node(node)?.client()?;
         let is_read = client.op().is_some_and(|op| op.is_read());
         let read_quorum = self.config.read_quorum();
@@ -111,11 +115,35 @@ impl Situation<'_> {
             None => Explanation::new(
                 format!("{name} waits for its next request."),
                 format!(
-                    "It can use {}, and needs {}.",
-                    count(usable_servers(self.world, node).count(), "replica"),
-                    servers_needed(self.world, node)
+                    "It needs {}, and can use {}.",
+                    self.describe_need(node),
+                    usable_servers(self.world, node).count()
                 ),
             ),
         })
+    }
+
+    /// Explains a client's wrong read, for as long as its card reports it.
+    fn explain_wrong_read(&self, client: NodeId) -> Option<Explanation> {
+        if has_timed_out(self.world, client) {
+            return None;
+        }
+
+        let (verdict, read, missed, witness) = match self.scene.clients.get(&client)?.anomaly.as_ref()? {
+            Anomaly::Stale(read) => {
+                let write = read.last_write.as_ref()?;
+                let witness = format!("{} had acknowledged", self.names.list(&write.quorum));
+                ("was stale", read, Some(write.stored), witness)
+            }
+            Anomaly::NonMonotonic(read) => {
+                ("went back in time", read, read.last_read, "an earlier read had returned".to_owned())
+            }
+            Anomaly::ReadFailedWrite | Anomaly::WriteFailed => return None,
+        };
+
+        let title = format!("{}’s last read {verdict}.", self.names.of(client));
+        let missed = self.scene.value_text(read.key, missed);
+        let text = format!("It heard from {}, and missed {missed}, which {witness}.", self.names.list(&read.quorum));
+        Some(Explanation::new(title, text))
     }
 }

@@ -79,6 +79,11 @@ pub(super) fn servers_needed(world: &World<Node>, client: NodeId) -> usize {
     config.read_quorum().max(config.write_quorum())
 }
 
+/// Whether a client writes, and needs more servers to read the version than to store the value.
+pub(super) fn is_bound_by_version_query(world: &World<Node>, client: NodeId) -> bool {
+    !only_reads(world, client) && world.config().read_quorum() > world.config().write_quorum()
+}
+
 /// The servers that can reply to a client and count toward its quorums.
 pub(super) fn usable_servers(world: &World<Node>, client: NodeId) -> impl Iterator<Item = NodeId> {
     let config = world.config();
@@ -130,16 +135,26 @@ impl Situation<'_> {
         clauses.collect::<Vec<_>>().join(", and ")
     }
 
+    /// The replicas that a client needs, with their purpose if a writer needs R or a reader needs W.
+    pub(super) fn describe_need(&self, client: NodeId) -> String {
+        let needed = servers_needed(self.world, client);
+        let replicas = count(needed, "replica");
+        if is_bound_by_version_query(self.world, client) {
+            format!("R = {replicas} to read the version")
+        } else if only_reads(self.world, client) && needed > self.config.read_quorum() {
+            format!("{replicas} for its write-back")
+        } else {
+            replicas
+        }
+    }
+
     /// Explains why a client lacks its quorum, and offers a repair.
     pub(super) fn explain_shortage(&self, title: impl Into<String>, client: NodeId) -> Explanation {
         let obstacles = self.obstacles(client);
-        let needed = servers_needed(self.world, client);
-        let is_for_write_back = only_reads(self.world, client) && needed > self.config.read_quorum();
         let text = format!(
-            "{} needs {}{} and can use {}: {}.",
+            "{} needs {} and can use {}: {}.",
             self.names.of(client),
-            count(needed, "replica"),
-            if is_for_write_back { " for its write-back" } else { "" },
+            self.describe_need(client),
             usable_servers(self.world, client).count(),
             self.describe_obstacles(&obstacles)
         );
