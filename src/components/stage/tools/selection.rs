@@ -29,12 +29,18 @@ pub fn SelectionMenu() -> impl IntoView {
     view! { <For each=move || selection.get().map(|it| (it, is_narrow.get())) key=Clone::clone children=menu /> }
 }
 
+/// Whether the menu shows its further actions.
+#[derive(Clone, Copy)]
+struct Expanded(RwSignal<bool>);
+
 fn menu((selection, is_narrow): (Selection, bool)) -> AnyView {
     let playground = use_playground();
     let element = NodeRef::<Div>::new();
     let is_link = matches!(selection, Selection::Link(..));
     // A phone's stage has room only for the two buttons of a link.
     let placement = if is_narrow && !is_link { Signal::stored(Placement::Docked) } else { placement::follow(element) };
+    let is_expanded = RwSignal::new(false);
+    provide_context(Expanded(is_expanded));
 
     let on_key = move |event: leptos::ev::KeyboardEvent| {
         if event.key() == "Escape" {
@@ -51,6 +57,7 @@ fn menu((selection, is_narrow): (Selection, bool)) -> AnyView {
         <div
             class="selection"
             class:of-link=is_link
+            class:expanded=move || is_expanded.get()
             class:docked=move || placement.get() == Placement::Docked
             class:floating=move || placement.get() != Placement::Docked
             class:unplaced=move || placement.get() == Placement::Unplaced
@@ -105,7 +112,7 @@ pub fn MoreActions(
     if has_room {
         return children();
     }
-    let is_open = RwSignal::new(false);
+    let Expanded(is_open) = expect_context();
     view! {
         <button
             class="more-actions"
@@ -115,7 +122,7 @@ pub fn MoreActions(
         >
             "More"
         </button>
-        <div class="other-actions" class:open=move || is_open.get()>{children()}</div>
+        <div class="other-actions">{children()}</div>
     }
     .into_any()
 }
