@@ -3,7 +3,6 @@
 use lab::command::ADDED_MAX;
 use lab::command_text::Words;
 use lab::facts::Move;
-use lab::names::Names;
 use lab::ops::OpInfo;
 use serde_json::Value;
 use sim::{Command, DiskMode, LinkChange, MessageAct, NodeId};
