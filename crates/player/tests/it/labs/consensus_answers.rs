@@ -278,6 +278,26 @@ fn a_far_backup_costs_nothing_and_a_far_primary_slows_every_payment() {
 }
 
 #[test]
+fn pbft_gives_the_lowest_latency_of_a_far_client_as_a_lower_bound() {
+    let mut page = open("pbft");
+    drag(&mut page, "c1", 200_000);
+    expect(&mut page, "Alice's payments take longer.", "A request takes at least");
+}
+
+#[test]
+fn pbft_names_the_replies_that_a_client_relies_on_while_the_primary_lies() {
+    let mut page = open("pbft");
+    request(&mut page, "n1", json!("lie-to-peers"));
+    page.wait(8_000);
+    make(&mut page, json!({"do": "link", "from": "n4", "to": "c1", "latency_us": 400_000}));
+    page.watch(LIMIT_MS, |it| {
+        assert!(!it.caption().text.contains("served as usual"), "{:?}", it.caption());
+        it.caption().title.starts_with("Alice relies")
+    });
+    assert_eq!(page.caption().title, "Alice relies on Lima and Tokyo for true replies.");
+}
+
+#[test]
 fn pbft_gives_the_reason_for_each_refusal() {
     let mut page = open("pbft");
     request(&mut page, "n2", json!({"fake-commit": ["n2", 1]}));

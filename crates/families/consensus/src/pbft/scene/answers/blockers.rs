@@ -245,7 +245,10 @@ impl Situation<'_> {
         };
         let reliable: Vec<NodeId> = self.voters().filter(is_reliable).collect();
         let needed = self.config.f() + 1;
-        if !(needed..self.config.quorum()).contains(&reliable.len()) || !self.has_active_quorum() {
+        // A lying primary is in no active quorum, but the honest replicas still execute requests and reply.
+        let primary_lies = self.behavior(self.primary) == Some(Behavior::LiesToPeers);
+        let has_quorum = if primary_lies { self.honest_quorum().is_some() } else { self.has_active_quorum() };
+        if !(needed..self.config.quorum()).contains(&reliable.len()) || !has_quorum {
             return None;
         }
 

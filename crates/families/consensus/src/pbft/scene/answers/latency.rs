@@ -27,7 +27,7 @@ impl Situation<'_> {
             format!("Every request goes through the primary, and {primary} is far from its backups.")
         } else if self.is_slow(client, self.primary) {
             let way = duration(shortest_way_us(self.world, client, self.primary));
-            format!("A request takes {way} to reach the primary, {primary}.")
+            format!("A request takes at least {way} to reach the primary, {primary}.")
         } else if self.voters().filter(|&node| !self.is_slow(node, client)).count() < replies_needed(self.config) {
             format!("{name} needs {}, and must wait for a slow link.", self.awaited_replies())
         } else {
