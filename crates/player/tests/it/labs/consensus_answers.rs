@@ -381,6 +381,14 @@ fn more_loss_is_not_said_to_leave_the_heartbeats_as_they_were() {
 }
 
 #[test]
+fn a_candidate_that_is_told_to_elect_is_already_in_an_election() {
+    let mut page = open("classic-election");
+    crash(page.wait(1_000), "n6");
+    request(page.wait(8_000), "n2", json!("elect"));
+    expect(&mut page, "n2 was already in an election.", "It did not start another");
+}
+
+#[test]
 fn a_paused_leader_is_not_said_to_lead_on() {
     let mut page = open("classic-election");
     make(&mut page, json!({"do": "pause", "node": "n6"}));

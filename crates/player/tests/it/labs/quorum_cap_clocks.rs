@@ -169,6 +169,16 @@ fn a_site_with_a_full_disk_is_not_said_to_sell_on_the_ap_store() {
 }
 
 #[test]
+fn a_customer_who_arrives_during_your_sale_is_not_called_earlier() {
+    let mut page = open("cap");
+    request(&mut page, "n2", json!("buy"));
+    expect_with(&mut page, "Your customer waits at Paris.", "A majority has to promise the seat");
+
+    page.watch(30_000.0, |it| it.caption().text.contains("earlier") || it.caption().title.contains("got seat"));
+    assert_eq!(page.caption().title, "Your customer got seat 2.");
+}
+
+#[test]
 fn a_distant_site_says_whether_reads_time_out_too() {
     let mut page = open("cap");
     stretch(&mut page, "n3", &[("n1", 150), ("n2", 150)]);

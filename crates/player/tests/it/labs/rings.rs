@@ -195,6 +195,42 @@ fn a_heal_after_a_short_split_is_followed_until_the_ring_is_whole() {
 }
 
 #[test]
+fn separate_rings_that_a_leftover_pointer_merges_are_not_said_to_stay_apart() {
+    let mut page = open("chord");
+    page.wait(3_000).send(partition(&["n1", "n3", "n4", "n6", "n9", "n10"], &["n2", "n5", "n7", "n8"]));
+    page.wait(20_000).send(Event::ExecuteJson(json!({"do": "heal-all"})));
+
+    let text = watch_for(&mut page, "There are still 2 separate rings.");
+    assert!(text.contains("Unless a leftover one links the rings"), "{text}");
+    watch_for(&mut page, "The ring is not whole yet.");
+}
+
+#[test]
+fn stabilizing_is_not_promised_to_find_a_node_behind_a_cut_link() {
+    let mut page = open("chord");
+    page.wait(4_000).send(Event::ExecuteJson(json!({"do": "cut", "from": "n8", "to": "n9"})));
+    page.wait(8_000).send(request("n1", json!({"rejoin": 49})));
+
+    let reason = "Node 48 cannot find Node 49: stabilizing stops at Node 51";
+    page.watch(40_000.0, |it| it.caption().text.contains(reason));
+    assert!(page.caption().text.contains(reason), "{:?}", page.caption());
+
+    page.wait(20_000).send(Event::Select(Some(Selection::Node("n8".to_owned()))));
+    assert!(page.caption().text.contains(reason), "{:?}", page.caption());
+}
+
+#[test]
+fn lookups_that_fail_after_a_move_do_not_hide_the_new_owner() {
+    let mut page = open("chord");
+    page.wait(4_000).send(request("n1", json!({"rejoin": 30})));
+
+    let title = "Node 30 now owns keys 22–30.";
+    page.watch(40_000.0, |it| it.caption().title == title || it.caption().title.ends_with("failed."));
+    assert_eq!(page.caption().title, title);
+    assert!(page.session().facts().totals.failed > 0);
+}
+
+#[test]
 fn a_whole_ring_does_not_promise_the_lookups_whose_answers_were_lost() {
     let mut page = open("chord");
     page.wait(3_000).send(Event::ExecuteJson(json!({"do": "cut", "from": "n1", "to": "n2", "both": false})));

@@ -78,11 +78,20 @@ impl ChordScene {
             findings.extend(self.arrival.and_then(|arrival| arrival_after_split(arrival, &ring)));
             findings.extend(self.departure.and_then(|departure| departure_after_split(departure.machine, &ring)));
         } else if shared.is_none() {
-            findings.extend(self.arrival.and_then(|arrival| arrival_finding(arrival, &ring)));
+            findings.extend(self.ranked_arrival(&ring));
             findings.extend(self.departure.and_then(|departure| departure_finding(departure, &ring)));
             findings.extend(recovery(&ring));
         }
         findings
+    }
+
+    /// As the answer to a move on the ring, an arrival must outrank the report of the lookups that the node gave up.
+    fn ranked_arrival(&self, ring: &RingState<'_>) -> Option<Finding> {
+        let mut finding = arrival_finding(self.arrival?, ring)?;
+        if matches!(self.request, Some(Request { op: Op::Rejoin(_), state: RequestState::Running, .. })) {
+            finding.rank = Rank::Service;
+        }
+        Some(finding)
     }
 
     /// The reason for the lookups that the status counts as failed after a node has left.
@@ -203,7 +212,7 @@ fn separate_rings(ring: &RingState<'_>) -> Option<Finding> {
     let explanation = if is_connected {
         let machines = || smallest.iter().filter_map(|&id| ring.machine(id));
         let restart = machines().map(cmd::crash).chain(machines().map(cmd::restart)).collect();
-        let text = "Stabilization only follows pointers, so it cannot find a ring that it has forgotten.";
+        let text = "Stabilization only follows pointers. Unless a leftover one links the rings, they never merge.";
         Explanation::new(title, text).offer("Restart the smaller ring", restart)
     } else {
         Explanation::new(title, "Each side took the other for dead, and now has its own owner for every key.")
@@ -291,7 +300,8 @@ fn arrival_finding(Arrival { machine, former }: Arrival, ring: &RingState<'_>) -
         let (rank, explanation) = joining(machine, id, ring);
         ("joining", rank, explanation)
     } else if ring.successor_of(predecessor) != Some(id) {
-        let text = format!("Node {predecessor} does not point to it yet, and finds out by stabilizing.");
+        let text = blocked_stabilization(predecessor, ring)
+            .unwrap_or_else(|| format!("Node {predecessor} does not point to it yet, and finds out by stabilizing."));
         ("joined", Rank::Role, Explanation::new(format!("Node {id} has found its place."), text))
     } else {
         let keys = key_range(predecessor, id, ring.size());
@@ -302,6 +312,15 @@ fn arrival_finding(Arrival { machine, former }: Arrival, ring: &RingState<'_>) -
         ("linked", Rank::Role, Explanation::new(format!("Node {id} now owns {keys}."), text))
     };
     Some(Finding::new(phase, rank, explanation).about(machine).keyed(id.into()).keyed(rank as u64))
+}
+
+/// Says why stabilizing does not bring a member any closer to its true successor, if a fault is in the way.
+pub(super) fn blocked_stabilization(id: Id, ring: &RingState<'_>) -> Option<String> {
+    let silent = ring.silent_closer_member(id)?;
+    let next = ring.next_after(id);
+    Some(format!(
+        "Node {id} cannot find Node {next}: stabilizing stops at Node {silent}, which does not reply in time."
+    ))
 }
 
 fn arrival_after_split(arrival: Arrival, ring: &RingState<'_>) -> Option<Finding> {
@@ -417,6 +436,11 @@ fn recovery(ring: &RingState<'_>) -> Option<Finding> {
     let skipper = ring.members.iter().copied().find(skips_settled);
     let rank = if skipper.is_some() { Rank::Service } else { Rank::Role };
     let id = skipper.unwrap_or(misled);
+
+    if let Some(text) = blocked_stabilization(id, ring) {
+        let explanation = ring.about(Explanation::new("The ring is not whole.", text), id);
+        return Some(Finding::new("repair-blocked", rank, explanation).keyed(rank as u64));
+    }
 
     let text = format!("Node {id} has yet to find its successor, Node {}, by stabilizing.", ring.next_after(id));
     let explanation = ring.about(Explanation::new("The ring is not whole yet.", text), id);

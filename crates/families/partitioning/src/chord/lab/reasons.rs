@@ -5,7 +5,7 @@ use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 use view::duration;
 
-use super::answers::{joining, shared_identifier};
+use super::answers::{blocked_stabilization, joining, shared_identifier};
 use super::ring_state::RingState;
 use super::scene::{ChordScene, Context};
 use super::words::key_range;
@@ -109,7 +109,9 @@ pub(super) fn describe_node(machine: NodeId, context: Context<'_>) -> Option<Exp
     } else if let Some(fault) = ring.obstacle_between(id, next) {
         format!("{}, so it takes that node for dead.", describe(&[fault], names))
     } else if successor != next {
-        format!("It points to Node {successor}, and has yet to find Node {next} by stabilizing.")
+        blocked_stabilization(id, &ring).unwrap_or_else(|| {
+            format!("It points to Node {successor}, and has yet to find Node {next} by stabilizing.")
+        })
     } else {
         let interval = duration(world.config().stabilize_us);
         format!("It waits for nothing. Every {interval} it checks its successor, Node {successor}.")

@@ -104,6 +104,13 @@ impl<'a> RingState<'a> {
         self.machine(a).zip(self.machine(b)).is_some_and(|(a, b)| is_lossy_either_way(self.world().net(), a, b))
     }
 
+    /// The member at which the stabilization of `id` stops: its successor names that one as closer, but it gets no reply.
+    pub fn silent_closer_member(&self, id: Id) -> Option<Id> {
+        let successor = self.successor_of(id)?;
+        let closer = self.world().node(self.machine(successor)?)?.predecessor?;
+        (between(id, closer, successor) && self.obstacle_between(id, closer).is_some()).then_some(closer)
+    }
+
     /// The fault for which the nearest running member before `id` has dropped it.
     pub fn reason_for_skipping(&self, id: Id) -> Option<Cause> {
         let is_running = |member: &Id| self.machine(*member).is_some_and(|machine| !self.world().is_paused(machine));

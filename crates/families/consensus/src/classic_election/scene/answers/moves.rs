@@ -46,6 +46,14 @@ impl Situation<'_> {
             return offer_repair(Explanation::new("Your request was refused.", text), &[cause]);
         }
 
+        if self.config.is_member(node) && self.history.was_already_electing {
+            let text = match self.undisputed_leader() {
+                Some(leader) => format!("It did not start another, and {} leads.", self.names.of(leader)),
+                None => "It did not start another.".to_owned(),
+            };
+            return Explanation::new(format!("{name} was already in an election."), text);
+        }
+
         let text = if !self.config.is_member(node) {
             format!("{name} was added later, so it has no number and takes no part.")
         } else if self.leads(node) {

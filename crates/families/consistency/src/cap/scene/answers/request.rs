@@ -17,6 +17,8 @@ pub struct UserRequest {
     site: NodeId,
     op: Op,
     id: Option<RequestId>,
+    /// Its number among the customers that the site serves.
+    turn: u64,
     /// The step and the time of its command.
     step: u64,
     began_us: u64,
@@ -53,6 +55,7 @@ enum Rejection {
 impl UserRequest {
     pub(super) fn new(site: NodeId, op: Op, record: &Record<Site>, world: &World<Site>) -> Self {
         let id = world.last_request(site);
+        let turn = world.node(site).map_or(0, |site| site.customers.number() + site.customers.waiting() as u64);
         let is_refusal = |outcome: &Outcome<Site>| matches!(outcome, Outcome::Replied { ret: Ret::Refused, .. });
         let progress = if site.0 >= world.config().nodes {
             Progress::Rejected(Rejection::Spare)
@@ -63,7 +66,7 @@ impl UserRequest {
         } else {
             Progress::Pending
         };
-        Self { site, op, id, step: record.step, began_us: record.time_us, progress }
+        Self { site, op, id, turn, step: record.step, began_us: record.time_us, progress }
     }
 
     pub(super) const fn has_ended(&self) -> bool {
@@ -155,12 +158,16 @@ impl Situation<'_> {
             return ("blocked", self.explain_blocker("Your customer has to wait.", site, blocker));
         }
 
-        let job = self.world.node(site).and_then(|site| site.customers.current.as_ref());
-        let text = match (job, request.op) {
-            _ if self.config.store == Store::Ap => "The answer leaves once the site’s records are on disk.",
-            (Some(job), _) if job.request != request.id => "An earlier customer is served first.",
-            (_, Op::Buy) => "A majority has to promise the seat, and then accept the sale.",
-            (_, Op::Read) => "A majority has to report its latest sale, so that the count is not stale.",
+        let customers = self.world.node(site).map(|site| &site.customers);
+        let is_in_line = customers.is_some_and(|it| it.number() < request.turn);
+        let is_being_served = customers.is_some_and(|it| it.number() == request.turn && it.current.is_some());
+        let text = match (self.config.store, request.op) {
+            (Store::Cp, _) if is_in_line => "An earlier customer is served first.",
+            (Store::Cp, Op::Buy) if is_being_served => "A majority has to promise the seat, and then accept the sale.",
+            (Store::Cp, Op::Read) if is_being_served => {
+                "A majority has to report its latest sale, so that the count is not stale."
+            }
+            _ => "The answer leaves once the site’s records are on disk.",
         };
         ("pending", Explanation::new(format!("Your customer waits at {name}."), text))
     }
