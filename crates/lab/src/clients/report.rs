@@ -90,6 +90,10 @@ impl ServiceReport {
     pub(crate) fn reason(&self, names: &Names) -> String {
         match (self.cause, &self.trouble) {
             (None, Some(trouble)) => describe_trouble(trouble, names),
+            // A single stall is over, and a fault that is present now need not have caused it.
+            (_, Some(trouble)) if matches!(trouble.condition, Condition::Slow { repeats: false, .. }) => {
+                describe_trouble(trouble, names)
+            }
             _ => self.describe_cause(names).unwrap_or_default(),
         }
     }

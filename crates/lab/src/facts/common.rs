@@ -130,7 +130,9 @@ impl Sources<'_> {
                 (Rank::Figure, "Service was at risk for a while.".to_owned(), "new work could fail")
             }
         };
-        let explanation = Explanation::new(sentence(&service.brief(self.names)), sentence(&service.reason(self.names)));
+        // A caption may stay while more work fails, so it gives no count.
+        let title = if kind == TroubleKind::Failures { past.clone() } else { sentence(&service.brief(self.names)) };
+        let explanation = Explanation::new(title, sentence(&service.reason(self.names)));
         Some(Finding::new(TROUBLE, rank, explanation).keyed(kind as u64).in_past(past).in_twin(counterfactual))
     }
 
