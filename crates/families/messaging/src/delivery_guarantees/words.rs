@@ -29,7 +29,6 @@ fn narrate_note(note: &Note) -> Narration {
         Note::Expired(id) => event(format!("takes event {id} back")).because("its lease has expired"),
         Note::Dequeued(id) => event(format!("deletes event {id}")).because("the worker has acknowledged it"),
         Note::Crashed { id, point, dropped } => milestone(format!("crashes {} of event {id}", gap(point)))
-            .possessive_curly()
             .because(if dropped { "the event is lost" } else { "it forgets the job" }),
         Note::Applied(id) => event(format!("charges the card for event {id}")),
         Note::Repeated(id) => milestone(format!("charges the card for event {id} again")),
