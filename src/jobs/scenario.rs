@@ -12,7 +12,10 @@ pub fn answer(request: &str) -> Result<String, InputError> {
     let (text, run) = (field("text"), || Run::from_json(catalog, &request["run"]));
     let answer: Value = match field("ask") {
         "examples" => editor::EXAMPLES.iter().map(|it| json!({"title": it.title, "text": it.text})).collect(),
-        "starter" => editor::starter(catalog, &run()?).into(),
+        "starter" => {
+            let run = run()?;
+            editor::starter(catalog, &run, catalog::starter_story(run.entry.info.id)).into()
+        }
         "complete" => {
             editor::complete(catalog, text).iter().map(|it| json!({"label": it.line, "detail": it.detail})).collect()
         }

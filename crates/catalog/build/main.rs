@@ -87,6 +87,7 @@ fn main() {
         }
     }
     code.push_str(&articles(&families.join("../../assets/articles")));
+    code.push_str(&starter_stories(&families.join("../catalog/starters")));
     code.push_str(&course_listings(&families.join("../../assets/courses"), &known));
     let text = format!(
         "{code}static CATALOG: Catalog = Catalog {{\n    labs: &[\n{labs}    ],\n    tours: &TOURS,\n}};\n\
@@ -116,6 +117,16 @@ fn articles(dir: &Path) -> String {
         let headings: Vec<_> = text.lines().filter_map(|line| line.strip_prefix("## ")).collect();
         let _ =
             writeln!(code, "Article {{ id: {id:?}, title: {title}, summary: {summary}, headings: &{headings:?} }},");
+    }
+    code + "];\n"
+}
+
+/// Generates `STARTER_STORIES` from the files `LAB.netsplit`.
+fn starter_stories(dir: &Path) -> String {
+    let mut code = "static STARTER_STORIES: &[(&str, &str)] = &[".to_owned();
+    for path in list(dir) {
+        let Some(lab) = path.file_name().and_then(|name| name.to_str()?.strip_suffix(".netsplit")) else { continue };
+        let _ = writeln!(code, "({lab:?}, {:?}),", read(&path));
     }
     code + "];\n"
 }

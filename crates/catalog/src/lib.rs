@@ -104,6 +104,14 @@ pub fn model_limits(lab: &str) -> Option<ModelLimits> {
     LIMITS.iter().find(|(id, _)| *id == lab).map(|(_, limits)| *limits)
 }
 
+/// Returns the scenario that shows the idea of the lab with this id. It is a file in `starters/`, or else one of the editor's
+/// examples.
+#[must_use]
+pub fn starter_story(lab: &str) -> Option<&'static str> {
+    let story = STARTER_STORIES.iter().find(|(id, _)| *id == lab).map(|(_, text)| *text);
+    story.or_else(|| tours::scenario::editor::example_of(catalog(), lab))
+}
+
 /// Wraps a failure to load a chunk. The page's loader words the message that the user sees.
 #[cfg(split)]
 fn not_loaded(error: wasm_split_helpers::SplitLoaderError) -> LoadError {

@@ -57,7 +57,9 @@ fn examples_compile() {
 #[test]
 fn every_lab_has_a_starter_whose_form_takes_its_own_values() {
     for run in openings() {
-        let text = starter(catalog(), &run);
+        let story = catalog::starter_story(run.entry.info.id);
+        let text = starter(catalog(), &run, story);
+        assert!(story.is_none_or(|story| story == text), "{text}");
         let tour = compile(&text);
         assert_eq!((tour.run().entry.info.id, tour.run().variant.id), (run.entry.info.id, run.variant.id));
         assert!(tour.steps.iter().any(|step| !step.commands.is_empty()), "{text}");
@@ -69,9 +71,24 @@ fn every_lab_has_a_starter_whose_form_takes_its_own_values() {
 }
 
 #[test]
+fn a_starter_story_is_short_and_makes_a_claim() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/starters");
+    for file in std::fs::read_dir(folder).unwrap() {
+        let path = file.unwrap().path();
+        let lab = path.file_stem().unwrap().to_str().unwrap();
+        assert!(catalog().iter().any(|listing| listing.card.id == lab), "{} names no lab", path.display());
+
+        let story = catalog::starter_story(lab).unwrap();
+        assert!((5..=8).contains(&story.lines().count()), "{story}");
+        assert!(story.lines().any(|line| line.starts_with("expect ")), "{story}");
+    }
+}
+
+#[test]
 fn a_starter_keeps_the_readers_settings() {
     let run = json!({"lab": "raft-election", "seed": 4, "set": {"nodes": 7, "latency-ms": "21..21"}});
-    let made = compile(&starter(catalog(), &Run::from_json(catalog(), &run).unwrap())).run().to_json();
+    let text = starter(catalog(), &Run::from_json(catalog(), &run).unwrap(), catalog::starter_story("raft-election"));
+    let made = compile(&text).run().to_json();
     for path in ["/seed", "/set/nodes", "/set/latency-ms"] {
         assert_eq!(made.pointer(path), run.pointer(path));
     }

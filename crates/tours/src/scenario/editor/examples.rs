@@ -1,5 +1,9 @@
 //! The editor's examples.
 
+use session::Catalog;
+
+use crate::scenario::setup::lab_of;
+
 /// A scenario to start from.
 #[derive(Debug)]
 pub struct Example {
@@ -9,7 +13,7 @@ pub struct Example {
     pub text: &'static str,
 }
 
-/// The examples. A lab's first one is also its starting text.
+/// The examples, in the order of the menu.
 pub static EXAMPLES: &[Example] = &[
     Example { title: "A leader is cut off", text: include_str!("examples/outage.netsplit") },
     Example { title: "No majority, no leader", text: include_str!("examples/majority.netsplit") },
@@ -17,3 +21,10 @@ pub static EXAMPLES: &[Example] = &[
     Example { title: "A vector clock exercise", text: include_str!("examples/clocks.netsplit") },
     Example { title: "A Mermaid diagram, with clocks", text: include_str!("examples/checkout.netsplit") },
 ];
+
+/// The text of the first example that plays in the lab with this id.
+#[must_use]
+pub fn example_of(catalog: &Catalog, lab: &str) -> Option<&'static str> {
+    let mut texts = EXAMPLES.iter().map(|example| example.text);
+    texts.find(|text| lab_of(catalog, text).is_some_and(|listing| listing.card.id == lab))
+}

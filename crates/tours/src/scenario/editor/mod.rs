@@ -9,7 +9,7 @@ mod outline;
 mod starter;
 
 pub use completion::{Completion, complete};
-pub use examples::{EXAMPLES, Example};
+pub use examples::{EXAMPLES, Example, example_of};
 pub use form::{Field, fields, with_field};
 pub use moves::{Insertion, with_moves};
 pub use starter::starter;

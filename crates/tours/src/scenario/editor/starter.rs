@@ -2,23 +2,24 @@
 
 use session::{Catalog, Run};
 
-use super::examples::EXAMPLES;
 use super::outline::Outline;
 use crate::scenario::compile::compile;
 use crate::scenario::operation;
-use crate::scenario::setup::lab_of;
 
-/// A short story with a run's servers, variant and changed settings. An unchanged lab that has an example opens with that.
+/// A short story with a run's servers, variant and changed settings. An unchanged lab opens with its `written` story, whose
+/// captions and claims may not hold for other settings.
 #[must_use]
-pub fn starter(catalog: &Catalog, run: &Run) -> String {
+pub fn starter(catalog: &Catalog, run: &Run, written: Option<&str>) -> String {
     let id = run.entry.info.id;
     let bare = format!("{id}\n");
     let Some(outline) = Outline::of_run(Run { commands: Vec::new(), end: None, ..run.clone() }) else { return bare };
     let changes = changes(&outline);
-    let example = EXAMPLES.iter().find(|it| lab_of(catalog, it.text).is_some_and(|lab| lab.card.id == id));
-    if let Some(example) = example.filter(|_| changes.is_empty()) {
-        return example.text.to_owned();
+    if changes.is_empty()
+        && let Some(story) = written
+    {
+        return story.to_owned();
     }
+
     // The names already give the number of servers.
     let size = format!("set {} ", run.entry.info.scenario.size);
     let setup: String = changes.into_iter().filter(|line| !line.starts_with(&size)).collect();
