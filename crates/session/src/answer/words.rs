@@ -3,7 +3,7 @@
 use lab::cmd::Resolver;
 use lab::facts::{self, Effect, Explanation, Facts, Finding, REQUEST, Rank, SERVING, TROUBLE};
 use lab::params::Setting;
-use lab::predicate::{FactSource, Predicate};
+use lab::predicate::FactSource;
 use sim::{Command, NodeId};
 use view::duration;
 use view::narration::Weight;
@@ -246,10 +246,8 @@ impl Wording<'_> {
 
     fn word_past(&self, difference: &Difference) -> Option<Answer> {
         let (_, title) = difference.past.as_ref()?;
-        let has_recovered = self.facts.has_finding(SERVING, None) && self.successes_since() > 0;
-        let text = if has_recovered { "Clients are served as usual now." } else { "" };
-        let basis = has_recovered.then_some(Predicate::finding(SERVING));
-        Some(Answer { kind: AnswerKind::PastResult, basis, ..self.result(&Explanation::new(title, text)) })
+        let text = self.service_since().unwrap_or_default();
+        Some(Answer { kind: AnswerKind::PastResult, ..self.result(&Explanation::new(title, text)) })
     }
 
     /// A problem that began after the experiment had ended. The move may or may not have caused it.

@@ -368,7 +368,7 @@ fn a_late_heartbeat_has_its_mean_latency_and_a_later_move_does_not_call_it_punct
     expect(&mut page, "n6's heartbeats reach n1 late.", "can take 110 ms");
     page.wait(3_000);
     make(&mut page, json!({"do": "cut", "from": "n2", "to": "n4"}));
-    expect(&mut page, "n6 still leads.", "n4. Followers talk to each other only in an election.");
+    expect(&mut page, "n6 still leads.", "n4. Only a leader's links to lower numbers carry heartbeats.");
 }
 
 #[test]

@@ -273,10 +273,10 @@ impl Situation<'_> {
                 format!("{name} acted as a leader until it stopped. A silent leader starts an election.")
             }
             _ if self.is_ring() => {
-                format!("The ring bypasses {name} after a missed ping. Only a silent leader starts an election.")
+                format!("The ring bypasses {name} after a missed ping, and needs no election for that.")
             }
-            Some(_) => "Nobody watches a follower. Only a silent leader starts an election.".to_owned(),
-            None => "Only a silent leader starts an election.".to_owned(),
+            Some(_) => "Nobody watches a follower, so its silence starts no election.".to_owned(),
+            None => "It did not lead, so nobody misses its heartbeats.".to_owned(),
         };
         Some(finding(Explanation::new(title, text)))
     }

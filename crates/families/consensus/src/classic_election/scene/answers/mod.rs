@@ -64,7 +64,7 @@ impl<'a> Situation<'a> {
         if self.is_ring() {
             "That link carries no heartbeats, and the ring bypasses a silent neighbor."
         } else {
-            "Followers talk to each other only in an election."
+            "Only a leader's links to lower numbers carry heartbeats."
         }
     }
 

@@ -74,7 +74,7 @@ impl Situation<'_> {
             Touched::Node(node)
                 if !is_running(self.world, node) && self.history.last_leader_of(node).is_some_and(|it| it != node) =>
             {
-                "Nobody waits for a follower. Only a silent leader starts an election."
+                "Nobody waits for a follower, so its silence starts no election."
             }
             Touched::Position(_) => "Distance delays heartbeats, but does not make them rarer.",
             Touched::Message => "A follower's timeout outlasts one missing heartbeat.",
