@@ -941,7 +941,7 @@ fn what_is_wrong_is_named_by_line_step_and_field() {
         assert!(said.starts_with("line ") && !said.contains('\n'), "{said}");
     }
     for (text, wanted) in [
-        ("", "line 1: format: is missing"),
+        ("", "line 1: is empty"),
         ("step = []", "line 1: format: is missing"),
         ("\u{0}", "line 1: is not TOML"),
         ("]", "line 1: is not TOML"),

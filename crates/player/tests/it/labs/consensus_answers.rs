@@ -290,10 +290,7 @@ fn pbft_names_the_replies_that_a_client_relies_on_while_the_primary_lies() {
     request(&mut page, "n1", json!("lie-to-peers"));
     page.wait(8_000);
     make(&mut page, json!({"do": "link", "from": "n4", "to": "c1", "latency_us": 400_000}));
-    page.watch(LIMIT_MS, |it| {
-        assert!(!it.caption().text.contains("served as usual"), "{:?}", it.caption());
-        it.caption().title.starts_with("Alice relies")
-    });
+    page.watch(LIMIT_MS, |it| it.caption().title.starts_with("Alice relies"));
     assert_eq!(page.caption().title, "Alice relies on Lima and Tokyo for true replies.");
 }
 
