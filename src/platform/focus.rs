@@ -19,6 +19,12 @@ pub fn by_id(id: &str) {
     }
 }
 
+/// Whether the browser marks the focus that an event has given. It does so for the keyboard, but not for a click or a tap.
+pub fn is_visible(event: &web_sys::Event) -> bool {
+    let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+    target.is_some_and(|element| element.matches(":focus-visible").unwrap_or(true))
+}
+
 /// Focuses the element with this id once it is rendered, unless the user has moved the focus by then.
 pub fn when_rendered(id: &'static str) {
     let from = active_element();

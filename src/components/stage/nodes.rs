@@ -183,7 +183,7 @@ fn NodeView(index: usize) -> impl IntoView {
             on:pointerleave=move |_| point(false)
             on:focus=move |event| {
                 // A tap focuses the node too, and no pointer would leave it again.
-                if event_target::<web_sys::Element>(&event).matches(":focus-visible").unwrap_or(true) {
+                if focus::is_visible(&event) {
                     point(true);
                 }
             }
