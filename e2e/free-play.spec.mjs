@@ -43,7 +43,7 @@ test.describe("on a phone", () => {
     await nodeButton(page, "n3").tap();
     await expect(details).toBeVisible();
 
-    await page.keyboard.press("Escape");
+    await page.getByRole("button", { name: /^Deselect/ }).tap();
     await expect(details).toHaveCount(0);
   });
 });
