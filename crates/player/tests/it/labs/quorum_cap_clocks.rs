@@ -231,17 +231,6 @@ fn a_local_event_a_message_and_a_skew_are_explained_by_their_timestamps() {
 }
 
 #[test]
-fn the_headline_counts_a_receive_that_sorts_before_its_send() {
-    let mut page = open("clocks");
-    // Bob's clock is slow at both of his receives and at his reply.
-    assert_eq!(headline_values(page.session())[0], "3");
-
-    request(&mut page, "n3", json!({"one-way": ["n2", "b", "c"]}));
-    expect(&mut page, "By wall clock, the receive sorts before the send.");
-    assert_eq!(headline_values(page.session())[0], "4");
-}
-
-#[test]
 fn a_skewed_clock_gets_its_answer_and_the_button_gets_the_hint() {
     let mut page = open("clocks");
     make(&mut page, json!({"do": "clock", "node": "n1", "offset_us": 2_000_000}));

@@ -65,8 +65,9 @@ fn the_hints_lead_from_the_clock_read_to_a_replay() {
             for command in &session.goal().actions[0].1 {
                 session.execute(command).unwrap();
             }
-            session.seek(session.time_us() + 1_000_000);
-            assert_eq!(session.goal().done.len(), done);
+            // The first hint waits until the headline shows a diverged replica.
+            session.seek(session.time_us() + 3_000_000);
+            assert_eq!(session.goal().done.len(), done, "seed {seed}: {:?}", headline_values(&session));
         }
         assert_eq!(session.goal().tour, "one-clock-read");
     }

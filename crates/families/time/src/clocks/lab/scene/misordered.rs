@@ -9,21 +9,13 @@ use crate::clocks::lab::PACE;
 use crate::clocks::oracle::ClocksOracle;
 use crate::stamp::Stamp;
 
-/// The number of events that count as recent: the sends and receives of four messages.
-const RECENT_MAX: usize = 8;
-
-/// An event, and whether each clock gave it a timestamp that is no larger than that of a cause.
-#[derive(Clone)]
-struct RecentEvent {
-    stamp: Stamp,
-    is_wall_error: bool,
-    is_lamport_error: bool,
-}
+/// The number of recent events in the sorted lists below the diagram.
+const LISTED: usize = 4;
 
 /// The recent events, and how many of them the wall clock and the Lamport clock each misorder.
 #[derive(Clone)]
 pub struct Misordered {
-    recent: VecDeque<RecentEvent>,
+    listed: VecDeque<Stamp>,
     /// The time of the latest event. The sparklines pause while there are no events.
     latest_us: u64,
     wall: Level,
@@ -33,29 +25,23 @@ pub struct Misordered {
 impl Misordered {
     pub fn new() -> Self {
         Self {
-            recent: VecDeque::new(),
+            listed: VecDeque::new(),
             latest_us: 0,
             wall: Level::new(PACE.window_us),
             lamport: Level::new(PACE.window_us),
         }
     }
 
-    /// Adds a step's last event. `remote_cause` is the send that it receives or replies to, which may no longer be recent.
-    pub fn add(&mut self, stamp: &Stamp, remote_cause: Option<&Stamp>, now_us: u64, oracle: &ClocksOracle) {
-        let is_cause = |other: &&Stamp| oracle.order(other.event, stamp.event) == Some(Order::Before);
-        let causes: Vec<&Stamp> =
-            self.recent.iter().map(|event| &event.stamp).filter(is_cause).chain(remote_cause).collect();
-        let is_wall_error = causes.iter().any(|cause| cause.wall_us >= stamp.wall_us);
-        let is_lamport_error = causes.iter().any(|cause| cause.lamport.0 >= stamp.lamport.0);
-
-        if self.recent.len() == RECENT_MAX {
-            self.recent.pop_front();
+    /// Adds a send or a local event.
+    pub fn add(&mut self, stamp: &Stamp, now_us: u64, oracle: &ClocksOracle) {
+        if self.listed.len() == LISTED {
+            self.listed.pop_front();
         }
-        self.recent.push_back(RecentEvent { stamp: stamp.clone(), is_wall_error, is_lamport_error });
+        self.listed.push_back(stamp.clone());
 
         self.latest_us = now_us;
-        self.wall.set(now_us, self.recent.iter().filter(|event| event.is_wall_error).count() as u64);
-        self.lamport.set(now_us, self.recent.iter().filter(|event| event.is_lamport_error).count() as u64);
+        self.wall.set(now_us, self.count(oracle, |stamp| stamp.wall_us));
+        self.lamport.set(now_us, self.count(oracle, |stamp| stamp.lamport.0));
     }
 
     pub fn by_wall_clock(&self) -> Headline {
@@ -68,5 +54,15 @@ impl Misordered {
 
     fn headline(&self, level: &Level, label: &'static str) -> Headline {
         level.headline(label, self.latest_us).warn_if(level.get() > 0)
+    }
+
+    /// Counts the listed events whose `timestamp` is no larger than that of a listed cause.
+    fn count(&self, oracle: &ClocksOracle, timestamp: fn(&Stamp) -> u64) -> u64 {
+        let is_misordered = |effect: &&Stamp| {
+            let mut causes =
+                self.listed.iter().filter(|other| oracle.order(other.event, effect.event) == Some(Order::Before));
+            causes.any(|cause| timestamp(cause) >= timestamp(effect))
+        };
+        self.listed.iter().filter(is_misordered).count() as u64
     }
 }

@@ -158,17 +158,6 @@ impl ClocksScene {
     }
 }
 
-/// Returns the send event that a step receives or replies to.
-fn remote_cause(record: &Record<Process>) -> Option<&Stamp> {
-    if let Event::Deliver { msg, .. } = &record.event {
-        return Some(msg.stamp());
-    }
-    record.notes().find_map(|note| match note {
-        Note::Chatted { question, .. } => question.as_ref(),
-        Note::Happened { .. } | Note::Compared { .. } => None,
-    })
-}
-
 /// Returns the finding for a comparison whose result contradicts the two vector clocks.
 fn wrong_comparison(node: NodeId, note: &Note) -> Option<Finding> {
     let Note::Compared { first, second, order, .. } = note else { return None };
@@ -212,7 +201,9 @@ impl SceneModel<ClocksLab> for ClocksScene {
         let Some((stamp, kind)) = first_event(record) else { return };
         let dot = events(record).last().map_or(stamp, |(last, _)| last);
         let now_us = record.time_us;
-        self.misordered.add(dot, remote_cause(record), now_us, context.oracle);
+        if events(record).any(|(_, kind)| !matches!(kind, EventKind::Received(_))) {
+            self.misordered.add(dot, now_us, context.oracle);
+        }
 
         let is_command = matches!(record.event, Event::Command(_));
         if let Event::Deliver { msg, .. } = &record.event {
