@@ -8,8 +8,8 @@ use crate::git::Change;
 use crate::systems::System;
 
 /// The caps that keep a cold CI run within its time.
-const LAB_QUOTA: Quota = Quota { changed_max: 4, rotation: 2 };
-const FEATURE_QUOTA: Quota = Quota { changed_max: 3, rotation: 1 };
+const LAB_QUOTA: Quota = Quota { changed_max: 2, rotation: 2 };
+const FEATURE_QUOTA: Quota = Quota { changed_max: 2, rotation: 1 };
 
 #[derive(Clone, Copy)]
 struct Quota {
@@ -100,7 +100,7 @@ mod tests {
     fn a_file_selects_its_lab_or_its_family() {
         let selected = |path| labs(&systems::all().unwrap(), &changed(path), 0).changed;
         assert_eq!(selected("crates/families/time/src/clocks/mod.rs"), ["clocks"]);
-        assert_eq!(selected("crates/families/partitioning/src/lib.rs"), ["chord", "hash-ring", "sharding"]);
+        assert_eq!(selected("crates/families/storage/src/lib.rs"), ["distributed-files", "lsm-tree"]);
         assert!(selected("crates/sim/src/lib.rs").is_empty());
     }
 
