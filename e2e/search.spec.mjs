@@ -38,7 +38,7 @@ for (const [lab, variant] of [
     const paused = await state();
     expect(paused).toMatchObject({ seed: wanted.seed, step: wanted.step - 1, playing: false });
     expect(paused.verdicts.map(({ status }) => status)).not.toContain("violated");
-    const named = new RegExp(wanted.reason.replace(/[.*+?^${}()|[\]\\]/g, "\\$&").replace(/\b[a-z]\d+\b/g, "[\\w ’]+"));
+    const named = new RegExp(wanted.reason.replace(/[.*+?^${}()|[\]\\]/g, "\\$&").replace(/\b([a-z]\d+|db)\b/g, "[\\w ’]+"));
     await expect(page.getByRole("region", { name: "Why it broke" })).toContainText(named);
     await expect(page.locator("[data-source|=violation] h1")).toContainText(/is about to (be violated|happen)$/);
     await expect(page.locator(".st-story .violation")).toBeAttached();

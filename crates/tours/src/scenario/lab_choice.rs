@@ -21,7 +21,7 @@ pub(super) fn split_header(line: &Line) -> (&str, String) {
     (name, plain(servers))
 }
 
-/// What the first line selects.
+/// The lab, alias and variant of a scenario's first line.
 pub(super) struct Choice<'a> {
     pub lab: &'static LabListing,
     /// The id or alias by which it names the lab.

@@ -88,7 +88,8 @@ impl Config {
 
     /// Iterates once around the ring, from the node after `start` to `start` itself.
     fn ring_after(&self, start: NodeId) -> impl Iterator<Item = NodeId> {
-        let (nodes, start) = (self.nodes as usize, self.numbers.place(start));
+        let nodes = self.nodes as usize;
+        let start = self.numbers.place(start);
         let stride = if self.order == Order::Ascending { 1 } else { nodes - 1 };
         (1..=nodes).map(move |hops| self.numbers.listed[(start + hops * stride) % nodes])
     }
