@@ -87,6 +87,7 @@ fn describe(missing: Missing, stage: &Stage) -> String {
     match missing {
         Missing::Name(node) => format!("the name of {} is missing", stage.nodes[node].id),
         Missing::Value(node) => format!("the state of {} is missing", stage.nodes[node].id),
+        Missing::LessonRow(node) => format!("the lesson's row of {} is missing", stage.nodes[node].id),
         Missing::Shelf(node) => format!("the shelf of {} is missing", stage.nodes[node].id),
         Missing::Part(part) => format!("part {part} of the board is missing"),
     }

@@ -1,8 +1,8 @@
 //! Places the parts of the board that have no owner, in rows.
 
-use view::scene::{BoardPart, Content};
+use view::scene::{Content, Lesson, Scene};
 
-use super::essentials::{DATA_WEIGHT, PENALTY};
+use super::essentials::{DATA_WEIGHT, PENALTY, lesson_factor};
 use crate::board::Size;
 use crate::rect::Rect;
 
@@ -24,15 +24,22 @@ const PART_SCORE: f64 = 260.0;
 pub struct BoardSpec {
     pub size: Size,
     pub owner: Option<usize>,
+    pub is_lesson: bool,
     starts_row: bool,
     /// Whether it can use more than its full height.
     grows: bool,
 }
 
 impl BoardSpec {
-    pub fn of(part: &BoardPart) -> Self {
-        let grows = !matches!(part.content, Content::Listing(_) | Content::Strips(_));
-        Self { size: crate::board::size(part), owner: part.owner, starts_row: part.starts_row, grows }
+    pub fn of(scene: &Scene, index: usize) -> Self {
+        let part = &scene.board[index];
+        Self {
+            size: crate::board::size(part),
+            owner: part.owner,
+            is_lesson: scene.lesson == Some(Lesson::Part(index)),
+            starts_row: part.starts_row,
+            grows: !matches!(part.content, Content::Listing(_) | Content::Strips(_)),
+        }
     }
 }
 
@@ -88,10 +95,12 @@ impl Rows {
 /// Returns the arrangements that fit into `area`, down to one that drops all parts. With `fill`, the rows are spread over
 /// the area. Otherwise they stand at its bottom.
 pub fn choices(parts: &[BoardSpec], area: Rect, fill: bool) -> Vec<Rows> {
-    let free: Vec<usize> = (0..parts.len()).filter(|&index| parts[index].owner.is_none()).collect();
+    let mut shown: Vec<usize> = (0..parts.len()).filter(|&index| parts[index].owner.is_none()).collect();
     let mut choices = Vec::new();
-    for count in (1..=free.len()).rev() {
-        choices.extend(Fit::CHOICES.into_iter().filter_map(|fit| arrange(parts, &free[..count], fit, area, fill)));
+    while !shown.is_empty() {
+        choices.extend(Fit::CHOICES.into_iter().filter_map(|fit| arrange(parts, &shown, fit, area, fill)));
+        // Parts are dropped from the end, and the lesson last.
+        shown.remove(shown.iter().rposition(|&index| !parts[index].is_lesson).unwrap_or(0));
     }
     choices.push(Rows::none(parts, area));
     choices
@@ -100,7 +109,8 @@ pub fn choices(parts: &[BoardSpec], area: Rect, fill: bool) -> Vec<Rows> {
 /// The score that is lost for the parts that are not shown.
 fn penalty(parts: &[BoardSpec], shown: &[usize]) -> f64 {
     let is_lacking = |(index, part): &(usize, &BoardSpec)| part.owner.is_none() && !shown.contains(index);
-    PENALTY * (DATA_WEIGHT * parts.iter().enumerate().filter(is_lacking).count()) as f64
+    let lacking: usize = parts.iter().enumerate().filter(is_lacking).map(|(_, it)| lesson_factor(it.is_lesson)).sum();
+    PENALTY * (DATA_WEIGHT * lacking) as f64
 }
 
 /// A part with its width and height.
@@ -141,7 +151,8 @@ fn arrange(parts: &[BoardSpec], shown: &[usize], fit: Fit, area: Rect, fill: boo
         place_row(parts, row, Rect { y, ..area }, &mut placed);
         y += row_height(row) + GAP + between;
     }
-    let score = fit.score() * shown.len() as f64 - penalty(parts, shown);
+    let weight: usize = shown.iter().map(|&index| lesson_factor(parts[index].is_lesson)).sum();
+    let score = fit.score() * weight as f64 - penalty(parts, shown);
     Some(Rows { parts: placed, rest: Rect { height: top - GAP - area.y, ..area }, score })
 }
 

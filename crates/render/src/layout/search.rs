@@ -1,6 +1,6 @@
 //! Chooses the best plan for a viewport: its scale, its direction and the place of logs.
 //!
-//! The layout tries both directions, several scales up to 1.25, and every level of detail for each tier, and takes the
+//! The layout tries both directions, several scales, and every level of detail for each tier, and takes the
 //! combination that shows the most. Text never goes below 12 px, or 18 px on a 1080p slide. With less room, logs move
 //! into a table.
 
@@ -25,6 +25,9 @@ const TABLE_JUMP_COST: f64 = 100.0;
 /// The score that doubling the scale is worth.
 const SCALE_SCORE: f64 = 50.0;
 
+/// The scale up to which a scene with a lesson grows to fill a page's stage.
+const LESSON_SCALE_MAX: f64 = 1.5;
+
 /// The difference between the scales that are tried.
 const SCALE_STEP: f64 = 0.05;
 
@@ -44,7 +47,8 @@ pub fn best_plan(spec: &Spec, viewport: Viewport) -> (Plan, f64) {
     let bounds = |zoom: f64| Rect::new(0.0, 0.0, width / zoom, height / zoom);
     let steps_to = |scale: f64| ((scale / unit - 1.0) / SCALE_STEP).round() as u32;
     let mut best: Option<(Plan, f64)> = None;
-    let last_step = steps_to(viewport.scale_max);
+    let fills_stage = viewport.scrolls && spec.has_lesson();
+    let last_step = steps_to(if fills_stage { viewport.scale_max.max(LESSON_SCALE_MAX) } else { viewport.scale_max });
     // A partition has many more plans for each scale.
     for step in (0..=last_step).filter(|step| spec.split.is_none() || [0, last_step / 2, last_step].contains(step)) {
         let zoom = 1.0 + SCALE_STEP * f64::from(step);

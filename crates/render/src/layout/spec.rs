@@ -1,7 +1,7 @@
 //! The facts about a scene that decide its layout. They exclude every value that changes during a run.
 
 use view::Stage;
-use view::scene::{Flow, Scene, ShelfKind};
+use view::scene::{Flow, Lesson, Scene, ShelfKind};
 
 use super::board::BoardSpec;
 use super::detail::Detail;
@@ -61,6 +61,10 @@ pub struct NodeSpec {
     pub crowd: Option<u32>,
     /// The size of the part of the board that it owns.
     pub annex: Option<Size>,
+    /// Whether that part is the lesson.
+    pub annex_is_lesson: bool,
+    /// The row of its card that is the lesson, if any.
+    pub lesson_row: Option<usize>,
 }
 
 impl NodeSpec {
@@ -77,9 +81,15 @@ impl Spec {
     }
 
     pub fn of(stage: &Stage, scene: &Scene) -> Self {
+        let board: Vec<BoardSpec> = (0..scene.board.len()).map(|index| BoardSpec::of(scene, index)).collect();
         let nodes = scene.cards.iter().map(|card| {
             let node = &stage.nodes[card.node];
             let shelf = scene.shelves.iter().find(|shelf| shelf.owner == card.node);
+            let annex = board.iter().find(|part| part.owner == Some(card.node));
+            let lesson_row = match scene.lesson {
+                Some(Lesson::Row { node, row }) if node == card.node && row < card.rows.len() => Some(row),
+                _ => None,
+            };
             NodeSpec {
                 node: card.node,
                 tier: card.tier,
@@ -96,11 +106,9 @@ impl Spec {
                 has_role: node.title.is_some(),
                 is_one_of_many: scene.cards.iter().filter(|other| other.tier == card.tier).nth(NAMED_MAX).is_some(),
                 crowd: node.crowd,
-                annex: scene
-                    .board
-                    .iter()
-                    .find(|part| part.owner == Some(card.node))
-                    .map(|part| BoardSpec::of(part).size),
+                annex: annex.map(|part| part.size),
+                annex_is_lesson: annex.is_some_and(|part| part.is_lesson),
+                lesson_row,
             }
         });
         Self {
@@ -109,7 +117,7 @@ impl Spec {
             nodes: nodes.collect(),
             group_tiers: scene.groups.iter().map(|group| group.tier).collect(),
             gates: scene.wires.iter().filter(|wire| wire.gate.is_some()).map(|wire| (wire.from, wire.to)).collect(),
-            board: scene.board.iter().map(BoardSpec::of).collect(),
+            board,
             split: None,
             sites: stage.sites.list.iter().map(|site| site.nodes.clone()).collect(),
             has_terse_logs: scene.shelves.iter().any(|shelf| shelf.is_terse),
@@ -135,6 +143,11 @@ impl Spec {
     pub fn tier_sizes(&self) -> impl Iterator<Item = usize> {
         let tiers = 0..=self.nodes.iter().map(|node| node.tier).max().unwrap_or(0);
         tiers.map(|tier| self.nodes.iter().filter(|node| node.tier == tier).count()).filter(|&count| count > 0)
+    }
+
+    /// Whether the scene marks its lesson.
+    pub fn has_lesson(&self) -> bool {
+        self.board.iter().any(|part| part.is_lesson) || self.nodes.iter().any(|node| node.lesson_row.is_some())
     }
 
     /// Whether a part of the board has no owner.

@@ -6,7 +6,7 @@ use view::scene::{Flow, Shelf};
 
 use super::board::Fit;
 use super::detail::{COMPACT_WIDTH_MAX, Detail, QUEUE_COLUMN_WIDTH};
-use super::essentials::{self, DATA_WEIGHT, Missing, PENALTY};
+use super::essentials::{self, DATA_WEIGHT, LESSON_FACTOR, Missing, PENALTY, lesson_factor};
 use super::log_table::FLAG_HEIGHT;
 use super::plan::{FRAME_PADDING, GROUP_LABEL_HEIGHT, Plan, Seat, ShelfSeat, ShelfStyle};
 use super::spec::{NodeSpec, Spec};
@@ -171,7 +171,8 @@ impl Tiers<'_> {
                 let annex_width = annex_width.max(width);
                 seat.annex =
                     Some(Rect::new((width - annex_width) / 2.0, seat.slot().bottom() + 2.0, annex_width, height));
-                annexes += fit.score() + ANNEX_SCORE * (1.0 + (annex_width / size.width).min(1.0));
+                let score = fit.score() + ANNEX_SCORE * (1.0 + (annex_width / size.width).min(1.0));
+                annexes += score * lesson_factor(node.annex_is_lesson) as f64;
             }
             let slot = seat.extent();
             envelope = seat.rooms().fold(envelope, |all, room| all.union(&room));
@@ -206,7 +207,10 @@ impl Tiers<'_> {
             essentials::missing_label(node, seat).map_or(0, |it| if matches!(it, Missing::Name(_)) { 2 } else { 1 });
         let shelf = node.needs_shelf() && (node.queue || self.logs_beside) && seat.shelf.is_none();
         let annex = node.annex.is_some() && seat.annex.is_none();
-        label + DATA_WEIGHT * (usize::from(shelf) + usize::from(annex))
+        let data = usize::from(shelf)
+            + usize::from(annex) * lesson_factor(node.annex_is_lesson)
+            + usize::from(essentials::lacks_lesson_row(node, seat)) * LESSON_FACTOR;
+        label + DATA_WEIGHT * data
     }
 
     /// Places a node's shelf relative to its body.

@@ -3,7 +3,7 @@
 use netsplit_render::board::{Hotspot, HotspotKind};
 use netsplit_render::{Arranger, Viewport, audit, draw, hotspots};
 use view::Stage;
-use view::scene::{Arrangement, BoardPart, Card, Content, Graph, Move, NodeKind, Place, Scene};
+use view::scene::{Arrangement, BoardPart, Card, Content, Graph, Lesson, Move, NodeKind, Place, Scene};
 
 use crate::{DESKTOP, PHONE, board_examples, examples, problems, texts};
 
@@ -22,6 +22,21 @@ fn examples_have_no_faults() {
         }
     }
     assert_eq!(found, [""; 0]);
+}
+
+#[test]
+fn a_small_picture_drops_the_lesson_last() {
+    let shown_parts = |lesson| {
+        let mut stage = board_examples::threads();
+        let scene = stage.scene.as_mut().unwrap();
+        scene.board = vec![scene.board.last().unwrap().clone(); 4];
+        scene.lesson = lesson;
+        let layout = Arranger::default().arrange(&mut stage, Viewport::new(390.0, 200.0)).unwrap();
+        [0, 3].map(|part| layout.shows_part(part))
+    };
+
+    assert_eq!(shown_parts(None), [true, false]);
+    assert!(shown_parts(Some(Lesson::Part(3)))[1]);
 }
 
 #[test]

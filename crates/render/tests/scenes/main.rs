@@ -6,7 +6,7 @@ mod examples;
 
 use netsplit_render::{Arranger, Figure, Viewport, audit, draw, svg};
 use view::layout::Point;
-use view::scene::{MessageLabel, Row, Slot, Target};
+use view::scene::{Lesson, MessageLabel, Row, Slot, Target};
 use view::{MessageShape, Stage, Theme, shapes};
 
 const DESKTOP: Viewport = Viewport::new(972.0, 560.0);
@@ -58,6 +58,16 @@ fn a_phone_drops_rows_and_keeps_labels() {
     };
     assert_eq!(bank(DESKTOP), "Blocked for 1.2 s|Alice’s bank|$120|Balance|−$20|Pending|yes|Voted|locked: T9");
     assert_eq!(bank(PHONE), "Blocked|Alice’s bank|$120|Balance|−$20|Pending");
+}
+
+#[test]
+fn a_phone_keeps_the_row_that_is_the_lesson() {
+    let mut stage = examples::commit(4);
+    stage.scene.as_mut().unwrap().lesson = Some(Lesson::Row { node: 1, row: 2 });
+
+    let layout = Arranger::default().arrange(&mut stage, PHONE).unwrap();
+
+    assert!(texts(&draw::node(&stage, &layout, 1)).contains(&"Voted"));
 }
 
 #[test]

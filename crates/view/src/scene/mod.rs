@@ -69,6 +69,9 @@ pub struct Scene {
     /// Makes the lab's space-time diagram a conversation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub conversation: Option<Conversation>,
+    /// The element that the lab's lesson is about. The layout gives it room first and drops it last.
+    #[serde(skip)]
+    pub lesson: Option<Lesson>,
     /// The explanation of the current situation.
     pub callout: Option<Callout>,
     /// At most two key numbers over a recent time window.
@@ -89,6 +92,20 @@ pub enum Flow {
     Down,
     /// Round nodes at the run's own positions, for peers that all talk to each other. Tiers are ignored.
     Mesh,
+}
+
+/// The element of a scene that its lesson is about. Like the sizes of cards, it stays the same while values change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lesson {
+    /// A row on a node's card. The rows above it stay too.
+    Row {
+        /// The node.
+        node: usize,
+        /// The row, counted from 0.
+        row: usize,
+    },
+    /// A part of the board, by its index.
+    Part(usize),
 }
 
 /// A labeled set of nodes, such as a quorum, a transaction or a region.
@@ -171,6 +188,11 @@ impl Scene {
             Target::Board(_) => false,
         });
 
+        self.lesson.take_if(|lesson| match lesson {
+            Lesson::Row { node, .. } => !update(node),
+            Lesson::Part(_) => false,
+        });
+
         if self.cards.len() < ids.len() {
             let last_tier = self.cards.iter().map(|card| card.tier).max().unwrap_or(0);
             for node in 0..ids.len() {
@@ -209,6 +231,7 @@ mod tests {
             wires: vec![Wire::new(0, 1), Wire::new(0, 2)],
             groups: vec![Group { members: vec![1, 2], ..Group::default() }],
             callout: Some(Callout::new(Target::Link(0, 1), "Cut", "")),
+            lesson: Some(Lesson::Row { node: 2, row: 1 }),
             ..Scene::default()
         };
 
@@ -218,5 +241,6 @@ mod tests {
         assert_eq!(scene.wires, [Wire::new(0, 1)]);
         assert_eq!(scene.groups[0].members, [1]);
         assert_eq!(scene.callout, None);
+        assert_eq!(scene.lesson, Some(Lesson::Row { node: 1, row: 1 }));
     }
 }
