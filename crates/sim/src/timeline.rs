@@ -20,6 +20,13 @@ use crate::world::{ClusterConfig, World};
 /// The maximum number of keyframes per branch. Beyond it, every other keyframe is dropped.
 pub const KEYFRAMES_MAX: usize = 128;
 
+/// The maximum number of keyframes while they are less than [`CHEAP_SPACING_STEPS`] apart.
+const CLOSE_KEYFRAMES_MAX: usize = 32;
+
+/// The number of steps that a seek can replay within a frame. More keyframes are not worth their memory until the
+/// spacing has reached it.
+const CHEAP_SPACING_STEPS: u64 = 4_096;
+
 /// The memory budget for the keyframes of one branch, as measured by [`Protocol::keyframe_bytes`].
 const KEYFRAME_BYTES_MAX: usize = 64 << 20;
 
@@ -68,7 +75,7 @@ impl<P: Protocol, O: Observer<P>> Branch<P, O> {
         }
 
         self.keyframes.push(Rc::new(driver.clone()));
-        if self.keyframes.len() > keyframes_max(&driver.world) {
+        if self.keyframes.len() > keyframes_max(&driver.world, self.spacing_steps) {
             self.thin_keyframes();
         }
     }
@@ -84,10 +91,11 @@ impl<P: Protocol, O: Observer<P>> Branch<P, O> {
     }
 }
 
-/// Returns the number of keyframes that a branch may keep for a world of this size.
-fn keyframes_max<P: Protocol>(world: &World<P>) -> usize {
+/// Returns the number of keyframes that a branch may keep for a world of this size, at this spacing.
+fn keyframes_max<P: Protocol>(world: &World<P>, spacing_steps: u64) -> usize {
+    let most = if spacing_steps < CHEAP_SPACING_STEPS { CLOSE_KEYFRAMES_MAX } else { KEYFRAMES_MAX };
     let bytes: usize = world.node_ids().filter_map(|id| world.node(id)).map(P::keyframe_bytes).sum();
-    KEYFRAME_BYTES_MAX.checked_div(bytes).map_or(KEYFRAMES_MAX, |count| count.clamp(2, KEYFRAMES_MAX))
+    KEYFRAME_BYTES_MAX.checked_div(bytes).map_or(most, |count| count.clamp(2, most))
 }
 
 /// An observer that caches the most recent records.

@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use proptest::prelude::*;
 use sim::hash::StableHasher;
-use sim::timeline::KEYFRAMES_MAX;
 use sim::{BranchId, Command, Event, NodeId, Observer, Record, Stamped, Timeline, World};
 
 use crate::plans::{SPAN_US, command, plan, proptest_cases};
@@ -358,10 +357,8 @@ fn undo_in_a_parent_does_not_change_its_child_branches() {
 fn a_long_run_limits_its_keyframes_and_still_seeks_exactly() {
     let setup = busy(8);
     let mut timeline = open(&setup, &[]);
-    while timeline.world().step_count() < 40_000 {
-        timeline.step();
-    }
-    assert!((KEYFRAMES_MAX / 2..=KEYFRAMES_MAX).contains(&timeline.keyframe_count()));
+    timeline.seek_step(40_000);
+    assert!((16..=32).contains(&timeline.keyframe_count()));
 
     let digest = timeline.world().digest();
     let mut driver = setup.driver();
@@ -449,7 +446,7 @@ fn a_seek_replays_at_most_one_keyframe_interval() {
     let mut timeline = Timeline::new(setup.seed, setup.config(), setup.cluster.clone(), counter.clone(), vec![]);
     timeline.run_until(3_000_000);
     let steps = timeline.world().step_count();
-    let spacing = steps / KEYFRAMES_MAX as u64 * 2 + 256;
+    let spacing = (steps / 16).clamp(256, 4_096);
 
     for n in 0..300u64 {
         let before = counter.0.get();
