@@ -132,12 +132,12 @@ fn HeaderItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     };
     view! {
         <div class="unless-wide">
-            {catalog::catalog().tours_of(use_playground().lab.get_untracked().id).map(tour).collect_view()}
+            <FormItem form opens=Dialog::Share icon=Icon::Heal />
             <button data-addon="make">
                 <Glyph icon=Icon::Code />
                 <span>"Make your own"</span>
             </button>
-            <FormItem form opens=Dialog::Share icon=Icon::Heal />
+            {catalog::catalog().tours_of(use_playground().lab.get_untracked().id).map(tour).collect_view()}
         </div>
     }
     .into_any()

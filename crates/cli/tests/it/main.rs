@@ -21,6 +21,7 @@ mod programs;
 mod released;
 mod ring;
 mod scripts;
+mod sites;
 mod stories;
 mod sweep;
 mod systems;

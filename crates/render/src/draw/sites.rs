@@ -100,7 +100,7 @@ pub fn draw_labels(out: &mut Drawing, stage: &Stage, layout: &Layout) {
     }
 }
 
-/// Draws the name of a node's site on the top edge of its card, in a picture without boxes.
+/// Draws the name of a node's site on the edge of its card, in a picture without boxes.
 pub fn draw_mark(out: &mut Drawing, stage: &Stage, layout: &Layout, node: usize) {
     let Some(site) = stage.sites.of(node) else { return };
     let Some(seat) = layout.plan.seats.get(node).filter(|seat| seat.body.width > 0.0) else { return };
@@ -113,6 +113,8 @@ pub fn draw_mark(out: &mut Drawing, stage: &Stage, layout: &Layout, node: usize)
         false => Font::SMALL.shorten(name, seat.body.width.max(60.0)),
     };
     let mark = Rect::around((seat.body.center().0, seat.body.y - 6.0), Font::SMALL.width(&name) + 10.0, 16.0);
+    // At the top of the picture it would be pushed onto the node's name.
+    let mark = if mark.y < layout.plan.bounds.y { Rect { y: seat.body.bottom() - 2.0, ..mark } } else { mark };
     let mark = mark.within(&layout.plan.bounds);
     out.rect(mark, 4.0, fill(Color::Panel).stroke(Color::Hue(MARK_HUES[site % MARK_HUES.len()]), 1.5));
     out.text(mark.center(), &name, Font::SMALL, Anchor::Middle, Color::Ink);

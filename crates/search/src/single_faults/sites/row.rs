@@ -104,8 +104,12 @@ impl Availability {
             }
             Verdict::Partial if self.is_by_key => "stop for some keys".to_owned(),
             Verdict::Partial => {
-                let conjunction = if harmed == self.stopped.len() { "and" } else { "or" };
-                format!("stop in {}", joined(&self.stopped_names(sites), conjunction))
+                let names = self.stopped_names(sites);
+                match harmed {
+                    _ if harmed == names.len() => format!("stop in {}", joined(&names, "and")),
+                    1 => format!("stop in one site: {}", joined(&names, "or")),
+                    _ => format!("stop in {harmed} sites among {}", joined(&names, "and")),
+                }
             }
             Verdict::Stop => "stop".to_owned(),
         }
