@@ -1,6 +1,6 @@
 //! `explore FILE --single-faults` for a cluster with sites. The table's results are tested in the catalog.
 
-use crate::calls::{call, refused, write};
+use crate::calls::{call, write};
 
 const TWO_SITES: &str = "raft\nsite Frankfurt: A, B\nsite Dublin: C\nwait for leader\n";
 
@@ -19,5 +19,8 @@ fn the_survival_table_has_a_row_for_each_site() {
 #[test]
 fn a_server_in_two_sites_is_refused() {
     write("twice.netsplit", &TWO_SITES.replace("Dublin: C", "Dublin: B"));
-    refused("explore twice.netsplit --single-faults", "Frankfurt");
+
+    let (code, _, err) = call("explore twice.netsplit --single-faults");
+
+    assert!(code == 2 && err.contains("line 3: B is already in Frankfurt"), "{err}");
 }
