@@ -125,6 +125,23 @@ fn links_go_around_other_cards() {
 }
 
 #[test]
+fn a_link_to_a_dragged_card_goes_around_one_in_its_row() {
+    let mut arranger = Arranger::default();
+    let (mut before, mut stage) = (examples::commit(4), examples::commit(4));
+    arranger.arrange(&mut before, DESKTOP);
+    let row = f64::from(before.nodes[0].position.y);
+    for (node, x) in [(0, 130.0), (1, 860.0), (2, 640.0)] {
+        let (x, y) = before.placement.as_ref().unwrap().to_run((x, row));
+        stage.nodes[node].position = Point { x: x.round() as i32, y: y.round() as i32 };
+        stage.nodes[node].moved = true;
+    }
+
+    arranger.arrange(&mut stage, DESKTOP);
+
+    assert!(!shapes::route(&stage, 0, 1).into_iter().any(|point| shapes::hits(&stage.nodes[2], point)));
+}
+
+#[test]
 fn a_value_lands_in_its_cell() {
     let mut stage = examples::commit(4);
     stage.messages = vec![examples::message(0, 1, MessageShape::Triangle, "−$20")];

@@ -297,7 +297,7 @@ fn one_press_adds_or_removes_a_server_and_the_leader_stays() {
 
         press_on(&mut page, "n2", "Remove from cluster");
         assert_eq!(card_status(&page, "n2").as_deref(), Some("Leaving"));
-        expect(&mut page, "Lima no longer counts.", "asks for votes in vain");
+        expect(&mut page, "Lima has left the cluster.", "asks for votes in vain");
         page.wait(20_000);
         assert_eq!((card_status(&page, "n2").as_deref(), card(page.session(), "n2").tally), (Some("Removed"), None));
         assert_eq!(ask(&mut page, "n3").split_once(". ").unwrap().0, "Tokyo leads term 1");
@@ -320,9 +320,9 @@ fn removed_machines_still_count_until_the_leader_drops_them() {
     take_next_step(&mut page, "Restart");
     expect(&mut page, "Cairo is a member now.", "Paris and Lima are missing");
     take_next_step(&mut page, "Remove from cluster");
-    expect(&mut page, "Paris no longer counts.", "Lima is missing");
+    expect(&mut page, "Paris has left the cluster.", "Lima is missing");
     press_on(&mut page, "n3", "Remove missing member");
-    expect(&mut page, "Lima no longer counts.", "3 of 4 members");
+    expect(&mut page, "Lima has left the cluster.", "3 of 4 members");
 }
 
 #[test]

@@ -310,7 +310,7 @@ impl Cluster<'_> {
                 (committed.all().contains(node), *node, "is a member now", "is joining")
             }
             Op::AddLearner(node) => (committed.learners().contains(node), *node, "is a learner now", "is joining"),
-            Op::RemoveServer(node) => (!committed.all().contains(node), *node, "no longer counts", "is leaving"),
+            Op::RemoveServer(node) => (!committed.all().contains(node), *node, "has left the cluster", "is leaving"),
             op => {
                 let is_done = matches!(op, Op::ChangeMembers(nodes) if committed.all().iter().all(|it| nodes.contains(it))
                     && nodes.iter().all(|it| committed.all().contains(it)));
