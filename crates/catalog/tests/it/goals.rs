@@ -71,7 +71,7 @@ fn way(lab: &str) -> Vec<Try> {
         "retry-backoff" => vec![Press(0), Press(0), Press(0), Press(0)],
         "cache" => vec![Press(0), Press(0), Watch, Press(0)],
         "gossip" => vec![Do(let_the_rumor_spread), Do(let_the_rumor_spread), Press(0)],
-        "event-sourcing" => vec![Do(withdraw_twice_from_120), Press(0)],
+        "event-sourcing" => vec![Press(0), Press(0), Press(0)],
         "cqrs" => vec![Press(0), Press(0), Press(0)],
         "tracing" => vec![Press(0), Press(0)],
         "gateway" => vec![Press(0), Press(0), Press(0), Press(0)],
@@ -162,16 +162,6 @@ fn heal_some_time_later(session: &mut Session) {
     press(session, 0);
 }
 
-/// Presses the button once the account has the balance that the page opens with.
-fn withdraw_twice_from_120(session: &mut Session) {
-    session.apply(&json!({"do": "set", "key": "write-every-ms", "value": 0})).unwrap();
-    for op in [json!("open"), json!({"deposit": 120})] {
-        session.apply(&json!({"do": "request", "node": "c1", "op": op})).unwrap();
-    }
-    session.advance(session.time_us() + 500_000, u32::MAX);
-    press(session, 0);
-}
-
 /// Whether the card offers *Try again*.
 fn is_missed(session: &Session) -> bool {
     let is_enabled = |commands: &[NamedCommand]| commands.iter().any(|command| session.has_effect(command));
@@ -204,6 +194,7 @@ fn each_goal_comes_true_and_is_taken_back_by_going_back() {
                     entry.info.id,
                     "race" | "dining-philosophers" | "work-stealing" | "mvcc" | "cqrs" | "three-phase-commit"
                 ) || matches!(entry.info.id, "broadcast" | "snapshot" | "true-time" | "timeouts-and-fallbacks");
+            let is_puzzle = is_puzzle || entry.info.id == "event-sourcing";
             let start = if is_puzzle { Run::of_opening(entry).unwrap() } else { Run::of_entry(entry) };
             let mut session = Run { seed, ..start }.open().unwrap();
             // Where somebody is in charge, the invitation is about him.

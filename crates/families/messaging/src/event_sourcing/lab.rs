@@ -19,6 +19,8 @@ pub static ENTRY: Entry = Entry::of::<BankLab>(&INFO);
 
 const AMOUNT: &[ArgInfo] = &[ops::number("Amount", 100, (1, 1_000_000))];
 
+const WATCH_APPEND: &str = "The client adds up the events so far, and then sends a new one.";
+
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
 static INFO: LabInfo = LabInfo {
@@ -27,26 +29,32 @@ static INFO: LabInfo = LabInfo {
     family: "Messaging and events",
     summary: "Store an account as a stream of events, and stop a double spend with an expected version.",
     topics: &["event store", "optimistic concurrency", "snapshot", "projection", "outbox", "EventStoreDB", "Kafka"],
-    prompt: ("Can the same money be spent twice?", "Two clients each check the balance, then append a withdrawal."),
+    prompt: ("Store every change, not the balance.", "The balance is the sum of the events, so no history is lost."),
     actions: &[
-        action("Withdraw 100 twice", || {
-            vec![cmd::request("c1", Op::Withdraw(100)), cmd::request("c2", Op::Withdraw(100))]
-        })
-        .then_watch("Both clients read the same version, and each tries to append the next."),
-        action("Deposit 100", || vec![cmd::request("c1", Op::Deposit(100))])
-            .then_watch("A deposit is one more event in the stream. Now withdraw twice at once."),
+        action("Deposit 30", || vec![cmd::request("c1", Op::Deposit(30))]).then_watch(WATCH_APPEND),
+        action("Withdraw 10", || vec![cmd::request("c1", Op::Withdraw(10))]).then_watch(WATCH_APPEND),
     ],
     hints: &[
         hint(
-            Predicate::Note("conflict"),
-            "Only one append got the next version.",
-            "The other client starts over. No event is overwritten, so you can also read the past.",
+            Predicate::Note("appended"),
+            "One event was added. Nothing was overwritten.",
+            "The projection keeps the sum for fast reads. Can two clients spend the same money?",
         )
-        .with_actions(&[action("Read version 3", || vec![cmd::request("c1", Op::ReadAt(3))])]),
+        .with_actions(&[action("Withdraw 100 twice", || {
+            vec![cmd::request("c1", Op::Withdraw(100)), cmd::request("c2", Op::Withdraw(100))]
+        })
+        .then_watch("Both clients see enough money, and both try to write the next version.")]),
+        hint(
+            Predicate::Note("conflict"),
+            "No: each version takes only one event.",
+            "The second withdrawal was rejected. Old events stay, so you can also read the past.",
+        )
+        .with_actions(&[action("Read version 3", || vec![cmd::request("c1", Op::ReadAt(3))])
+            .then_watch("The client adds up only the first three events.")]),
         hint(
             Predicate::Note("read"),
-            "The balance is a fold over the events.",
-            "Drag the cursor to any version. What if appends had no expected version?",
+            "Replaying the events gives any past balance.",
+            "This is event sourcing: store the events, and derive the state. Drag the balance marker.",
         )
         .allowing(&["read-at"])
         .leads_to("event-sourcing"),
@@ -74,6 +82,7 @@ static INFO: LabInfo = LabInfo {
         ("write-every-ms", "0"),
         ("latency-ms", "100..100"),
     ],
+    plain_settings: &[("snapshot-every", "0")],
     scenario: ScenarioInfo { traffic: &["write-every-ms"], ..ScenarioInfo::DEFAULT },
     ops: &[
         op("open", "Open", "A client opens the account.").for_any_node().sent_to(&["c"]),

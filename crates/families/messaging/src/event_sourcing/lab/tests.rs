@@ -3,11 +3,12 @@
 use algorithms::streams::Conflict;
 use lab::cmd;
 use lab::predicate::Predicate;
+use lab::scene::Content;
 use serde_json::json;
-use session::BoardEffect;
+use session::{BoardEffect, Run};
 use sim::{Named, NodeId};
 use testkit::Scenario;
-use testkit::scene::{callout_title, problems, save};
+use testkit::scene::{callout_title, check, headline_values, problems, save, scene};
 
 use super::{BankLab, ENTRY, Op};
 use crate::event_sourcing::Note;
@@ -122,8 +123,25 @@ fn dragging_the_cursor_reads_the_past() {
 }
 
 #[test]
-fn only_a_conflict_on_the_shown_account_advances_the_first_hint() {
-    assert_eq!(ENTRY.info.hints[0].when, Predicate::Note("conflict"));
+fn the_guide_appends_an_event_rejects_a_double_spend_and_reads_the_past() {
+    for (button, balances) in [(0, ["150", "50", "50"]), (1, ["110", "10", "10"])] {
+        let mut session = Run::of_opening(&ENTRY).unwrap().into_plain().unwrap().open().unwrap();
+        session.go_to_opening();
+        for (step, balance) in balances.into_iter().enumerate() {
+            session.execute_all(&session.goal().actions[if step == 0 { button } else { 0 }].1).unwrap();
+            check(&mut session, 1_200_000 * (step as u64 + 1));
+            assert_eq!((session.goal().done.len(), &*headline_values(&session)[0]), (step + 1, balance));
+        }
+
+        let Content::Strips(stream) = scene(&session).board.remove(0).content else { panic!("no strips") };
+        assert_eq!(stream.rows[1].cursors[0].label, "balance then: 70");
+        assert_eq!(stream.rows[2].label, "Rejected");
+    }
+}
+
+#[test]
+fn only_a_conflict_on_the_shown_account_advances_its_hint() {
+    assert_eq!(ENTRY.info.hints[1].when, Predicate::Note("conflict"));
     let id = CommandId { client: NodeId(3), incarnation: 0, number: 0 };
     for (account, name) in [(ACCOUNT, "conflict"), (ACCOUNT + 1, "conflict-elsewhere")] {
         let append = Append { id, account, expected: Some(0), change: Change::Opened };
@@ -179,5 +197,5 @@ fn removing_the_store_loses_its_events() {
 fn a_conflict_stays_in_the_headline_while_nothing_else_happens() {
     let withdrawals = ["c1", "c2"].map(|client| cmd::request(client, Op::Withdraw(100)).at_ms(500));
     let session = Scenario::<BankLab>::opening(&ENTRY).commands(withdrawals).session_at_ms(10_000);
-    assert_eq!(testkit::scene::headline_values(&session), ["20", "1"]);
+    assert_eq!(headline_values(&session), ["20", "1"]);
 }

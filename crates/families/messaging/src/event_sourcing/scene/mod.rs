@@ -84,17 +84,20 @@ impl SceneModel<BankLab> for BankScene {
         let projected = Row::new("Balance", projected.unwrap_or_default())
             .mark_if(projection.is_some_and(|it| it.table.position < oracle.head), Mark::Stale)
             .mark_if(callout::has_drifted(context), Mark::Wrong);
-        let missing = Row::new("Not received", oracle.unpublished.len().to_string())
-            .mark_if(callout::is_publication_lost(context), Mark::Wrong);
+        let received = match oracle.unpublished.len() {
+            0 => "up to date".to_owned(),
+            count => format!("{count} behind"),
+        };
+        let received = Row::new("Events", received).mark_if(callout::is_publication_lost(context), Mark::Wrong);
         let mut scene = Scene {
             cards: vec![
                 Card::new(STORE.index(), 1).role("store"),
                 Card { rows: vec![projected], chars: 11, ..Card::new(PROJECTION.index(), 2).role("projection") },
-                Card { rows: vec![missing], chars: 14, ..Card::new(BROKER.index(), 2).role("broker") },
+                Card { rows: vec![received], chars: 16, ..Card::new(BROKER.index(), 2).role("broker") },
             ],
             wires: [PROJECTION, BROKER].map(|to| Wire::new(STORE.index(), to.index())).into(),
             headlines: vec![
-                self.balance.headline("Balance", now_us).showing(words::money(balance)).warn_if(balance < 0),
+                self.balance.headline("Balance now", now_us).showing(words::money(balance)).warn_if(balance < 0),
                 self.conflicts.headline("Conflicts so far", now_us),
             ],
             controls: vec![
@@ -116,9 +119,9 @@ impl SceneModel<BankLab> for BankScene {
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         let slot = |append: &Append| append.expected.map(|version| Slot::Board(stream::event_after(version)));
         Some(match msg {
-            Msg::Store(StoreMsg::Load { account: ACCOUNT, .. }) => MessageLabel::new("load"),
+            Msg::Store(StoreMsg::Load { account: ACCOUNT, .. }) => MessageLabel::new("get events"),
             Msg::Store(StoreMsg::Loaded { account: ACCOUNT, replay, .. }) => {
-                MessageLabel::new(format!("up to v{}", replay.version))
+                MessageLabel::new(format!("events to v{}", replay.version))
             }
             Msg::Store(StoreMsg::Append(append)) if append.account == ACCOUNT => {
                 let aim = append.expected.map(|version| format!(" as v{}", version + 1)).unwrap_or_default();

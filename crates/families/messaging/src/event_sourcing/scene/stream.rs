@@ -15,7 +15,7 @@ pub(super) const OPEN: u32 = 1;
 pub(super) const DEPOSIT: u32 = 2;
 pub(super) const WITHDRAW: u32 = 3;
 
-const COLUMNS: u64 = 7;
+const COLUMNS: u64 = 8;
 const SNAPSHOT_HUE: Option<u32> = Some(4);
 
 /// Returns the slot that follows a version.
@@ -44,7 +44,10 @@ pub(super) fn add(model: &BankScene, context: LabContext<'_, BankLab>, scene: &m
     let follow = (replay.version + 1).min(head);
     let first = (follow + 1).saturating_sub(COLUMNS).max(oldest);
     let strip = |label: &str| Strip { label: label.into(), first, follow: Some(follow), ..Strip::default() };
-    let (mut versions, mut events, mut rejected) = (strip("Version"), strip("Event"), strip("Rejected"));
+    let mut versions = strip("Version");
+    let mut events = strip("Event");
+    // The row keeps its room, but stays blank until an append bounces.
+    let mut rejected = Strip { capacity: Some(0), ..strip("") };
     let (shown, empty) = (first + 1..=(first + COLUMNS).min(head + 1), Cell::default().state(CellState::Hollow));
     for version in shown.clone() {
         let text = if version < 10_000 { version.to_string() } else { format!("…{:03}", version % 1_000) };
@@ -53,11 +56,19 @@ pub(super) fn add(model: &BankScene, context: LabContext<'_, BankLab>, scene: &m
     }
     for record in log.records(ACCOUNT).filter(|record| shown.contains(&record.version)) {
         let column = (record.version - first - 1) as usize;
-        let state = if record.position > oracle.head { CellState::Pending } else { CellState::Plain };
+        let state = if record.version > replay.version {
+            // The cursor is in the past, and this event does not count toward its balance.
+            CellState::Hollow
+        } else if record.position > oracle.head {
+            CellState::Pending
+        } else {
+            CellState::Plain
+        };
         let author = record.event.command.and_then(|id| client_hue(id.client));
         events.cells[column] = Cell::new(words::change(record.event.change), author).state(state);
+        versions.cells[column].state = CellState::Plain;
         if record.snapshot.is_some() {
-            versions.cells[column] = Cell::new(versions.cells[column].text.clone(), SNAPSHOT_HUE);
+            versions.cells[column].hue = SNAPSHOT_HUE;
         }
     }
     let has_gap = events.cells.iter().any(|cell| cell.state == CellState::AtRisk);
@@ -71,8 +82,9 @@ pub(super) fn add(model: &BankScene, context: LabContext<'_, BankLab>, scene: &m
             drag: None,
         });
     }
+    let name = if replay.version < head { "balance then" } else { "balance" };
     events.cursors.push(StripCursor {
-        label: format!("balance: {}", words::money(replay.fold().state.balance)),
+        label: format!("{name}: {}", words::money(replay.fold().state.balance)),
         before: replay.version,
         hue: None,
         filled: true,
@@ -88,8 +100,9 @@ pub(super) fn add(model: &BankScene, context: LabContext<'_, BankLab>, scene: &m
         && shown.contains(&(version + 1))
     {
         let (text, hue) = (words::change(append.change), client_hue(append.id.client));
+        rejected.label = "Rejected".into();
         rejected.cells = vec![empty; (version - first) as usize];
-        rejected.cells.push(Cell::new(text.clone(), hue).state(CellState::Lost));
+        rejected.cells.push(Cell::new(text.clone(), hue).state(CellState::AtRisk));
         let (from, to) = (event_after(version), rejected_after(version));
         scene.moves.push(Move { from, to, text, hue, at_us, lasts_us: BOUNCE_US });
     }
@@ -98,7 +111,8 @@ pub(super) fn add(model: &BankScene, context: LabContext<'_, BankLab>, scene: &m
     let strips = Strips { columns: COLUMNS as usize, chars: 4, label_chars: 8, rows, ..Strips::default() };
     let button = |text, id, label: &str| Button::new(text, Press::new(id, label));
     let add = if head == 0 { button("Open", OPEN, "Open the account") } else { button("+100", DEPOSIT, "Deposit 100") };
-    let part = BoardPart::new("Account stream", Content::Strips(strips)).owned_by(STORE.index());
+    let part = BoardPart::new("Bank account", Content::Strips(strips)).owned_by(STORE.index());
     scene.board.push(part.button(add).button(button("−100", WITHDRAW, "Withdraw 100")));
+    scene.lesson = Some(Lesson::Part(0));
     has_gap
 }
