@@ -40,31 +40,33 @@ static INFO: LabInfo = LabInfo {
         "EventStoreDB",
     ],
     prompt: (
-        "Can you read your own write?",
-        "A deposit goes to the event store. The query after it asks a read model.",
+        "CQRS separates commands from queries.",
+        "Commands write to the store. Queries read views: copies made for reading.",
     ),
-    actions: &[action("Deposit 100", || vec![cmd::request("c1", Op::Deposit(100))])],
+    actions: &[action("Deposit 100", || vec![cmd::request("c1", Op::Deposit(100))])
+        .then_watch("The client writes to the store, and then asks the balance view.")],
     hints: &[
         hint(
             Predicate::Note("answered-early"),
-            "No: the answer was stale.",
-            "The read model was behind the store. Let the query wait for the write’s version.",
+            "The query got the old balance.",
+            "Views get each event a little later: eventual consistency. A query can wait for it.",
         )
         .once(Predicate::figure_at_least(0, 1))
-        .with_actions(&[action("Wait, and deposit again", || {
+        .with_actions(&[action("Make the next query wait", || {
             vec![cmd::set(Config::WAIT_FOR_VERSION, true), cmd::request("c1", Op::Deposit(100))]
         })
-        .then_watch("The query now names the version that it needs. Watch the read model catch up.")]),
+        .then_watch("The client deposits again. This time, the view holds the query until it has caught up.")]),
         hint(
             Predicate::Note("released"),
-            "The query had to wait for the write.",
-            "A read model is only a lagging copy of the stream. You can even throw it away.",
+            "This query waited until the view caught up.",
+            "The answer is right, but slower. A view is only a copy, so you can even throw it away.",
         )
-        .with_actions(&[action("Rebuild the balance", || vec![cmd::request("n2", Op::Rebuild)])]),
+        .with_actions(&[action("Rebuild the balance", || vec![cmd::request("n2", Op::Rebuild)])
+            .then_watch("The balance view starts from 0, and reads all events again.")]),
         hint(
             Predicate::Note("rebuilt"),
-            "The replay brought the balance back.",
-            "The stream is the source of truth. A read model is only derived from it.",
+            "The view was rebuilt from the store’s events.",
+            "This is CQRS, command query responsibility segregation: separate write and read models.",
         )
         .leads_to("cqrs"),
     ],

@@ -216,3 +216,10 @@ fn a_stale_answer_is_held_beside_the_lagging_view() {
     assert!(scene(&session).key_moment);
     assert_eq!(values(&card(&session, "n2"))[1], "1 behind");
 }
+
+#[test]
+fn the_query_path_is_drawn_before_any_query() {
+    let scene = scene(&Cqrs::opening(&ENTRY).session_at_ms(300));
+    let is_wired = [0, 1, 2].map(|server| scene.wire(3, server).is_some());
+    assert_eq!(is_wired, [true, true, false], "the client writes to the store, and reads the balance view");
+}

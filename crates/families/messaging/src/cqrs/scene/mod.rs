@@ -1,4 +1,4 @@
-//! The stage: clients, the event store with the stream, and the two read models.
+//! The stage: the clients stand between the event store, which takes their commands, and the read models, which take their queries.
 
 mod callout;
 mod stream;
@@ -12,6 +12,10 @@ use super::{BALANCE, Msg, Node, Note, Op, READ_MODELS, SERVERS, STATEMENT, words
 use crate::events::account::Refusal;
 use crate::events::{Reply, STORE, StoreMsg, StoreNote};
 
+const WRITE_TIER: usize = 0;
+const CLIENT_TIER: usize = 1;
+const READ_TIER: usize = 2;
+
 /// The time after which an unfinished write is shown as blocked.
 const BLOCKED_US: u64 = 1_500_000;
 
@@ -23,6 +27,8 @@ pub(super) struct CqrsScene {
     wrong: Option<Answer>,
     /// The client whose operation was last refused, the reason and the time.
     refused: Option<(NodeId, Refusal, u64)>,
+    /// Whether queries wait for the version that they name.
+    queries_wait: bool,
     key_until_us: u64,
     stale_reads: Level,
     wait_us: Level,
@@ -32,6 +38,7 @@ pub(super) struct CqrsScene {
 impl SceneModel<CqrsLab> for CqrsScene {
     fn observe(&mut self, record: &Record<Node>, LabContext { world, oracle, .. }: LabContext<'_, CqrsLab>) {
         let now_us = record.time_us;
+        self.queries_wait = world.config().wait_for_version;
         self.waiting_commands.set(now_us, oracle.commands.waiting());
         if let Some(answer) = oracle.last_answer
             && answer.at.step == record.step
@@ -73,12 +80,19 @@ impl SceneModel<CqrsLab> for CqrsScene {
     fn scene(&self, context: LabContext<'_, CqrsLab>) -> Scene {
         let world = context.world;
         let mut scene = Scene {
-            cards: vec![Card::new(STORE.index(), 1).role("store")],
+            cards: vec![Card::new(STORE.index(), WRITE_TIER).role("store")],
             board: vec![stream::part(context)],
+            lesson: Some(Lesson::Part(0)),
+            groups: vec![Group {
+                label: "Queries (read)".into(),
+                tier: READ_TIER,
+                members: READ_MODELS.map(NodeId::index).into(),
+                hue: None,
+            }],
             callout: callout::explain(self, context),
             headlines: self.headlines(context),
             controls: vec![
-                Control::slider("project-after-ms", "Project after", (0, 1_500), 100),
+                Control::slider("project-after-ms", "View delay", (0, 1_500), 100),
                 Control::switch("wait-for-version", "Wait for the version"),
             ],
             key_moment: world.time_us() < self.key_until_us,
@@ -90,7 +104,9 @@ impl SceneModel<CqrsLab> for CqrsScene {
         }
         for client in world.node_ids().filter(|node| node.0 >= SERVERS) {
             scene.cards.push(self.client_card(client, context));
-            scene.wires.push(Wire { hue: client_hue(client), ..Wire::new(client.index(), STORE.index()) });
+            for server in [STORE, BALANCE] {
+                scene.wires.push(Wire { hue: client_hue(client), ..Wire::new(client.index(), server.index()) });
+            }
         }
         scene
     }
@@ -114,6 +130,7 @@ impl SceneModel<CqrsLab> for CqrsScene {
                 [record] => words::change(record.event.change),
                 records => format!("{} events", records.len()),
             }),
+            Msg::Query { .. } if !self.queries_wait => MessageLabel::new("query"),
             Msg::Query { needs, .. } => MessageLabel::new(format!("query: needs {}", words::version(*needs))),
             Msg::Answer { view, .. } => {
                 MessageLabel::new(format!("{} at {}", words::value(BALANCE, view.value), words::version(view.version)))
@@ -137,6 +154,7 @@ impl CqrsScene {
             answers: sim::Map::new(),
             wrong: None,
             refused: None,
+            queries_wait: false,
             key_until_us: 0,
             stale_reads: Level::new(PACE.window_us),
             wait_us: Level::new(PACE.window_us),
@@ -187,17 +205,18 @@ impl CqrsScene {
         };
         let status = match trouble {
             _ if is_write_blocked(client, context) => Some(Status::new(StatusKind::Blocked, "Write waiting")),
+            _ if is_waiting && !self.queries_wait => Some(Status::new(StatusKind::Blocked, "Asking")),
             _ if is_waiting => Some(Status::new(StatusKind::Blocked, "Waiting")),
             trouble => trouble.map(|text| Status::new(StatusKind::Trouble, text)),
         };
         Card {
             rows: vec![
-                Row::new("Wrote", wrote.unwrap_or_default()).hue(client_hue(client)),
-                Row::new("Read", read.unwrap_or_default()).mark_if(trouble.is_some(), Mark::Wrong),
+                Row::new("Command", wrote.unwrap_or_default()).hue(client_hue(client)),
+                Row::new("Query", read.unwrap_or_default()).mark_if(trouble.is_some(), Mark::Wrong),
             ],
             status,
-            chars: 18,
-            ..Card::new(client.index(), 0).role("client").small()
+            chars: 19,
+            ..Card::new(client.index(), CLIENT_TIER).role("client").small()
         }
     }
 }
@@ -216,7 +235,7 @@ fn model_card(id: NodeId, LabContext { world, oracle, .. }: LabContext<'_, CqrsL
             Row::new("Lag", lag.map(|events| format!("{} behind", words::short(events, 3))).unwrap_or_default()),
         ],
         status: status.map(|text| Status::new(StatusKind::Blocked, text)),
-        ..Card::new(id.index(), 2).role("read model")
+        ..Card::new(id.index(), READ_TIER).role("read model")
     }
 }
 

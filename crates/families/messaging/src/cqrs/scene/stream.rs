@@ -1,4 +1,4 @@
-//! The stream on the board, and below it each read model's cursor and waiting queries.
+//! The stream on the board, with a cursor for each read model.
 
 use lab::prelude::*;
 use lab::scene::*;
@@ -6,7 +6,7 @@ use lab::scene::*;
 use super::client_hue;
 use crate::cqrs::lab::CqrsLab;
 use crate::cqrs::oracle::version_of;
-use crate::cqrs::{BALANCE, Node, READ_MODELS, words};
+use crate::cqrs::{BALANCE, READ_MODELS, words};
 use crate::events::STORE;
 
 /// The ids of the buttons.
@@ -14,7 +14,7 @@ pub(super) const OPEN: u32 = 0;
 pub(super) const DEPOSIT: u32 = 1;
 pub(super) const REBUILD: u32 = 2;
 
-const COLUMNS: u64 = 6;
+const COLUMNS: u64 = 7;
 
 /// Returns the place of the event with a version.
 pub(super) const fn event(version: u64) -> Place {
@@ -23,35 +23,33 @@ pub(super) const fn event(version: u64) -> Place {
 
 pub(super) fn part(LabContext { world, oracle, .. }: LabContext<'_, CqrsLab>) -> BoardPart {
     let head = oracle.head;
-    let first = head.saturating_sub(COLUMNS);
+    let first = head.saturating_sub(COLUMNS - 1);
     let strip =
         |label: &str, cells| Strip { label: label.into(), first, cells, follow: Some(head), ..Strip::default() };
     let entries = (first + 1..=head).filter_map(|version| oracle.entry(version));
     let events = entries.map(|it| Cell::new(words::change(it.change), it.author.and_then(client_hue)));
-    let mut rows = vec![strip("Event", events.collect())];
-    for id in READ_MODELS {
-        let (model, applied) = (world.node(id).and_then(Node::model), version_of(id, world));
-        let cell = |version: u64| {
-            let text = if version < 1_000 { words::version(version) } else { format!("…{:03}", version % 1_000) };
-            if model.is_some_and(|it| it.parked.iter().any(|&(needs, _)| needs == version)) {
-                Cell::new("wait", None).state(CellState::Waiting)
-            } else {
-                Cell::new(text, None).state(if version <= applied { CellState::Done } else { CellState::Hollow })
-            }
-        };
-        let cursor = StripCursor { label: "applied".into(), before: applied, filled: true, ..StripCursor::default() };
-        rows.push(Strip {
-            cursors: vec![cursor],
-            ..strip(words::model_name(id), (first + 1..=head).map(cell).collect())
-        });
-    }
-    let strips = Strips { columns: COLUMNS as usize, chars: 4, label_chars: 9, rows, ..Strips::default() };
+    let version_cell = |version: u64| {
+        let text = if version < 1_000 { words::version(version) } else { format!("…{:03}", version % 1_000) };
+        Cell::new(text, None).state(CellState::Hollow)
+    };
+    let cursor = |id: NodeId| StripCursor {
+        label: format!("{} view", words::model_name(id)),
+        before: version_of(id, world),
+        filled: id == BALANCE,
+        ..StripCursor::default()
+    };
+    let rows = vec![
+        Strip { cursors: READ_MODELS.map(cursor).into(), ..strip("Event", events.collect()) },
+        strip("Version", (first + 1..=head).map(version_cell).collect()),
+    ];
+    let strips = Strips { columns: COLUMNS as usize, chars: 4, label_chars: 7, rows, ..Strips::default() };
+
     let write = if head == 0 {
         Button::new("Open", Press::new(OPEN, "Open the account"))
     } else {
         Button::new("+100", Press::new(DEPOSIT, "Deposit 100, then query the balance"))
     };
     let rebuild = Press::new(REBUILD, "Rebuild the balance from the stream").enabled_if(world.is_up(BALANCE));
-    let part = BoardPart::new("Stream", Content::Strips(strips)).owned_by(STORE.index());
+    let part = BoardPart::new("Commands (write)", Content::Strips(strips)).owned_by(STORE.index());
     part.button(write).button(Button::new("Rebuild", rebuild))
 }
