@@ -91,7 +91,7 @@ impl ClientModel<QueueLab> for QueueClients {
     ) -> Result<(), Cause> {
         let (config, consumers) = (world.config(), world.node_ids().filter(|&node| node >= FIRST_CONSUMER));
         health.path(&[PRODUCER, BROKER])?;
-        health.reaches(BROKER, consumers, 1, "the broker has no working consumer")?;
+        health.reaches(BROKER, consumers, 1, "the queue has no working consumer")?;
         disks_keep_up(&[PRODUCER, BROKER], world)?;
         let Some(waiting) = waiting(world) else { return Ok(()) };
         let is_stranded = waiting == 0 && {

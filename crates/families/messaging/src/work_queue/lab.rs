@@ -42,30 +42,38 @@ static INFO: LabInfo = LabInfo {
         "jobs table",
         "SKIP LOCKED",
     ],
-    prompt: (
-        "What if a consumer dies mid-job?",
-        "The broker gives each job to one consumer. Crash one, and watch its job.",
-    ),
-    actions: &[action("Crash Consumer 1", || vec![cmd::crash("c1")])],
+    prompt: ("How do several machines share jobs?", "A queue holds each job until a consumer is free."),
+    actions: &[action("Publish 8 jobs", || vec![cmd::request("p1", Op::Publish(8))])
+        .then_watch("Each consumer takes one job. The other jobs wait in the queue.")],
     hints: &[
         hint(
+            Predicate::Note("processed"),
+            "Each job goes to one free consumer.",
+            "A job stays in the queue until its consumer confirms it with an ack. What if one dies?",
+        )
+        .allowing(&["publish"])
+        .with_actions(&[action("Crash one, and publish", || {
+            vec![cmd::crash("c1"), cmd::request("p1", Op::Publish(3))]
+        })
+        .then_watch("Watch the dead consumer’s job. The bar under it is the time left for its ack.")]),
+        hint(
             Predicate::Note("lease-expired"),
-            "The broker took back an unfinished job.",
-            "Its lease ran out, so it was offered again. But what if a job can never succeed?",
+            "The job went back, for another consumer.",
+            "No ack came in time, so the job was not lost. But what if a job can never succeed?",
         )
         .with_actions(&[action("Send a poison job", || vec![cmd::request("p1", Op::Poison)])
-            .then_watch("This job fails on every attempt. Watch it return to the queue until the broker gives up.")]),
+            .then_watch("This job fails on every try. Watch it come back until the queue gives up.")]),
         hint(
             Predicate::Note("dead-lettered"),
-            "The broker gave up on a job.",
-            "It is a dead letter now. And what if jobs come faster than they get done?",
+            "The queue gave up on the failing job.",
+            "It is set aside as a dead letter. And what if jobs come faster than they get done?",
         )
         .within_ms(10_000)
         .with_actions(&[action("Publish 20 jobs", || vec![cmd::request("p1", Op::Publish(20))])]),
         hint(
             Predicate::Note("blocked"),
-            "That is backpressure.",
-            "The full buffer slows the producer down to the pace of the consumers.",
+            "A full queue makes the producer wait.",
+            "That is backpressure. A work queue shares jobs, retries them, and absorbs bursts.",
         )
         .leads_to("competing-consumers"),
     ],
@@ -100,6 +108,12 @@ static INFO: LabInfo = LabInfo {
         ("max-deliveries", "3"),
         ("publish-every-ms", "500"),
         ("latency-ms", "120..120"),
+    ],
+    plain_settings: &[
+        ("publish-every-ms", "0"),
+        ("work-ms", "500"),
+        ("ack-timeout-ms", "1000"),
+        ("max-deliveries", "2"),
     ],
     scenario: super::scenario::SCENARIO,
     ops: &[

@@ -116,13 +116,13 @@ struct Bugs {
     /// A consumer acknowledges a job on delivery, before the work. If it then crashes, the job is lost.
     #[title("acks on delivery")]
     auto_ack: bool,
-    /// The broker has no delivery limit, so a poison job is retried forever.
+    /// The queue has no delivery limit, so a poison job is retried forever.
     #[title("requeues forever")]
     requeues_forever: bool,
     /// Consumers take all the jobs they can get. A slow one hoards them while the others idle.
     #[title("greedy prefetch")]
     greedy_prefetch: bool,
-    /// The broker applies no backpressure, so its backlog grows until its memory is full.
+    /// The queue applies no backpressure, so its backlog grows until its memory is full.
     #[title("unbounded buffer")]
     unbounded_buffer: bool,
     /// A consumer reads a row of the table, and marks it in a second statement. Another can read the same row in between.

@@ -20,7 +20,7 @@ use table::TableHistory;
 pub(super) const NO_LOSS: Property =
     Property::always("no-loss", "No Loss", "An accepted job is kept until it is done or dead-lettered");
 pub(super) const BOUNDED_BUFFER: Property =
-    Property::always("bounded-buffer", "Bounded Buffer", "The broker accepts no job that does not fit");
+    Property::always("bounded-buffer", "Bounded Buffer", "The queue accepts no job that does not fit");
 pub(super) const SETTLED: Property =
     Property::eventually("settled", "Settled", "Every job is acknowledged or dead-lettered");
 pub(super) const REDELIVERY: Property = Property::sometimes("redelivery", "Redelivery", "A job is delivered again");
@@ -314,7 +314,7 @@ impl QueueOracle {
                 .cites([job.step])
         };
         if is_gone {
-            self.board.concede_with(&NO_LOSS, at, "the broker’s disk is gone", reason);
+            self.board.concede_with(&NO_LOSS, at, "the queue’s disk is gone", reason);
         } else {
             self.board.violate_with(&NO_LOSS, at, reason);
         }
@@ -359,7 +359,7 @@ impl QueueOracle {
         self.longest_lease_us = self.longest_lease_us.max(config.ack_timeout_us);
         if matches!(record.event, Event::Command(ref command) if !matches!(command, Command::Request { .. })) {
             let reaches = |node| node >= FIRST_CONSUMER && bounds.all_work(world, &[BROKER, node]);
-            self.fault = (!world.node_ids().any(reaches)).then_some("the broker has no working consumer");
+            self.fault = (!world.node_ids().any(reaches)).then_some("the queue has no working consumer");
             // The deadline starts over under the new conditions.
             self.board.meet(&SETTLED);
         }

@@ -8,7 +8,7 @@ use algorithms::queue::Fate;
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(*note, names)).unwrap_or_else(|| match &record.event {
         Event::Deliver { id, msg } => narrate_message(msg, names.of(id.from)),
-        Event::Timer { timer: Timer::Retry, .. } => event("publishes again").because("it has no news from the broker"),
+        Event::Timer { timer: Timer::Retry, .. } => event("publishes again").because("it has no news from the queue"),
         Event::Timer { timer: Timer::Publish, .. } => routine("stops publishing"),
         Event::Timer { timer: Timer::Synced, .. } => routine("finds that its deliveries have left"),
         Event::Timer { timer: Timer::Poll, .. } => routine("polls the table").plural("poll the table"),

@@ -37,6 +37,7 @@ pub(super) fn jobs(world: &World<Node>) -> BoardPart {
         .map(|entry| cell(entry, if entry.body.is_poison { CellState::AtRisk } else { CellState::Plain }));
     let leased = queue.leases().iter().map(|lease| {
         let state = match broker(world).and_then(|broker| broker.lease_guard.0.expiry_us(lease.until_us)) {
+            _ if lease.entry.body.is_poison => CellState::AtRisk,
             Some(expiry_us) => CellState::Leased { from_us: true_us(lease.since_us), until_us: true_us(expiry_us) },
             None => CellState::Waiting,
         };
@@ -46,13 +47,13 @@ pub(super) fn jobs(world: &World<Node>) -> BoardPart {
     let dead = queue.dead_letters().iter().rev().map(|entry| cell(entry, CellState::AtRisk));
     let capacity = (queue.backlog() <= config.buffer as usize).then_some(config.buffer as usize);
     let rows = vec![
-        Strip { capacity, ..strip("Buffer", fresh, queue.backlog() as u64) },
-        strip("Leased", leased, queue.leases().len() as u64),
-        strip("Returned", again, returned as u64),
+        Strip { capacity, ..strip("Waiting", fresh, queue.backlog() as u64) },
+        strip("In progress", leased, queue.leases().len() as u64),
+        strip("To retry", again, returned as u64),
         strip("Dead letters", dead, queue.dead_total()),
     ];
     let strips = Strips { columns: COLUMNS, chars: 4, label_chars: 12, rows, ..Strips::default() };
-    with_buttons(BoardPart::new("Jobs (×2 = 2nd try)", Content::Strips(strips)), world)
+    with_buttons(BoardPart::new("Job queue", Content::Strips(strips)), world)
 }
 
 /// Hangs a picture of the jobs below their owner, with the buttons that publish more.
@@ -84,12 +85,7 @@ fn strip(label: &str, cells: impl Iterator<Item = Cell>, total: u64) -> Strip {
     Strip { label: label.into(), more: total - cells.len() as u64, cells, ..Strip::default() }
 }
 
-/// Shows a job's id, and its number of deliveries from the second on. The id is cut to its last digits to fit.
+/// Shows a job's id, cut to its last digits to fit.
 fn cell(entry: &Entry<Job>, state: CellState) -> Cell {
-    let text = match entry.attempts {
-        ..=1 => (entry.id % 10_000).to_string(),
-        attempts @ 2..=9 => format!("{}×{attempts}", entry.id % 100),
-        attempts => format!("×{}", attempts.min(999)),
-    };
-    Cell::new(text, hue(entry.id)).state(state)
+    Cell::new((entry.id % 10_000).to_string(), hue(entry.id)).state(state)
 }

@@ -4,7 +4,8 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use crate::work_queue::lab::QueueLab;
-use crate::work_queue::{BROKER, Node, PRODUCER, Source, oracle};
+use crate::work_queue::{BROKER, Node, PRODUCER, Source, Timer, oracle, words};
+use algorithms::queue::Receipt;
 
 const PRODUCER_TIER: usize = 0;
 const BROKER_TIER: usize = 1;
@@ -15,7 +16,7 @@ pub(super) fn producer(LabContext { world, oracle, .. }: LabContext<'_, QueueLab
     let label = held.as_ref().map(|count| format!("{count} held"));
     Card {
         chars: 14,
-        rows: vec![counter("Holding", held.unwrap_or_default()), counter("Rejected", oracle.metrics.rejected)],
+        rows: vec![counter("Unsent", held.unwrap_or_default()), counter("Rejected", oracle.metrics.rejected)],
         status: is_blocked.then(|| Status::new(StatusKind::Blocked, "Blocked")),
         ..Card::new(PRODUCER.index(), PRODUCER_TIER).role("producer").label(label)
     }
@@ -29,16 +30,18 @@ pub(super) fn broker(world: &World<Node>) -> Card {
 
 pub(super) fn consumer(node: NodeId, LabContext { world, oracle, .. }: LabContext<'_, QueueLab>) -> Card {
     let consumer = world.node(node).and_then(Node::consumer);
-    let mut job = counter("Job", "");
+    let mut job = counter("Done", words::jobs(oracle.done_by.get(&node).copied().unwrap_or(0)));
     if let Some(consumer) = consumer
         && let Some(current) = consumer.inbox.front()
     {
-        let id = current.receipt.id;
-        job.hue = hue(id);
-        job.value = match consumer.inbox.len() - 1 {
-            0 => id.to_string(),
-            prefetched => format!("{id} +{prefetched}"),
+        let Receipt { id, attempt } = current.receipt;
+        let label = match consumer.inbox.len() - 1 {
+            0 if attempt > 1 => format!("Job {id}, try {attempt}"),
+            0 => format!("Job {id}"),
+            prefetched => format!("Job {id} +{prefetched}"),
         };
+        let mark = if current.job.is_poison { Mark::Wrong } else { Mark::Running };
+        job = Row { label: label.into(), value: format!("{} %", percent_done(node, world)), hue: hue(id), mark };
     } else if consumer.is_none()
         && let Some((_, id)) = oracle::leases(world).into_iter().find(|&(holder, _)| holder == node)
     {
@@ -52,13 +55,20 @@ pub(super) fn consumer(node: NodeId, LabContext { world, oracle, .. }: LabContex
     }
     let slowdown = consumer.map_or(1, |consumer| consumer.slowdown);
     Card {
-        chars: 14,
-        rows: vec![job, counter("Done", oracle.done_by.get(&node).unwrap_or(&0))],
+        chars: 18,
+        rows: vec![job],
         status: (slowdown > 1).then(|| Status::new(StatusKind::Trouble, format!("Slow ×{slowdown}"))),
         ..Card::new(node.index(), CONSUMER_TIER)
             .role("consumer")
             .label(consumer.map(|it| format!("{} held", it.inbox.len())))
     }
+}
+
+/// The progress of a consumer's current job, rounded down to a tenth.
+fn percent_done(node: NodeId, world: &World<Node>) -> u64 {
+    let Some(work) = world.timers(node).find(|running| running.timer == Timer::Work) else { return 100 };
+    let elapsed_us = world.time_us().min(work.due_us).saturating_sub(work.set_us);
+    10 * (10 * elapsed_us).checked_div(work.due_us.saturating_sub(work.set_us)).unwrap_or(10)
 }
 
 /// Creates a row for a value that changes too often to be highlighted.

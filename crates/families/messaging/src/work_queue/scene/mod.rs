@@ -24,12 +24,19 @@ pub(super) struct QueueScene {
     news: News,
     /// The jobs that wait at the producer or at the broker.
     waiting: Level,
+    done: Level,
     empty_scans: Samples,
 }
 
 impl QueueScene {
     pub fn new(source: Source) -> Self {
-        Self { source, news: News::default(), waiting: Level::new(PACE.window_us), empty_scans: Samples::default() }
+        Self {
+            source,
+            news: News::default(),
+            waiting: Level::new(PACE.window_us),
+            done: Level::new(PACE.window_us),
+            empty_scans: Samples::default(),
+        }
     }
 
     fn headlines(&self, LabContext { world, ledger, .. }: LabContext<'_, QueueLab>) -> Vec<Headline> {
@@ -41,7 +48,12 @@ impl QueueScene {
             }
             Source::Table => self.empty_scans.rate_headline("Empty scans", window),
         };
-        vec![ledger.recent().latencies_us.rate_headline("Jobs done", window), cost]
+        let done = if world.config().publish_interval_us == 0 {
+            self.done.headline("Jobs done so far", now_us)
+        } else {
+            ledger.recent().latencies_us.rate_headline("Jobs done", window)
+        };
+        vec![done, cost]
     }
 }
 
@@ -53,6 +65,7 @@ impl SceneModel<QueueLab> for QueueScene {
         let stored = || context.world.disk(BROKER).files().len();
         let at_broker = waiting(context.world).unwrap_or_else(stored);
         self.waiting.set(record.time_us, at_producer + at_broker as u64);
+        self.done.set(record.time_us, context.oracle.done_by.values().sum());
         if record.notes().any(|note| *note == Note::EmptyScan) {
             self.empty_scans.add(context.ledger.window(record.time_us), 1);
         }
@@ -77,6 +90,7 @@ impl SceneModel<QueueLab> for QueueScene {
             cards: vec![cards::broker(world), cards::producer(context, self.news.is_backpressure(world))],
             wires: vec![Wire::new(PRODUCER.index(), BROKER.index())],
             board: vec![jobs],
+            lesson: Some(Lesson::Part(0)),
             moves: self.news.last_move(world).into_iter().collect(),
             callout,
             headlines: self.headlines(context),

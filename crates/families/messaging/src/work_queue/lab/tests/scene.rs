@@ -2,9 +2,9 @@
 
 use lab::cmd;
 use lab::scene::{CellState, Content, Scene, Strip};
-use session::{BoardEffect, Session};
+use session::{BoardEffect, Run, Session};
 use testkit::Scenario;
-use testkit::scene::{callout_title, check, save, scene, step_until, still};
+use testkit::scene::{callout_title, card, check, headline_values, save, scene, step_until, still};
 
 use super::{ENTRY, QueueLab, poison, publish, slow};
 
@@ -44,7 +44,7 @@ fn a_crash_brings_a_job_back_within_ten_seconds_of_viewing() {
         if press_ms == 740 {
             save(&session, "orphan");
         }
-        assert!(matches!(row(&orphaned, "Leased").cells[0].state, CellState::Leased { .. }));
+        assert!(matches!(row(&orphaned, "In progress").cells[0].state, CellState::Leased { .. }));
         assert!(play_to(&mut session, "came back").key_moment);
         assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.speed < 8e6);
     }
@@ -63,14 +63,17 @@ fn the_buttons_show_a_dead_letter_and_backpressure() {
         }
     };
     press(&mut session, "Poison");
-    assert!(row(&play_to(&mut session, "dead letter"), "Dead letters").cells[0].text.ends_with("×3"));
+    let buried = play_to(&mut session, "dead letter");
+    let callout = buried.callout.as_ref().unwrap();
+    assert_eq!(callout.title, format!("Job {} became a dead letter.", row(&buried, "Dead letters").cells[0].text));
+    assert!(callout.text.starts_with("Delivery 3 was its last."), "{}", callout.text);
     session.seek(session.time_us() + 400_000);
     save(&session, "dead-letter");
     press(&mut session, "+10");
     let blocked = play_to(&mut session, "backpressure");
     save(&session, "backpressure");
     assert_eq!(blocked.card(1).unwrap().status.as_ref().unwrap().text, "Blocked");
-    assert_eq!(row(&blocked, "Buffer").capacity, Some(5));
+    assert_eq!(row(&blocked, "Waiting").capacity, Some(5));
 }
 
 #[test]
@@ -93,7 +96,7 @@ fn each_variant_has_a_callout_that_the_correct_queue_never_gets() {
 #[test]
 fn a_crashed_broker_shows_the_jobs_on_its_disk() {
     let mut session = opening().at_ms(100, publish(5)).at_ms(300, cmd::crash("n1")).session_at_ms(0);
-    assert_eq!(row(&play_to(&mut session, "broker is down"), "Buffer").cells.len(), 5);
+    assert_eq!(row(&play_to(&mut session, "broker is down"), "Waiting").cells.len(), 5);
     save(&session, "broker-down");
 }
 
@@ -108,5 +111,32 @@ fn the_scene_fits_every_window() {
         let mut session = eventful.session_at_ms(0);
         check(&mut session, 5_000_000);
         save(&session, name);
+    }
+}
+
+/// The first row of each consumer's card.
+fn consumer_rows(session: &Session) -> [String; 3] {
+    ["c1", "c2", "c3"].map(|node| {
+        let row = card(session, node).rows.remove(0);
+        format!("{}: {}", row.label, row.value)
+    })
+}
+
+#[test]
+fn the_guide_shares_a_batch_among_the_consumers_before_anything_fails() {
+    let mut session = Run::of_opening(&ENTRY).unwrap().into_plain().unwrap().open().unwrap();
+    session.seek(1_000_000);
+    session.execute_all(&session.goal().actions[0].1).unwrap();
+    session.seek(1_550_000);
+    save(&session, "shared");
+    assert_eq!(consumer_rows(&session), ["Job 1: 60 %", "Job 2: 60 %", "Job 3: 60 %"]);
+    assert_eq!(row(&scene(&session), "Waiting").cells.len(), 5);
+
+    check(&mut session, 5_000_000);
+    assert_eq!(consumer_rows(&session), ["Done: 3 jobs", "Done: 3 jobs", "Done: 2 jobs"]);
+    for (hints, jobs_done) in [(2, "11"), (3, "11"), (4, "31")] {
+        session.execute_all(&session.goal().actions[0].1).unwrap();
+        session.seek(session.time_us() + 12_000_000);
+        assert_eq!((session.goal().done.len(), &*headline_values(&session)[0]), (hints, jobs_done));
     }
 }
