@@ -49,39 +49,38 @@ pub(super) static INFO: LabInfo = LabInfo {
         "unclean leader election",
         "max.poll.interval.ms",
     ],
-    prompt: ("Who gets a published order?", "The shop sends it to a topic, without knowing who has subscribed."),
+    prompt: ("How can one message reach many services?", "The shop publishes to a topic, and services subscribe."),
     actions: &[action("Publish an order", || vec![publish_order()])
         .then_watch("The shop sends one message. Watch what the broker does with it.")],
     hints: &[
         hint(
             Predicate::Note("processed"),
             "Every subscriber gets its own copy.",
-            "The shop sends each order only once. What if a consumer is down?",
+            "The shop sends each order once, and need not know who gets it. What if one is down?",
         )
         .allowing(&["publish"])
         .with_actions(&[action("Crash one, and publish", || vec![cmd::crash("c1"), publish_order()])]),
         hint(
             Predicate::Given("crash"),
-            "The shop does not wait for it.",
-            "The topic keeps the orders that a consumer misses. Bring it back.",
+            "Billing is down, but nobody waits for it.",
+            "The topic keeps the orders that a subscriber misses. Bring it back.",
         )
         .allowing(&["publish"])
         .with_actions(&[action("Restart it", || vec![cmd::restart("c1")])
             .then_watch("It subscribes again. Watch which orders it gets.")]),
         hint(
             Predicate::Note("assigned"),
-            "It goes on from its stored place.",
-            "That place in the topic is its offset. Move the offset back, and it reads old orders.",
+            "Billing catches up from where it stopped.",
+            "The broker remembers how far each subscriber has read. You can move that point back.",
         )
         .allowing(&["publish", "offsets"])
-        .with_actions(&[action("Replay from offset 0", || {
-            vec![cmd::set(Config::OFFSETS, true), cmd::request("n1", Op::Rewind(1, "t0p0".into(), 0))]
-        })]),
+        .with_actions(&[action("Replay from the start", || vec![cmd::request("n1", Op::Rewind(1, "t0p0".into(), 0))])]),
         hint(
             Predicate::Note("rewound"),
-            "Reading never deleted anything.",
-            "Drag billing’s commit to replay. Next: partitions let several consumers share the work.",
+            "Reading deletes nothing, so Billing can reread.",
+            "This is publish and subscribe: one message, and a copy for each subscriber at its pace.",
         )
+        .allowing(&["publish", "offsets"])
         .leads_to("offsets-and-groups"),
     ],
     variants: &[

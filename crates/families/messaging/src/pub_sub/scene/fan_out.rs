@@ -59,11 +59,24 @@ pub(super) fn add(model: &PubSubScene, LabContext { world, oracle, .. }: Context
     let log = oracle.durability.logs.get(&TOPIC).unwrap_or(&empty);
     scene.board.push(topic(log));
     scene.cards.iter_mut().for_each(|card| card.rows.clear());
-    for (node, subscriber) in model.config.consumer_ids().map(|id| id as usize).zip(&oracle.subscribers) {
+    for (index, (id, subscriber)) in model.config.consumer_ids().zip(&oracle.subscribers).enumerate() {
+        let node = id as usize;
         let progress = subscriber.partitions.get(&TOPIC);
+        let is_rewound = model.rewind.is_some_and(|it| it.subscriber == index);
+        let repeats = progress.map_or(0, |it| log.end() - it.repeated.missing(0, log.end()));
+        if is_rewound
+            && repeats > 0
+            && world.is_up(NodeId(id))
+            && let Some(card) = scene.cards.iter_mut().find(|card| card.node == node)
+        {
+            card.status
+                .get_or_insert_with(|| Status::new(StatusKind::Done, format!("Reread {}", count(repeats, "order"))));
+        }
+
         scene.wires.push(Wire::new(0, node));
         if model.config.groups <= STRIPS_MAX {
-            scene.board.push(copies(log, progress).owned_by(node));
+            let repeat_state = if is_rewound { CellState::Active } else { CellState::AtRisk };
+            scene.board.push(copies(log, progress, repeat_state).owned_by(node));
         } else if let Some(card) = scene.cards.iter_mut().find(|card| card.node == node) {
             let processed = progress.map_or(0, |it| log.end() - it.processed.missing(0, log.end()));
             card.rows.push(Row::new("Has", count(processed, "order")));
@@ -88,16 +101,18 @@ fn topic(log: &Log<Order>) -> BoardPart {
     BoardPart::new("Topic: orders", Content::Strips(strips)).owned_by(0).button(publish)
 }
 
-/// A subscriber's orders. One that it has yet to get is an outline.
-fn copies(log: &Log<Order>, progress: Option<&Progress>) -> BoardPart {
+/// A subscriber's orders. One that it has yet to get is an outline, and one that it got again has `repeat_state`.
+fn copies(log: &Log<Order>, progress: Option<&Progress>, repeat_state: CellState) -> BoardPart {
     let cell = |offset: u64, order: &Order| {
         let state = match progress {
-            Some(it) if it.repeated.contains(offset) => CellState::AtRisk,
+            Some(it) if it.repeated.contains(offset) => repeat_state,
             Some(it) if it.processed.contains(offset) => CellState::Plain,
             Some(it) if offset < it.passed().min(it.position) => CellState::Lost,
             _ => return Cell::default().state(CellState::Hollow),
         };
-        Cell::new(number(order).to_string(), order_hue(order)).state(state)
+        // The sign keeps a first order from looking like a count. A longer number has no room for it.
+        let sign = if number(order) < 10 { "#" } else { "" };
+        Cell::new(format!("{sign}{}", number(order)), order_hue(order)).state(state)
     };
     let rows = vec![strip("Has".into(), log, log.end().saturating_sub(1), cell)];
     let strips = Strips { columns: COLUMNS, chars: 2, label_chars: 3, rows, ..Strips::default() };

@@ -190,6 +190,7 @@ impl SceneModel<PubSubLab> for PubSubScene {
         let mut scene = Scene {
             callout: callout::explain(self, context),
             headlines: self.headlines(now_us),
+            lesson: Some(Lesson::Part(0)),
             key_moment: now_us < self.key_moment_until_us,
             ..Scene::default()
         };
@@ -211,7 +212,7 @@ impl SceneModel<PubSubLab> for PubSubScene {
             };
             scene.controls = vec![batch, Control::slider("work-ms", "Work per order", (50, 1_000), 50)];
         }
-        if self.config.basic && !self.config.is_replicated() {
+        if self.config.basic && !self.config.is_replicated() && !self.is_fan_out {
             scene.controls =
                 vec![Control::switch("offsets", "Show offsets"), Control::switch("basic", "One partition")];
         }

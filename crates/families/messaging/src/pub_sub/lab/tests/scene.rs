@@ -125,25 +125,27 @@ fn one_published_order_reaches_two_subscribers() {
     assert_eq!(orders(&session), ["order 1", "-", "-"]);
 
     check(&mut session, 2_000_000);
-    assert_eq!(orders(&session), ["order 1", "1", "1"]);
+    assert_eq!(orders(&session), ["order 1", "#1", "#1"]);
     assert_eq!(headline_values(&session), ["1", "2"]);
     assert_eq!(callout_title(&session), "Every subscriber has order 1.");
     save(&still(&ENTRY), "fan-out");
 }
 
 #[test]
-fn the_guide_goes_from_a_missed_order_to_offsets() {
+fn the_guide_goes_from_a_missed_order_to_a_replay() {
     let mut session = plain_opening();
     press(&mut session);
     press(&mut session);
-    assert_eq!(orders(&session), ["order 1, order 2", "1, -", "1, 2"]);
+    assert_eq!(orders(&session), ["order 1, order 2", "#1, -", "#1, #2"]);
     assert_eq!(callout_title(&session), "Billing is missing orders.");
     press(&mut session);
-    assert_eq!(orders(&session), ["order 1, order 2", "1, 2", "1, 2"]);
+    assert_eq!(orders(&session), ["order 1, order 2", "#1, #2", "#1, #2"]);
     assert_eq!(session.metrics()["redelivered"], 0);
 
     press(&mut session);
-    assert_eq!(orders(&session), ["0, 1"]);
+    assert_eq!(orders(&session), ["order 1, order 2", "#1, #2", "#1, #2"]);
+    assert_eq!(testkit::scene::card(&session, "c1").status.unwrap().text, "Reread 2 orders");
+    assert_eq!(problems(&mut session, 9_000_000, 1), [""; 0]);
     assert_eq!(session.metrics()["redelivered"], 2);
     assert_eq!((session.goal().tour, session.is_free_play()), ("offsets-and-groups", false));
 }
