@@ -48,29 +48,29 @@ pub(super) static INFO: LabInfo = LabInfo {
         "Rust",
     ],
     prompt: (
-        "Three stages work at the same time.",
-        "Channels connect them. What happens upstream if the last one slows down?",
+        "A pipeline is an assembly line for data.",
+        "Three stages work at once, with short queues (channels) between them.",
     ),
     actions: &[action("Slow down stage 3", || vec![cmd::set(Config::STAGE_3_MS, 60)])
-        .then_watch("Stage 3 now takes 60 ms per item. Watch the channels before it fill up.")],
+        .then_watch("Stage 3 now takes 60 ms per item. Watch the channels fill up.")],
     hints: &[
         hint(
             Predicate::Note("backpressure"),
-            "Backpressure reached the input.",
-            "Stage 1 now spends its time blocked. Would a second worker help it?",
+            "One slow stage holds up all before it.",
+            "A full channel blocks its sender: backpressure. Would a second worker help stage 1?",
         )
-        .with_actions(&[action("Double stage 1", || vec![cmd::set(Config::WORKERS_1, 2)])]),
+        .with_actions(&[action("Add a worker to stage 1", || vec![cmd::set(Config::WORKERS_1, 2)])]),
         hint(
             Predicate::Given("workers-1"),
-            "One more worker to wait in line.",
-            "Throughput is set by the slowest stage, the bottleneck. Try a worker there.",
+            "No faster: the new worker only waits too.",
+            "The slowest stage, the bottleneck, sets the pace. Try a worker there.",
         )
-        .with_actions(&[action("Double stage 3", || vec![cmd::set(Config::WORKERS_3, 2)])
+        .with_actions(&[action("Add a worker to stage 3", || vec![cmd::set(Config::WORKERS_3, 2)])
             .then_watch("Stage 3 now has two workers. Watch the items per second.")]),
         hint(
             Predicate::Given("workers-3"),
-            "Workers help only at the bottleneck.",
-            "Use + and − on each stage. Can you get back to 50 items per second?",
+            "A pipeline is as fast as its slowest stage.",
+            "Workers help only at that bottleneck. Use + and − to get back to 50 items per second.",
         )
         .once(Predicate::figure_at_least(0, 28))
         .leads_to("pipelines-and-backpressure"),
@@ -91,8 +91,10 @@ pub(super) static INFO: LabInfo = LabInfo {
         param(Config::WORKERS_2),
         param(Config::WORKERS_3),
         param(Config::SERVICE),
+        param(Config::TIMELINE),
     ],
     opens_with: &[("items", "1001"), ("stage-1-ms", "20"), ("stage-2-ms", "20")],
+    plain_settings: &[("timeline", "off")],
     ops: &[op("stall", "Stall a stage", "Makes a stage's next item take longer.").fault().with(&[
         ops::number("Stage", 3, (1, STAGES as i64)),
         ops::number("Extra time (ms)", 200, (1, MAX_STALL_MS.cast_signed())),
@@ -163,8 +165,9 @@ impl Lab for PipelineLab {
         oracle.job.metrics.values()
     }
 
-    fn opening_us(_: &World<Process>) -> u64 {
-        0
+    /// The timeline shows how the pipeline fills. Without it, the lab opens once the flow is steady.
+    fn opening_us(world: &World<Process>) -> u64 {
+        if world.config().timeline { 0 } else { 300_000 }
     }
 
     fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {

@@ -1,4 +1,4 @@
-//! The board's two parts: the stages with their channels, and the Gantt chart.
+//! The board: the stages with their channels and, if the settings ask for it, the Gantt chart.
 
 use lab::prelude::*;
 use lab::scene::*;
@@ -75,6 +75,7 @@ fn stage_heading(stage: usize, config: &Config) -> Tile {
     Tile {
         at: (4 * stage as u32, 0),
         title: format!("Stage {number}"),
+        state: if is_bottleneck(stage, config) { CellState::Active } else { CellState::Plain },
         buttons: vec![Button::new("−", remove), Button::new("+", add)],
         ..Tile::default()
     }
@@ -167,7 +168,14 @@ fn graph(process: Option<&Process>, config: &Config) -> Graph {
     }
     tiles.extend(Worker::all().filter(|worker| worker.index < ROWS).map(|worker| worker_tile(worker, process, config)));
     tiles.extend((0..2 * slots).map(|index| slot_tile(index % 2, index / 2, process)));
-    let arrangement = Arrangement::Grid { columns: 4 * STAGES as u32 - 2, rows: ROWS as u32 + 1, tile_columns: 2 };
+
+    // Alone on the stage, the picture leaves out its last row while that is empty.
+    let is_last_row_used = tiles.iter().any(|tile| tile.at.1 == ROWS as u32 && (tile.small || !tile.title.is_empty()));
+    let rows = ROWS as u32 + u32::from(config.timeline || is_last_row_used);
+    for tile in &mut tiles {
+        tile.at.1 = tile.at.1.min(rows - 1);
+    }
+    let arrangement = Arrangement::Grid { columns: 4 * STAGES as u32 - 2, rows, tile_columns: 2 };
     Graph { arrangement, chars: 8, arrows: arrows(slots, &tiles), tiles }
 }
 
@@ -175,6 +183,16 @@ impl PipelineScene {
     pub(super) fn board(&self, LabContext { world, oracle, .. }: LabContext<'_, PipelineLab>) -> Vec<BoardPart> {
         let (process, config) = (world.node(PROCESS), world.config());
         let again = Press::new(RUN_AGAIN, "Run the job again with these settings");
+        let title = match (0..STAGES).find(|&stage| is_bottleneck(stage, config)) {
+            Some(stage) => format!("Stage {} is the bottleneck", stage + 1),
+            None => "No single bottleneck".to_owned(),
+        };
+        let stages =
+            BoardPart::new(title, Content::Graph(graph(process, config))).button(Button::new("Run again", again));
+        if !config.timeline {
+            return vec![stages];
+        }
+
         // Lanes stay reserved for the workers that can be added, so that the buttons do not move.
         let label = |worker: Worker| {
             let is_present = worker.index < config.workers()[worker.stage];
@@ -186,13 +204,6 @@ impl PipelineScene {
         let is_running = process.is_some_and(|process| process.runtime.next_timer_us().is_some());
         let now_us = if is_running { world.time_us() } else { self.completions.back().map_or(0, |it| it.at_us) };
         let lanes = self.gantt.sliding(Worker::all().filter_map(label), now_us, WINDOW_US, oracle.job.started_us);
-        let title = match (0..STAGES).find(|&stage| is_bottleneck(stage, config)) {
-            Some(stage) => format!("Stage {} is the bottleneck", stage + 1),
-            None => "No single bottleneck".to_owned(),
-        };
-        vec![
-            BoardPart::new(title, Content::Graph(graph(process, config))).button(Button::new("Run again", again)),
-            BoardPart::new("", Content::Lanes(lanes)).on_new_row(),
-        ]
+        vec![stages, BoardPart::new("", Content::Lanes(lanes)).on_new_row()]
     }
 }

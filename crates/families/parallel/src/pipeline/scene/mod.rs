@@ -19,7 +19,7 @@ use board::{HUE, Located, RUN_AGAIN};
 /// Throughput is measured over this many completions, which is whole rounds of one, two or three workers.
 const RATE_COMPLETIONS: usize = 6;
 /// The time that an item takes to glide to its next place.
-const GLIDE_US: u64 = 6_000;
+const GLIDE_US: u64 = 4_000;
 
 const BUFFER: Control = Control::slider("buffer", "Buffer", (0, 6), 1);
 const STAGE_3: Control = Control::slider("stage-3-ms", "Stage 3", (10, 100), 10);
@@ -38,6 +38,9 @@ pub(super) struct PipelineScene {
     items: Vec<Located>,
     moves: LastN<Move, 8>,
     completions: LastN<Completion, { RATE_COMPLETIONS + 1 }>,
+    /// The stages' times per item, and the time of their latest change.
+    times_us: [u64; STAGES],
+    retimed_us: u64,
     /// Whether stages 1 and 2 are blocked, and when each last was.
     is_blocked: [bool; STAGES - 1],
     last_blocked_us: [Option<u64>; STAGES - 1],
@@ -53,6 +56,8 @@ impl PipelineScene {
             items: Vec::new(),
             moves: LastN::new(),
             completions: LastN::new(),
+            times_us: [0; STAGES],
+            retimed_us: 0,
             is_blocked: [false; STAGES - 1],
             last_blocked_us: [None; STAGES - 1],
             first_backpressure_us: None,
@@ -63,8 +68,11 @@ impl PipelineScene {
 
     /// The items per second over the latest completions. It falls once the next one is overdue.
     fn rate(&self, now_us: u64) -> u64 {
+        // Completions from before a change of the stages' times count only until there are enough newer ones.
+        let older = self.completions.iter().filter(|it| it.at_us <= self.retimed_us).count();
+        let start = if self.completions.len() >= older + 2 { older } else { 0 };
         let (Some(first), Some(second), Some(last)) =
-            (self.completions.front(), self.completions.get(1), self.completions.back())
+            (self.completions.get(start), self.completions.get(start + 1), self.completions.back())
         else {
             return 0;
         };
@@ -116,6 +124,10 @@ impl SceneModel<PipelineLab> for PipelineScene {
                 _ => {}
             }
         }
+        if self.times_us != world.config().times_us() {
+            self.times_us = world.config().times_us();
+            self.retimed_us = now_us;
+        }
         let results = u64::from(process.results);
         if results > self.completions.back().map_or(0, |latest| latest.results) {
             self.completions.push(Completion { at_us: now_us, results });
@@ -151,6 +163,7 @@ impl SceneModel<PipelineLab> for PipelineScene {
         Scene {
             cards: vec![Card::new(0, 0).role("process")],
             board: self.board(context),
+            lesson: Some(Lesson::Part(0)),
             moves: self.moves.iter().filter(|it| now_us < it.at_us + it.lasts_us).cloned().collect(),
             callout: self.callout(context),
             headlines: vec![

@@ -125,3 +125,21 @@ fn the_bottleneck_is_named() {
     let session = Scenario::<PipelineLab>::new(&ENTRY).session_at_ms(200);
     assert_eq!(scene(&session).board[0].title, "Stage 2 is the bottleneck");
 }
+
+#[test]
+fn the_throughput_has_settled_when_backpressure_reaches_stage_1() {
+    for at_ms in [145, 420, 1_010] {
+        let mut session = opening().at_ms(at_ms, cmd::set(Config::STAGE_3_MS, 60)).session_at_ms(at_ms);
+        assert!(step_until(&mut session, 2_000_000, |it| callout_title(it) == "Backpressure has reached stage 1."));
+        assert_eq!(headline_values(&session)[0], "17", "slowed at {at_ms} ms");
+    }
+}
+
+#[test]
+fn without_the_timeline_the_stages_are_the_whole_picture() {
+    for settings in ["", "workers-1=2 workers-3=2", "workers-3=3", "buffer=6"] {
+        let mut session = opening().set("timeline=off stage-3-ms=60").set(settings).session_at_ms(0);
+        check(&mut session, 500_000);
+        assert_eq!(scene(&session).board.len(), 1);
+    }
+}
