@@ -56,7 +56,7 @@ static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "How can several machines count one text?",
-        "Each turns its part into pairs. The shuffle then brings equal words together.",
+        "Map makes pairs, the shuffle groups them, and reduce adds them up.",
     ),
     prompt_allows: &["count"],
     actions: &[action("Count a sentence", || {
@@ -66,30 +66,30 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Predicate::Note("finished"),
-            "Equal words meet at one reducer.",
-            "Select the coordinator to count your own text. Or count a corpus that is mostly one word.",
+            "This is MapReduce: map, shuffle, reduce.",
+            "Equal words meet at one reducer. Select the coordinator to count a text of your own.",
         )
         .allowing(&["count"])
-        .with_actions(&[action("Add a hot key", || {
+        .with_actions(&[action("Count a big text", || {
             run_with(&[("input", "corpus"), ("hot-words", HOT_WORDS), ("combiner", "off"), ("backups", "off")])
         })
-        .then_watch("Now eight maps feed four reducers. Watch which reducer gets the hot key, “the”.")]),
+        .then_watch("Eight maps (M) feed four reducers (R). Most of the words are “the”. Who gets them?")]),
         hint(
             Predicate::Note("skewed"),
-            "One reducer gets most of the work.",
-            "This is data skew. A combiner adds up each word before the shuffle.",
+            "One reducer gets every “the”, and most of the work.",
+            "This is data skew. A combiner helps: each map adds up its own words before the shuffle.",
         )
         .with_actions(&[action("Use a combiner", || run_with(&[("combiner", "on")]))
             .then_watch("The job runs again. Count the pairs that the maps send.")]),
         hint(
             Predicate::Note("combined"),
-            "Each map now sends each key only once.",
+            "Each map now sends each word only once.",
             "The reducers have similar loads again. But what if a machine is slow?",
         )
         .with_actions(&[action("Slow down Worker 4", || run_with(&[("straggler", SLOWDOWN), ("backups", "off")]))]),
         hint(
             Predicate::Given("straggler"),
-            "Worker 4 is a straggler now.",
+            "One slow worker, a straggler, holds up the job.",
             "Watch the others finish and sit idle. They could run a copy of its task.",
         )
         .with_actions(&[action("Use backup tasks", || run_with(&[("straggler", SLOWDOWN), ("backups", "on")]))
@@ -97,7 +97,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("backup-won"),
             "A backup task finished first.",
-            "This is speculative execution. Next, run the job again and crash a worker.",
+            "This is speculative execution. You write map and reduce; MapReduce handles the rest.",
         )
         .leads_to("map-reduce"),
     ],

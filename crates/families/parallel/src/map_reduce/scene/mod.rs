@@ -260,6 +260,7 @@ impl SceneModel<MapReduceLab> for JobScene {
             cards,
             wires: workers(world).map(|worker| Wire::new(self.coordinator.index(), worker.index())).collect(),
             board,
+            lesson: Some(Lesson::Part(0)),
             moves,
             headlines: self.headlines(context, bottleneck.is_some()),
             callout: self.callout(bottleneck, context),

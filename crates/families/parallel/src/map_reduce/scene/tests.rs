@@ -109,12 +109,15 @@ fn a_text_is_drawn_as_far_as_its_job_has_come() {
     let at_ms = |time_ms| opening("input=text").session_at_ms(time_ms);
     assert_eq!(columns(&at_ms(500)), [splits, "Map", "Shuffle", "Reduce", ""]);
     assert_eq!(columns(&at_ms(1_150)), [splits, pairs, "Shuffle", "Reduce", ""]);
-    assert_eq!(columns(&at_ms(1_400)), [splits, pairs, "", "be | not | to | or", ""]);
+    assert_eq!(columns(&at_ms(1_400)), [splits, pairs, "Shuffle", "be | not | to | or", ""]);
     assert_eq!(scene(&at_ms(1_400)).moves.len(), 6);
 
     let finished = still(&ENTRY);
     save(&finished, "key");
-    assert_eq!(columns(&finished), [splits, pairs, "", "be | not | to | or", "be: 2 | not: 1 | to: 2 | or: 1"]);
+    assert_eq!(columns(&finished), [splits, pairs, "Shuffle", "be | not | to | or", "be: 2 | not: 1 | to: 2 | or: 1"]);
+    let Content::Graph(graph) = scene(&finished).board.remove(0).content else { panic!("no graph") };
+    let count_rows: Vec<u32> = graph.tiles.iter().filter(|tile| tile.at.0 == 4).map(|tile| tile.at.1).collect();
+    assert_eq!(count_rows, [0, 1, 3, 4], "a phone cuts off the last row");
     assert_eq!(callout_title(&finished), "Every “be” went to reducer 1.");
     check(&mut at_ms(0), 2_500_000);
 }
@@ -122,7 +125,7 @@ fn a_text_is_drawn_as_far_as_its_job_has_come() {
 #[test]
 fn a_combiner_leaves_one_pair_per_word_and_split() {
     let session = counting("no no no no no no").set("combiner=on").session_at_ms(3_000);
-    assert_eq!(columns(&session)[1..], ["no, 3 | no, 3", "", "no", "no: 6"]);
+    assert_eq!(columns(&session)[1..], ["no, 3 | no, 3", "Shuffle", "no", "no: 6"]);
     assert_eq!(callout_title(&session), "The combiner cut 6 pairs to 2.");
     let without_repeats = opening("input=text combiner=on").session_at_ms(3_000);
     assert_eq!(callout_title(&without_repeats), "The combiner had nothing to add up.");

@@ -63,14 +63,19 @@ fn add_tile(graph: &mut Graph, tile: Tile) -> usize {
     graph.tiles.len() - 1
 }
 
-/// Names each phase that has nothing to show yet.
+/// Names the shuffle, which has only arrows, and each other phase that has nothing to show yet.
 fn add_placeholders(graph: &mut Graph) {
-    for (column, result_column, title) in
-        [(PAIRS, PAIRS, "Map"), (SHUFFLE, GROUPS, "Shuffle"), (GROUPS, GROUPS, "Reduce")]
-    {
-        if graph.tiles.iter().all(|tile| tile.at.0 != result_column) {
-            let at = (column, ROWS / 2 - 1);
-            graph.tiles.push(Tile { at, title: title.into(), state: CellState::Hollow, ..Tile::default() });
+    let has_groups = graph.tiles.iter().any(|tile| tile.at.0 == GROUPS);
+    for (column, title) in [(PAIRS, "Map"), (SHUFFLE, "Shuffle"), (GROUPS, "Reduce")] {
+        if graph.tiles.iter().all(|tile| tile.at.0 != column) {
+            // The arrows cross in the middle rows.
+            let row = if column == SHUFFLE && has_groups { 0 } else { ROWS / 2 - 1 };
+            graph.tiles.push(Tile {
+                at: (column, row),
+                title: title.into(),
+                state: CellState::Hollow,
+                ..Tile::default()
+            });
         }
     }
 }
@@ -89,9 +94,11 @@ impl JobScene {
             pair_tiles.extend(self.add_map(&mut graph, split, sample, &hue_of, context));
         }
         let mut moves = Vec::new();
+        // The second reducer starts level with the second split, if that leaves room for its words.
+        let first_words = words.iter().filter(|word| self.reducer_of(word, context) == 0).count() as u32;
+        let gap = (ROWS / 2).saturating_sub(first_words).min(ROWS - words.len() as u32);
         for (index, word) in (0..).zip(&words) {
-            // The spare rows separate the two reducers.
-            let row = if self.reducer_of(word, context) == 0 { index } else { index + ROWS - words.len() as u32 };
+            let row = if index < first_words { index } else { index + gap };
             let sources: Vec<usize> =
                 pair_tiles.iter().filter(|(_, key)| *key == word).map(|(tile, _)| *tile).collect();
             moves.extend(self.add_reduce(&mut graph, word, (row, hue_of(word)), &sources, context));
