@@ -30,7 +30,7 @@ fn way(lab: &str) -> Vec<Try> {
         "dining-philosophers" | "own-system" => vec![Press(0)],
         "pipeline" => vec![Press(0), Press(0), Press(0)],
         "fan-out-fan-in" => vec![Press(0), Press(0)],
-        "worker-pool" => vec![Press(0)],
+        "worker-pool" => vec![Press(0), Press(0)],
         "cancellation" => vec![Press(0), Watch],
         "change-data-capture" => vec![Press(0), Press(0)],
         "map-reduce" => vec![Press(0), Press(0), Press(0), Press(0), Press(0)],

@@ -46,20 +46,27 @@ static INFO: LabInfo = LabInfo {
         "Go",
         "Rust",
     ],
-    prompt: (
-        "A pool of workers shares one store.",
-        "Each job fetches, then writes to the store. Will more workers help?",
-    ),
-    actions: &[action("Use 28 workers", || vec![cmd::set(Config::WORKERS, 28)])
-        .then_watch("The new pool warms up, and then one round of jobs is measured. Watch the store.")],
-    hints: &[hint(
-        Predicate::Note("congested"),
-        "More workers only wait longer.",
-        "The store is the limit. Drag Workers: which is the smallest pool that keeps it busy?",
-    )
-    .once(Predicate::figure_at_least(1, 1_000_000))
-    .allowing(&["workers"])
-    .leads_to("worker-pools")],
+    prompt: ("A pool of workers shares one job queue.", "Each fetches a page, then writes it to one store."),
+    actions: &[action("Use 6 workers", || vec![cmd::set(Config::WORKERS, 6)])
+        .then_watch("Each free worker takes the next job from the queue. Watch the throughput.")],
+    hints: &[
+        hint(
+            Predicate::Note("resized"),
+            "Six workers do six jobs at a time.",
+            "So far, each worker adds throughput, and no job takes longer. Will many more help?",
+        )
+        .once(Predicate::figure_at_least(0, 1))
+        .with_actions(&[action("Use 24 workers", || vec![cmd::set(Config::WORKERS, 24)])
+            .then_watch("The store takes one write at a time. Watch the line while the new pool is measured.")]),
+        hint(
+            Predicate::Note("congested"),
+            "The extra workers only wait in line for the store.",
+            "Size a worker pool to its bottleneck. Drag Workers: how few keep the store busy?",
+        )
+        .once(Predicate::figure_at_least(1, 1_000_000))
+        .allowing(&["workers"])
+        .leads_to("worker-pools"),
+    ],
     variants: &[
         correct("Workers share a bounded queue. In a crawl, links that do not fit wait at the coordinator."),
         bug(Bugs::MARK_BEFORE_ENQUEUE).with(CRAWL),
@@ -73,6 +80,7 @@ static INFO: LabInfo = LabInfo {
         param(Config::FRONTIER),
         param(Config::PAGES),
     ],
+    plain_settings: &[("workers", "2")],
     ops: &[op("stop", "Shut down", "Closes the queue. The workers drain it and exit.")],
     metrics: PoolMetrics::IDS,
     speed: SPEED,

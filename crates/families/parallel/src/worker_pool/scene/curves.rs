@@ -82,16 +82,19 @@ impl Measurements {
                 x_max: (most, format!("{most} workers")),
                 y_max: (top, text(top)),
                 series: vec![
-                    Series { label: "model", points: predicted, measured: false, hue: None },
+                    Series { label: "predicted", points: predicted, measured: false, hue: None },
                     Series { label: "measured", points: measured, measured: true, hue: Some(hue) },
                 ],
-                current: self.points.get(&self.size).map(|&point| ((self.size, value(point)), text(value(point)))),
+                current: self
+                    .points
+                    .get(&self.size)
+                    .map(|&point| ((self.size, value(point)), format!("{} with {}", text(value(point)), self.size))),
             })
         };
         [
             BoardPart::new("Throughput", curve(0, largest, |point| point.rate, rate_text)).on_new_row(),
             BoardPart::new(
-                "Latency",
+                "Time per job",
                 curve(1, most, |point| point.latency_us / 1_000, |ms| lab::scene::duration(1_000 * ms)),
             ),
         ]

@@ -70,7 +70,7 @@ fn strip(label: &str, jobs: &[Job], hue: Option<u32>, state: CellState) -> Strip
 
 /// The part with the rows of jobs and the buttons.
 fn flow(title: String, rows: Vec<Strip>, pool: Option<&Pool>) -> BoardPart {
-    let strips = Strips { columns: 22, chars: 3, label_chars: 8, rows, ..Strips::default() };
+    let strips = Strips { columns: 22, chars: 4, label_chars: 9, rows, ..Strips::default() };
     let can_stop = pool.is_some_and(|pool| !pool.is_stopped() && !pool.is_finished());
     BoardPart::new(title, Content::Strips(strips))
         .button(Button::new("Stop", Press::new(STOP, "Shut down gracefully").enabled_if(can_stop)))

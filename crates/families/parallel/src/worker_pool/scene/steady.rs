@@ -2,32 +2,50 @@
 
 use lab::scene::*;
 
-use super::super::Config;
 use super::super::oracle::Tally;
 use super::super::pool::Pool;
 use super::super::worker::Worker;
+use super::super::{Config, Job};
 use super::curves::Measurements;
-use super::{fetching, flow, jobs_of, queued, shutdown_callout, strip};
+use super::{flow, queued, shutdown_callout, strip};
 
 const QUEUE: Target = Target::Board(Place::new(0, 0, 3));
 const STORE: Target = Target::Board(Place::new(0, 3, 0));
 
+/// The cells of the workers that `select` picks, the one with the oldest job first.
+fn worker_cells(pool: Option<&Pool>, select: fn(Worker) -> Option<Job>, state: CellState) -> Vec<Cell> {
+    let workers = pool.iter().flat_map(|pool| &pool.workers).enumerate();
+    let mut picked: Vec<(Job, usize)> = workers.filter_map(|(index, &it)| Some((select(it)?, index + 1))).collect();
+    picked.sort_unstable();
+
+    let hue = (state != CellState::Waiting).then_some(0);
+    picked.into_iter().map(|(_, number)| Cell::new(format!("W{number}"), hue).state(state)).collect()
+}
+
 pub(super) fn scene(pool: Option<&Pool>, config: &Config, tally: &Tally, measurements: &Measurements) -> Scene {
-    let waiting = jobs_of(pool, |worker| if let Worker::Waiting(job, _) = worker { Some(job) } else { None });
-    let storing = jobs_of(pool, |worker| if let Worker::Storing(job) = worker { Some(job) } else { None });
-    let fetching = fetching(pool);
+    let fetching =
+        worker_cells(pool, |it| if let Worker::Fetching(job) = it { Some(job) } else { None }, CellState::Plain);
+    let waiting =
+        worker_cells(pool, |it| if let Worker::Waiting(job, _) = it { Some(job) } else { None }, CellState::Waiting);
+    let storing =
+        worker_cells(pool, |it| if let Worker::Storing(job) = it { Some(job) } else { None }, CellState::Active);
+    let line = waiting.len();
+    let busy = fetching.len() + storing.len();
+    let title = format!("Workers (W): {busy} busy, {line} in line");
+
+    let row = |label: &str, cells| Strip { label: label.into(), cells, ..Strip::default() };
     let rows = vec![
-        Strip { capacity: Some(config.frontier as usize), ..strip("Queue", &queued(pool), None, CellState::Plain) },
-        strip("Fetching", &fetching, Some(0), CellState::Plain),
-        strip("Waiting", &waiting, None, CellState::Waiting),
-        Strip { capacity: Some(1), ..strip("Store", &storing, Some(0), CellState::Active) },
+        Strip { capacity: Some(config.frontier as usize), ..strip("Job queue", &queued(pool), None, CellState::Plain) },
+        row("Fetching", fetching),
+        row("In line", waiting),
+        Strip { capacity: Some(1), ..row("At store", storing) },
     ];
-    let title = format!("{} working, {} waiting", fetching.len() + storing.len(), waiting.len());
     Scene {
         board: [flow(title, rows, pool)].into_iter().chain(measurements.curves(config)).collect(),
+        lesson: Some(Lesson::Part(0)),
         callout: pool.and_then(|pool| callout(pool, config, tally, measurements)),
         // The line at the store is forming.
-        key_moment: measurements.points.len() == 1 && !measurements.is_settled() && (1..8).contains(&waiting.len()),
+        key_moment: measurements.points.len() == 1 && !measurements.is_settled() && (1..8).contains(&line),
         ..Scene::default()
     }
 }

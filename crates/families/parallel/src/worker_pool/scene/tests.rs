@@ -1,6 +1,6 @@
 //! Tests of what the stage shows at the key moments, of its buttons and of its layout.
 
-use session::{BoardEffect, Session};
+use session::{BoardEffect, Run, Session};
 use testkit::Scenario;
 use testkit::scene::{callout_title, check, headline_values, save, scene, still};
 
@@ -74,4 +74,20 @@ fn the_headline_follows_the_curve_when_the_pool_shrinks() {
     let shrunk = opening().set("workers=14").at_ms(4_000, cmd::set(Config::WORKERS, 1));
     assert_eq!(headline_values(&shrunk.session_at_ms(4_100)), ["–", "–"]);
     assert_eq!(headline_values(&shrunk.session_at_ms(5_800)), ["2.86/s", "350 ms"]);
+}
+
+#[test]
+fn the_guide_gains_throughput_before_it_meets_the_bottleneck() {
+    let mut session = Run::of_opening(&ENTRY).unwrap().into_plain().unwrap().open().unwrap();
+    session.go_to_opening();
+    assert_eq!(headline_values(&session), ["5.71/s", "350 ms"]);
+    for (hints, figures) in [(1, ["17/s", "350 ms"]), (2, ["20/s", "1.2 s"])] {
+        session.execute_all(&session.goal().actions[0].1).unwrap();
+        assert_eq!(session.goal().done.len(), hints - 1, "the new pool has yet to be measured");
+        let until_us = session.time_us() + 5_000_000;
+        check(&mut session, until_us);
+        assert_eq!(session.goal().done.len(), hints);
+        assert_eq!(headline_values(&session), figures);
+    }
+    assert_eq!(scene(&session).board[0].title, "Workers (W): 7 busy, 17 in line");
 }
