@@ -47,7 +47,7 @@ pub fn size(graph: &Graph) -> Size {
         return Size { width, height, width_min, height_min: rows * pitch_min };
     }
     let width = |gap: f64| columns / f64::from(tile_columns.max(1)) * (column_width(graph.chars) + gap);
-    Size { width: width(30.0), width_min: width(3.0), height: rows * 60.0, height_min: rows * (TILE_HEIGHT_MIN + 6.0) }
+    Size { width: width(30.0), width_min: width(3.0), height: rows * 60.0, height_min: rows * (TILE_HEIGHT_MIN + 4.0) }
 }
 
 pub struct GraphPicture<'a> {

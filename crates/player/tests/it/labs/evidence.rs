@@ -54,7 +54,7 @@ fn titles_after(page: &mut Page, command: Value) -> Vec<String> {
 fn a_conclusion_appears_with_its_figure_and_stays() {
     let cases: [(&str, usize, usize, RangeInclusive<u64>); 8] = [
         ("cqrs", 1, 0, 1..=1),
-        ("worker-pool", 1, 1, 1_000_000..=2_000_000),
+        ("worker-pool", 2, 1, 1_000_000..=2_000_000),
         ("sharding", 4, 0, 0..=60),
         ("load-balancing", 1, 0, 0..=450_000),
         ("service-discovery", 3, 0, 0..=0),
@@ -80,7 +80,7 @@ fn a_pressed_button_is_withdrawn_until_its_hint_is_due() {
     page.press();
     assert_eq!(page.run().guide_step().underway, Some("Go to 5 shards"));
 
-    // A withdrawal that is refused causes no conflict, and this step has another button for that case.
+    // A step with two buttons keeps both.
     let mut page = open("event-sourcing");
     page.press();
     assert_eq!(page.run().guide_step().underway, None);
