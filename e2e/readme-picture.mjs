@@ -76,11 +76,26 @@ for (let step = 1; step <= 12; step += 1) {
 }
 await page.mouse.up();
 await recordUntilLeaders(2);
-await recordFor(3500);
+await recordFor(5500);
 
 await page.getByRole("button", { name: "Heal" }).first().click();
 await recordUntilLeaders(1);
 await recordFor(2500);
+
+// The new leader, Rome, is dragged away from the others.
+const leader = await page.getByRole("button", { name: /^(Rome|n5),/ }).boundingBox();
+if (!leader) throw new Error("Rome is not on the stage");
+const [x, y] = [leader.x + leader.width / 2, leader.y + leader.height / 2];
+await page.mouse.move(x, y);
+await page.mouse.down();
+for (let step = 1; step <= 12; step += 1) {
+  await page.mouse.move(x + ((70 - x) * step) / 12, y + ((190 - y) * step) / 12);
+  await recordFrame();
+}
+await recordFor(600);
+await page.mouse.up();
+await page.mouse.move(WIDTH / 2, HEIGHT - 90);
+await recordFor(4000);
 await recordFrame(2000);
 
 await browser.close();

@@ -15,12 +15,9 @@ pub const WRITE_COMMITTED: &str = "write-committed";
 /// Puts the leader in the largest possible minority, with a client on each side.
 pub const PARTITION: Action = action("Partition", || vec![cmd::partition_around(cmd::LEADER, minority_with)]);
 
-pub const CUT_OFF: Hint = hint(
-    Predicate::CutOff,
-    "{who} is cut off.",
-    "The majority misses its heartbeats. {next} will time out first, and ask for votes.",
-)
-.allowing(&["cut", "put"]);
+pub const CUT_OFF: Hint =
+    hint(Predicate::CutOff, "{who} is cut off.", "Without its heartbeats, {next} times out first.")
+        .allowing(&["cut", "put"]);
 
 pub const TWO_LEADERS: Hint = hint(
     Predicate::InCharge(2),
