@@ -48,7 +48,7 @@ fn way(lab: &str) -> Vec<Try> {
         "sharding" => vec![Press(0), Press(0), Watch, Press(0)],
         "vector-clocks" => vec![Press(0), Do(post_once_the_network_is_quiet), Press(0), Press(0)],
         "global-transaction-clock" => vec![Press(0), Press(0), Watch, Press(0), Press(0)],
-        "two-phase-commit" => vec![Press(0), Press(0), Press(0)],
+        "two-phase-commit" => vec![Press(0), Press(0), Press(0), Press(0)],
         "three-phase-commit" => vec![Press(0), Watch, Do(pay_again_once_unlocked), Press(0)],
         "saga" => vec![Press(0), Watch, Press(0), Watch],
         "idempotency" => vec![Press(0), Watch, Press(0), Press(0)],

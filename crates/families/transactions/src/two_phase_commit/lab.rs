@@ -1,5 +1,6 @@
 //! The two-phase commit lab: its catalog entry, hints and fault model.
 
+use lab::cmd::LabCommand;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
 
@@ -35,29 +36,38 @@ static INFO: LabInfo = LabInfo {
         "prepare",
     ],
     prompt: (
-        "Crash the coordinator at the worst moment.",
-        "That is after the banks have voted yes, and before it decides. First stop it there.",
+        "Money must move at both banks, or at neither.",
+        "So a coordinator collects their votes, then announces one decision.",
     ),
-    actions: &[action("Stop after the votes", || vec![cmd::set(Config::STALL, true)])],
+    actions: &[action("Alice pays Bob", || vec![cmd::set(Config::TRANSFER_EVERY_MS, 0), alice_pays_bob()])
+        .then_watch("Phase 1: each bank locks its account and votes. Phase 2: they all get the decision.")],
     hints: &[
         hint(
+            Predicate::Note("ended"),
+            "First the votes, then the decision: two-phase commit.",
+            "The money moves only if every vote is yes. What if the coordinator fails in between?",
+        )
+        .with_actions(&[action("Pay again, stop halfway", || vec![cmd::set(Config::STALL, true), alice_pays_bob()])
+            .then_watch("This time the coordinator stops after the votes, before it decides.")]),
+        hint(
             Predicate::Note("stalled"),
-            "Every bank in the transfer has voted yes.",
-            "Each has locked its account and promised to commit. Can they finish on their own?",
+            "The banks have voted yes, and wait for the decision.",
+            "Each has locked its account and promised to obey. Can they finish on their own?",
         )
         .with_actions(&[action("Crash the coordinator", || vec![cmd::crash("n1")])]),
         hint(
             Predicate::Given("crash"),
-            "The coordinator is down.",
-            "The locks stay until the banks get a decision. Will it be commit or abort?",
+            "Without the coordinator, the banks are stuck.",
+            "It may have decided either way, so they cannot guess. Their accounts stay locked.",
         )
         .with_actions(&[action("Restart it", || {
             vec![cmd::set(Config::STALL, false), cmd::restart(cmd::TRIGGERING_NODE)]
-        })]),
+        })
+        .then_watch("The coordinator looks for a decision on its disk. Will it be commit or abort?")]),
         hint(
             Predicate::Note("ended"),
-            "The coordinator had logged no decision, so it aborted.",
-            "Until then, the banks could only wait. That is why two-phase commit is called blocking.",
+            "It had saved no decision, so the transfer is aborted.",
+            "Two-phase commit never does half a transfer, but it blocks without its coordinator.",
         )
         .leads_to("two-phase-commit-explained"),
     ],
@@ -80,6 +90,7 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     opens_with: &[("latency-ms", "14..18"), ("transfer-every-ms", "100")],
+    plain_settings: &[("participants", "3"), ("transfer-every-ms", "0")],
     showcase: Showcase {
         commands: || {
             let transfer = Transfer { from: NodeId(1), to: vec![NodeId(2), NodeId(3)], amount: 10 };
@@ -101,6 +112,10 @@ static INFO: LabInfo = LabInfo {
     },
     ..BASE
 };
+
+fn alice_pays_bob() -> LabCommand {
+    cmd::request("n1", Transfer { from: NodeId(1), to: vec![NodeId(2)], amount: 10 })
+}
 
 impl LabProtocol for Node {
     type Oracle = TwoPhaseOracle;

@@ -1,12 +1,11 @@
 //! The recent transfers as the coordinator sees them, and the one that the stage is about.
 
 use lab::prelude::*;
-use lab::scene::CallOutcome;
 use sim::cell;
 
 use super::Context;
 use crate::commitment::lab::LabProtocol;
-use crate::commitment::{COORDINATOR, Cell, Note, Parts, Reason, Tx};
+use crate::commitment::{COORDINATOR, Cell, Note, Parts, Tx};
 
 /// The number of transfers that are remembered.
 const KEPT: usize = 16;
@@ -21,23 +20,13 @@ pub(crate) struct TransferState {
     pub votes_lost: bool,
     /// True for commit.
     pub decision: Option<bool>,
-    timed_out: bool,
     /// Whether every bank has acknowledged the decision.
-    ended: bool,
+    pub ended: bool,
 }
 
 impl TransferState {
     fn new(tx: Tx, parts: Parts) -> Self {
-        Self { tx, parts, yes_votes: 0, votes_lost: false, decision: None, timed_out: false, ended: false }
-    }
-
-    const fn outcome(&self) -> CallOutcome {
-        match self.decision {
-            None => CallOutcome::Waiting,
-            Some(true) => CallOutcome::Ok,
-            Some(false) if self.timed_out => CallOutcome::TimedOut,
-            Some(false) => CallOutcome::Failed,
-        }
+        Self { tx, parts, yes_votes: 0, votes_lost: false, decision: None, ended: false }
     }
 }
 
@@ -56,11 +45,6 @@ impl Transfers {
 
     pub fn get(&self, tx: Tx) -> Option<&TransferState> {
         self.recent.iter().rfind(|transfer| transfer.tx == tx)
-    }
-
-    /// Returns the outcome of each transfer, oldest first.
-    pub fn outcomes(&self) -> Vec<CallOutcome> {
-        self.recent.iter().map(TransferState::outcome).collect()
     }
 
     pub fn observe<P: LabProtocol>(&mut self, record: &Record<P>, context: Context<'_, P>) {
@@ -88,10 +72,7 @@ impl Transfers {
                 self.focus = Some(tx);
             }
             Note::Counted { tx, .. } => self.update(tx, |transfer| transfer.yes_votes += 1),
-            Note::Decided { tx, commit, ref why } => self.update(tx, |transfer| {
-                transfer.decision = Some(commit);
-                transfer.timed_out = matches!(why, Reason::Silent(_));
-            }),
+            Note::Decided { tx, commit, .. } => self.update(tx, |transfer| transfer.decision = Some(commit)),
             Note::Ended { tx } => self.update(tx, |transfer| transfer.ended = true),
             _ => {}
         }

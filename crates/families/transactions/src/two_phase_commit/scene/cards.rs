@@ -16,8 +16,8 @@ use crate::commitment::{Account, COORDINATOR, Tx};
 pub(super) const PENDING: Slot = Slot::Row(1);
 pub(super) const STATE: Slot = Slot::Row(2);
 
-/// Shows the decision and the votes of the transfer in focus, and how the latest transfers ended. The decision comes
-/// first, because a small card keeps only its first row.
+/// Shows the decision, the votes and the phase of the transfer in focus. The decision comes first, because a small card
+/// keeps only its first row.
 pub(super) fn coordinator(transfers: &Transfers, context: Context<'_>) -> Card {
     let mut rows = vec![Row::new("Decision", ""), Row::new("Votes", "")];
     if let Some(transfer) = transfers.in_focus() {
@@ -33,10 +33,26 @@ pub(super) fn coordinator(transfers: &Transfers, context: Context<'_>) -> Card {
     Card {
         rows,
         chars: 20,
-        status: stalled_on(context.world).map(|_| Status::new(StatusKind::Paused, "Stalled")),
-        outcomes: Some(transfers.outcomes()),
+        status: transfers.in_focus().and_then(|transfer| phase(transfer, context.world)),
         ..base_card(COORDINATOR, COORDINATOR_TIER, context.world)
     }
+}
+
+/// Names the coordinator's phase in a transfer, or the result. A crash or a pause has a status of its own.
+fn phase(transfer: &TransferState, world: &World<Node>) -> Option<Status> {
+    if !world.is_up(COORDINATOR) || world.is_paused(COORDINATOR) {
+        return None;
+    }
+
+    let (kind, text) = match transfer.decision {
+        _ if stalled_on(world).is_some() => (StatusKind::Paused, "Stalled"),
+        None => (StatusKind::Idle, "Voting: phase 1"),
+        Some(true) if transfer.ended => (StatusKind::Done, "Committed"),
+        Some(true) => (StatusKind::Idle, "Committing: phase 2"),
+        Some(false) if transfer.ended => (StatusKind::Idle, "Aborted"),
+        Some(false) => (StatusKind::Idle, "Aborting: phase 2"),
+    };
+    Some(Status::new(kind, text))
 }
 
 /// Shows a bank's money, its lock, and how far it has got with the transfer that concerns it.

@@ -40,7 +40,8 @@ fn a_transfer_locks_the_accounts_then_moves_the_money() {
 
     let done = scene_at(&scenario, 50, "committed");
     assert_eq!(values(&done.cards[2]), ["$110", "", "committed"]);
-    assert_eq!(done.cards[0].outcomes, Some(vec![CallOutcome::Ok]));
+    assert_eq!(done.cards[0].status, Some(Status::new(StatusKind::Done, "Committed")));
+    assert_eq!(voted.cards[0].status, Some(Status::new(StatusKind::Idle, "Voting: phase 1")));
     assert_eq!((done.headlines[1].value.as_str(), title(&done)), ("0 of 4", ""));
 }
 
@@ -98,11 +99,31 @@ fn the_showcase_shows_blocking() {
 }
 
 #[test]
-fn the_first_button_stops_the_coordinator_within_ten_seconds_whenever_it_is_pressed() {
+fn the_first_button_ends_a_transfer_within_ten_seconds_whenever_it_is_pressed() {
     let patience_ms = (10_000.0 * ENTRY.info.speed) as u64;
     for pressed_ms in (100..1_000).step_by(37) {
-        let scenario = opening().at_ms(pressed_ms, cmd::set(Config::STALL, true));
-        assert_eq!(scenario.session_at_ms(pressed_ms + patience_ms).goal().done.len(), 1, "{pressed_ms} ms");
+        let commands = (ENTRY.info.actions[0].commands)().into_iter().map(|command| command.at_ms(pressed_ms));
+        let session = opening().commands(commands).session_at_ms(pressed_ms + patience_ms);
+        assert_eq!(session.goal().done.len(), 1, "{pressed_ms} ms");
+    }
+}
+
+#[test]
+fn each_step_of_the_guide_holds_its_decision() {
+    let mut session = opening().session_at_ms(0).run().into_plain().unwrap().open().unwrap();
+    session.go_to_opening();
+
+    let steps =
+        [("commit", "committed"), ("not yet", "voted yes"), ("none on disk", "voted yes"), ("abort", "aborted")];
+    for (step, (decision, state)) in steps.into_iter().enumerate() {
+        session.execute_all(&session.goal().actions[0].1).unwrap();
+        session.advance(session.time_us() + 2_000_000, u32::MAX);
+
+        let scene = session.stage().scene.unwrap();
+        assert_eq!(session.goal().done.len(), step + 1);
+        assert_eq!(values(&scene.cards[0]), [decision, "2 of 2 yes"]);
+        assert_eq!([1, 2].map(|bank| values(&scene.cards[bank])[0]), ["$90", "$110"]);
+        assert_eq!([1, 2].map(|bank| values(&scene.cards[bank])[2]), [state; 2]);
     }
 }
 
