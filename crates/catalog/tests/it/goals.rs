@@ -50,7 +50,7 @@ fn way(lab: &str) -> Vec<Try> {
         "global-transaction-clock" => vec![Press(0), Press(0), Watch, Press(0), Press(0)],
         "two-phase-commit" => vec![Press(0), Press(0), Press(0), Press(0)],
         "three-phase-commit" => vec![Press(0), Watch, Do(pay_again_once_unlocked), Press(0)],
-        "saga" => vec![Press(0), Watch, Press(0), Watch],
+        "saga" => vec![Press(0), Press(0)],
         "idempotency" => vec![Press(0), Watch, Press(0), Press(0)],
         "distributed-lock" => vec![Press(0), Watch, Do(wake_after_the_new_holder_writes)],
         "lock-ordering" => vec![Press(0), Watch, Press(0), Press(0)],

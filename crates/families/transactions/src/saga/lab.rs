@@ -37,32 +37,23 @@ static INFO: LabInfo = LabInfo {
         "Step Functions",
         "Garcia-Molina",
     ],
-    prompt: ("Undo half an order.", "An order charges a card, reserves an item and ships it. What if shipping fails?"),
+    prompt: ("A saga is a chain of undoable steps.", "An order charges, reserves and ships. What if shipping fails?"),
     actions: &[action("Make shipping fail", || {
         vec![cmd::set(Config::HOLD_ORDERS, true), cmd::request("n1", Op::FailingOrder(3))]
     })
-    .then_watch("The next order reaches Shipping after its card is charged. Watch the money.")],
+    .then_watch("The card is charged before shipping fails. Watch the saga go back and undo each step.")],
     hints: &[
-        hint(
-            Predicate::Note("declined"),
-            "A service declined the order.",
-            "Any earlier steps have already committed, so each needs a compensating transaction.",
-        ),
         hint(
             Predicate::Note("aborted"),
             "The saga undid the order, last step first.",
-            "The customer owes nothing. But what if a step never replies?",
+            "An undo step, such as the refund, is called a compensation. What if a step hangs?",
         )
-        .with_actions(&[action("Make a payment hang", || vec![cmd::request("n1", Op::HangingOrder)])]),
-        hint(
-            Predicate::Note("timed-out"),
-            "The order timed out.",
-            "The order service cannot tell whether the step ran, so it compensates it anyway.",
-        ),
+        .with_actions(&[action("Make a payment hang", || vec![cmd::request("n1", Op::HangingOrder)])
+            .then_watch("Payment charges the card but never replies. The order service retries, then gives up.")]),
         hint(
             Predicate::Note("compensated"),
-            "There was something to undo after all.",
-            "A timeout means unknown, not failed. Always compensate the step that timed out.",
+            "No reply came, so the saga refunded the card to be safe.",
+            "A timeout means unknown, not failed. A saga compensates every step that may have run.",
         )
         .once(Predicate::figure_at_most(0, 0))
         .leads_to("saga-explained"),
@@ -96,6 +87,7 @@ static INFO: LabInfo = LabInfo {
     ],
     metrics: SagaMetrics::IDS,
     opens_with: &[("sagas", "10000"), ("timeout-ms", "120")],
+    plain_settings: &[("latency-ms", "16..19"), ("timeout-ms", "50")],
     speed: 0.05,
     showcase: Showcase {
         commands: || vec![cmd::set(Config::FAIL_AT, FailAt::Shipping).at_ms(0)],

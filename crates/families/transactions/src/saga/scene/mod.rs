@@ -277,11 +277,12 @@ impl SceneModel<SagaLab> for SagaScene {
             cards,
             wires,
             board: vec![trail::trail(order, steps)],
+            lesson: Some(Lesson::Part(0)),
             groups: vec![Group { label, tier, members, hue: order.and_then(|order| order.bracket_hue()) }],
             callout: order.and_then(|order| callouts::callout(&order, world)),
             headlines: self.headlines(context),
             controls: vec![
-                Control::switch("fail-at", "New orders fail at"),
+                Control::switch("fail-at", "Other orders fail at"),
                 Control::switch("hold-orders", "Hold orders"),
                 Control::switch("style", "Style"),
             ],

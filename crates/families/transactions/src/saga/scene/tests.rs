@@ -95,6 +95,19 @@ fn no_other_order_follows_the_first_button_until_orders_are_released() {
 }
 
 #[test]
+fn each_button_of_a_plain_opening_ends_in_a_refund_within_five_seconds() {
+    let mut session = Scenario::<SagaLab>::opening(&ENTRY).session_at_ms(0).run().into_plain().unwrap().open().unwrap();
+    session.seek(200_000);
+
+    for step in 1..=2 {
+        session.execute_all(&session.goal().actions[0].1).unwrap();
+        session.advance(session.time_us() + (5e6 * ENTRY.info.speed) as u64, u32::MAX);
+        assert_eq!(session.goal().done.len(), step);
+        assert_eq!(values(&card(&session, "n2"))[0], "refunded $40");
+    }
+}
+
+#[test]
 fn each_bug_has_its_callout() {
     for (variant, expected) in [
         ("no-log", "The order service forgot order 1."),

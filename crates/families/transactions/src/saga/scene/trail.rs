@@ -27,9 +27,9 @@ pub(super) fn trail(order: Option<OrderView>, steps: [u32; 3]) -> BoardPart {
             back[column] = Cell::new(format!("{number}. {undone}"), None);
         }
     }
-    let rows = rows.map(|cells| Strip { cells, ..Strip::default() }).into();
-    BoardPart::new(
-        "Steps and compensations",
-        Content::Strips(Strips { columns: steps.len(), chars: 11, rows, ..Strips::default() }),
-    )
+
+    let strip = |(label, cells): (&str, _)| Strip { label: label.into(), cells, ..Strip::default() };
+    let rows = ["Do", "Undo"].into_iter().zip(rows).map(strip).collect();
+    let strips = Strips { columns: steps.len(), chars: 11, label_chars: 4, rows, ..Strips::default() };
+    BoardPart::new("Saga steps", Content::Strips(strips))
 }
