@@ -52,7 +52,7 @@ fn way(lab: &str) -> Vec<Try> {
         "three-phase-commit" => vec![Press(0), Watch, Do(pay_again_once_unlocked), Press(0)],
         "saga" => vec![Press(0), Press(0)],
         "idempotency" => vec![Press(0), Watch, Press(0), Press(0)],
-        "distributed-lock" => vec![Press(0), Watch, Do(wake_after_the_new_holder_writes)],
+        "distributed-lock" => vec![Press(0), Watch, Watch, Press(0)],
         "lock-ordering" => vec![Press(0), Watch, Press(0), Press(0)],
         "circuit-breaker" => vec![Press(0), Press(0), Watch],
         "delivery-guarantees" => vec![Press(0), Press(0), Press(0)],
@@ -115,12 +115,6 @@ fn let_the_rumor_spread(session: &mut Session) {
 /// Presses the button once the abort has reached the other banks.
 fn pay_again_once_unlocked(session: &mut Session) {
     session.advance(session.time_us() + 50_000, u32::MAX);
-    press(session, 0);
-}
-
-/// Presses the button once the new holder's first write has arrived.
-fn wake_after_the_new_holder_writes(session: &mut Session) {
-    session.advance(session.time_us() + 20_000, u32::MAX);
     press(session, 0);
 }
 

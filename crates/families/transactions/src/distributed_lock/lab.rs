@@ -46,26 +46,32 @@ static INFO: LabInfo = LabInfo {
         "clock jump",
     ],
     prompt: (
-        "Pause the lock holder.",
-        "It has to keep renewing its lease. Freeze it, as a long garbage collection would.",
+        "Only the lock’s holder may write data.",
+        "The lock is a lease: it expires unless renewed. Freeze its holder.",
     ),
     actions: &[action("Pause the holder", || vec![cmd::pause(cmd::LEADER)])],
     hints: &[
         hint(
             Predicate::Given("pause"),
             "{who} is paused.",
-            "A holder that stops renewing loses its lease. Watch the countdown.",
+            "It cannot renew, so its lease runs out and frees the lock. Watch the countdown.",
         ),
         hint(
             Predicate::InCharge(2),
             "Two workers think they hold the lock.",
-            "{new} has token {new#}. {old} still has token {old#}, and was about to write.",
+            "Each new holder gets a higher token: {new} has {new#}, and {old} still has {old#}.",
+        ),
+        hint(
+            Predicate::Note("applied"),
+            "{new} writes, so the database has seen token {new#}.",
+            "{old} still thinks it holds the lock, and was about to write. What if it wakes up?",
         )
-        .with_actions(&[action("Wake the old holder", || vec![cmd::resume(cmd::OLD_LEADER)])]),
+        .with_actions(&[action("Wake the old holder", || vec![cmd::resume(cmd::OLD_LEADER)])
+            .then_watch("It does not know that it lost the lock, so it writes with its old token.")]),
         hint(
             Predicate::Note("fenced"),
-            "The stale write is rejected.",
-            "The lock could not stop it. The database did, by checking the write’s fencing token.",
+            "The database rejected the old holder’s write.",
+            "It had already seen a higher token. This check, called fencing, makes the lock safe.",
         )
         .leads_to("distributed-lock-explained"),
     ],
@@ -96,6 +102,7 @@ static INFO: LabInfo = LabInfo {
     ],
     // Messages are slow enough to read, and the lease is short enough to wait for.
     opens_with: &[("ttl-ms", "3000"), ("latency-ms", "240..255")],
+    plain_settings: &[("ttl-ms", "2000"), ("latency-ms", "180..190")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("release", "Release the lock", "The holder gives the lock back, and asks again after a short rest."),

@@ -136,7 +136,7 @@ impl LockScene {
     }
 
     fn was_rejected_since(&self, worker: NodeId, since_us: u64) -> bool {
-        self.last_rejection.is_some_and(|(writer, at_us)| writer == worker && at_us >= since_us)
+        self.last_rejection.is_some_and(|rejection| rejection.worker == worker && rejection.at_us >= since_us)
     }
 
     /// Returns the length of a recent pause during which a lease expired.
@@ -145,6 +145,19 @@ impl LockScene {
         let was_holder = hold.until_us.is_none_or(|until_us| until_us > pause.from_us);
         let expired_in_pause = (pause.from_us..=pause.until_us?).contains(&hold.expires_us);
         if was_holder && expired_in_pause { self.recent_pause_us(hold.client, world) } else { None }
+    }
+
+    /// Shows the latest rejected write until the database sees a new token, or accepts a stale one.
+    fn rejection_status(&self, world: &World<Node>) -> Option<Status> {
+        let token = self.last_rejection?.token;
+        let is_running = world.is_up(DATABASE) && !world.is_paused(DATABASE);
+        if !is_running || self.was_stale_write_applied || data(world).highest != self.fence {
+            return None;
+        }
+
+        // Tokens are timestamps in one variant, and those do not fit.
+        let text = if token < 1_000 { format!("Rejected token {token}") } else { "Rejected old token".into() };
+        Some(Status::new(StatusKind::Done, text))
     }
 
     pub(super) fn database_card(&self, world: &World<Node>) -> Card {
@@ -158,6 +171,7 @@ impl LockScene {
                 token_row("Highest token", data.highest),
                 Row::new("Last write", writer).hue(hue(data.written)).mark_if(data.written < data.highest, Mark::Wrong),
             ],
+            status: self.rejection_status(world),
             remark: Some(shortened(&remark)),
             hue: world.node(DATABASE).and(hue(data.written)),
             ..card(DATABASE, DATABASE_TIER, world).role("resource")

@@ -26,6 +26,14 @@ struct Pause {
     until_us: Option<u64>,
 }
 
+/// A write that the database rejected.
+#[derive(Clone, Copy)]
+struct Rejection {
+    worker: NodeId,
+    token: u64,
+    at_us: u64,
+}
+
 #[derive(Clone)]
 pub(super) struct LockScene {
     topology: Topology,
@@ -35,8 +43,7 @@ pub(super) struct LockScene {
     last_write: Option<(NodeId, u64)>,
     /// The database's highest token when it last rejected a write.
     fence: u64,
-    /// The worker whose write the database last rejected, and the time in µs.
-    last_rejection: Option<(NodeId, u64)>,
+    last_rejection: Option<Rejection>,
     callouts: Callouts,
     last_change: LastChange,
     believers: Level,
@@ -112,7 +119,7 @@ impl LockScene {
     fn headlines(&self, world: &World<Node>) -> Vec<Headline> {
         let now_us = world.time_us();
         let stale = if world.config().fencing && !self.was_stale_write_applied {
-            self.rejected.headline("Writes fenced so far", now_us)
+            self.rejected.headline("Stale writes rejected", now_us)
         } else {
             self.overwritten.headline("Stale writes so far", now_us).warn_above(0)
         };
@@ -132,8 +139,8 @@ impl SceneModel<LockLab> for LockScene {
                     self.overwritten.set(record.time_us, self.overwritten.get() + 1);
                     self.was_stale_write_applied = true;
                 }
-                Note::Fenced(worker, _) => {
-                    self.last_rejection = Some((worker, record.time_us));
+                Note::Fenced(worker, token) => {
+                    self.last_rejection = Some(Rejection { worker, token, at_us: record.time_us });
                     self.fence = cards::data(context.world).highest;
                     self.rejected.set(record.time_us, self.rejected.get() + 1);
                     self.was_stale_write_applied = false;
@@ -188,6 +195,7 @@ impl SceneModel<LockLab> for LockScene {
             flow: Flow::Right,
             cards,
             wires,
+            lesson: Some(Lesson::Row { node: DATABASE.index(), row: 0 }),
             callout: self.callout(context),
             headlines: self.headlines(world),
             controls: vec![

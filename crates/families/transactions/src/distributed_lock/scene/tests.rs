@@ -65,6 +65,14 @@ fn a_rejected_write_stays_on_its_workers_card() {
 }
 
 #[test]
+fn a_rejected_write_stays_on_the_databases_card() {
+    let status_at = |scenario: Locks, ms| scene_at(&scenario, ms, "fence").cards[2].status.clone();
+    let rejected = Some(Status::new(StatusKind::Done, "Rejected token 1"));
+    assert_eq!([5_350, 5_650, 12_000].map(|ms| status_at(long_pause(), ms)), [None, rejected.clone(), rejected]);
+    assert_eq!(status_at(long_pause().set("fencing=off"), 7_000), None);
+}
+
+#[test]
 fn without_fencing_the_stale_write_lands() {
     let scene = scene_at(&long_pause().set("fencing=off latency-ms=300"), 5_501, "overwritten");
     assert_eq!(title(&scene), "Worker A overwrote newer data.");
@@ -125,7 +133,9 @@ fn the_first_button_gives_two_holders_within_ten_seconds_whenever_it_is_pressed(
     let patience_ms = (10_000.0 * ENTRY.info.speed) as u64;
     for pressed_ms in (800..5_000).step_by(130) {
         let session = opening().at_ms(pressed_ms, cmd::pause("c1")).session_at_ms(pressed_ms + patience_ms);
-        assert_eq!(session.goal().title, "Two workers think they hold the lock.", "{pressed_ms} ms");
+        let goal = session.goal();
+        let third_step = goal.done.get(2).unwrap_or(&goal.title);
+        assert_eq!(third_step, "Two workers think they hold the lock.", "{pressed_ms} ms");
     }
 }
 
