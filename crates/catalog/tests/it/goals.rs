@@ -45,7 +45,7 @@ fn way(lab: &str) -> Vec<Try> {
         "physical-clocks" => vec![Press(0), Watch],
         "hash-ring" => vec![Press(0), Press(0), Press(0)],
         "chord" => vec![Press(0), Press(0), Press(0), Press(0)],
-        "sharding" => vec![Press(0), Press(0), Watch, Press(0)],
+        "sharding" => vec![Press(0), Press(0), Press(0)],
         "vector-clocks" => vec![Press(0), Do(post_once_the_network_is_quiet), Press(0), Press(0)],
         "global-transaction-clock" => vec![Press(0), Press(0), Watch, Press(0), Press(0)],
         "two-phase-commit" => vec![Press(0), Press(0), Press(0), Press(0)],

@@ -22,6 +22,9 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 const SHARD: ArgInfo = ops::number("Shard", 4, (1, SHARDS_MAX as i64));
 const KEY: ArgInfo = ops::number("Key number", 7, (0, u32::MAX as i64));
 
+/// The busiest shard gets little more than half of the recent writes, or fewer.
+const WRITES_ARE_SPREAD: Predicate = Predicate::figure_at_most(0, 55);
+
 static INFO: LabInfo = LabInfo {
     id: "sharding",
     revision: 2,
@@ -46,37 +49,38 @@ static INFO: LabInfo = LabInfo {
         "Redis Cluster",
     ],
     prompt: (
-        "Do more shards always share the load?",
-        "Each shard owns a range of keys. Drag a boundary, or key new rows by time.",
+        "Too much data for one server? Split it.",
+        "Each piece is a shard. It owns a range of keys, and gets their writes.",
     ),
-    actions: &[action("Use timestamp keys", || {
-        vec![cmd::set(Config::STRATEGY, Strategy::KeyRange), cmd::set(Config::KEY_PATTERN, KeyPattern::Timestamp)]
-    })
-    .then_watch("Each new key is now larger than the last. Watch where the writes go.")],
+    actions: &[action("Use 4 shards", || vec![cmd::request("r1", Op::Reshard(4))])
+        .then_watch("The keys are cut into four ranges, S1 to S4, and each moves to its own server.")],
     prompt_allows: &["request"],
     hints: &[
         hint(
-            Predicate::Note("hot-shard"),
-            "The router sends the writes to a hot shard.",
-            "Can you cool it down? Drag a boundary, or add a shard.",
+            Predicate::Given("reshard"),
+            "The shards share the keys and the writes.",
+            "The router sends each write to the shard that owns its key. What if keys only go up?",
         )
-        .with_actions(&[action("Go to 5 shards", || vec![cmd::request("r1", Op::Reshard(5))])
-            .then_watch("The old owners copy keys to their new shards, and keep taking writes meanwhile.")]),
-        hint(Predicate::Note("switched"), "The router uses the new shards.", "Watch where the writes go now."),
+        .once(WRITES_ARE_SPREAD)
+        .allowing(&["request"])
+        .with_actions(&[action("Use timestamp keys", || {
+            vec![cmd::set(Config::STRATEGY, Strategy::KeyRange), cmd::set(Config::KEY_PATTERN, KeyPattern::Timestamp)]
+        })
+        .then_watch("Each new key is now larger than the last. Watch where the writes go.")]),
         hint(
             Predicate::Note("hot-shard"),
-            "One shard still takes every write.",
-            "Wherever the boundaries are, the newest key is in the last range.",
+            "One shard takes every write: a hot shard.",
+            "The newest key is always in the last range. A hash would give each key a random spot.",
         )
-        .once(Predicate::figure_at_least(0, 90))
+        .allowing(&["move-boundary"])
         .with_actions(&[action("Shard by hash", || vec![cmd::set(Config::STRATEGY, Strategy::HashRange)])
-            .then_watch("Most keys have to move first. Then watch the busiest shard’s share of the writes.")]),
+            .then_watch("A hash scrambles each key to pick its shard. Most keys have to move first.")]),
         hint(
             Predicate::Note("rehashed"),
-            "Hashing scatters neighboring keys.",
-            "That spreads the writes, but a range scan must now ask every shard. Try Scan.",
+            "Hash sharding spreads the writes again.",
+            "The price: neighboring keys are scattered, so reading a range must ask every shard.",
         )
-        .once(Predicate::figure_at_most(0, 55))
+        .once(WRITES_ARE_SPREAD)
         .leads_to("sharding-explained"),
     ],
     variants: &[
@@ -132,6 +136,14 @@ static INFO: LabInfo = LabInfo {
         ("scan-every-ms", "0"),
         ("latency-ms", "85..95"),
     ],
+    plain_settings: &[
+        ("shards", "1"),
+        ("write-every-ms", "30"),
+        ("latency-ms", "60..66"),
+        ("read-every-ms", "0"),
+        ("copy-ms", "100"),
+    ],
+    plain_names: &["Server 1", "Server 2", "Server 3", "Server 4", "Server 5", "Server 6", "Server 7", "Server 8"],
     ops: &[
         op("reshard", "Reshard", "The router changes the number of shards.")
             .with(&[ops::number("Shards", 5, (1, SHARDS_MAX as i64))])

@@ -96,7 +96,7 @@ fn moving(router: &RouterState, world: &World<Node>, names: &Names) -> Callout {
 fn switched(switch: Switch, router: &RouterState) -> Callout {
     let title = format!("Switched: {} % of the keys moved.", switch.percent());
     let text = format!(
-        "The router uses epoch {}. Only now may the old owners delete their copies.",
+        "The router uses map version {}. Only now may the old owners delete their copies.",
         router.plan.routing.epoch
     );
     at_router(title, text)

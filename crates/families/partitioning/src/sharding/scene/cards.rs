@@ -3,8 +3,8 @@
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::RouterState;
 use super::traffic::Traffic;
+use super::{RouterState, server_hue};
 use crate::sharding::mover::Plan;
 use crate::sharding::words::{quantity, shard_name};
 use crate::sharding::{Node, ROUTER};
@@ -12,7 +12,7 @@ use algorithms::shard_map::Shard;
 
 pub(super) fn router(plan: &Plan) -> Card {
     Card {
-        rows: vec![Row::new("Epoch", plan.routing.epoch.to_string())],
+        rows: vec![Row::new("Map version", plan.routing.epoch.to_string())],
         label: format!("epoch {}", plan.routing.epoch),
         ..Card::new(ROUTER.index(), 0).role("router")
     }
@@ -37,15 +37,15 @@ pub(super) fn server(
     let counter = |label, value: String| Row { mark: Mark::Running, ..Row::new(label, value) };
     let rows = vec![
         counter("Writes", format!("{} %", traffic.share(|shard| config.host(shard) == id, world))),
-        Row::new(if shards.len() > 1 { "Shards" } else { "Shard" }, hosted).hue(hue(id.0.into())),
         counter("Keys", server.map(|server| server.store.key_count().to_string()).unwrap_or_default()),
+        Row::new(if shards.len() > 1 { "Shards" } else { "Shard" }, hosted).hue(server_hue(id)),
     ];
     let status = match hot {
         _ if server.is_none() || world.is_paused(id) => None,
         Some(shard) if config.host(shard) == id => Some(Status::new(StatusKind::Trouble, "Hot shard")),
         _ => None,
     };
-    Card { chars: 12, rows, status, ..plain_server(id, world) }
+    Card { chars: 12, rows, status, hue: server_hue(id), ..plain_server(id, world) }
 }
 
 /// A server without rows, which is all that a machine that was added later shows.

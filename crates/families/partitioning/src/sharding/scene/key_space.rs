@@ -4,13 +4,13 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::traffic::Traffic;
-use super::{BOUNDARY, FEWER, MORE, RouterState, SCAN};
+use super::{BOUNDARY, FEWER, MORE, RouterState, SCAN, server_hue};
 use crate::sharding::words::shard_name;
 use crate::sharding::workload::HOT_STREAK;
 use crate::sharding::{Key, Node, PER_MILLE, ROUTER, SHARDS_MAX, Step, Timer};
 use algorithms::shard_map::{Range, Shard, ShardKey, ShardMap, Strategy, fnv1};
 
-/// With more ranges than this, the bar has no handles and no lines to the servers.
+/// With more ranges than this, the bar has no handles.
 const HANDLES_MAX: usize = 12;
 const BARS_MAX: usize = 120;
 const HEAT_SLICES: usize = 25;
@@ -42,8 +42,8 @@ pub(super) fn part(router: &RouterState, traffic: &Traffic, hot: Option<Shard>, 
 
 const fn title(strategy: Strategy) -> &'static str {
     match strategy {
-        Strategy::KeyRange => "Keys in sorted order",
-        Strategy::HashRange => "Keys by hash",
+        Strategy::KeyRange => "Shards by key range",
+        Strategy::HashRange => "Shards by hash of the key",
         Strategy::Modulo => "Keys by hash modulo n",
         Strategy::Directory => "Keys in 120 hash slots",
         Strategy::Compound => "Keys by hash of tenant",
@@ -117,15 +117,14 @@ fn bars(router: &RouterState, hot: Option<Shard>, world: &World<Node>) -> Vec<Ba
             _ => name,
         };
         let boundary = ranges.iter().skip(1).position(|right| right.start == range.end);
-        let hue = hue(host.0.into());
         let key = |point: u64| if current.strategy() == Strategy::KeyRange { point.to_string() } else { String::new() };
         bars.push(Bar {
             low: (key(range.start), low),
             high: (key(range.end.min(current.extent(router.key_count)) - 1), high),
             text,
-            hue,
+            hue: server_hue(host),
             state,
-            tie: has_room.then_some(Tie { node: host.index(), hue }),
+            tie: None,
             drag: match boundary {
                 Some(left) if can_drag && next.is_some() => drag(left, ranges[left], ranges[left + 1], router),
                 _ => None,

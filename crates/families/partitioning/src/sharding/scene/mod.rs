@@ -63,6 +63,18 @@ impl ShardingScene {
     }
 }
 
+/// The hue of a server, its shards, its wire and the requests on that wire.
+fn server_hue(server: NodeId) -> Option<u32> {
+    hue(server.0.into())
+}
+
+/// Connects the router to each server that hosts a shard, or is about to.
+fn wires(router: &RouterState, world: &World<Node>) -> Vec<Wire> {
+    let shards = [&router.plan.routing, router.plan.target()].into_iter().flat_map(|routing| routing.map.shards());
+    let hosts: sim::Set<NodeId> = shards.map(|shard| world.config().host(shard)).collect();
+    hosts.into_iter().map(|host| Wire { hue: server_hue(host), ..Wire::new(ROUTER.index(), host.index()) }).collect()
+}
+
 impl SceneModel<ShardingLab> for ShardingScene {
     fn observe(&mut self, record: &Record<Node>, context: LabContext<'_, ShardingLab>) {
         self.traffic.observe(record, context);
@@ -80,7 +92,7 @@ impl SceneModel<ShardingLab> for ShardingScene {
         if node == ROUTER {
             Identity::new("Router", NodeKind::Gateway)
         } else {
-            Identity::new("Server", NodeKind::Database)
+            Identity::new(format!("Server {}", node.0), NodeKind::Database)
         }
     }
 
@@ -101,7 +113,9 @@ impl SceneModel<ShardingLab> for ShardingScene {
         Scene {
             flow: Flow::Down,
             cards: [cards::router(&router.plan)].into_iter().chain(cards).chain(added).collect(),
+            wires: wires(&router, world),
             board,
+            lesson: Some(Lesson::Part(0)),
             callout: callout::explain(self, &router, hot, context),
             headlines: self.traffic.headlines(hot.is_some(), context),
             controls: CONTROLS.into(),
@@ -122,7 +136,7 @@ impl SceneModel<ShardingLab> for ShardingScene {
             Msg::Rows { rows, .. } => format!("hand over +{}", rows.len()),
             _ => return None,
         };
-        Some(MessageLabel::new(text))
+        Some(MessageLabel { has_receiver_hue: matches!(msg, Msg::Request { .. }), ..MessageLabel::new(text) })
     }
 
     fn act(&self, id: u32, value: u64, context: LabContext<'_, ShardingLab>) -> Reaction {

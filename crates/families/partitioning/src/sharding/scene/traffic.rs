@@ -66,6 +66,10 @@ impl Traffic {
 
     pub fn observe(&mut self, record: &Record<Node>, LabContext { world, oracle, .. }: LabContext<'_, ShardingLab>) {
         let (time_us, slow) = (record.time_us, oracle.slow_scans());
+        // Writes that an earlier map routed say nothing about the balance of this one.
+        if record.notes().any(|note| matches!(note, Note::Switched { .. })) {
+            self.writes = LastN::new();
+        }
         if let Some(router) = world.node(ROUTER).and_then(Node::router) {
             let routing = &router.mover.plan.routing;
             for (_, msg) in record.sent(world) {
@@ -75,7 +79,9 @@ impl Traffic {
                         self.writes.push(Write { key, shard: routing.map.shard_of(&key), time_us });
                         let shares = self.recent_writes(world).map(|write| self.share(|it| it == write.shard, world));
                         let busiest = shares.max().unwrap_or(0);
-                        self.busiest.set(time_us, if self.writes.len() < WRITES_MIN { 0 } else { busiest });
+                        if self.writes.len() >= WRITES_MIN {
+                            self.busiest.set(time_us, busiest);
+                        }
                     }
                     Msg::Scan { id, .. } if id > self.last_id => {
                         self.last_id = id;
@@ -142,7 +148,7 @@ impl Traffic {
         let second = if world.config().scan_interval_us > 0 {
             headline("Slow scans", &self.slow_scans, !self.slow_before.is_empty(), self.slow_scans.get() >= 50)
         } else {
-            headline("Keys in the last move", &self.moved, oracle.switch.is_some(), false)
+            headline("Keys last moved", &self.moved, oracle.switch.is_some(), false)
         };
         vec![
             headline("Writes to busiest shard", &self.busiest, self.recent_writes(world).count() >= WRITES_MIN, is_hot),

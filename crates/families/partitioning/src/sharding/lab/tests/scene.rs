@@ -115,3 +115,31 @@ fn the_scene_fits_the_smallest_and_largest_settings() {
     let largest = sharding("shards=100 servers=8 strategy=tokens").at_ms(400, ask(Op::Reshard(3)));
     check(&mut largest.at_ms(450, cmd::crash("n2")).session_at_ms(500), "largest", 500);
 }
+
+#[test]
+fn the_guide_splits_one_server_into_four_shards_then_heats_and_cools_one() {
+    let mut session = session::Run::of_opening(&ENTRY).unwrap().into_plain().unwrap().open().unwrap();
+    session.go_to_opening();
+    assert_eq!((bars(&session).len(), scene(&session).wires.len()), (1, 1));
+
+    for (step, busiest) in [25..=55, 100..=100, 25..=55].into_iter().enumerate() {
+        session.execute_all(&session.goal().actions[0].1).unwrap();
+        play_ms(&mut session, 2_000);
+        assert_eq!(session.goal().done.len(), step + 1);
+        assert!(busiest.contains(&scene(&session).headlines[0].figure().unwrap()), "step {step}");
+    }
+}
+
+#[test]
+fn a_write_has_the_color_of_its_shard_and_its_wire() {
+    let session = opening().session_at_ms(2_000);
+    let wires = scene(&session).wires;
+    let shard_hues: Vec<_> = bars(&session).iter().map(|bar| bar.hue).collect();
+    assert_eq!(wires.iter().map(|wire| wire.hue).collect::<Vec<_>>(), shard_hues);
+
+    let requests: Vec<_> = session.stage().messages.into_iter().filter(|message| message.from == 0).collect();
+    assert!(!requests.is_empty());
+    for request in requests {
+        assert_eq!(request.hue, shard_hues[request.to - 1]);
+    }
+}
