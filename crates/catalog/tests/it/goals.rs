@@ -86,7 +86,7 @@ fn way(lab: &str) -> Vec<Try> {
         "distributed-files" => vec![Press(0), Watch, Press(0)],
         "cap" => vec![Press(0), Watch, Press(0), Do(heal_some_time_later)],
         "consistency-models" => vec![Press(0), Press(0), Press(0)],
-        "single-leader" => vec![Do(crash_an_asynchronous_primary), Press(0), Do(crash_some_time_later)],
+        "single-leader" => vec![Press(0), Press(0), Do(crash_some_time_later)],
         other => panic!("{other} has beats, and nobody says here how to get through them"),
     }
 }
@@ -115,12 +115,6 @@ fn let_the_rumor_spread(session: &mut Session) {
 /// Presses the button once the abort has reached the other banks.
 fn pay_again_once_unlocked(session: &mut Session) {
     session.advance(session.time_us() + 50_000, u32::MAX);
-    press(session, 0);
-}
-
-/// Presses the button in the replication mode that the page opens with.
-fn crash_an_asynchronous_primary(session: &mut Session) {
-    session.apply(&json!({"do": "set", "key": "mode", "value": "async"})).unwrap();
     press(session, 0);
 }
 
@@ -187,8 +181,8 @@ fn each_goal_comes_true_and_is_taken_back_by_going_back() {
                 matches!(
                     entry.info.id,
                     "race" | "dining-philosophers" | "work-stealing" | "mvcc" | "cqrs" | "three-phase-commit"
-                ) || matches!(entry.info.id, "broadcast" | "snapshot" | "true-time" | "timeouts-and-fallbacks");
-            let is_puzzle = is_puzzle || entry.info.id == "event-sourcing";
+                ) || matches!(entry.info.id, "broadcast" | "snapshot" | "true-time" | "timeouts-and-fallbacks")
+                    || matches!(entry.info.id, "event-sourcing" | "single-leader");
             let start = if is_puzzle { Run::of_opening(entry).unwrap() } else { Run::of_entry(entry) };
             let mut session = Run { seed, ..start }.open().unwrap();
             // Where somebody is in charge, the invitation is about him.

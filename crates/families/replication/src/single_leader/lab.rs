@@ -73,29 +73,36 @@ static INFO: LabInfo = LabInfo {
         "Redis",
         "RPO",
     ],
-    prompt: ("Crash the primary.", "Alice and Bob were told that their posts are saved. Will a replica have them all?"),
-    actions: &[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])],
+    prompt: (
+        "One leader, the primary, takes all posts.",
+        "Replicas copy its log. If it crashes, is every saved post safe?",
+    ),
+    actions: &[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])
+        .then_watch("The monitor will promote a replica. Watch the red posts, which no replica has copied.")],
     hints: &[
         hint(
             Predicate::Note("takes-over"),
-            "{new} has taken over.",
-            "Any post that had not reached it is gone. What if the primary waits for a replica?",
+            "{new} took over, without the posts it had not copied.",
+            "Asynchronous replication says “saved” before it copies. What if it copied first?",
         )
-        .with_actions(&[action("Restart and go semi-sync", || {
+        .with_actions(&[action("Restart, and copy first", || {
             vec![cmd::restart("n1"), cmd::set(Config::MODE, Mode::SemiSync)]
-        })])
+        })
+        .then_watch("The old primary returns as a replica. New posts now wait for a copy.")])
         .expecting_violation(),
         hint(
-            Predicate::Given("mode"),
-            "Now the primary waits for a copy.",
-            "Watch the time to save a post grow by a round trip. Then crash the primary again.",
+            Predicate::Note("posted"),
+            "Now “saved” means that a replica has the post too.",
+            "Each post waits for that copy, so none is saved on one server only. Crash it again.",
         )
-        .with_actions(&[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])])
+        .once(Predicate::figure_at_most(0, 0))
+        .with_actions(&[action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])
+            .then_watch("The monitor will promote a replica again. Does it have every saved post?")])
         .expecting_violation(),
         hint(
             Predicate::Note("takes-over"),
-            "{new} has taken over.",
-            "A post that is copied before it is acknowledged survives the failover.",
+            "{new} took over, and this time lost no saved post.",
+            "Waiting for one replica’s copy is called semi-synchronous replication.",
         )
         .expecting_violation()
         .leads_to("your-post-is-gone"),
@@ -139,7 +146,7 @@ static INFO: LabInfo = LabInfo {
     scenario: super::scenario::SCENARIO,
     ops: &[POST, READ],
     metrics: ReplicationMetrics::IDS,
-    speed: 0.07,
+    speed: 0.1,
     roles: Some(&ROLES),
     showcase: Showcase {
         commands: || {

@@ -4,7 +4,7 @@ use lab::prelude::hue;
 use lab::scene::*;
 use sim::{NodeId, World};
 
-use super::{CLIENT_TIER, ReplicationScene, SERVER_TIER, can_talk, is_recent};
+use super::{CLIENT_TIER, ReplicationScene, SERVER_TIER, can_talk, is_recent, is_running};
 use crate::single_leader::{Feed, Node};
 
 impl ReplicationScene {
@@ -34,6 +34,9 @@ impl ReplicationScene {
         };
         let mut card =
             Card { chars: 16, rows: vec![role], token: epoch.map(crown), ..Card::new(server.index(), SERVER_TIER) };
+        if server == self.primary && is_running(world, server) && self.failover_us.is_some() && self.lost.is_empty() {
+            card.status = Some(Status::new(StatusKind::Done, "Promoted, none lost"));
+        }
         if let Some(state) = world.node(server).and_then(Node::server) {
             let monitor = world.node(world.config().monitor()).and_then(Node::monitor);
             card.role = server_role(world, server).unwrap_or_default();

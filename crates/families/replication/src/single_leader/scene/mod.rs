@@ -306,6 +306,7 @@ impl SceneModel<ReplicationLab> for ReplicationScene {
             cards: world.node_ids().map(|node| self.card(world, node)).collect(),
             wires: self.wires(world),
             shelves: world.config().servers().map(|server| self.shelf(world, server, &at_risk)).collect(),
+            lesson: Some(Lesson::Row { node: self.initial.replicas as usize + 1, row: 0 }),
             callout: self.callout(world, &at_risk),
             headlines: self.headlines(world.time_us()),
             controls: vec![

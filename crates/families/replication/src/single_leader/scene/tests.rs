@@ -72,6 +72,16 @@ fn a_semi_synchronous_primary_has_nothing_at_risk() {
 }
 
 #[test]
+fn only_a_failover_without_losses_is_shown_as_a_success() {
+    let statuses = |mode: &str| -> Vec<String> {
+        let session = opening().set(mode).at_ms(2_000, cmd::crash("n1")).session_at_ms(5_000);
+        ["n2", "n3"].into_iter().filter_map(|server| Some(card(&session, server).status?.text)).collect()
+    };
+    assert_eq!(statuses("mode=semi-sync"), ["Promoted, none lost"]);
+    assert_eq!(statuses("mode=async"), [""; 0]);
+}
+
+#[test]
 fn a_restarted_primary_comes_back_as_a_replica() {
     let session = opening().at_ms(1_700, cmd::crash("n1")).at_ms(2_800, cmd::restart("n1")).session_at_ms(2_801);
     let card = card(&session, "n1");
