@@ -85,10 +85,10 @@ pub(super) enum StopRule {
     #[choice("Never")]
     Off,
     /// With probability 1/k after each redundant contact.
-    #[choice("On old news, 1 in k")]
+    #[choice("When peers already know")]
     Coin,
     /// After k redundant contacts in a row.
-    #[choice("On old news, k times")]
+    #[choice("When k in a row know")]
     Counter,
 }
 

@@ -49,17 +49,17 @@ static INFO: LabInfo = LabInfo {
         "Demers",
     ],
     prompt: (
-        "Will a rumor reach every node?",
-        "Click any node, then start a rumor there. Each round, nodes pass it to a random peer.",
+        "Gossip spreads news without a central server.",
+        "Each round, every node that knows tells a random peer. Will all hear it?",
     ),
     actions: &[action("Start a rumor", || vec![cmd::request(cmd::NodeRef::SelectedOr("n4"), Op::Write)])
-        .then_watch("A new rumor is out. Watch how far it gets.")],
+        .then_watch("Colored nodes have heard it. Each passes it on, until it meets a peer that already knew.")],
     prompt_allows: RUMORS_AND_CUTS,
     hints: &[
         hint(
             Predicate::Given("write"),
             "The rumor has stopped spreading.",
-            "Nodes that stop once it is old news save messages, but some peers may never hear it.",
+            "Nodes go quiet once a peer already knew. That saves messages, but can leave some out.",
         )
         .once(RUMOR_HAS_SETTLED)
         .allowing(RUMORS_AND_CUTS)
@@ -67,20 +67,20 @@ static INFO: LabInfo = LabInfo {
             // The setting triggers the next hint, so it comes last. Otherwise the old rumor would count as evidence.
             vec![cmd::request(cmd::TRIGGERING_NODE, Op::Write), cmd::set(Config::FANOUT, 3)]
         })
-        .then_watch("A second rumor is out. Count its rounds.")]),
+        .then_watch("A second rumor is out, in a new color. Each node now tells three peers per round.")]),
         hint(
             Predicate::Given("fanout"),
-            "Fan-out trades messages for speed.",
-            "More peers per round means fewer rounds, but a rumor that stops can still miss a node.",
+            "More peers per round spread a rumor faster.",
+            "It can still miss a node. To repair that, nodes can regularly compare what they know.",
         )
         .once(RUMOR_HAS_SETTLED)
         .allowing(RUMORS_AND_CUTS)
-        .with_actions(&[action("Add anti-entropy", || vec![cmd::set(Config::ANTI_ENTROPY_EVERY_MS, 2_000)])
-            .then_watch("Nodes now compare values with random peers. Watch those that missed the rumor.")]),
+        .with_actions(&[action("Compare regularly", || vec![cmd::set(Config::ANTI_ENTROPY_EVERY_MS, 2_000)])
+            .then_watch("Each node now asks a random peer what it knows. Watch those that missed the rumor.")]),
         hint(
             Predicate::Given("anti-entropy-every-ms"),
-            "Anti-entropy fills the gaps.",
-            "Nodes keep comparing values with random peers, so all that are connected catch up.",
+            "Regular comparing fills the gaps: anti-entropy.",
+            "Rumors are fast but can miss nodes. Anti-entropy never stops, so it reaches them all.",
         )
         .once(RUMOR_HAS_SETTLED)
         .allowing(RUMORS_AND_CUTS)
@@ -123,7 +123,7 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
         param(Config::QUIET_START),
     ],
-    plain_settings: &[("quiet-start", "on")],
+    plain_settings: &[("quiet-start", "on"), ("gossip-every-ms", "400"), ("latency-ms", "174..192")],
     opens_with: &[
         ("nodes", "100"),
         ("rumour", "coin"),

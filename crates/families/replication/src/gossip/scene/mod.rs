@@ -252,7 +252,7 @@ impl SceneModel<GossipLab> for GossipScene {
             headlines: self.headlines(context, can_spread),
             controls: vec![
                 Control::switch("rumour", "Stop spreading"),
-                Control::slider("fanout", "Fan-out", (1, 10), 1),
+                Control::slider("fanout", "Peers told", (1, 10), 1),
             ],
             key_moment: !self.is_crowd
                 && matches!(self.notice, Some((Notice::Overwritten, _, at_us)) if world.time_us() < at_us + PACE.key_moment_us),
