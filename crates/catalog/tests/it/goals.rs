@@ -80,7 +80,7 @@ fn way(lab: &str) -> Vec<Try> {
         "backup-restore" => vec![Press(0), Press(0), Press(0)],
         "mvcc" => vec![Press(0), Press(0), Press(0), Watch],
         "quorum" => vec![Press(0), Press(0)],
-        "crdt" => vec![Press(0), Press(0), Press(0)],
+        "crdt" => vec![Press(0), Press(0), Press(0), Press(0)],
         "primary-log-replication" => vec![Press(0), Press(0), Press(0)],
         "multi-leader" => vec![Press(0), Press(0), Press(0), Press(0)],
         "distributed-files" => vec![Press(0), Watch, Press(0)],

@@ -21,6 +21,8 @@ const REPLICAS: PaneInfo = PaneInfo { id: "replicas", title: "Replicas", heading
 const POSITION: ArgInfo = ops::number("Position", 0, (0, LETTERS_MAX as i64));
 const ITEM: ArgInfo = text("Item", "milk", 20);
 
+const ALL_EDITS_ARE_EVERYWHERE: Predicate = Predicate::figure_at_most(0, 0);
+
 static INFO: LabInfo = LabInfo {
     id: "crdt",
     title: "CRDTs",
@@ -51,45 +53,58 @@ static INFO: LabInfo = LabInfo {
         "Redis Enterprise",
     ],
     prompt: (
-        "What if Alice edits offline?",
-        "Three people share a shopping list, which is still empty. Each edits their own replica.",
+        "CRDTs merge edits without a server.",
+        "Three people each keep a copy of one shopping list. What if two edit?",
     ),
-    actions: &[action("Cut Alice off and type", || {
+    actions: &[action("Alice and Bob type", || {
         vec![
             cmd::set(Config::TYPE, Type::Text),
             cmd::set(Config::UPDATE_EVERY_MS, 0),
             cmd::request("n1", Op::Insert(0, "milk ".into())),
             cmd::request("n2", Op::Insert(0, "eggs ".into())),
-            // Comes last, so that the next hint waits for the user. The edits are still being written to disk.
-            cmd::partition(&[&["n1"], &["n2", "n3"]]),
         ]
-    })],
+    })
+    .then_watch("At the same moment, Alice adds milk and Bob adds eggs. Each sends the edit around.")],
     hints: &[
         hint(
-            Predicate::Given("partition"),
-            "The network is partitioned.",
-            "Both sides accept edits, but each sees only its own. Whose will survive?",
+            Predicate::Note("merged"),
+            "Every copy has both edits, in the same order.",
+            "Each edit has a unique ID, and every copy puts the higher ID first. And offline?",
         )
-        .with_actions(&[action("Heal the partition", || vec![cmd::heal_all()])
-            .then_watch("The replicas exchange their edits. Watch the three lists.")]),
+        .once(ALL_EDITS_ARE_EVERYWHERE)
+        .with_actions(&[action("Cut Alice off and type", || {
+            vec![
+                cmd::request("n1", Op::Insert(0, "tea ".into())),
+                cmd::request("n2", Op::Insert(0, "jam ".into())),
+                // Comes last, so that the next hint waits for the user. The edits are still being written to disk.
+                cmd::partition(&[&["n1"], &["n2", "n3"]]),
+            ]
+        })]),
+        hint(
+            Predicate::Given("partition"),
+            "Alice is offline, and the copies differ.",
+            "She added tea while Bob added jam. Nobody had to wait. Whose edit will survive?",
+        )
+        .with_actions(&[action("Reconnect Alice", || vec![cmd::heal_all()])
+            .then_watch("The copies exchange their edits. Watch the three lists.")]),
         hint(
             Predicate::Note("merged"),
-            "Concurrent edits merge.",
-            "No leader, no vote, and no edit is lost. Does that work for a single value too?",
+            "The copies are equal again, and no edit is lost.",
+            "That makes the list a conflict-free replicated data type (CRDT). And a single value?",
         )
-        .once(Predicate::figure_at_most(0, 0))
-        .with_actions(&[action("Write red and blue", || {
+        .once(ALL_EDITS_ARE_EVERYWHERE)
+        .with_actions(&[action("Pick a shopping day", || {
             vec![
                 cmd::set(Config::TYPE, Type::Register),
-                cmd::request("n1", Op::Write("red".into())),
-                cmd::request("n2", Op::Write("blue".into())),
+                cmd::request("n1", Op::Write("Mon".into())),
+                cmd::request("n2", Op::Write("Fri".into())),
             ]
         })
-        .then_watch("Alice writes red while Bob writes blue. Watch which value the replicas keep.")]),
+        .then_watch("Alice picks Monday while Bob picks Friday. Which day will the copies keep?")]),
         hint(
             Predicate::Note("replaced"),
-            "A register keeps only one write.",
-            "With last write wins, the replicas converge by silently dropping the other one.",
+            "The copies agree, but one value can keep only one edit.",
+            "This CRDT’s rule is last write wins. If two are equally new, the author’s ID decides.",
         )
         .once(Predicate::figure_at_least(1, 1))
         .leads_to("equal-without-asking"),
@@ -109,9 +124,11 @@ static INFO: LabInfo = LabInfo {
         DISK_SYNC,
         DISTANCE,
         param(Config::OWN_WORDS),
+        param(Config::LARGE_VALUES),
     ],
     // A word that two replicas generate would look like a faulty merge.
     opens_with: &[("latency-ms", "130..150"), ("update-every-ms", "0"), ("own-words", "on")],
+    plain_settings: &[("large-values", "on")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("insert", "Type", "Inserts text into the replica’s text.")

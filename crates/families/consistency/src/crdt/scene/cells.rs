@@ -8,7 +8,7 @@ use super::super::state::State;
 use super::super::words::author_hue;
 use super::super::{Replica, Type};
 use super::callout::Problem;
-use super::clipped;
+use super::{clipped, letter_id};
 
 const CELL_CHARS: usize = 4;
 const TEXT_LABEL: &str = "Words, colored by author";
@@ -52,6 +52,7 @@ pub(super) fn contents(node: NodeId, replica: &Replica, world: &World<Replica>, 
 /// The words of the text. A word that is long or has several authors takes several cells.
 fn text(node: NodeId, replica: &Replica, world: &World<Replica>) -> Contents {
     let mut cells: Vec<Cell> = Vec::new();
+    let mut first_ids = Vec::new();
     let mut word_author = None;
     for letter in replica.text.iter().flat_map(|text| text.letters.shown()) {
         if letter.letter == ' ' {
@@ -62,10 +63,19 @@ fn text(node: NodeId, replica: &Replica, world: &World<Replica>) -> Contents {
             Some(cell) if word_author == Some(letter.id.node) && cell.text.chars().count() < CELL_CHARS => {
                 cell.text.push(letter.letter);
             }
-            _ => cells.push(Cell::new(letter.letter, author_hue(letter.id.node))),
+            _ => {
+                cells.push(Cell::new(letter.letter, author_hue(letter.id.node)));
+                first_ids.push(letter.id);
+            }
         }
         word_author = Some(letter.id.node);
     }
+    if world.config().large_values {
+        for (cell, id) in cells.iter_mut().zip(first_ids) {
+            cell.text = format!("{} {}", cell.text, letter_id(id.time, id.node));
+        }
+    }
+
     let Some(own) = &replica.text else { return Contents { label: TEXT_LABEL, cells, problem: None } };
     let disagrees = |peer: &NodeId| {
         let Some(other) = world.node(*peer) else { return false };

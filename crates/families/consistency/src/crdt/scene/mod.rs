@@ -22,6 +22,8 @@ use crate::crdt::lab::PACE;
 const APPROACH_US: u64 = 50_000;
 /// The longest value on a card or a message.
 const VALUE_CHARS: usize = 13;
+/// The number of cells that a large value has room for.
+const LARGE_COLUMNS: usize = 4;
 
 #[derive(Clone, Debug)]
 pub(super) struct CrdtScene {
@@ -75,6 +77,24 @@ fn summary(replica: &Replica, of: Type) -> String {
     }
 }
 
+/// A letter's ID: its Lamport time and its author's initial.
+fn letter_id(time: u64, author: NodeId) -> String {
+    format!("{time}{}", clipped(&person(author), 1))
+}
+
+/// A replica's value as wide cells below its card.
+fn large_value(node: NodeId, of: Type, cells: Vec<Cell>) -> BoardPart {
+    let title = match of {
+        Type::Text => "Shopping list",
+        Type::Counter => "Count, by author",
+        Type::Set => "Set",
+        Type::Register => "Value",
+    };
+    let rows = vec![Strip { cells, ..Strip::default() }];
+    let strips = Strips { columns: LARGE_COLUMNS, chars: 8, rows, ..Strips::default() };
+    BoardPart::new(title, Content::Strips(strips)).owned_by(node.index())
+}
+
 fn describe(op: &Op) -> String {
     match op {
         Op::Insert(_, word) | Op::AddItem(word) => format!("+ {}", clipped(word, 8)),
@@ -93,7 +113,7 @@ fn update_row(op: &Op, node: NodeId, world: &World<Replica>) -> Row {
         && let Some(newest) = text.letters.shown().map(|letter| letter.id.time).max()
     {
         let first = (newest + 1).saturating_sub(word.chars().count() as u64);
-        row.label = format!("ID {first}{}", clipped(&person(node), 1)).into();
+        row.label = format!("ID {}", letter_id(first, node)).into();
     }
     row
 }
@@ -155,7 +175,8 @@ impl CrdtScene {
                 Row::new(label, summary(replica, of)).mark_if(is_wrong, Mark::Wrong),
                 last_update.hue(author_hue(node)),
             ],
-            status: (is_running && behind > 0).then(|| Status::new(StatusKind::Blocked, format!("Behind by {behind}"))),
+            status: (is_running && behind > 0)
+                .then(|| Status::new(StatusKind::Blocked, format!("Missing {}", counted(behind as usize, "edit")))),
             ..Card::new(node.index(), usize::from(node.index() >= world.machine_count() / 2))
                 .role("replica")
                 .label((held > 0 && of == Type::Text).then(|| format!("{held} held")))
@@ -226,10 +247,27 @@ impl SceneModel<CrdtLab> for CrdtScene {
             let Contents { label, mut cells, problem } = cells::contents(node, replica, world, oracle);
             let is_wrong = problem.as_ref().is_some_and(callout::Problem::is_wrong);
             let card = self.card(world, node, replica, &all, is_wrong);
-            scene.cards.push(Card { hue: hues[index], remark: values[index].as_deref().map(shortened), ..card });
-            let first = cells.len().saturating_sub(Shelf::CELLS_MAX);
-            cells.drain(..first);
-            scene.shelves.push(Shelf { owner: node.index(), label, first: first as u64, cells, ..Shelf::default() });
+            let mut card = Card { hue: hues[index], remark: values[index].as_deref().map(shortened), ..card };
+            if world.config().large_values {
+                card.rows.clear();
+                // In one tier, the lists stand side by side on a wide stage, and below each other on a narrow one.
+                card.tier = 0;
+                scene.flow = Flow::Down;
+                scene.board.push(large_value(node, of, cells));
+                scene.lesson = Some(Lesson::Part(0));
+            } else {
+                let first = cells.len().saturating_sub(Shelf::CELLS_MAX);
+                cells.drain(..first);
+                scene.shelves.push(Shelf {
+                    owner: node.index(),
+                    label,
+                    first: first as u64,
+                    cells,
+                    ..Shelf::default()
+                });
+            }
+            scene.cards.push(card);
+
             for peer in world.node_ids().filter(|&peer| peer > node) {
                 scene.wires.push(Wire::new(node.index(), peer.index()));
             }

@@ -1,7 +1,7 @@
 //! The CRDT scene at its key moments.
 
 use lab::cmd;
-use lab::scene::{CellState, Mark};
+use lab::scene::{CellState, Content, Mark};
 use session::Session;
 use sim::NodeId;
 use testkit::Scenario;
@@ -51,10 +51,36 @@ fn cells(session: &Session, node: usize) -> Vec<String> {
 }
 
 #[test]
-fn the_first_button_leaves_one_word_on_each_side() {
+fn the_first_button_merges_two_words_at_every_replica() {
     let commands = (ENTRY.info.actions[0].commands)().into_iter().map(|command| command.at_ms(3_000));
     let session = idle("").commands(commands).session_at_ms(5_000);
-    assert_eq!([0, 1, 2].map(|node| cells(&session, node)), [["milk"], ["eggs"], ["eggs"]]);
+    assert_eq!([0, 1, 2].map(|node| cells(&session, node)), [["eggs", "milk"]; 3]);
+}
+
+#[test]
+fn a_plain_opening_draws_each_list_once_below_its_owner() {
+    let mut session = session::Run::of_opening(&ENTRY).unwrap().into_plain().unwrap().open().unwrap();
+    session.go_to_opening();
+
+    for expected in [
+        ["eggs 1B, milk 1A"; 3],
+        ["tea 7A, eggs 1B, milk 1A", "jam 7B, eggs 1B, milk 1A", "jam 7B, eggs 1B, milk 1A"],
+        ["jam 7B, tea 7A, eggs 1B, milk 1A"; 3],
+        ["Fri, Mon"; 3],
+    ] {
+        session.execute_all(&session.goal().actions[0].1).unwrap();
+        let until_us = session.time_us() + 2_000_000;
+        check(&mut session, until_us);
+
+        let scene = scene(&session);
+        assert!(scene.shelves.is_empty() && scene.cards.iter().all(|card| card.rows.is_empty()));
+        assert_eq!(scene.board.len(), 3);
+        for (node, part) in scene.board.iter().enumerate() {
+            let Content::Strips(strips) = &part.content else { panic!("no list") };
+            let words: Vec<_> = strips.rows[0].cells.iter().map(|cell| cell.text.as_str()).collect();
+            assert_eq!((part.owner, words.join(", ").as_str()), (Some(node), expected[node]));
+        }
+    }
 }
 
 #[test]
