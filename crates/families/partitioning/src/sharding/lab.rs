@@ -53,7 +53,7 @@ static INFO: LabInfo = LabInfo {
         "Each piece is a shard. It owns a range of keys, and gets their writes.",
     ),
     actions: &[action("Use 4 shards", || vec![cmd::request("r1", Op::Reshard(4))])
-        .then_watch("The keys are cut into four ranges, S1 to S4, and each moves to its own server.")],
+        .then_watch("Four shards, S1 to S4, each get a range of the keys and a server of their own.")],
     prompt_allows: &["request"],
     hints: &[
         hint(

@@ -55,7 +55,7 @@ fn a_conclusion_appears_with_its_figure_and_stays() {
     let cases: [(&str, usize, usize, RangeInclusive<u64>); 8] = [
         ("cqrs", 1, 0, 1..=1),
         ("worker-pool", 2, 1, 1_000_000..=2_000_000),
-        ("sharding", 4, 0, 0..=60),
+        ("sharding", 3, 0, 0..=60),
         ("load-balancing", 1, 0, 0..=450_000),
         ("service-discovery", 3, 0, 0..=0),
         ("cache", 4, 0, 15..=100),
@@ -78,7 +78,7 @@ fn a_pressed_button_is_withdrawn_until_its_hint_is_due() {
     let mut page = follow_guide("sharding", 1);
     assert_eq!(page.run().guide_step().underway, None);
     page.press();
-    assert_eq!(page.run().guide_step().underway, Some("Go to 5 shards"));
+    assert_eq!(page.run().guide_step().underway, Some("Use timestamp keys"));
 
     // A step with two buttons keeps both.
     let mut page = open("event-sourcing");
@@ -117,8 +117,8 @@ fn the_load_balancers_cards_count_only_requests_that_flow() {
 
 #[test]
 fn a_failover_without_losses_marks_the_lost_posts_as_earlier() {
-    assert_eq!(row(&follow_guide("single-leader", 1), "c1", "Posts").unwrap(), "2 lost");
-    assert_eq!(row(&follow_guide("single-leader", 3), "c1", "Lost earlier").unwrap(), "2");
+    assert_eq!(row(&follow_guide("single-leader", 1), "c1", "Posts").unwrap(), "1 lost");
+    assert_eq!(row(&follow_guide("single-leader", 3), "c1", "Lost earlier").unwrap(), "1");
 }
 
 #[test]
