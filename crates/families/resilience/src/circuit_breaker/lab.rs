@@ -23,7 +23,6 @@ pub static ENTRY: Entry = Entry::of::<BreakerLab>(&INFO);
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
 const HANG: Op = Op::SetMode(Service::Slow(60_000));
-const REPAIR: Action = action("Repair Payments", || vec![cmd::request("n2", Op::SetMode(Service::Works))]);
 /// The time that a hint allows for the default open period and the probes after it.
 const PROBE_WAIT_MS: u64 = 6_500;
 
@@ -45,32 +44,22 @@ static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "What if Payments stops answering?",
-        "The gateway calls it through a circuit breaker. Break it, and watch the switch.",
+        "A circuit breaker stops the calls to a broken service, so nobody waits for it.",
     ),
-    actions: &[
-        action("Make Payments hang", || vec![cmd::request("n2", HANG)])
-            .then_watch("Payments hangs now. Watch the calls time out until the breaker opens."),
-        action("Make it fail", || vec![cmd::request("n2", Op::SetMode(Service::Fails))])
-            .then_watch("Payments fails now. Watch the errors add up until the breaker opens."),
-    ],
+    actions: &[action("Make Payments hang", || vec![cmd::request("n2", HANG)])
+        .then_watch("Calls time out. Watch the breaker count them.")],
     hints: &[
         hint(
             Predicate::Note("open"),
             "The breaker has tripped.",
-            "It will reject new calls at once. How will the gateway notice a recovery?",
+            "It is open: new calls fail at once, instead of waiting. Will it notice a repair?",
         )
-        .with_actions(&[REPAIR]),
-        hint(
-            Predicate::Note("half-open"),
-            "The breaker tests the service.",
-            "After each open period it lets probes through. It closes only if they all succeed.",
-        )
-        .within_ms(PROBE_WAIT_MS)
-        .with_actions(&[REPAIR]),
+        .with_actions(&[action("Repair Payments", || vec![cmd::request("n2", Op::SetMode(Service::Works))])
+            .then_watch("After a pause, the breaker goes half-open: it lets test calls (probes) through.")]),
         hint(
             Predicate::Note("closed"),
-            "The breaker closed by itself.",
-            "The probes succeeded. But can a breaker also make an outage worse?",
+            "The probes succeeded, so calls pass again.",
+            "This is a circuit breaker: it fails fast in an outage, and closes again by itself.",
         )
         .within_ms(PROBE_WAIT_MS)
         .leads_to("circuit-breaker-explained"),
@@ -100,6 +89,7 @@ static INFO: LabInfo = LabInfo {
         param(Config::AUTOMATIC),
     ],
     opens_with: &[("dedicated-clients", "on"), ("latency-ms", "95..105"), ("open-ms", "1500")],
+    plain_settings: &[("open-ms", "1000")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("call", "Request", "A client sends a request for a service.").with(&[node("Service", "n2")]).for_any_node(),
