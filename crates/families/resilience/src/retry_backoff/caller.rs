@@ -81,7 +81,7 @@ impl Actor<Node> for Caller {
             Timer::Request => self.on_request_due(fx),
             Timer::Timeout(id) => self.end_attempt(id, Outcome::TimedOut, fx),
             Timer::Retry(id) => self.send_attempt(id, fx),
-            Timer::Serve(_) => {}
+            Timer::Serve(_) | Timer::Recover => {}
         }
     }
 
@@ -143,7 +143,7 @@ impl Caller {
         {
             self.breaker.record(permit, outcome, now_us);
         }
-        if outcome == Outcome::Succeeded {
+        if outcome == Outcome::Succeeded || call.upstream.is_some() && !config.inner_retries {
             return self.end_call(id, outcome, fx);
         }
         if call.intent.is_payment && outcome == Outcome::TimedOut && !bug!(fx, retry_non_idempotent) {

@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use algorithms::traffic::Outcome;
+use algorithms::traffic::{Jitter, Outcome};
 use lab::info::VariantKind;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
@@ -11,7 +11,7 @@ use lab::scene::{Pace, SceneModel};
 use super::client_model::RetryClients;
 use super::oracle::{RetryMetrics, RetryOracle};
 use super::panes::{self, LOAD};
-use super::scene::RetryScene;
+use super::scene::{REQUEST_ROWS, RetryScene};
 use super::{Bugs, Config, Msg, Node, Op, SERVICE, Timer, words};
 use crate::common::{CALLS, FAILS, SLOW, WORKS};
 use crate::services::Service;
@@ -35,15 +35,34 @@ const OPENING: &[(&str, &str)] = &[
     ("latency-ms", "28..32"),
 ];
 
-/// Slows the database down, and removes both protections against a retry storm.
-fn provoke_storm() -> Vec<cmd::LabCommand> {
-    vec![
-        cmd::set(Config::CALL_EVERY_MS, INTERVAL_MS),
-        cmd::set(Config::CAPACITY, CAPACITY),
-        cmd::set(Config::BUDGET, false),
-        cmd::set(Config::SHEDDING, false),
-        cmd::request("n1", Op::SetMode(Service::Slow(1_000))),
-    ]
+/// The wait before the first retry, without and with backoff.
+const INSTANT_MS: u64 = 1;
+const BACKOFF_MS: u64 = 100;
+/// Five instant attempts end within this outage, and five with backoff outlast it.
+const OUTAGE_MS: u64 = 1_000;
+const TRIES: u64 = 5;
+
+/// Breaks the database for a moment, and sends a request for each row of the timeline.
+pub(super) fn brief_outage() -> Vec<cmd::LabCommand> {
+    let mut commands =
+        vec![cmd::request("n1", Op::SetMode(Service::Fails)), cmd::request("n1", Op::RecoverAfter(OUTAGE_MS))];
+    commands.extend((0..REQUEST_ROWS).map(|_| cmd::request("c1", Op::Call)));
+    commands
+}
+
+/// Tries a retry policy against a brief outage. Without background load, the timeline then holds still.
+fn try_policy(base_ms: u64, jitter: Jitter) -> Vec<cmd::LabCommand> {
+    let mut commands = brief_outage();
+    commands.extend([
+        cmd::set(Config::BASE_MS, base_ms),
+        cmd::set(Config::JITTER, jitter),
+        cmd::set(Config::TRIES, TRIES),
+        cmd::set(Config::INNER_RETRIES, false),
+        cmd::set(Config::CALL_EVERY_MS, 0),
+        cmd::set(Config::CAPACITY, 0),
+        cmd::set(Config::TIMELINE, true),
+    ]);
+    commands
 }
 
 static INFO: LabInfo = LabInfo {
@@ -67,42 +86,29 @@ static INFO: LabInfo = LabInfo {
         "resilience4j",
         "thundering herd",
     ],
-    prompt: (
-        "What if every layer retries?",
-        "Each layer retries a call that fails. Break the database, and count the calls it gets.",
-    ),
-    actions: &[action("Break the database", || vec![cmd::request("n1", Op::SetMode(Service::Fails))])
-        .then_watch("The database now fails every call. Count the calls that one request causes.")],
+    prompt: ("When should a failed call be retried?", "Many faults are brief, so a client tries again. But how soon?"),
+    actions: &[action("Fail for 1 second", || try_policy(INSTANT_MS, Jitter::None))
+        .then_watch("Five requests get five tries each.")],
     hints: &[
         hint(
             Predicate::Note("failed"),
-            "One request became many calls, and still failed.",
-            "Three layers with three tries each make up to 27. What if the database is just slow?",
+            "Instant retries all failed.",
+            "They hit the database while it was still down. Wait longer before each try.",
         )
-        .within_ms(5_000)
-        .with_actions(&[action("Make it slow", provoke_storm)]),
+        .with_actions(&[action("Add backoff", || try_policy(BACKOFF_MS, Jitter::None))
+            .then_watch("The same outage, but each wait doubles.")]),
         hint(
-            Predicate::Note("overloaded"),
-            "Calls are timing out in the queue.",
-            "Each timeout brings another retry. Will a repair end the outage?",
+            Predicate::Note("succeeded"),
+            "Backoff outlasted the outage.",
+            "But the retries line up, and hit the database in waves. Make the waits random.",
         )
-        .within_ms(5_000)
-        .with_actions(&[action("Repair the database", || vec![cmd::request("n1", Op::SetMode(Service::Works))])]),
+        .with_actions(&[action("Add jitter", || try_policy(BACKOFF_MS, Jitter::Equal))
+            .then_watch("The same outage, with partly random waits.")]),
         hint(
-            Predicate::Note("overloaded-while-healthy"),
-            "Repaired, but still overloaded.",
-            "It works on calls that have timed out, while their retries queue up behind them.",
+            Predicate::Note("succeeded"),
+            "The retries no longer arrive together.",
+            "This is exponential backoff with jitter: double each wait, and randomize it.",
         )
-        .expecting_violation()
-        .with_actions(&[action("Shed load", || vec![cmd::set(Config::SHEDDING, true)])
-            .then_watch("The database now rejects excess calls at once. Watch the successful requests.")]),
-        hint(
-            Predicate::Note("shed"),
-            "Load shedding ended the outage.",
-            "The database rejects calls it cannot answer in time. Next, try the retry budget.",
-        )
-        .once(Predicate::figure_at_least(1, 70))
-        .expecting_violation()
         .leads_to("twenty-seven-calls"),
     ],
     variants: &[
@@ -149,8 +155,19 @@ static INFO: LabInfo = LabInfo {
         param(Config::SHEDDING),
         LATENCY.by_default_range(3, 17),
         DISTANCE,
+        param(Config::INNER_RETRIES),
+        param(Config::TIMELINE),
     ],
     opens_with: OPENING,
+    plain_settings: &[
+        ("layers", "1"),
+        ("timeline", "on"),
+        ("base-ms", "1"),
+        ("jitter", "none"),
+        ("capacity", "0"),
+        ("budget", "on"),
+        ("budget-reserve", "1000"),
+    ],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("call", "Request", "A client sends a request that is safe to repeat.").for_any_node(),
@@ -158,6 +175,9 @@ static INFO: LabInfo = LabInfo {
         FAILS,
         SLOW,
         WORKS,
+        op("recover-after", "Recover later", "The database recovers by itself after this long.")
+            .with(&[ops::number("Time in ms", 1_000, (1, 60_000))])
+            .sent_to(&["n1"]),
     ],
     metrics: RetryMetrics::IDS,
     speed: 0.4,

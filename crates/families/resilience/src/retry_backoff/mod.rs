@@ -65,14 +65,14 @@ struct Config {
     layers: u32,
     #[param("call-every-ms", title = "Request interval (all clients; 0 = off)", default = 100, bounds = 0..=60_000, live)]
     request_interval_us: u64,
-    #[param(title = "Attempts per call", default = 3, bounds = 1..=100)]
+    #[param(title = "Attempts per call", default = 3, bounds = 1..=100, live)]
     tries: u32,
     /// 0 selects the scenario's default, as it does for the cap.
-    #[param("base-ms", title = "Base backoff (0 = 100 ms; row: 5 ms)", default = 0, bounds = 0..=60_000)]
+    #[param("base-ms", title = "Base backoff (0 = 100 ms; row: 5 ms)", default = 0, bounds = 0..=60_000, live)]
     base_us: u64,
     #[param("cap-ms", title = "Backoff cap (0 = 1 s; row: 2 s)", default = 0, bounds = 0..=600_000)]
     cap_us: u64,
-    #[param(title = "Jitter", default = Jitter::Full, choices = JITTERS)]
+    #[param(title = "Jitter", default = Jitter::Full, choices = JITTERS, live)]
     jitter: Jitter,
     #[param("timeout-ms", title = "Timeout per attempt", default = 1_000, bounds = 1..=60_000)]
     timeout_us: u64,
@@ -90,6 +90,12 @@ struct Config {
     capacity: u64,
     #[param(title = "Load shedding", default = false, live)]
     shedding: bool,
+    /// If it is off, the gateway and the backend pass each failure on, and only clients retry.
+    #[param(title = "Inner layers retry too", default = true, live)]
+    inner_retries: bool,
+    /// It changes only the picture.
+    #[param(title = "Draw the attempts over time", default = false, live)]
+    timeline: bool,
     bugs: Bugs,
 }
 
@@ -250,6 +256,8 @@ enum Timer {
     Retry(CallId),
     /// Service: an attempt is done.
     Serve(Attempt),
+    /// Service: a brief outage is over.
+    Recover,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named, Operation)]
@@ -261,6 +269,8 @@ enum Op {
     /// Sets the service's failure mode.
     #[inner]
     SetMode(Service),
+    /// Makes the service recover by itself after this many milliseconds.
+    RecoverAfter(u64),
 }
 
 /// No node writes to its disk.

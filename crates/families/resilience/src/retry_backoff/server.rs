@@ -38,6 +38,8 @@ impl Job {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Server {
     pub mode: Service,
+    /// Whether its timer for recovery is running.
+    will_recover: bool,
     pub version: u64,
     in_progress: Map<Attempt, Job>,
     /// The time at which the latest call ends at full speed.
@@ -48,7 +50,14 @@ pub(super) struct Server {
 
 impl Actor<Node> for Server {
     fn boot(_: &Disk<Node>, _: &mut Fx<'_, Node>) -> Self {
-        Self { mode: Service::Works, version: 0, in_progress: Map::new(), busy_until_us: 0, queue: VecDeque::new() }
+        Self {
+            mode: Service::Works,
+            will_recover: false,
+            version: 0,
+            in_progress: Map::new(),
+            busy_until_us: 0,
+            queue: VecDeque::new(),
+        }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
@@ -68,7 +77,37 @@ impl Actor<Node> for Server {
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
-        let Timer::Serve(attempt) = timer else { return };
+        match timer {
+            Timer::Serve(attempt) => self.on_served(attempt, fx),
+            Timer::Recover => self.set_mode(Service::Works, fx),
+            Timer::Request | Timer::Timeout(_) | Timer::Retry(_) => {}
+        }
+    }
+
+    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
+        match op {
+            Op::SetMode(mode) => self.set_mode(mode, fx),
+            Op::RecoverAfter(length_ms) => {
+                fx.set_timer(Timer::Recover, length_ms * 1_000);
+                self.will_recover = true;
+            }
+            Op::Call | Op::Pay => return,
+        }
+        fx.reply(id, ());
+    }
+}
+
+impl Server {
+    /// Changes the failure mode. That also calls off a scheduled recovery.
+    fn set_mode(&mut self, mode: Service, fx: &mut Fx<'_, Node>) {
+        if std::mem::take(&mut self.will_recover) {
+            fx.cancel_timer(Timer::Recover);
+        }
+        self.mode = mode;
+        fx.note(Note::ModeSet(mode));
+    }
+
+    fn on_served(&mut self, attempt: Attempt, fx: &mut Fx<'_, Node>) {
         let Some(job) = self.in_progress.remove(&attempt) else { return };
         fx.note(Note::Done { attempt, intent: job.intent });
         job.answer(attempt, Outcome::Succeeded, fx);
@@ -76,15 +115,6 @@ impl Actor<Node> for Server {
         self.shed_load(fx);
     }
 
-    fn on_request(&mut self, id: RequestId, op: Op, fx: &mut Fx<'_, Node>) {
-        let Op::SetMode(mode) = op else { return };
-        self.mode = mode;
-        fx.note(Note::ModeSet(mode));
-        fx.reply(id, ());
-    }
-}
-
-impl Server {
     fn on_call(&mut self, attempt: Attempt, job: Job, fx: &mut Fx<'_, Node>) {
         if self.mode == Service::Fails {
             return job.answer(attempt, Outcome::Failed, fx);

@@ -50,5 +50,6 @@ fn timer_action(timer: Timer) -> &'static str {
         Timer::Timeout(_) => "gives up on a call",
         Timer::Request => "has no request to send",
         Timer::Serve(_) => "answers a call",
+        Timer::Recover => "recovers",
     }
 }

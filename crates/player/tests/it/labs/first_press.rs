@@ -35,9 +35,9 @@ fn fan_out_fan_in_explains_the_full_window_after_ten_seconds() {
 }
 
 #[test]
-fn retry_backoff_shows_its_whole_tree_on_a_phone() {
+fn retry_backoff_shows_its_whole_timeline_on_a_phone() {
     let mut page = press_after("retry-backoff", 0);
-    assert!(page.watch(10_000.0, |it| callout_title(it.session()) == "One request became 27 calls.") < 10_000.0);
+    assert!(page.watch(10_000.0, |it| it.caption().title == "Instant retries all failed.") < 10_000.0);
     let phone = Viewport::page(390.0, 412.0);
     let layout = Arranger::default().arrange(&mut page.session().stage(), phone).unwrap();
     assert!(layout.shows_part(0) && layout.height_px() <= phone.height);

@@ -44,6 +44,7 @@ fn calls(settings: &str) -> u64 {
 fn three_layers_of_three_tries_are_27_calls() {
     assert_eq!([1, 2, 3].map(|layers| calls(&format!("budget-reserve=1000 layers={layers}"))), [3, 9, 27]);
     assert!(calls("budget-reserve=2") <= 9, "each layer has two retries in reserve");
+    assert_eq!(calls("inner-retries=off"), 3);
 }
 
 /// Lets clients race to update the row. Returns the writes and the mean and latest completion time in ms, averaged over 20 runs.

@@ -4,6 +4,7 @@ mod callout;
 mod cards;
 mod requests;
 mod row;
+mod timeline;
 mod tree;
 
 use algorithms::bounded::LastN;
@@ -11,14 +12,18 @@ use algorithms::traffic::Outcome;
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::lab::RetryLab;
+use super::lab::{RetryLab, brief_outage};
 use super::oracle::RetryOracle;
 use super::{Attempt, Config, Msg, Node, Note, SERVICE, Scenario};
 use callout::News;
 use requests::Requests;
+pub(super) use timeline::REQUEST_ROWS;
+use timeline::Timeline;
 
 const CONTROLS: [Control; 2] =
     [Control::switch("budget", "Retry budget"), Control::switch("shedding", "Load shedding")];
+const TIMELINE_CONTROLS: [Control; 2] =
+    [Control::slider("base-ms", "First wait", (1, 200), 1), Control::switch("jitter", "Jitter")];
 
 /// The history that the scene shows. Everything else is read from the world.
 #[derive(Clone)]
@@ -26,6 +31,7 @@ pub(super) struct RetryScene {
     servers: u32,
     clients: u32,
     requests: Requests,
+    timeline: Timeline,
     news: News,
     /// The latest attempts that the database completed after their callers had given up.
     late: LastN<Attempt, 16>,
@@ -42,6 +48,7 @@ impl SceneModel<RetryLab> for RetryScene {
     fn observe(&mut self, record: &Record<Node>, LabContext { world, ledger, .. }: LabContext<'_, RetryLab>) {
         if world.config().scenario == Scenario::Service {
             self.requests.observe(record, world);
+            self.timeline.observe(record, world);
             self.news.observe(record, world);
         }
         for note in record.notes() {
@@ -69,6 +76,10 @@ impl SceneModel<RetryLab> for RetryScene {
         if config.scenario == Scenario::Row {
             return row::scene(self.load_headline(world, window), world, oracle);
         }
+        if config.timeline {
+            return self.timeline_scene(world);
+        }
+
         let peak = self.requests.peak();
         let mut scene = Scene {
             board: vec![tree::part(self, peak, config)],
@@ -103,6 +114,10 @@ impl SceneModel<RetryLab> for RetryScene {
         scene
     }
 
+    fn act(&self, id: u32, _: u64, _: LabContext<'_, RetryLab>) -> Reaction {
+        Reaction::Commands(if id == timeline::REPEAT { brief_outage() } else { Vec::new() })
+    }
+
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         let text = match *msg {
             Msg::Call { attempt, .. } if attempt.number > 1 => format!("try {}", attempt.number),
@@ -124,10 +139,37 @@ impl RetryScene {
             servers: config.servers(),
             clients: config.clients,
             requests: Requests::default(),
+            timeline: Timeline::default(),
             news: News::default(),
             late: LastN::new(),
             load: Samples::EMPTY,
         }
+    }
+
+    /// Shows the chain of callers without their budgets, above the timeline of the latest requests.
+    fn timeline_scene(&self, world: &World<Node>) -> Scene {
+        let mut scene = Scene {
+            board: vec![self.timeline.part(world)],
+            lesson: Some(Lesson::Part(0)),
+            headlines: self.timeline.headlines(),
+            controls: TIMELINE_CONTROLS.into(),
+            ..Scene::default()
+        };
+
+        let (layers, clients): (Vec<_>, Vec<_>) =
+            world.node_ids().filter(|&node| node != SERVICE).partition(|node| node.0 < self.servers);
+        scene.cards.extend(clients.iter().map(|&client| cards::client(client, &self.requests, world)));
+        scene.cards.extend(layers.iter().rev().map(|&layer| cards::layer(layer, world)));
+        for &caller in clients.iter().chain(&layers) {
+            scene.wires.push(Wire::new(caller.index(), world.config().callee(caller).index()));
+        }
+        scene.cards.push(cards::database(world));
+
+        for card in &mut scene.cards {
+            card.rows.clear();
+            card.outcomes = None;
+        }
+        scene
     }
 
     const fn server(&self, node: NodeId) -> (&'static str, NodeKind) {

@@ -1,14 +1,14 @@
 //! The scene at the key moments, and the way through the hints.
 
 use lab::cmd;
-use lab::scene::{BarRow, CellState, Content};
-use session::Session;
+use lab::scene::{Bar, BarRow, CellState, Content};
+use session::{Run, Session};
 use testkit::scene::{
     bug_run, callout_title, card, headline_values, message_labels, problems, save, scene, step_until, still, values,
 };
 
 use super::{ENTRY, fail_service, opening, retry, slowdown};
-use crate::retry_backoff::Config;
+use crate::retry_backoff::{Config, Op};
 
 fn tree(session: &Session) -> [BarRow; 4] {
     let Content::Ranges(ranges) = scene(session).board.remove(0).content else { panic!("the tree comes first") };
@@ -144,17 +144,62 @@ fn the_scene_fits_every_window() {
     assert_eq!(faults.into_iter().flatten().collect::<Vec<_>>(), [""; 0]);
 }
 
-#[test]
-fn the_hints_lead_through_the_storm_from_the_opening_and_the_defaults() {
-    for (start, seed, pause_us) in [opening, retry].into_iter().flat_map(|it| [(it, 1, 1_000), (it, 2, 4_000_000)]) {
-        let mut session = start().seed(seed).session_at_ms(300);
-        for done in 1..=ENTRY.info.hints.len() {
-            session.advance(session.time_us() + pause_us, u32::MAX);
-            for command in &session.goal().actions[0].1 {
-                session.execute(command).unwrap();
-            }
-            let limit_us = session.goal_deadline_us();
-            assert!(step_until(&mut session, limit_us, |it| it.goal().done.len() == done), "hint {done}");
-        }
+/// Presses the guide's button, and plays until the next hint.
+fn follow_hint(session: &mut Session) {
+    let done = session.goal().done.len();
+    session.execute_all(&session.goal().actions[0].1).unwrap();
+    let limit_us = session.time_us() + 3_000_000;
+    while session.goal().done.len() == done {
+        assert!(session.time_us() < limit_us, "{:?}", session.goal());
+        session.advance(session.time_us() + 50_000, u32::MAX);
     }
+    session.seek(session.time_us() + 1_000_000);
+}
+
+/// Returns the bars of each request on the timeline that have a state.
+fn timeline_bars(session: &Session, state: CellState) -> Vec<Vec<Bar>> {
+    let Content::Ranges(ranges) = scene(session).board.remove(0).content else { panic!("there is no timeline") };
+    let rows = ranges.rows.into_iter().skip(1);
+    rows.map(|row| row.bars.into_iter().filter(|bar| bar.state == state).collect()).collect()
+}
+
+/// Returns the distance between the first and the last successful attempt, in thousandths of the axis.
+fn spread(session: &Session) -> u32 {
+    let starts: Vec<u32> = timeline_bars(session, CellState::Done).iter().map(|bars| bars[0].low.1).collect();
+    starts.iter().max().unwrap() - starts.iter().min().unwrap()
+}
+
+#[test]
+fn backoff_outlasts_an_outage_and_jitter_spreads_the_retries() {
+    let plain = Run::of_opening(&ENTRY).unwrap().into_plain().unwrap();
+    for (start, seed) in [plain, Run::of_opening(&ENTRY).unwrap()].iter().flat_map(|it| [(it, 1), (it, 2), (it, 3)]) {
+        let mut session = Run { seed, ..start.clone() }.open().unwrap();
+        session.seek(2_000_000);
+
+        follow_hint(&mut session);
+        assert_eq!(headline_values(&session), ["0 of 5", "20"]);
+
+        follow_hint(&mut session);
+        assert_eq!(headline_values(&session)[0], "5 of 5");
+        let waits = timeline_bars(&session, CellState::Hollow).remove(0);
+        let texts: Vec<_> = waits.iter().take(3).map(|bar| bar.text.replace('\u{a0}', " ")).collect();
+        assert_eq!(texts, ["100 ms", "200 ms", "400 ms"]);
+        let in_step = spread(&session);
+
+        follow_hint(&mut session);
+        assert_eq!(headline_values(&session)[0], "5 of 5");
+        assert!(spread(&session) > 2 * in_step, "seed {seed}: {in_step}, then {}", spread(&session));
+        let until_us = session.time_us() + 100_000;
+        assert_eq!(problems(&mut session, until_us, 1), [""; 0]);
+    }
+}
+
+#[test]
+fn a_new_failure_mode_calls_off_the_end_of_a_brief_outage() {
+    let outage = opening().at_ms(100, fail_service()).at_ms(100, cmd::request("n1", Op::RecoverAfter(1_000)));
+    let status = |session: Session| card(&session, "n1").status.map(|status| status.text);
+
+    assert_eq!(status(outage.session_at_ms(1_099)).unwrap(), "Failing");
+    assert_ne!(status(outage.session_at_ms(1_101)).as_deref(), Some("Failing"));
+    assert_eq!(status(outage.at_ms(500, fail_service()).session_at_ms(1_101)).unwrap(), "Failing");
 }
