@@ -3,7 +3,7 @@
 use algorithms::traffic::{Call as Job, Discipline, Outcome, Pool};
 use sim::{Actor, Disk, Fx, Map, NodeId, RequestId, bug};
 
-use super::{Call, CallId, Capacity, Kind, Msg, Node, Note, Op, Timer};
+use super::{Call, CallId, Capacity, Config, Kind, Msg, Node, Note, Op, Timer};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Caller {
@@ -25,11 +25,11 @@ pub(super) struct PooledCall {
 
 impl Actor<Node> for Caller {
     fn boot(_: &Disk<Node>, fx: &mut Fx<'_, Node>) -> Self {
-        let pool = |Capacity { workers, queue }| Pool::new(workers as usize, Discipline::Fifo, queue as usize);
-        Self { call_count: 0, pools: fx.config().pools().into_iter().map(pool).collect(), calls: Map::new() }
+        Self { call_count: 0, pools: empty_pools(fx.config()), calls: Map::new() }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, fx: &mut Fx<'_, Node>) {
+        self.follow_setting(fx);
         match msg {
             Msg::Request { kind, calls } => {
                 for _ in 0..calls {
@@ -45,6 +45,7 @@ impl Actor<Node> for Caller {
     }
 
     fn on_timer(&mut self, timer: Timer, fx: &mut Fx<'_, Node>) {
+        self.follow_setting(fx);
         match timer {
             Timer::GiveUp(id) => self.on_timeout(id, fx),
             Timer::Finish { id, ok } => self.finish(id, ok, fx),
@@ -56,6 +57,22 @@ impl Actor<Node> for Caller {
 }
 
 impl Caller {
+    /// Replaces the pools after bulkheads were switched on or off. The calls in the old pools are canceled.
+    fn follow_setting(&mut self, fx: &mut Fx<'_, Node>) {
+        if self.pools.len() == fx.config().pool_count() {
+            return;
+        }
+
+        self.pools = empty_pools(fx.config());
+        for PooledCall { call, started_us, abandoned } in std::mem::take(&mut self.calls).into_values() {
+            if !abandoned {
+                respond(call, Outcome::Cancelled, fx);
+            }
+            fx.cancel_timer(Timer::GiveUp(call.id));
+            fx.note(Note::Left { call, begun: started_us.is_some() });
+        }
+    }
+
     /// Adds a call to its pool, or rejects it if the pool is full.
     fn submit(&mut self, call: Call, fx: &mut Fx<'_, Node>) {
         if self.pools[fx.config().pool_of(call.kind)].submit(Job::new(call.id)) {
@@ -121,6 +138,11 @@ impl Caller {
         fx.note(Note::Left { call, begun });
         self.dispatch(call.kind, fx);
     }
+}
+
+fn empty_pools(config: &Config) -> Vec<Pool<CallId>> {
+    let pool = |Capacity { workers, queue }| Pool::new(workers as usize, Discipline::Fifo, queue as usize);
+    config.pools().into_iter().map(pool).collect()
 }
 
 fn respond(call: Call, outcome: Outcome, fx: &mut Fx<'_, Node>) {

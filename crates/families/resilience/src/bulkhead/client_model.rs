@@ -6,7 +6,7 @@ use lab::prelude::*;
 use super::lab::BulkheadLab;
 use super::oracle::BulkheadOracle;
 use super::workload::SERVICE_US;
-use super::{CALLER, CLIENTS, Config, Kind, Msg, Node, Note, Op, SERVERS, Scenario as Traffic};
+use super::{CALLER, CLIENTS, Config, Kind, Msg, Node, Note, Op, SERVERS, SERVICES, Scenario as Traffic};
 use crate::client_model::{Answered, Frontend, RequestMatcher};
 use crate::wire::network_us;
 
@@ -69,10 +69,20 @@ impl ClientModel<BulkheadLab> for BulkheadClients {
             Err(Cause::Other("the thread pool is too small for the load"))
         } else if call_us + mode.extra_delay_us() > affordable_us {
             Err(Cause::Other("a slow service fills its thread pool"))
+        } else if !config.bulkheads && SERVICES.into_iter().any(|service| holds_threads(service, affordable_us, world))
+        {
+            Err(Cause::Other("calls to another service fill the shared thread pool"))
         } else {
             Ok(())
         }
     }
+}
+
+/// Returns whether calls to a service may take longer than its share of the threads can afford.
+fn holds_threads(service: NodeId, affordable_us: u64, world: &World<Node>) -> bool {
+    let Some(mode) = world.node(service).and_then(Node::service) else { return true };
+    let is_reachable = !world.is_paused(service) && world.link_up(CALLER, service) && world.link_up(service, CALLER);
+    !is_reachable || network_us(world, CALLER, service) + SERVICE_US + mode.extra_delay_us() > affordable_us
 }
 
 impl Frontend for Node {

@@ -11,7 +11,7 @@ use super::client_model::BulkheadClients;
 use super::oracle::{BulkheadMetrics, BulkheadOracle};
 use super::panes::{self, POOLS, hue_of};
 use super::scene::BulkheadScene;
-use super::{Bugs, CALLER, CLIENTS, Config, Msg, Node, Op, SERVERS, SERVICES, SHIPPING_SERVICE, Timer, words};
+use super::{Bugs, CALLER, CLIENTS, Config, Msg, Node, Op, SERVERS, SERVICES, Timer, words};
 use crate::common::{CALLS, FAILS, SLOW, WORKS};
 use crate::services::Service;
 
@@ -21,9 +21,11 @@ pub static ENTRY: Entry = Entry::of::<BulkheadLab>(&INFO);
 /// The lab's display times.
 pub(super) const PACE: Pace = Pace::of(&INFO);
 
-/// The delay that the first button adds to each shipping call.
+/// The delay that the showcase adds to each shipping call.
 const SLOW_MS: u64 = 1_500;
 const SLOW_DOWN: Op = Op::SetMode(Service::Slow(SLOW_MS));
+/// The guide's delay is longer, so that a full pool stays full while its caption is read.
+const STALL: Op = Op::SetMode(Service::Slow(5_000));
 
 static INFO: LabInfo = LabInfo {
     id: "bulkhead",
@@ -44,28 +46,30 @@ static INFO: LabInfo = LabInfo {
         "work queue",
     ],
     prompt: (
-        "What if Shipping gets slow?",
-        "Checkout calls Payments and Shipping from separate thread pools. Watch both pools.",
+        "Can slow shipping break payments?",
+        "Each call to Payments or Shipping holds one of Checkout’s threads until it returns.",
     ),
-    actions: &[
-        action("Slow down Shipping", || vec![cmd::request("n3", SLOW_DOWN)])
-            .then_watch("Each call now holds its thread for longer. Watch both pools."),
-        action("Send 18 shipments", || vec![cmd::request("c1", Op::Call(SHIPPING_SERVICE, 18))])
-            .then_watch("The burst needs more threads than one pool has. Watch both pools."),
-    ],
+    actions: &[action("Slow down Shipping", || {
+        vec![cmd::request("n3", STALL), cmd::set(Config::SEPARATE_POOLS, false)]
+    })
+    .then_watch("Watch shipments fill the shared pool.")],
     hints: &[
         hint(
             Predicate::Note("rejected"),
-            "A pool filled up and rejected a call.",
-            "That is the bulkhead at work: a full pool cannot take threads from another one.",
+            "Payments is healthy, but its calls fail too.",
+            "Slow shipments hold the threads that they need. Give each service its own pool.",
         )
+        .once(Predicate::figure_at_least(0, 20))
         .within_ms(5_000)
-        .with_actions(&[action("Make Shipping fast", || vec![cmd::request("n3", Op::SetMode(Service::Works))])]),
+        .with_actions(&[action("Split the pool", || vec![cmd::set(Config::SEPARATE_POOLS, true)])
+            .then_watch("Shipping is still slow. Watch both pools.")]),
         hint(
-            Predicate::Note("works"),
-            "{who} is fast again.",
-            "Its pool recovers once the slow calls have ended. What if all calls shared one pool?",
+            Predicate::Note("rejected"),
+            "Shipping’s pool is full, but payments succeed.",
+            "This is a bulkhead: separate pools keep one slow service from taking every thread.",
         )
+        .once(Predicate::figure_at_most(0, 0))
+        .within_ms(5_000)
         .leads_to("full-compartment"),
     ],
     variants: &[
@@ -81,8 +85,16 @@ static INFO: LabInfo = LabInfo {
         param(Config::PATIENCE_MS),
         LATENCY.by_default_range(20, 30),
         DISTANCE,
+        param(Config::SEPARATE_POOLS),
     ],
     opens_with: &[("latency-ms", "100..110"), ("call-every-ms", "90"), ("queue", "2")],
+    plain_settings: &[
+        ("separate-pools", "off"),
+        ("latency-ms", "60..65"),
+        ("call-every-ms", "60"),
+        ("queue", "1"),
+        ("patience-ms", "6000"),
+    ],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("call", "Send a burst", "A client sends a burst of calls for one dependency.")

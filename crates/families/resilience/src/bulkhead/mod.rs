@@ -49,6 +49,9 @@ struct Config {
     queue: u32,
     #[param("patience-ms", title = "Client timeout", default = 2_000, bounds = 1..=600_000)]
     patience_us: u64,
+    /// If it is off, all calls share one pool of the same total size. A change cancels the calls in the pools.
+    #[param("separate-pools", title = "Bulkheads", default = true, live)]
+    bulkheads: bool,
     bugs: Bugs,
 }
 
@@ -140,19 +143,31 @@ impl Config {
         if matches!(self.scenario, Scenario::Steady) { 0 } else { kind.batch().work_us }
     }
 
-    /// Returns the index of the pool that serves a kind.
-    fn pool_of(&self, kind: Kind) -> usize {
+    /// Returns whether all calls share one pool.
+    const fn is_shared(&self) -> bool {
         if bug!(self, shared_pool) {
             // Calls to a slow service can now take every worker.
+            return true;
+        }
+        !self.bulkheads
+    }
+
+    /// Returns the index of the pool that serves a kind.
+    fn pool_of(&self, kind: Kind) -> usize {
+        if self.is_shared() {
             return 0;
         }
         self.kinds().iter().position(|&known| known == kind).unwrap_or(0)
     }
 
+    fn pool_count(&self) -> usize {
+        if self.is_shared() { 1 } else { self.kinds().len() }
+    }
+
     /// Returns the capacity of each pool.
     fn pools(&self) -> Vec<Capacity> {
         let pools: Vec<Capacity> = self.kinds().iter().map(|&kind| self.capacity(kind)).collect();
-        if bug!(self, shared_pool) {
+        if self.is_shared() {
             // The same total capacity, without the walls.
             let workers = pools.iter().map(|pool| pool.workers).sum();
             let queue = pools.iter().map(|pool| pool.queue).sum();

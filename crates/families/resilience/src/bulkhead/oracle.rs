@@ -152,7 +152,7 @@ impl BulkheadOracle {
                 let taken = account.waiting + account.busy;
                 let Capacity { workers, queue } = config.capacity(call.kind);
                 if taken < workers + queue {
-                    self.board.violate_with(&ISOLATION, at, |_| {
+                    break_isolation(&mut self.board, at, config, |_| {
                         let own = workers + queue;
                         let text = format!(
                             "Checkout rejects call #{}, although its kind uses only {taken} of its {own} slots",
@@ -178,7 +178,7 @@ impl BulkheadOracle {
             let (Account { waiting, busy, .. }, workers) = (*self.account(kind), config.capacity(kind).workers);
             if waiting > 0 && busy < workers {
                 let what = kind.name();
-                self.board.violate_with(&ISOLATION, at, |_| {
+                break_isolation(&mut self.board, at, config, |_| {
                     let text = format!(
                         "a {what} call is queued, although {what} calls have only {busy} of their {workers} threads"
                     );
@@ -253,6 +253,15 @@ impl BulkheadOracle {
     }
 }
 
+/// Reports that one kind of calls has suffered from another. Only bulkheads promise to prevent that.
+fn break_isolation(board: &mut Board, at: At, config: &Config, reason: impl FnOnce(&Names) -> Reason) {
+    if config.bulkheads {
+        board.violate_with(&ISOLATION, at, reason);
+    } else {
+        board.concede_with(&ISOLATION, at, "bulkheads are off", reason);
+    }
+}
+
 /// Blames the caller for crowding out `kind`, and cites the oldest and the newest call of another kind in its pools.
 fn blame_other_kinds(text: String, kind: Kind, admissions: &Map<CallId, Admission>) -> Reason {
     let others = admissions.values().filter(|admission| admission.kind != kind);
@@ -283,7 +292,8 @@ impl Observer<Node> for BulkheadOracle {
             _ => {}
         }
         let Some(caller) = world.node(CALLER).and_then(Node::caller) else { return };
-        if record.event.node() == Some(CALLER) {
+        // The pools follow a new setting only when the caller next runs.
+        if record.event.node() == Some(CALLER) && caller.pools.len() == world.config().pool_count() {
             self.observe_caller(record, world, caller, clock_us);
         }
         self.observe_waiting(at, world, caller, clock_us);

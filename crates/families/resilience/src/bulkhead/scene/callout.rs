@@ -4,7 +4,7 @@ use algorithms::traffic::Outcome;
 use lab::prelude::*;
 use lab::scene::{Callout, Target};
 
-use super::{pool_name, pools};
+use super::{applied_config, pool_name, pools};
 use crate::bulkhead::lab::PACE;
 use crate::bulkhead::oracle::BulkheadOracle;
 use crate::bulkhead::{CALLER, Config, Kind, Node, Note};
@@ -39,11 +39,17 @@ pub(super) struct Incidents {
     trouble: Latest,
     /// The first such event after a calm period.
     onset: Latest,
+    is_shared: bool,
 }
 
 impl Incidents {
     pub fn observe(&mut self, record: &Record<Node>, config: &Config, oracle: &BulkheadOracle) {
         let now = Latest(Some(record.time_us));
+        if config.is_shared() != self.is_shared {
+            // The incidents were those of other pools.
+            *self = Self { is_shared: config.is_shared(), ..Self::default() };
+        }
+
         let mut is_trouble = false;
         for note in record.notes() {
             let Note::Ended { call, outcome } = *note else { continue };
@@ -56,7 +62,7 @@ impl Incidents {
         }
         for &kind in config.kinds() {
             let account = oracle.account(kind);
-            if account.waiting > 0 && account.busy < config.capacity(kind).workers {
+            if self.is_shared && account.waiting > 0 && account.busy < config.capacity(kind).workers {
                 self.kinds[kind as usize].starved = now;
                 is_trouble = true;
             }
@@ -74,7 +80,7 @@ impl Incidents {
     }
 
     pub fn explain(&self, world: &World<Node>, oracle: &BulkheadOracle) -> Option<Callout> {
-        let config = world.config();
+        let config = &applied_config(world);
         let Some(caller) = world.node(CALLER).and_then(Node::caller) else {
             let text = "All pools live in one process, so bulkheads are no help against a crash.";
             return Some(Callout::new(Target::Node(CALLER.index()), "Checkout is down.", text));
@@ -94,12 +100,12 @@ impl Incidents {
         }
         if let Some(kind) = find(&|history| is_recent(history.rejected)) {
             let text = match find(&|history| is_recent(history.succeeded) && !is_recent(history.failed)) {
-                Some(other) if !config.bugs.shared_pool => {
+                Some(other) if !config.is_shared() => {
                     format!("Its extra calls fail fast. {} has its own threads and keeps working.", pool_name(other))
                 }
                 _ => "Calls that did not fit were rejected at once. This is load shedding.".into(),
             };
-            let name = if config.bugs.shared_pool { "shared" } else { pool_name(kind) };
+            let name = if config.is_shared() { "shared" } else { pool_name(kind) };
             return at(kind, format!("The {name} pool filled up."), text);
         }
         let is_slow = |kind: Kind| matches!(world.node(kind.service()), Some(Node::Service(Service::Slow(1..))));

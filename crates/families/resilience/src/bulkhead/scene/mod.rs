@@ -70,12 +70,13 @@ impl SceneModel<BulkheadLab> for BulkheadScene {
         let LabContext { world, oracle, .. } = context;
         let (config, now_us) = (world.config(), world.time_us());
         let rows = vec![Row::new("Calls rejected", oracle.metrics().rejected.to_string())];
-        let threads = if config.bugs.shared_pool { SHARED_THREADS } else { THREADS };
+        let threads = if config.is_shared() { SHARED_THREADS } else { THREADS };
         let caller = world.node(CALLER).and_then(Node::caller);
         let pools = caller.map(|it| pools(world, it, context.names)).unwrap_or_default();
         let mut scene = Scene {
             cards: vec![Card { chars: 19, rows, pools, ..Card::new(CALLER.index(), CALLER_TIER).role("caller") }],
             board: vec![self.threads.board(world)],
+            lesson: Some(Lesson::Part(0)),
             callout: self.incidents.explain(world, oracle),
             headlines: self.requests.headlines(context),
             controls: if config.scenario == Scenario::Steady { vec![INTERVAL, threads] } else { vec![TRAFFIC] },
@@ -159,9 +160,18 @@ const fn pool_name(kind: Kind) -> &'static str {
     ["Payments", "Shipping", "High", "Medium", "Low"][kind as usize]
 }
 
+/// Returns the settings that the caller's pools were built with. They follow a change only when the caller next runs.
+fn applied_config(world: &World<Node>) -> Config {
+    let mut config = world.config().clone();
+    if world.node(CALLER).and_then(Node::caller).is_some_and(|caller| caller.pools.len() != config.pool_count()) {
+        config.bulkheads = !config.bulkheads;
+    }
+    config
+}
+
 /// Counts the calls in the caller's pools.
 fn pools(world: &World<Node>, caller: &Caller, names: &Names) -> Vec<Pool> {
-    let config = world.config();
+    let config = applied_config(world);
     let pool = |place: usize, Capacity { workers, queue }| {
         let pool = &caller.pools[place];
         let started = pool.running().iter().filter_map(|job| caller.calls.get(&job.id)?.started_us);

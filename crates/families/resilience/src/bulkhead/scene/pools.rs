@@ -3,7 +3,7 @@
 use lab::prelude::*;
 use lab::scene::{BoardPart, Cell, CellState, Content, Place, Strip, Strips, Target, Verdict};
 
-use super::{pool_name, short_name};
+use super::{applied_config, pool_name, short_name};
 use crate::bulkhead::panes::hue_of;
 use crate::bulkhead::{CALLER, CallId, Caller, Capacity, Config, Kind, Node, Note};
 
@@ -52,17 +52,18 @@ impl Threads {
     }
 
     pub fn board(&self, world: &World<Node>) -> BoardPart {
-        let (config, caller) = (world.config(), world.node(CALLER).and_then(Node::caller));
+        let config = applied_config(world);
+        let caller = world.node(CALLER).and_then(Node::caller);
         let pools = config.pools();
         let columns = pools.iter().map(|pool| pool.workers.max(pool.queue) as usize).max().unwrap_or(0);
         let columns = columns.clamp(3, COLUMNS_MAX);
         let mut rows = Vec::new();
         for (pool, &Capacity { workers, queue }) in pools.iter().enumerate() {
-            let name = if config.bugs.shared_pool { "Shared" } else { pool_name(config.kinds()[pool]) };
+            let name = if config.is_shared() { "Threads" } else { pool_name(config.kinds()[pool]) };
             rows.push(Strip { label: name.into(), ..self.thread_row(caller, pool, workers, columns) });
             rows.push(queue_row(caller, pool, queue, columns));
         }
-        let title = if config.bugs.shared_pool { "One thread pool for all calls" } else { "Thread pools (bulkheads)" };
+        let title = if config.is_shared() { "One thread pool for all calls" } else { "Thread pools (bulkheads)" };
         let strips = Strips { columns, chars: 3, label_chars: 9, note_chars: 8, rows, ..Strips::default() };
         BoardPart::new(title, Content::Strips(strips)).owned_by(CALLER.index())
     }

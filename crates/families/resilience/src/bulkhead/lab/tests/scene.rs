@@ -51,6 +51,23 @@ fn slow_shipping_starves_payments_in_a_shared_pool() {
 }
 
 #[test]
+fn splitting_the_pool_saves_the_payments() {
+    let shared = opening().set("separate-pools=off patience-ms=6000").at_ms(500, cmd::request("n3", STALL));
+    let scenario = shared.at_ms(4_000, cmd::set(Config::SEPARATE_POOLS, true));
+
+    let mut session = scenario.session_at_ms(3_999);
+    assert_eq!(headline_values(&session), ["100 %", "100 %"]);
+    session.seek(4_000_000);
+    assert_eq!(rows(&session).len(), 2, "the caller has yet to rebuild its pools");
+
+    session.seek(7_000_000);
+    assert_eq!(headline_values(&session), ["0 %", "100 %"]);
+    assert_eq!(rows(&session)[2], "ship ship ship");
+    assert!(session.violation().is_none());
+    check(&mut session, 7_500_000);
+}
+
+#[test]
 fn calls_that_nobody_answers_count_as_bad() {
     let mut session = opening().at_ms(500, cmd::crash("n1")).session_at_ms(4_000);
     assert_eq!(callout_title(&session), "Checkout is down.");
