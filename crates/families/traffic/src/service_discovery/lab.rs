@@ -44,28 +44,28 @@ static INFO: LabInfo = LabInfo {
         "Kubernetes endpoints",
     ],
     prompt: (
-        "Which instances are alive?",
-        "Clients call the instances that the registry lists. Each heartbeat refills a TTL bar.",
+        "How do clients find a server that is alive?",
+        "They ask the registry. It lists each instance for as long as its heartbeats arrive.",
     ),
     actions: &[action("Crash Instance A", || vec![cmd::crash("n2")])],
     hints: &[
         hint(
             Predicate::Given("crash"),
-            "An instance crashed without deregistering.",
-            "The registry sees only silence. Calls to it time out until its TTL bar has drained.",
+            "Its heartbeats have stopped.",
+            "It stays listed until its time to live (TTL) runs out.",
         ),
         hint(
             Predicate::Note("expired"),
-            "A TTL expired, and the entry was removed.",
-            "A planned shutdown does not have to wait for a timeout. Try one.",
+            "The registry dropped the dead instance.",
+            "New lookups find only live ones. A planned shutdown need not wait for the TTL.",
         )
         .within_ms(8_000)
         .with_actions(&[action("Shut down Instance D", || vec![cmd::request("n5", Op::Stop)])
-            .then_watch("The figure still includes any recent calls to the crashed instance. Do new ones fail?")]),
+            .then_watch("It tells the registry before it stops.")]),
         hint(
             Predicate::Note("deregistered"),
-            "It deregistered, with no wait for the TTL.",
-            "A graceful shutdown leaves the list first, then drains the remaining calls, then exits.",
+            "It left the list first, so no call to it failed.",
+            "This is service discovery: instances come and go, and the registry tracks them.",
         )
         .once(Predicate::figure_at_most(0, 0))
         .leads_to("the-registry-lists-the-dead"),
@@ -87,6 +87,7 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     opens_with: &[("crash-every-ms", "0"), ("latency-ms", "120..200")],
+    plain_settings: &[("heartbeat-ms", "1200"), ("expiry-ms", "2000")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("stop", "Shut down gracefully", "An instance deregisters, drains its remaining calls, and exits."),

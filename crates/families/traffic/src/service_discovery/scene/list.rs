@@ -46,7 +46,16 @@ impl DiscoveryScene {
         let rows = shown.iter().map(|&number| self.row(Config::instance(number), oracle.state(number), world));
         let ranges = Ranges { rows: rows.collect(), label_chars: 3, result_chars: 16, ..Ranges::default() };
         let part = if count > room { format!(" ({room} of {count})") } else { String::new() };
-        BoardPart::new(format!("Registry's list: TTL left{part}"), Content::Ranges(ranges))
+        if self.is_list_inside() {
+            BoardPart::new("Time to live (TTL) of each entry", Content::Ranges(ranges)).owned_by(REGISTRY.index())
+        } else {
+            BoardPart::new(format!("Registry's list: TTL left{part}"), Content::Ranges(ranges))
+        }
+    }
+
+    /// Whether the list is drawn inside the registry. More instances need that room.
+    pub(super) const fn is_list_inside(&self) -> bool {
+        self.instances.len() <= ROWS_MAX
     }
 
     fn row(&self, instance: NodeId, state: InstanceState, world: &World<Node>) -> BarRow {

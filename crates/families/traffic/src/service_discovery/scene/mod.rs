@@ -1,4 +1,4 @@
-//! The lab's scene: clients, the registry and the instances, above the registry's list with its TTL bars.
+//! The lab's scene: clients, the registry and the instances, and the registry's list with its TTL bars.
 
 mod callout;
 mod list;
@@ -97,10 +97,9 @@ impl DiscoveryScene {
         let client = world.node(node).and_then(Node::client);
         let step = client.and_then(|client| client.under_way);
         let calling = match step {
-            Some(Step::Asks) => Row::new("to", "Registry"),
-            Some(Step::Calls(instance)) if is_alive(world, instance) => Row::new("to", self.tag(instance)),
-            Some(Step::Calls(instance)) => Row::new("to", format!("{} (dead)", self.tag(instance))),
-            None => Row::new("to", ""),
+            Some(Step::Asks) => Row::new("Gets", "list"),
+            Some(Step::Calls(instance)) => Row::new("Calls", self.tag(instance)),
+            None => Row::new("Calls", ""),
         };
         let mut outcomes: Vec<_> = self.outcomes.get(&node).into_iter().flatten().copied().collect();
         outcomes.extend(step.map(|_| CallOutcome::Waiting));
@@ -112,7 +111,7 @@ impl DiscoveryScene {
             status,
             rows: vec![calling],
             outcomes: Some(outcomes),
-            chars: 11,
+            chars: 10,
             small: client.is_some(),
             ..Card::new(node.index(), 0).role("client").label(label)
         }
@@ -187,9 +186,10 @@ impl SceneModel<DiscoveryLab> for DiscoveryScene {
         let is_key =
             |history: &History| history.first_timeout_us.is_some_and(|us| world.time_us() < us + PACE.key_moment_us);
         let mut scene = Scene {
-            flow: Flow::Down,
+            flow: if self.is_list_inside() { Flow::Right } else { Flow::Down },
             lettered: Some("Instance"),
             board: vec![self.list(context)],
+            lesson: Some(Lesson::Part(0)),
             callout: self.callout(context),
             headlines: self.headlines(context),
             controls: vec![
@@ -210,8 +210,13 @@ impl SceneModel<DiscoveryLab> for DiscoveryScene {
                 scene.wires.extend(called.map(|instance| Wire::new(node.index(), instance.index())));
             }
         }
-        // The registry stands between the clients, so that no link passes behind a card.
-        scene.cards.insert(scene.cards.len() / 2, registry_card(world));
+        if self.is_list_inside() {
+            // The registry is last, so that no call seems to pass through it.
+            scene.cards.push(Card { tier: 2, ..registry_card(world) });
+        } else {
+            // The registry stands between the clients, so that no link passes behind a card.
+            scene.cards.insert(scene.cards.len() / 2, registry_card(world));
+        }
         scene.cards.append(&mut instances);
         scene
     }
@@ -263,7 +268,7 @@ fn instance_card(node: NodeId, state: InstanceState, world: &World<Node>) -> Car
 
 fn registry_card(world: &World<Node>) -> Card {
     let mut card =
-        Card { rows: vec![Row::new("entries", "")], chars: 11, ..Card::new(REGISTRY.index(), 0).role("registry") };
+        Card { rows: vec![Row::new("Lists", "")], chars: 11, ..Card::new(REGISTRY.index(), 0).role("registry") };
     let Some(registry) = world.node(REGISTRY).and_then(Node::registry) else { return card };
     card.rows[0].value = registry.list.len().to_string();
     card.label = format!("{} listed", registry.list.len());

@@ -36,7 +36,8 @@ fn the_showcase_ends_with_failed_calls_to_a_listed_instance() {
     save(&session, "key");
     assert_eq!(callout_title(&session), "Instance A is dead: calls to it time out.");
     assert_eq!(results(&session), ["dead, but listed", "alive", "alive", "alive"]);
-    assert_eq!(card(&session, "c1").rows[0].value, "A (dead)");
+    assert_eq!(card(&session, "c1").rows[0].value, "A");
+    assert_eq!(card(&session, "c1").rows[0].mark, Mark::Wrong);
     assert!(card(&session, "c1").outcomes.unwrap().contains(&CallOutcome::Failed));
     assert!(scene(&session).headlines.iter().all(|headline| headline.warning));
 }
