@@ -51,40 +51,27 @@ static INFO: LabInfo = LabInfo {
         "metastable failure",
     ],
     prompt: (
-        "What if the cache goes down?",
-        "The cache answers most reads. Could the database serve them all by itself?",
+        "How much work does a cache save?",
+        "It answers repeated reads from memory. Each such hit spares the slow database a query.",
     ),
     actions: &[action("Crash the cache", || vec![cmd::crash("n1")])
         .then_watch("The cache is down, so every read goes to the database. Watch its queue.")],
     hints: &[
         hint(
-            Predicate::Note("failed"),
-            "Reads are timing out.",
-            "The database cannot keep up on its own. Restart the cache, with single-flight off.",
+            Predicate::Note("fetches"),
+            "Without the cache, reads are slow.",
+            "The database gets more than it can serve, so they queue. Bring the cache back.",
         )
+        .once(Predicate::figure_at_least(1, 1_000_000))
         .within_ms(QUEUE_WAIT_MS)
-        .with_actions(&[action("Restart the cache", || {
-            vec![cmd::set(Config::SINGLE_FLIGHT, false), cmd::set(Config::LATE_FILL, false), cmd::restart("n1")]
-        })]),
-        hint(
-            Predicate::Given("restart"),
-            "Will the cache warm up?",
-            "Clients must fill it, and they drop any reply that takes more than two seconds.",
-        ),
-        hint(
-            Predicate::Note("discarded"),
-            "The replies come too late.",
-            "No fills, so more misses, so a long queue. Break the loop with one query per key.",
-        )
-        .within_ms(QUEUE_WAIT_MS)
-        .with_actions(&[action("Turn on single-flight", || vec![cmd::set(Config::SINGLE_FLIGHT, true)])
-            .then_watch("One client now fetches each key, and the others share its reply. Watch the queue drain.")]),
+        .with_actions(&[action("Restart the cache", || vec![cmd::restart("n1"), cmd::set(Config::LATE_FILL, true)])
+            .then_watch("It starts empty, so reads miss. Their replies refill it.")]),
         hint(
             Predicate::Note("filled"),
-            "The cache is warming up.",
-            "Replies come in time again, and fill the entries. Each hit spares the database a query.",
+            "Reads hit the cache again.",
+            "This is cache-aside: on a miss, query the database and cache the reply for next time.",
         )
-        .once(Predicate::figure_at_least(0, 20))
+        .once(Predicate::figure_at_least(0, 50))
         .within_ms(QUEUE_WAIT_MS)
         .leads_to("everybody-at-once"),
     ],
@@ -128,6 +115,8 @@ static INFO: LabInfo = LabInfo {
         ("workers", "3"),
         ("latency-ms", "90..100"),
     ],
+    // Nothing expires or changes until the reader acts.
+    plain_settings: &[("ttl-ms", "600000"), ("write-every-ms", "0"), ("arrivals-per-s", "25")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("read", "Read", "A client reads a key, trying the cache first.")

@@ -16,15 +16,16 @@ const ROWS: usize = 3;
 const KEY_LABELS: [&str; ROWS] = ["Key 1", "Key 2", "Key 3"];
 /// The database is overloaded once its queue holds this many tasks per worker.
 const OVERLOAD: usize = 2;
+/// An entry shows its TTL once this much of it is left.
+const COUNTDOWN_US: u64 = 60_000_000;
 
 pub(super) fn client(client: NodeId, reads: &Reads, world: &World<Node>) -> Card {
     let (text, hue, is_wrong) = match reads.results(client).last() {
         None => (String::new(), None, false),
         Some(ReadResult::TimedOut) => ("timeout".into(), None, true),
         Some(ReadResult::Answered { version, stale: true, .. }) => (format!("stale v{version}"), None, true),
-        Some(ReadResult::Answered { version, hit, .. }) => {
-            (format!("{} v{version}", if hit { "hit" } else { "miss" }), hue(version), false)
-        }
+        Some(ReadResult::Answered { version, hit: true, .. }) => (format!("hit v{version}"), hue(version), false),
+        Some(ReadResult::Answered { version, hit: false, .. }) => (format!("miss v{version}"), None, false),
     };
     let icon = |result| match result {
         ReadResult::Answered { stale: false, .. } => CallOutcome::Ok,
@@ -81,9 +82,14 @@ fn entry_row(label: &'static str, entry: &CacheEntry, written: u64, world: &Worl
         0 if is_expired(entry, world) => gone("expired"),
         0 if entry.version == 0 => gone("empty"),
         0 => gone("deleted"),
-        left_us => running(label, format!("v{} TTL {}", entry.version, duration(left_us.next_multiple_of(100_000))))
-            .hue(hue(entry.version))
-            .mark_if(entry.version < written, Mark::Wrong),
+        left_us => {
+            let text = if left_us > COUNTDOWN_US {
+                format!("v{} cached", entry.version)
+            } else {
+                format!("v{} TTL {}", entry.version, duration(left_us.next_multiple_of(100_000)))
+            };
+            running(label, text).hue(hue(entry.version)).mark_if(entry.version < written, Mark::Wrong)
+        }
     }
 }
 
@@ -93,7 +99,7 @@ pub(super) fn database(written_key: Option<u64>, world: &World<Node>) -> Card {
     let data = match written_key {
         _ if config.keys == 1 => Row::new("Key 1", format!("v{}", version(1))).hue(hue(version(1))),
         Some(key) => Row::new("Wrote", format!("key {key} v{}", version(key))).hue(hue(version(key))),
-        None => Row::new("Wrote", ""),
+        None => Row::new("Can serve", format!("{}/s", u64::from(config.workers) * 1_000_000 / config.service_us)),
     };
     let wait_us = queued(world).next().map_or(0, |task| age_us(task, world));
     let wait = running("Queue time", duration(wait_us)).mark_if(wait_us + config.service_us > TIMEOUT_US, Mark::Wrong);

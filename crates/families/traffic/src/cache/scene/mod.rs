@@ -61,6 +61,7 @@ impl SceneModel<CacheLab> for CacheScene {
         let mut scene = Scene {
             cards: vec![cards::cache(&self.reads, world), cards::database(self.written_key, world)],
             shelves: vec![cards::database_queue(world)],
+            lesson: Some(Lesson::Row { node: CACHE.index(), row: cards::listed_keys(self.keys) - 1 }),
             callout: self.incidents.explain(&self.reads, world),
             headlines: vec![self.reads.hit_rate(window), reads::slowest(ledger, window)],
             controls: CONTROLS.into(),

@@ -41,6 +41,17 @@ fn the_lab_opens_warm_and_stampedes_within_ten_seconds_of_viewing() {
 }
 
 #[test]
+fn the_plain_opening_stays_warm() {
+    let mut session = Run::of_opening(&ENTRY).unwrap().into_plain().unwrap().open().unwrap();
+    for wait_s in 0..30 {
+        session.seek(session.opening_us() + wait_s * 1_000_000);
+        assert_eq!(headline_values(&session)[0], "100 %");
+        assert_eq!(values(&card(&session, "n1")), ["v1 cached"; 3]);
+    }
+    assert_eq!(values(&card(&session, "n2"))[2], "15/s");
+}
+
+#[test]
 fn the_showcase_ends_with_a_cold_cache_and_a_full_queue() {
     let mut session = still(&ENTRY);
     save(&session, "key");
@@ -108,9 +119,10 @@ fn the_smallest_and_largest_settings_fit() {
 }
 
 #[test]
-fn the_buttons_lead_into_the_metastable_failure_and_out_of_it() {
+fn the_buttons_lead_through_an_outage_of_the_cache() {
     for seed in 1..=6 {
-        for start in [Run::of_opening(&ENTRY).unwrap(), Run::of_entry(&ENTRY)] {
+        let plain = Run::of_opening(&ENTRY).unwrap().into_plain().unwrap();
+        for start in [plain, Run::of_opening(&ENTRY).unwrap(), Run::of_entry(&ENTRY)] {
             let mut session = Run { seed, ..start }.open().unwrap();
             session.seek(session.opening_us());
             for done in 1..=INFO.hints.len() {
