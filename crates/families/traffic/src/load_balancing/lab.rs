@@ -40,11 +40,11 @@ static INFO: LabInfo = LabInfo {
         "Envoy",
     ],
     prompt: (
-        "Why are some queues so long?",
-        "The balancer picks a server at random. Let it pick two and use the less busy one.",
+        "Which server should get the next request?",
+        "A load balancer spreads the work. This one picks at random, so some queues get long.",
     ),
     actions: &[action("Compare two servers", || vec![cmd::set(Config::POLICY, Strategy::P2c)])
-        .then_watch("Each request goes to the less busy of two: the green one. Watch the long queues shrink.")],
+        .then_watch("It draws two, and picks the less busy: the green one.")],
     hints: &[
         hint(
             Predicate::Given("policy"),
@@ -55,14 +55,14 @@ static INFO: LabInfo = LabInfo {
         .with_actions(&[action("Break Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Fails))])]),
         hint(
             Predicate::Note("down"),
-            "A server is out of rotation.",
-            "It gets no requests until it passes a health check again.",
+            "A server failed its health check.",
+            "The balancer ejected it, so the other servers get its requests.",
         )
         .with_actions(&[action("Repair Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Works))])]),
         hint(
             Predicate::Note("up"),
-            "The server is back in rotation.",
-            "It passed a health check. Would comparing all servers beat comparing two?",
+            "The server passed its check, and gets requests again.",
+            "This is load balancing: spread the requests evenly over the healthy servers.",
         )
         .leads_to("one-more-look"),
     ],
@@ -91,7 +91,8 @@ static INFO: LabInfo = LabInfo {
         param(Config::QUEUE_CHART),
     ],
     opens_with: &[("latency-ms", "10..15")],
-    plain_settings: &[("queue-chart", "on")],
+    // A phone has room for the chart only above a single row of servers.
+    plain_settings: &[("queue-chart", "on"), ("servers", "5"), ("service-ms", "44"), ("arrivals-per-s", "104")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("call", "Request", "A client sends a request for a user.")

@@ -25,3 +25,15 @@ fn added_raft_servers_leave_the_logs_in_view() {
         }
     }
 }
+
+#[test]
+fn the_traffic_and_resilience_labs_open_without_scrolling() {
+    for lab in ["load-balancing", "service-discovery", "cache", "bulkhead", "retry-backoff", "circuit-breaker"] {
+        let mut page = Page::of_lab(entry(lab));
+        page.send(Event::SetViewport(PHONE)).wait(1_000);
+
+        let layout = page.run().layout().unwrap();
+        assert!(layout.height_px() < PHONE.height + 1.0, "{lab}: {} px", layout.height_px());
+        assert_eq!(audit::problems(page.stage(), layout), Vec::<String>::new(), "{lab}");
+    }
+}

@@ -98,6 +98,7 @@ impl SceneModel<BalanceLab> for BalanceScene {
         }
         if queues::is_on_board(world.config()) {
             scene.board.push(queues::board(self.comparison, world));
+            scene.lesson = Some(Lesson::Part(0));
         }
         scene
     }

@@ -111,7 +111,7 @@ pub(super) fn board(comparison: Option<Comparison>, world: &World<Node>) -> Boar
     BoardPart::new(title, Content::Ranges(ranges)).owned_by(BALANCER.index())
 }
 
-/// Draws a queue with its head at the end of the row. A candidate's row has an outline, which shows even if it is empty.
+/// Draws a queue with its head at the end of the row. A candidate's next place has an outline, so an empty one shows too.
 fn bars(length: usize, full_length: usize, candidate_hue: Option<u32>) -> Vec<Bar> {
     let position = |requests: usize| (String::new(), (ROW_END - requests * ROW_END / full_length) as u32);
     let bar = |from: usize, until: usize| Bar {
@@ -127,7 +127,7 @@ fn bars(length: usize, full_length: usize, candidate_hue: Option<u32>) -> Vec<Ba
         (length > 0).then(|| bar(0, length)).into_iter().collect()
     };
     if candidate_hue.is_some() && length < full_length {
-        bars.push(Bar { state: CellState::Pending, ..bar(length, full_length) });
+        bars.push(Bar { state: CellState::Pending, ..bar(length, length + 1) });
     }
     bars
 }

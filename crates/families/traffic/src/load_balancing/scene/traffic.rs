@@ -10,6 +10,8 @@ use crate::load_balancing::{Node, Note, Sessions};
 /// A request counts as stuck once it has waited for this many service times, and then for `STUCK_SHOWN_US`.
 const STUCK_SERVICE_TIMES: u64 = 50;
 const STUCK_SHOWN_US: u64 = 5_000_000;
+/// A command restarts the window of the figures. For this long, too few requests have ended to judge a new policy.
+const SETTLING_US: u64 = PACE.window_us / 4;
 
 #[derive(Clone)]
 pub(super) struct Traffic {
@@ -18,6 +20,7 @@ pub(super) struct Traffic {
     /// The mean response time after the latest response, and its value when the policy last changed, in µs.
     mean_us: Option<u64>,
     mean_before_us: Option<u64>,
+    policy_change: LastSeen,
     /// The requests that each server gets.
     picks: Vec<Samples>,
 }
@@ -29,6 +32,7 @@ impl Traffic {
             last_loss: LastSeen::default(),
             mean_us: None,
             mean_before_us: None,
+            policy_change: LastSeen::default(),
             picks: vec![Samples::EMPTY; servers],
         }
     }
@@ -41,7 +45,8 @@ impl Traffic {
         let window = ledger.window(world.time_us());
         match record.event {
             Event::Command(Command::Set { key, .. }) if key == sim::ParamKey::of("policy") => {
-                self.mean_before_us = self.mean_us
+                self.mean_before_us = self.mean_us;
+                self.policy_change.mark(record.time_us);
             }
             Event::Command(_) => self.mean_before_us = None,
             _ if ledger.completions().is_empty() => {}
@@ -76,11 +81,16 @@ impl Traffic {
             let is_losing = self.last_loss.is_within(PACE.window_us, now_us);
             return [self.lost_sessions.headline("Sessions lost so far", now_us).warn_if(is_losing), errors];
         }
+
+        let mut response_time = Self::response_time(context);
+        if self.policy_change.is_within(SETTLING_US, now_us) {
+            response_time = response_time.showing(Headline::UNKNOWN);
+        }
         match self.mean_before_us {
             Some(before_us) if !errors.warning => {
-                [Self::response_time(context), Headline::duration("With the previous policy", vec![before_us])]
+                [response_time, Headline::duration("With the previous policy", vec![before_us])]
             }
-            _ => [Self::response_time(context), errors],
+            _ => [response_time, errors],
         }
     }
 

@@ -228,3 +228,17 @@ fn a_new_policy_is_shown_beside_the_previous_one() {
     assert_eq!(headlines[1].label, "With the previous policy");
     assert!(headlines[0].history.last() < headlines[1].history.last());
 }
+
+#[test]
+fn the_guide_praises_two_choices_only_after_the_queues_have_shrunk() {
+    let mut session = session::Run::of_opening(&ENTRY).unwrap().into_plain().unwrap().open().unwrap();
+    session.seek(21_300_000);
+    let before = response_ms(&scene(&session));
+    session.execute_all(&session.goal().actions[0].1).unwrap();
+
+    session.seek(21_900_000);
+    assert!(session.goal().done.is_empty());
+    session.seek(23_300_000);
+    assert_eq!(session.goal().done.len(), 1);
+    assert!(3 * response_ms(&scene(&session)) < 2 * before);
+}
