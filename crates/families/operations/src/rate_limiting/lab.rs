@@ -41,30 +41,30 @@ static INFO: LabInfo = LabInfo {
         "Kong",
     ],
     prompt: (
-        "Can you beat a limit of 10 per second?",
-        "Send one burst just before the window ends, and one just after.",
+        "How do you stop a client from flooding a service?",
+        "A rate limiter admits 10 requests per second, and rejects the rest.",
     ),
-    actions: &[action("Send two bursts", || straddle(Algorithm::FixedWindow))
-        .then_watch("The bursts come as this window ends. Count the requests that get through.")],
+    actions: &[action("Send 20 at once", || test_algorithm(Algorithm::TokenBucket, Op::Burst(20)))
+        .then_watch("Each request needs a token.")],
     hints: &[
+        hint(
+            Predicate::Note("rejected"),
+            "The tokens ran out, so the rest were rejected.",
+            "A token bucket allows a burst, and refills at 10 per second. Is a plain count as good?",
+        )
+        .with_actions(&[action("Try a fixed window", || test_algorithm(Algorithm::FixedWindow, Op::Straddle))
+            .then_watch("Two bursts come, just before and after the count resets.")]),
         hint(
             Predicate::Note("window-overrun"),
             "Far more than the limit got through.",
             "The count reset between the bursts. What if the window moved with the clock?",
         )
-        .with_actions(&[action("Try a sliding log", || straddle(Algorithm::SlidingLog))
-            .then_watch("The same two bursts come again. Count the requests that get through.")]),
+        .with_actions(&[action("Try a sliding log", || test_algorithm(Algorithm::SlidingLog, Op::Straddle))
+            .then_watch("The same two bursts come again.")]),
         hint(
             Predicate::Note("log-held"),
             "The sliding log held the limit.",
-            "But it stores a timestamp per request. A token bucket needs just two numbers.",
-        )
-        .with_actions(&[action("Try a token bucket", || straddle(Algorithm::TokenBucket))
-            .then_watch("The same two bursts come again. Watch the tokens.")]),
-        hint(
-            Predicate::Note("bucket-drained"),
-            "One burst, then a steady drip.",
-            "The bucket’s size caps the burst, and its refill rate caps the average.",
+            "It always counts the last second. This is rate limiting: excess requests are rejected.",
         )
         .leads_to("rate-limiting-algorithms"),
     ],
@@ -85,6 +85,7 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     opens_with: &[("algorithm", "fixed-window"), ("latency-ms", "30..45")],
+    plain_settings: &[("algorithm", "token-bucket")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("burst", "Burst", "The client sends this many requests at once.")
@@ -113,11 +114,11 @@ static INFO: LabInfo = LabInfo {
     ..LabInfo::BASE
 };
 
-/// Sends two bursts around the next window boundary, against an algorithm. Without background load, the timeline then holds still.
-fn straddle(algorithm: Algorithm) -> Vec<cmd::LabCommand> {
+/// Sends bursts against an algorithm. Without background load, the timeline then holds still.
+fn test_algorithm(algorithm: Algorithm, bursts: Op) -> Vec<cmd::LabCommand> {
     vec![
         // The first command labels the timeline mark.
-        cmd::request("c1", Op::Straddle),
+        cmd::request("c1", bursts),
         cmd::set(Config::ALGORITHM, algorithm),
         cmd::set(Config::REQUEST_EVERY_MS, 0),
     ]
@@ -201,7 +202,8 @@ impl Lab for LimitLab {
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         // Jitter and a refilling bucket exceed the limit slightly.
-        let (peak, limit) = (context.oracle.metrics.peak, context.world.config().limit);
+        let peak = context.oracle.peak_under_rule;
+        let limit = context.world.config().limit;
         (2 * peak > 3 * limit).then(|| format!("{peak} requests got past a limit of {limit}"))
     }
 

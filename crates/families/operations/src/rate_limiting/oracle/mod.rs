@@ -76,6 +76,8 @@ pub(super) struct LimitOracle {
     rejections: Rejections,
     /// The times of the gateways' 200s in the last window, on the store's clock.
     recent_us: LastN<u64, 65_536>,
+    /// The most such 200s in one window since the algorithm or the limit last changed.
+    pub peak_under_rule: u64,
     pub promise: Promise,
     /// The decision of the latest step, if it made one.
     pub decision: Option<Decision>,
@@ -92,6 +94,7 @@ impl Observer<Node> for LimitOracle {
         if world.config().rule() != self.promise.rule {
             self.promise = Promise::new(world.config().rule());
             self.recent_us.clear();
+            self.peak_under_rule = 0;
         }
         self.rejections.observe(at, world);
         for (message, msg) in record.sent(world).filter(|(id, _)| Some(id.from) == record.event.node() && id.copy == 0)
@@ -134,6 +137,7 @@ impl LimitOracle {
             answers: Answers::default(),
             rejections: Rejections::new(rule),
             recent_us: LastN::new(),
+            peak_under_rule: 0,
             promise: Promise::new(rule),
             decision: None,
             admitted_by: Map::new(),
@@ -183,7 +187,8 @@ impl LimitOracle {
             self.recent_us.pop_front();
         }
         self.recent_us.push(now_us);
-        self.metrics.peak = self.metrics.peak.max(self.recent_us.len() as u64);
+        self.peak_under_rule = self.peak_under_rule.max(self.recent_us.len() as u64);
+        self.metrics.peak = self.metrics.peak.max(self.peak_under_rule);
     }
 
     fn decide(&mut self, at: At, node: NodeId, admitted: bool, world: &World<Node>) {

@@ -80,7 +80,7 @@ impl LimitScene {
         vec![
             Headline::formatted("Admitted / limit", history, |admitted| format!("{admitted}/{limit}"))
                 .warn_if(timeline::is_excessive(admitted, &oracle.promise)),
-            self.refused.headline("429 or timed out so far", now_us),
+            self.refused.headline("Rejected or timed out", now_us),
         ]
     }
 }
@@ -144,6 +144,7 @@ impl SceneModel<LimitLab> for LimitScene {
                 Card { chars: 12, outcomes, ..Card::new(CLIENT.index(), CLIENT_TIER).role("client").label(label) },
             ],
             board: vec![timeline, quota::draw(world, self.counts_locally, held_us)],
+            lesson: Some(Lesson::Part(TIMELINE)),
             callout: self.news.explain(world, shown_us, !self.counts_locally),
             headlines: self.headlines(context),
             controls: CONTROLS.into(),
@@ -169,8 +170,8 @@ impl SceneModel<LimitLab> for LimitScene {
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         Some(match *msg {
-            Msg::Request(_) => MessageLabel::new("GET"),
-            Msg::Response { admitted, .. } => MessageLabel::new(if admitted { "200 OK" } else { "429" }),
+            Msg::Request(_) => MessageLabel::new("request"),
+            Msg::Response { admitted, .. } => MessageLabel::new(if admitted { "200 OK" } else { "429 rejected" }),
             Msg::Acquire(_) => MessageLabel::new("take 1"),
             Msg::Decision { admitted, .. } => MessageLabel::new(if admitted { "allow" } else { "deny" }),
             Msg::Check(_) => MessageLabel::new("check"),

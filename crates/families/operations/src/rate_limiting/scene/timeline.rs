@@ -85,12 +85,12 @@ impl Timeline {
         let row = |label: &str| BarRow { label: label.into(), ..BarRow::default() };
         let rows = vec![
             BarRow { bars: vec![total], ..row("Total") },
-            BarRow { keys: counts(|slice| slice.admitted, CellState::Done), ..row("200 OK") },
+            BarRow { keys: counts(|slice| slice.admitted, CellState::Done), ..row("Admitted") },
             BarRow {
                 keys: counts(|slice| slice.rejected, CellState::AtRisk),
                 // An empty result extends the line of the current time down to this row.
                 result: Some((Verdict::Neutral, String::new())),
-                ..row("429")
+                ..row("Rejected")
             },
             BarRow {
                 bars: limiter_view(promise, axis, shown_us),
@@ -99,7 +99,7 @@ impl Timeline {
         ];
         let moment = if shown_us == now_us { "now".into() } else { format!("at {} ms", shown_us / 1_000) };
         let ranges =
-            Ranges { rows, label_chars: 7, probe: Some((moment, axis.position(shown_us))), ..Ranges::default() };
+            Ranges { rows, label_chars: 8, probe: Some((moment, axis.position(shown_us))), ..Ranges::default() };
         BoardPart::new(format!("Limit: {limit} per {window}"), Content::Ranges(ranges))
     }
 }

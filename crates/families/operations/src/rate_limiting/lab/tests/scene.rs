@@ -13,6 +13,11 @@ fn opening() -> Scenario<LimitLab> {
     Scenario::opening(&ENTRY)
 }
 
+/// Returns the opening, with the commands of the guide's button for a fixed window.
+fn two_bursts_at_ms(time_ms: u64) -> Scenario<LimitLab> {
+    opening().commands((ENTRY.info.hints[0].actions[0].commands)().into_iter().map(|it| it.at_ms(time_ms)))
+}
+
 /// Returns the texts in a row of the timeline.
 fn timeline_row(session: &Session, label: &str) -> Vec<String> {
     let Content::Ranges(ranges) = scene(session).board.remove(0).content else { panic!("there is no timeline") };
@@ -52,7 +57,7 @@ fn the_showcase_ends_with_twice_the_limit() {
         session.seek(time_us);
         assert!(callout_title(&session).contains("count reset"));
         assert_eq!(timeline_row(&session, "Total"), ["20 admitted in 1 s"]);
-        assert_eq!(timeline_row(&session, "200 OK"), ["10", "10"]);
+        assert_eq!(timeline_row(&session, "Admitted"), ["10", "10"]);
         assert_eq!(timeline_row(&session, "Window"), ["10 of 10", "10 of 10"]);
     }
 }
@@ -147,11 +152,20 @@ fn the_scene_fits_every_window() {
 }
 
 #[test]
-fn the_first_button_is_marked_and_narrated_as_two_bursts() {
-    let mut session = opening().session_at_ms(600);
+fn the_first_button_gets_half_of_its_burst_rejected() {
+    let mut session = opening().set("request-every-ms=0").session_at_ms(600);
     session.execute_all(&session.goal().actions[0].1).unwrap();
-    assert_eq!(session.strip().marks[0].short, "“Straddle a boundary” requested at c1");
-    assert!(step_until(&mut session, 2_000_000, |it| it.goal().done.len() == 1));
+    session.seek(900_000);
+    assert_eq!(session.goal().done.len(), 1);
+    assert_eq!(headline_values(&session), ["10/10", "10"]);
+}
+
+#[test]
+fn two_bursts_are_marked_and_narrated_as_such() {
+    let mut session = two_bursts_at_ms(600).session_at_ms(600);
+    assert_eq!(session.strip().marks[0].short, "Try a fixed window");
+    let has_ended = |it: &Session| it.sentence(it.step_count()).is_some_and(|it| it.text.contains("burst requests"));
+    assert!(step_until(&mut session, 2_000_000, has_ended));
     assert_eq!(headline_values(&session)[0], "20/10");
     let text = session.sentence(session.step_count()).unwrap().text;
     assert!(text.contains("gets 19 of its 40 burst requests through") && text.contains("other requests"), "{text}");
@@ -159,9 +173,7 @@ fn the_first_button_is_marked_and_narrated_as_two_bursts() {
 
 #[test]
 fn the_quota_and_the_refusals_are_held_with_the_timeline() {
-    let scenario = Scenario::<LimitLab>::opening(&ENTRY)
-        .commands((ENTRY.info.actions[0].commands)().into_iter().map(|it| it.at_ms(100)));
-    let held = scene(&scenario.session_at_ms(9_000));
+    let held = scene(&two_bursts_at_ms(100).session_at_ms(9_000));
     assert_eq!(held.board[1].title, "Fixed window in the store: 0 left");
     assert_eq!(held.headlines[1].value, "20");
 }
