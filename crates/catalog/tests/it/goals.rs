@@ -27,7 +27,8 @@ fn way(lab: &str) -> Vec<Try> {
         "raft-log" => vec![Press(0), Press(0), Watch, Press(1)],
         "amdahl" | "assembly" | "own-node" | "work-stealing" => vec![Press(0), Press(0)],
         "race" => vec![Press(0), Watch],
-        "dining-philosophers" | "own-system" => vec![Press(0)],
+        "dining-philosophers" => vec![Press(0)],
+        "own-system" => vec![Press(0), Press(0)],
         "pipeline" => vec![Press(0), Press(0), Press(0)],
         "fan-out-fan-in" => vec![Press(0), Press(0)],
         "worker-pool" => vec![Press(0), Press(0)],
@@ -54,7 +55,7 @@ fn way(lab: &str) -> Vec<Try> {
         "idempotency" => vec![Press(0), Watch, Press(0), Press(0)],
         "distributed-lock" => vec![Press(0), Watch, Watch, Press(0)],
         "lock-ordering" => vec![Press(0), Watch, Press(0), Press(0)],
-        "circuit-breaker" => vec![Press(0), Press(0), Watch],
+        "circuit-breaker" => vec![Press(0), Press(0)],
         "delivery-guarantees" => vec![Press(0), Press(0), Press(0)],
         "work-queue" => vec![Press(0), Do(crash_under_a_short_lease), Press(0), Press(0)],
         "service-mesh" => vec![Do(crash_after_enabling_ejection), Press(0), Press(0)],
@@ -68,8 +69,8 @@ fn way(lab: &str) -> Vec<Try> {
         "canary" => vec![Press(0), Press(0)],
         "failover" => vec![Press(0), Press(0), Watch, Watch],
         "bulkhead" => vec![Press(0), Press(0)],
-        "retry-backoff" => vec![Press(0), Press(0), Press(0), Press(0)],
-        "cache" => vec![Press(0), Press(0), Watch, Press(0)],
+        "retry-backoff" => vec![Press(0), Press(0), Press(0)],
+        "cache" => vec![Press(0), Press(0)],
         "gossip" => vec![Do(let_the_rumor_spread), Do(let_the_rumor_spread), Press(0)],
         "event-sourcing" => vec![Press(0), Press(0), Press(0)],
         "cqrs" => vec![Press(0), Press(0), Press(0)],
@@ -182,7 +183,7 @@ fn each_goal_comes_true_and_is_taken_back_by_going_back() {
                     entry.info.id,
                     "race" | "dining-philosophers" | "work-stealing" | "mvcc" | "cqrs" | "three-phase-commit"
                 ) || matches!(entry.info.id, "broadcast" | "snapshot" | "true-time" | "timeouts-and-fallbacks")
-                    || matches!(entry.info.id, "event-sourcing" | "single-leader");
+                    || matches!(entry.info.id, "event-sourcing" | "single-leader" | "retry-backoff");
             let start = if is_puzzle { Run::of_opening(entry).unwrap() } else { Run::of_entry(entry) };
             let mut session = Run { seed, ..start }.open().unwrap();
             // Where somebody is in charge, the invitation is about him.

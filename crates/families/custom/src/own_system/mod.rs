@@ -68,7 +68,18 @@ struct Config {
     retry_budget_percent: u32,
     #[param(title = "Single flight in all caches", default = false)]
     single_flight: bool,
+    /// A bulkhead for each call between two services that has none. Unlike the other defaults, it can change during a run.
+    #[param(title = "Calls at once between services (0 = no limit)", default = 0, bounds = 0..=1_000, live)]
+    service_limit: u32,
     system: Rc<System>,
+}
+
+impl Config {
+    /// Returns the limit that the setting `service-limit` puts on a call, if any.
+    fn service_limit_of(&self, caller: &system::Component, call: &system::Call) -> Option<u32> {
+        let joins_services = [caller, self.system.callee(call)].iter().all(|it| it.kind == system::Kind::Service);
+        (self.service_limit > 0 && call.limit.is_none() && joins_services).then_some(self.service_limit)
+    }
 }
 
 /// Identifies a request at one machine. Ids ascend, also across restarts.

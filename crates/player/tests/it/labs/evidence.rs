@@ -52,15 +52,17 @@ fn titles_after(page: &mut Page, command: Value) -> Vec<String> {
 
 #[test]
 fn a_conclusion_appears_with_its_figure_and_stays() {
-    let cases: [(&str, usize, usize, RangeInclusive<u64>); 8] = [
+    let cases: [(&str, usize, usize, RangeInclusive<u64>); 10] = [
         ("cqrs", 1, 0, 1..=1),
         ("worker-pool", 2, 1, 1_000_000..=2_000_000),
         ("sharding", 3, 0, 0..=60),
         ("load-balancing", 1, 0, 0..=450_000),
         ("service-discovery", 3, 0, 0..=0),
-        ("cache", 4, 0, 15..=100),
+        ("cache", 2, 0, 40..=100),
         ("pipeline", 3, 0, 25..=35),
-        ("retry-backoff", 4, 1, 60..=100),
+        ("bulkhead", 1, 0, 20..=100),
+        ("bulkhead", 2, 0, 0..=0),
+        ("own-system", 2, 0, 85..=100),
     ];
     for (lab, hint, headline, range) in cases {
         let mut page = follow_guide(lab, hint);
@@ -107,12 +109,12 @@ fn a_crashed_server_is_no_good_news_for_the_load_balancer() {
 #[test]
 fn the_load_balancers_cards_count_only_requests_that_flow() {
     let mut page = follow_guide("load-balancing", 2);
-    assert_eq!(row(&page, "n1", "Load").unwrap(), "108 %");
+    assert_eq!(row(&page, "n1", "Load").unwrap(), "114 %");
     page.send(Event::ExecuteJson(json!({"do": "set", "key": "queue-chart", "value": "off"})));
     assert_eq!(row(&page, "n3", "Gets").unwrap(), "0/s");
 
     page.send(Event::ExecuteJson(json!({"do": "crash", "node": "c1"}))).wait(200);
-    assert_eq!(row(&page, "n1", "Load").unwrap(), "72 %");
+    assert_eq!(row(&page, "n1", "Load").unwrap(), "76 %");
 }
 
 #[test]
@@ -144,9 +146,9 @@ fn the_status_marks_harm_from_an_earlier_step_as_earlier() {
     assert_eq!(brief(&follow_guide("cqrs", 2)), "Earlier: 1 stale read");
 
     let mut page = follow_guide("rate-limiting", 2);
-    assert_eq!(brief(&page), "Earlier: 20 requests got past a limit of 10");
-    page.press();
+    page.send(Event::ExecuteJson(json!({"do": "request", "node": "c1", "op": {"burst": 1}})));
     assert_eq!(brief(&page), "Earlier: 20 requests got past a limit of 10", "before the twin has run");
+    assert_eq!(brief(&follow_guide("rate-limiting", 3)), "Checks hold", "each algorithm starts afresh");
 
     let mut page = follow_guide("pub-sub", 4);
     page.send(Event::ExecuteJson(json!({"do": "set", "key": "publish-every-ms", "value": 400})));

@@ -10,8 +10,10 @@ use crate::own_system::system::{Call, CallId};
 use crate::own_system::{Answer, CallFailure, Node, Note};
 
 impl CallSite {
-    pub(super) fn is_full(&self, policies: &Call) -> bool {
-        policies.limit.is_some_and(|limit| self.open >= limit)
+    pub(super) fn is_full(&self, policies: &Call, fx: &Fx<'_, Node>) -> bool {
+        let config = fx.config();
+        let limit = policies.limit.or_else(|| config.service_limit_of(config.system.component_of(fx.me())?, policies));
+        limit.is_some_and(|limit| self.open >= limit)
     }
 
     /// The number of calls that wait for a place.

@@ -142,7 +142,7 @@ impl Caller {
             fx.note(Note::CallFailed(site, CallFailure::TimedOut));
             return None;
         }
-        let is_full = state.is_full(policies);
+        let is_full = state.is_full(policies, fx);
         if is_full && policies.wait_us.is_none() {
             fx.note(Note::CallFailed(site, CallFailure::BulkheadFull));
             return None;

@@ -56,14 +56,25 @@ static INFO: LabInfo = LabInfo {
     prompt: ("Can slow payments take browsing down?", "Browsing never calls Payments. Watch the shop’s workers."),
     actions: &[action("Slow down Payments", || vec![cmd::request(PAYMENTS, Op::Slow(3_000))])
         .then_watch("Each payment now takes 3 s, and holds one of the shop’s workers.")],
-    hints: &[hint(
-        Predicate::Note("overloaded"),
-        "The shop now turns browsers away too.",
-        "Click the call to Payments, and allow six calls at once.",
-    )
-    .once(Predicate::figure_at_most(0, 90))
-    .expecting_violation()
-    .leads_to("grow-a-shop")],
+    hints: &[
+        hint(
+            Predicate::Note("overloaded"),
+            "The shop now turns browsers away too.",
+            "All of its workers are waiting for Payments. Let only a few of them do that.",
+        )
+        .once(Predicate::figure_at_most(0, 80))
+        .expecting_violation()
+        .with_actions(&[action("Allow 6 calls at once", || vec![cmd::set(Config::SERVICE_LIMIT, 6)])
+            .then_watch("Further payments fail at once. Watch the workers come free.")]),
+        hint(
+            Predicate::Given("service-limit"),
+            "Browsing works again, although Payments is slow.",
+            "That limit is a bulkhead. Now click any card or call to change the design.",
+        )
+        .once(Predicate::figure_at_least(0, 88))
+        .expecting_violation()
+        .leads_to("grow-a-shop"),
+    ],
     variants: &[
         VariantInfo { title: "Shop", ..correct("A shop with a cache, a payment provider and a queue.") },
         example("monolith", "One service", "One service and a database. Crash either, and every request hangs."),
@@ -115,6 +126,7 @@ static INFO: LabInfo = LabInfo {
         param(Config::CALL_LIMIT),
         param(Config::RETRY_BUDGET),
         param(Config::SINGLE_FLIGHT),
+        param(Config::SERVICE_LIMIT),
     ],
     ops: &[
         op("slow", "Slow down", "Each request takes this long at this machine.").fault().with(&[ops::number(
@@ -172,7 +184,8 @@ impl Lab for SystemLab {
     /// The opening shop meets its objectives up to this load, unless a default policy cuts its calls short.
     fn is_sound(run: RunConfig<'_>) -> bool {
         let config: Config = run.config();
-        !config.objectives || config.traffic_percent <= 150 && config.call_timeout_us == 0 && config.call_limit == 0
+        let cuts_calls_short = config.call_timeout_us > 0 || config.call_limit > 0 || config.service_limit > 0;
+        !config.objectives || config.traffic_percent <= 150 && !cuts_calls_short
     }
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {

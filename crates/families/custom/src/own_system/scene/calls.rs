@@ -7,6 +7,7 @@ use view::duration;
 use view::scene::architecture::{self, CallHealth, Protection};
 
 use super::MachineView;
+use crate::own_system::Config;
 use crate::own_system::system::{Call, Component, Kind, System};
 
 /// An arrow is failing from one failure in this many attempts.
@@ -44,7 +45,7 @@ impl Arrow {
     }
 
     /// `callers` are the running replicas of its caller.
-    pub fn describe(&self, callers: &[MachineView<'_>], window: Window) -> architecture::Call {
+    pub fn describe(&self, callers: &[MachineView<'_>], config: &Config, window: Window) -> architecture::Call {
         let ((from, to), events) = (self.ends, self.events.within(window));
         let (attempts, failures) = (events.count - events.sum, events.sum);
         let health = if failures > 0 && FAILING_ONE_IN * failures >= attempts {
@@ -55,7 +56,17 @@ impl Arrow {
             CallHealth::Ok
         };
         let rate = self.events.rate(window).unwrap_or(0) * attempts / events.count.max(1);
-        architecture::Call { from, to, protections: Arc::clone(&self.protections), rate, health }
+        architecture::Call { from, to, protections: self.protections(config), rate, health }
+    }
+
+    /// The protections of the system's description, and a limit that a setting has added to all of its calls.
+    fn protections(&self, config: &Config) -> Arc<[Protection]> {
+        let caller = &config.system.components[self.ends.0];
+        let calls = caller.calls.iter().filter(|call| call.callee == self.ends.1);
+        match calls.map(|call| config.service_limit_of(caller, call)).min().flatten() {
+            Some(limit) => self.protections.iter().cloned().chain([plain(format!("{limit} at once"))]).collect(),
+            None => Arc::clone(&self.protections),
+        }
     }
 }
 

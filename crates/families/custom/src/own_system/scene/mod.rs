@@ -283,7 +283,7 @@ impl SceneModel<SystemLab> for SystemScene {
             let running = &views[first_view..];
             components.push(cards::stack(component, &cards[first_card..], running, world));
             let arrows = self.arrows.iter().filter(|arrow| arrow.ends.0 == component.index);
-            calls.extend(arrows.map(|arrow| arrow.describe(running, context.window())));
+            calls.extend(arrows.map(|arrow| arrow.describe(running, world.config(), context.window())));
         }
         Scene {
             cards,
