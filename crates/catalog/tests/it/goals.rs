@@ -60,7 +60,7 @@ fn way(lab: &str) -> Vec<Try> {
         "work-queue" => vec![Press(0), Do(crash_under_a_short_lease), Press(0), Press(0)],
         "service-mesh" => vec![Do(crash_after_enabling_ejection), Press(0), Press(0)],
         "pub-sub" => vec![Press(0), Press(0), Press(0), Press(0)],
-        "timeouts-and-fallbacks" => vec![Press(0), Press(0), Press(0), Press(0)],
+        "timeouts-and-fallbacks" => vec![Press(0), Press(0), Press(0), Press(0), Press(0)],
         "load-balancing" => vec![Press(0), Press(0), Press(0)],
         "capacity" => vec![Press(0), Press(0)],
         "service-discovery" => vec![Press(0), Watch, Press(0)],

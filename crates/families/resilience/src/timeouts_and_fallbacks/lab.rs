@@ -48,30 +48,40 @@ static INFO: LabInfo = LabInfo {
         "gRPC",
         "cancellation",
     ],
-    prompt: (
-        "What if one service gets slow?",
-        "Each page holds a thread until Catalog, Prices and Reviews have all answered.",
-    ),
-    actions: &[action("Slow down Reviews", || vec![cmd::request("n4", Op::SetMode(SLOW_REVIEWS))])
-        .then_watch("Reviews is slow now. Watch the waiting pages use up the threads.")],
+    prompt: ("What if one service gets slow?", "A timeout ends the wait for it. A fallback fills the gap."),
+    actions: &[action("Slow down Reviews", || {
+        vec![
+            cmd::request("n4", Op::SetMode(SLOW_REVIEWS)),
+            cmd::set(Config::DEADLINE, true),
+            cmd::set(Config::FALLBACK, true),
+        ]
+    })
+    .then_watch("Each page holds a thread while it waits for Reviews. Watch the waits time out.")],
     hints: &[
+        hint(
+            Predicate::Note("partial"),
+            "A timeout ends the wait. A fallback fills in.",
+            "At its deadline, a page goes out without reviews. What if it kept retrying instead?",
+        )
+        .with_actions(&[action("Keep retrying", || {
+            vec![cmd::set(Config::DEADLINE, false), cmd::set(Config::BUDGET, false)]
+        })
+        .then_watch("New pages have no deadline. Watch them use up the threads.")]),
         hint(
             Predicate::Note("no-thread"),
             "That is thread pool exhaustion.",
-            "A bulkhead caps the threads that wait for one service. A fallback replaces its part.",
+            "A bulkhead caps the threads that wait for one service. Other pages get the fallback.",
         )
-        .with_actions(&[action("Turn both on", || {
-            vec![cmd::set(Config::BULKHEAD, true), cmd::set(Config::FALLBACK, true)]
-        })
-        .then_watch("The pages that already wait still hold their threads. Watch what new shoppers get.")]),
+        .with_actions(&[action("Add a bulkhead", || vec![cmd::set(Config::BULKHEAD, true)])
+            .then_watch("The pages that already wait still hold their threads. Watch what new shoppers get.")]),
         hint(
             Predicate::Note("partial"),
             "A partial page beats an error.",
             "Next, a deadline bounds each page’s wait, and a breaker stops calls that keep failing.",
         )
         .once(Predicate::figure_at_most(0, 50))
-        .with_actions(&[action("Turn those on too", || {
-            vec![cmd::set(Config::DEADLINE, true), cmd::set(Config::BREAKER, true)]
+        .with_actions(&[action("Turn both on", || {
+            vec![cmd::set(Config::DEADLINE, true), cmd::set(Config::BUDGET, true), cmd::set(Config::BREAKER, true)]
         })
         .then_watch("New calls to Reviews now fail at the deadline. Watch its breaker count the failures.")]),
         hint(
@@ -131,6 +141,8 @@ static INFO: LabInfo = LabInfo {
         ("fallback", "off"),
         ("latency-ms", "160..170"),
     ],
+    // The timeout is short enough to free each thread before the pool is full.
+    plain_settings: &[("timeout-ms", "800"), ("deadline", "on"), ("fallback", "on")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("page", "Request a page", "A shopper requests a page from the web server.").for_any_node(),
