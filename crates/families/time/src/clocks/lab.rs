@@ -38,22 +38,14 @@ pub(super) static INFO: LabInfo = LabInfo {
         "Can you sort a chat by its timestamps?",
         "Drag a clock to skew it, or drag between lines to send a message.",
     ),
-    actions: &[action("Fix Bob’s clock, ask again", || {
-        vec![
-            cmd::set(Config::SYNCHRONIZED, true),
-            cmd::request("n1", Op::Say(N2, "Coffee?".into())),
-            cmd::clock("n2", 0, 0),
-        ]
-    })],
+    actions: &[action("Use Lamport clocks", || vec![cmd::request("n1", Op::Say(N2, "Coffee?".into()))])],
     prompt_allows: &["clock", "say"],
     hints: &[
         hint(
-            Predicate::Given("clock"),
-            "You set {who}’s clock.",
-            "Skew can fool the wall clock, but never a Lamport clock, which counts events.",
+            Predicate::Given("say"),
+            "Lamport clocks put causes first.",
+            "They count events instead of reading the time, so a slow clock cannot fool them.",
         )
-        // The hint concludes the opening button. Until then, a clock that the reader drags gets its own answer.
-        .once(Predicate::finding(scene::SYNCHRONIZED))
         .allowing(&["clock", "say"])
         .with_actions(&[action("Let both talk at once", || {
             vec![

@@ -239,7 +239,8 @@ fn a_skewed_clock_gets_its_answer_and_the_button_gets_the_hint() {
 
     let mut page = open("clocks");
     page.press();
-    expect(&mut page, "You set Bob’s clock.");
+    expect(&mut page, "Lamport clocks put causes first.");
+    assert_eq!(headline_values(page.wait(5_000).session()), ["1", "0"], "only the wall clock misorders the reply");
 }
 
 #[test]

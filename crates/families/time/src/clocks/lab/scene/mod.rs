@@ -22,9 +22,6 @@ use answers::{Situation, UserEvents};
 use callouts::{Finding, Reading};
 use misordered::Misordered;
 
-/// The id of the finding that holds while Bob's clock is synchronized.
-pub(super) const SYNCHRONIZED: &str = "synchronized";
-
 /// A callout of this age gives way to any finding, in µs.
 const STALE_US: u64 = 400_000;
 /// A callout of this age disappears when the next message arrives, in µs.

@@ -7,7 +7,6 @@ use view::duration;
 
 use super::Situation;
 use crate::clocks::lab::N2;
-use crate::clocks::lab::scene::SYNCHRONIZED;
 
 /// One direction of a link.
 #[derive(Clone, Copy)]
@@ -104,7 +103,11 @@ impl Situation<'_> {
     pub(super) fn synchronized_finding(&self) -> Option<Finding> {
         self.world.config().synchronized.then(|| {
             let title = format!("{}’s clock is synchronized.", self.names.of(N2));
-            Finding::new(SYNCHRONIZED, Rank::Tolerated, Explanation::new(title, "The initial skew no longer applies."))
+            Finding::new(
+                "synchronized",
+                Rank::Tolerated,
+                Explanation::new(title, "The initial skew no longer applies."),
+            )
         })
     }
 
