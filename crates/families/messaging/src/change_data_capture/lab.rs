@@ -46,20 +46,20 @@ static INFO: LabInfo = LabInfo {
         "search index",
         "ETL",
     ],
-    prompt: ("Delete a row.", "The connector keeps a copy of this table. Will the copy lose the row too?"),
+    prompt: ("Will the copy see a delete?", "A connector captures the table’s changes and applies them to a copy."),
     actions: &[action("Delete a row", || vec![cmd::request("n1", Op::Delete)])],
     hints: &[
         hint(
             Predicate::Given("delete"),
-            "The row is gone from the table.",
-            "A polled copy keeps it, because only the log records a delete. Now try a slow transaction.",
+            "The transaction log records the delete.",
+            "A connector that reads the log passes it on. One that polls the table never sees it.",
         )
         .with_actions(&[action("Commit late", || vec![cmd::request("n1", Op::CommitLate)])])
         .expecting_violation(),
         hint(
             Predicate::Given("commit-late"),
             "A row commits with an old timestamp.",
-            "Polling has moved past that time. The log is in commit order. Compare them under Capture.",
+            "The log has it in commit order, but polling can miss it. Compare them under Capture.",
         )
         .expecting_violation()
         .leads_to("change-data-capture"),
@@ -87,6 +87,7 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     opens_with: &[("capture", "poll"), ("poll-ms", "2000"), ("write-every-ms", "1300"), ("latency-ms", "280..300")],
+    plain_settings: &[("capture", "log")],
     scenario: ScenarioInfo { traffic: &["write-every-ms"], needs_load: true, ..ScenarioInfo::DEFAULT },
     ops: &[
         op("insert", "Insert a row", "The database inserts a new row.").sent_to(&["n1"]),
