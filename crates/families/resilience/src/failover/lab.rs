@@ -51,7 +51,7 @@ static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "What if the primary region goes down?",
-        "US East acknowledges writes first and replicates them later. Watch the red ones.",
+        "A standby takes over, without the red writes: they are not replicated yet.",
     ),
     actions: &[
         action("Crash US East", || vec![cmd::crash("n2")]).then_watch("US East is down. Watch the health checks fail."),
@@ -114,6 +114,8 @@ static INFO: LabInfo = LabInfo {
         ("latency-ms", "95..105"),
         ("distance-us", "0"),
     ],
+    // The failover follows a crash within seconds of playback.
+    plain_settings: &[("check-every-ms", "250"), ("failures", "2")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("write", "Write", "A client sends a write, which only the primary accepts.").for_any_node(),

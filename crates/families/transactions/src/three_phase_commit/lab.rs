@@ -32,7 +32,7 @@ static INFO: LabInfo = LabInfo {
     summary: "A pre-commit phase lets the banks finish a transfer after the coordinator crashes. A partition can split their decision.",
     prompt: (
         "Can the banks finish without a coordinator?",
-        "They vote, pre-commit, then commit. Without the middle phase, a crash would block them.",
+        "It stalls after the votes. Thanks to pre-commit, a crash won’t block the banks.",
     ),
     actions: &[action("Crash the coordinator", || vec![cmd::crash("n1")])],
     hints: &[
@@ -85,6 +85,8 @@ static INFO: LabInfo = LabInfo {
         ("transfer-every-ms", "120"),
         ("stall", "on"),
     ],
+    // A short timeout lets a bank take over within seconds of playback. The latency must stay within a fifth of it.
+    plain_settings: &[("latency-ms", "10..12"), ("timeout-ms", "60")],
     showcase: Showcase {
         commands: || {
             vec![
