@@ -19,6 +19,10 @@ use board::{HUE, INPUT, LANES, OUTPUT};
 
 /// The time that an item takes to glide to its next place.
 const GLIDE_US: u64 = 35_000;
+/// The least time between two items that leave the input, so that they do not cover each other.
+const INPUT_GAP_US: u64 = GLIDE_US / 2;
+/// An item that would leave the input later than this does not glide.
+const INPUT_DELAY_MAX_US: u64 = 2 * GLIDE_US;
 /// The most deliveries of one step that glide.
 const GLIDING_DELIVERIES: usize = 4;
 
@@ -26,6 +30,8 @@ const GLIDING_DELIVERIES: usize = 4;
 pub(super) struct FanScene {
     gantt: Gantt,
     moves: LastN<Move, 16>,
+    /// The earliest time at which the next item may leave the input.
+    input_free_us: u64,
     /// The latest time at which the job made progress.
     progress_us: u64,
     first_held_us: Option<u64>,
@@ -38,6 +44,7 @@ impl FanScene {
         Self {
             gantt: Gantt::default(),
             moves: LastN::new(),
+            input_free_us: 0,
             progress_us: 0,
             first_held_us: None,
             held: Level::new(PACE.window_us),
@@ -47,6 +54,14 @@ impl FanScene {
 
     fn glide(&mut self, item: u32, from: Place, to: Place, at_us: u64) {
         self.moves.push(Move { from, to, text: item.to_string(), hue: HUE, at_us, lasts_us: GLIDE_US });
+    }
+
+    fn glide_from_input(&mut self, item: u32, to: Place, now_us: u64) {
+        let at_us = now_us.max(self.input_free_us);
+        if at_us <= now_us + INPUT_DELAY_MAX_US {
+            self.input_free_us = at_us + INPUT_GAP_US;
+            self.glide(item, Place::new(INPUT, 0, 0), to, at_us);
+        }
     }
 
     fn record_spans(&mut self, job: &Job, now_us: u64) {
@@ -73,7 +88,7 @@ impl SceneModel<FanLab> for FanScene {
         for note in notes(record) {
             match note {
                 Note::Started => *self = Self::new(),
-                Note::Assigned { worker, item } => self.glide(item, Place::new(INPUT, 0, 0), lane(worker), now_us),
+                Note::Assigned { worker, item } => self.glide_from_input(item, lane(worker), now_us),
                 Note::Computed { worker, item } => self.glide(item, lane(worker), board::slot_place(job, item), now_us),
                 Note::Delivered(item) if deliveries < GLIDING_DELIVERIES => {
                     deliveries += 1;

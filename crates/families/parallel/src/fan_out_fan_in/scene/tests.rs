@@ -20,6 +20,14 @@ fn one_empty_slot_holds_back_the_full_ones() {
 }
 
 #[test]
+fn items_that_are_assigned_together_leave_the_input_in_turn() {
+    let scene = scene(&opening().session_at_ms(210));
+    let from_input = scene.moves.iter().filter(|it| it.from == Place::new(INPUT, 0, 0));
+    let starts: Vec<_> = from_input.map(|it| (it.text.as_str(), it.at_us)).collect();
+    assert_eq!(starts, [("8", 200_000), ("9", 217_500), ("10", 235_000)]);
+}
+
+#[test]
 fn the_output_shows_all_twenty_results() {
     let scene = scene(&opening().session_at_ms(5_000));
     let Content::Strips(output) = &scene.board[board::OUTPUT].content else { panic!("no output") };
