@@ -27,23 +27,27 @@ static INFO: LabInfo = LabInfo {
     family: "Consensus and leadership",
     summary: "The highest number leads. Nobody counts votes, so each side of a partition obeys its own leader.",
     topics: &["bully algorithm", "Garcia-Molina", "Chang and Roberts", "coordinator", "leader election", "split brain"],
-    prompt: ("The highest number leads. Can you get two leaders?", "Draw a line to split the network."),
+    prompt: ("Bully or ring, the highest number leads.", "Draw a line to split the network. Who leads?"),
     actions: &[action("Partition", || vec![cmd::partition_around(cmd::LEADER, minority_with)])],
     prompt_allows: &["cut", "partition"],
     hints: &[
         hint(
             Predicate::CutOff,
             "{who} is cut off.",
-            "Silence looks like a crash, so a side without the leader elects its own.",
+            "Silence starts an election. Bully asks every higher node; Ring asks the next one.",
         )
         .allowing(&["cut"]),
-        hint(Predicate::InCharge(2), "Each side has a leader.", "Nobody counts a majority, so both can act.")
-            .allowing(&["heal"])
-            .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
+        hint(
+            Predicate::InCharge(2),
+            "Each side has a leader.",
+            "Silence looks like a crash, and nobody counts a majority.",
+        )
+        .allowing(&["heal"])
+        .with_actions(&[action("Heal", || vec![cmd::heal_all()])]),
         hint(
             Predicate::InCharge(1),
             "The higher number wins.",
-            "But nothing undoes what the two leaders did meanwhile.",
+            "But nothing undoes what the two leaders did meanwhile. Now try the other algorithm.",
         )
         .leads_to("bully-explained"),
     ],

@@ -86,10 +86,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         "Elle",
         "race condition",
     ],
-    prompt: (
-        "Two doctors want to leave.",
-        "One must stay on call. What if both ask at once, under snapshot isolation?",
-    ),
+    prompt: ("Two doctors want to leave.", "One must stay on call. Lower the isolation to Snapshot, and let both ask."),
     actions: &[action("Let both leave", both_leave_under_snapshot_isolation)
         .then_watch("One must stay. So each now counts the doctors on call, and leaves only if there are two.")],
     hints: &[

@@ -43,16 +43,14 @@ static INFO: LabInfo = LabInfo {
         "MySQL binlog",
         "GitLab",
     ],
-    prompt: (
-        "Will the replica save your data?",
-        "Every order is on two servers. Now run DROP TABLE on the primary by mistake.",
-    ),
-    actions: &[action("Drop the table", || vec![cmd::request("n1", Op::DropTable)])],
+    prompt: ("Why back up, if you have a replica?", "Drop the table by mistake. Which copy can restore it?"),
+    actions: &[action("Drop the table", || vec![cmd::request("n1", Op::DropTable)])
+        .then_watch("The DROP is a write like any other. Compare the replica with the backup.")],
     hints: &[
         hint(
             Predicate::Note("replica-dropped"),
             "Replication is not a backup.",
-            "The replica copied the mistake. You need a copy from the past.",
+            "The replica copied the mistake. A backup is a copy from the past, so restore that.",
         )
         .with_actions(&[action("Restore the backup", || {
             vec![cmd::set(Config::RESTORE_FROM, Source::Backup), cmd::request("n1", Op::Restore)]

@@ -32,7 +32,10 @@ static INFO: LabInfo = LabInfo {
     family: "Time and order",
     summary: "NTP, PTP, Cristian and Berkeley correct drifting clocks, but none can detect an asymmetric network delay.",
     topics: &["TrueTime", "Spanner", "clock skew", "clock drift", "IEEE 1588", "slewing", "chrony", "asymmetric delay"],
-    prompt: ("Can a synchronized clock be wrong?", "Drag a clock off true time, or slow only the path to the server."),
+    prompt: (
+        "Can syncing make a clock wrong?",
+        "Clients steer toward the server’s time. Drag a clock, or slow one direction.",
+    ),
     actions: &[action("Slow one direction", || vec![cmd::set(TOWARDS.id(), 50)])],
     prompt_allows: &["clock", "towards-ms"],
     hints: &[

@@ -46,10 +46,7 @@ static INFO: LabInfo = LabInfo {
         "delivery guarantees",
         "message queue",
     ],
-    prompt: (
-        "No reply. Did the call run?",
-        "Drop Alice's requests and the replies to Bob. Can they tell the difference?",
-    ),
+    prompt: ("What if a call gets no reply?", "Drop Alice's requests and the replies to Bob. Did their calls run?"),
     actions: &[action("Drop their messages", || vec![cmd::cut("c1", "n1").one_way(), cmd::cut("n1", "c2").one_way()])],
     hints: &[
         hint(
