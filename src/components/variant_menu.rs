@@ -50,7 +50,10 @@ pub fn VariantMenu() -> impl IntoView {
     let playground = use_playground();
     let weakened = Memo::new(move |_| {
         playground.revision.track();
-        playground.variant.get().kind == VariantKind::Correct && !playground.read(is_sound)
+        // A system has no guarantee to give up. Its objectives say how it does.
+        let has_guarantees =
+            playground.variant.get().kind == VariantKind::Correct && !playground.lab.get().takes_system();
+        has_guarantees && !playground.read(is_sound)
     });
     let is_edited = Memo::new(move |_| {
         playground.revision.track();

@@ -53,7 +53,10 @@ static INFO: LabInfo = LabInfo {
     family: "Your own",
     summary: "Draw your architecture, send requests through it, break it and fix it.",
     topics: &["architecture", "microservices", "SLO"],
-    prompt: ("Can slow payments take browsing down?", "Browsing never calls Payments. Watch the shop’s workers."),
+    prompt: (
+        "Draw a system, then test it with faults.",
+        "This shop is an example. Can slow payments stop its browsing?",
+    ),
     actions: &[action("Slow down Payments", || vec![cmd::request(PAYMENTS, Op::Slow(3_000))])
         .then_watch("Each payment now takes 3 s, and holds one of the shop’s workers.")],
     hints: &[
@@ -69,7 +72,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Given("service-limit"),
             "Browsing works again, although Payments is slow.",
-            "That limit is a bulkhead. Now click any card or call to change the design.",
+            "That limit is a bulkhead. Now build your own: add a component, or click one to edit it.",
         )
         .once(Predicate::figure_at_least(0, 88))
         .expecting_violation()
