@@ -40,16 +40,16 @@ static INFO: LabInfo = LabInfo {
         "EventStoreDB",
     ],
     prompt: (
-        "CQRS separates commands from queries.",
-        "Commands write to the store. Queries read views: copies made for reading.",
+        "CQRS keeps reads fast and apart from writes.",
+        "Command query responsibility segregation: queries read ready-made views.",
     ),
     actions: &[action("Deposit 100", || vec![cmd::request("c1", Op::Deposit(100))])
-        .then_watch("The client writes to the store, and then asks the balance view.")],
+        .then_watch("The command (blue) writes to the store. The query (green) reads a ready-made total.")],
     hints: &[
         hint(
             Predicate::Note("answered-early"),
-            "The query got the old balance.",
-            "Views get each event a little later: eventual consistency. A query can wait for it.",
+            "The query was fast, but got the old balance.",
+            "That is the price: views apply each event a little later. It is eventual consistency.",
         )
         .once(Predicate::figure_at_least(0, 1))
         .with_actions(&[action("Make the next query wait", || {
@@ -66,7 +66,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("rebuilt"),
             "The view was rebuilt from the store’s events.",
-            "This is CQRS, command query responsibility segregation: separate write and read models.",
+            "This is CQRS: one model takes the writes, and each kind of read gets its own fast view.",
         )
         .leads_to("cqrs"),
     ],

@@ -222,4 +222,5 @@ fn the_query_path_is_drawn_before_any_query() {
     let scene = scene(&Cqrs::opening(&ENTRY).session_at_ms(300));
     let is_wired = [0, 1, 2].map(|server| scene.wire(3, server).is_some());
     assert_eq!(is_wired, [true, true, false], "the client writes to the store, and reads the balance view");
+    assert_ne!(scene.wire(3, 0).unwrap().hue, scene.wire(3, 1).unwrap().hue);
 }

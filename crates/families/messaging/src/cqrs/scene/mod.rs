@@ -16,6 +16,9 @@ const WRITE_TIER: usize = 0;
 const CLIENT_TIER: usize = 1;
 const READ_TIER: usize = 2;
 
+const COMMAND_HUE: Option<u32> = Some(0);
+const QUERY_HUE: Option<u32> = Some(2);
+
 /// The time after which an unfinished write is shown as blocked.
 const BLOCKED_US: u64 = 1_500_000;
 
@@ -53,9 +56,10 @@ impl SceneModel<CqrsLab> for CqrsScene {
                 }
             }
         }
-        // Under background load this happens all the time, and slowing down would never end.
+        // Under background load this happens all the time, and slowing down would never end. A query that waits is slow enough.
         if let Event::Deliver { id, msg: Msg::Query { needs, .. } } = record.event
             && super::oracle::version_of(id.to, world) < needs
+            && !self.queries_wait
             && world.config().write_every_us == 0
         {
             self.key_until_us = now_us + PACE.key_moment_us;
@@ -84,10 +88,10 @@ impl SceneModel<CqrsLab> for CqrsScene {
             board: vec![stream::part(context)],
             lesson: Some(Lesson::Part(0)),
             groups: vec![Group {
-                label: "Queries (read)".into(),
+                label: "Read side: queries".into(),
                 tier: READ_TIER,
                 members: READ_MODELS.map(NodeId::index).into(),
-                hue: None,
+                hue: QUERY_HUE,
             }],
             callout: callout::explain(self, context),
             headlines: self.headlines(context),
@@ -104,8 +108,8 @@ impl SceneModel<CqrsLab> for CqrsScene {
         }
         for client in world.node_ids().filter(|node| node.0 >= SERVERS) {
             scene.cards.push(self.client_card(client, context));
-            for server in [STORE, BALANCE] {
-                scene.wires.push(Wire { hue: client_hue(client), ..Wire::new(client.index(), server.index()) });
+            for (server, hue) in [(STORE, COMMAND_HUE), (BALANCE, QUERY_HUE)] {
+                scene.wires.push(Wire { hue, ..Wire::new(client.index(), server.index()) });
             }
         }
         scene
@@ -212,7 +216,7 @@ impl CqrsScene {
         Card {
             rows: vec![
                 Row::new("Command", wrote.unwrap_or_default()).hue(client_hue(client)),
-                Row::new("Query", read.unwrap_or_default()).mark_if(trouble.is_some(), Mark::Wrong),
+                Row::new("Query", read.unwrap_or_default()).hue(QUERY_HUE).mark_if(trouble.is_some(), Mark::Wrong),
             ],
             status,
             chars: 19,
@@ -231,7 +235,9 @@ fn model_card(id: NodeId, LabContext { world, oracle, .. }: LabContext<'_, CqrsL
     });
     Card {
         rows: vec![
-            Row::new(if id == BALANCE { "Total" } else { "Last entry" }, value).mark_if(lag > Some(0), Mark::Stale),
+            Row::new(if id == BALANCE { "Total" } else { "Last entry" }, value)
+                .hue(QUERY_HUE)
+                .mark_if(lag > Some(0), Mark::Stale),
             Row::new("Lag", lag.map(|events| format!("{} behind", words::short(events, 3))).unwrap_or_default()),
         ],
         status: status.map(|text| Status::new(StatusKind::Blocked, text)),

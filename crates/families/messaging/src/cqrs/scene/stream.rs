@@ -33,7 +33,7 @@ pub(super) fn part(LabContext { world, oracle, .. }: LabContext<'_, CqrsLab>) ->
         Cell::new(text, None).state(CellState::Hollow)
     };
     let cursor = |id: NodeId| StripCursor {
-        label: format!("{} view", words::model_name(id)),
+        label: format!("{} has read", words::model_name(id)),
         before: version_of(id, world),
         filled: id == BALANCE,
         ..StripCursor::default()
@@ -50,6 +50,6 @@ pub(super) fn part(LabContext { world, oracle, .. }: LabContext<'_, CqrsLab>) ->
         Button::new("+100", Press::new(DEPOSIT, "Deposit 100, then query the balance"))
     };
     let rebuild = Press::new(REBUILD, "Rebuild the balance from the stream").enabled_if(world.is_up(BALANCE));
-    let part = BoardPart::new("Commands (write)", Content::Strips(strips)).owned_by(STORE.index());
+    let part = BoardPart::new("Write side: commands", Content::Strips(strips)).owned_by(STORE.index());
     part.button(write).button(Button::new("Rebuild", rebuild))
 }
