@@ -62,12 +62,12 @@ static INFO: LabInfo = LabInfo {
     actions: &[action("Count a sentence", || {
         vec![cmd::set(Config::INPUT, Input::Text), cmd::request("m1", Op::Count(SECOND_TEXT.into()))]
     })
-    .then_watch("Each map emits a pair for every word. Watch where the pairs go.")],
+    .then_watch("Two workers each map half of the text to (word, 1) pairs. Watch where the pairs go.")],
     hints: &[
         hint(
             Predicate::Note("finished"),
             "This is MapReduce: map, shuffle, reduce.",
-            "Equal words meet at one reducer. Select the coordinator to count a text of your own.",
+            "Equal words meet at one worker, their reducer. Select the coordinator to try your text.",
         )
         .allowing(&["count"])
         .with_actions(&[action("Count a big text", || {

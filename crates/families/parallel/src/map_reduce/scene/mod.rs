@@ -178,11 +178,15 @@ impl JobScene {
         let LabContext { world, oracle, .. } = context;
         let now_us = world.time_us();
         let elapsed_us = self.duration_us.unwrap_or(now_us - oracle.progress.started_us);
-        let busy = format!("{} of {}", self.busy.get(), workers(world).count());
-        vec![
-            self.busy.headline("Busy workers", now_us).showing(busy).warn_if(is_held_up),
-            self.elapsed.headline("Job time", now_us).showing(duration(elapsed_us)),
-        ]
+        let first = if self.job.reads_text() {
+            // These tasks are so short that the workers are mostly idle.
+            let used = workers(world).filter(|&worker| self.executions.iter().any(|it| it.worker == worker)).count();
+            Headline::formatted("Workers used", vec![used as u64], |count| count.to_string())
+        } else {
+            let busy = format!("{} of {}", self.busy.get(), workers(world).count());
+            self.busy.headline("Busy workers", now_us).showing(busy).warn_if(is_held_up)
+        };
+        vec![first, self.elapsed.headline("Job time", now_us).showing(duration(elapsed_us))]
     }
 }
 

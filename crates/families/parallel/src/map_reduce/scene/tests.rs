@@ -89,7 +89,7 @@ fn each_bug_is_explained() {
     }
 }
 
-/// The titles of the tiles in each column of a job over a text, from the top.
+/// The titles of the tiles in each column of a job over a text, with its heading last.
 fn columns(session: &Session) -> Vec<String> {
     let Content::Graph(graph) = scene(session).board.remove(0).content else { panic!("no graph") };
     let column = |column| {
@@ -105,27 +105,35 @@ fn counting(text: &str) -> Scenario<MapReduceLab> {
 
 #[test]
 fn a_text_is_drawn_as_far_as_its_job_has_come() {
-    let (splits, pairs) = ("to be or | not to be", "to, 1 | be, 1 | or, 1 | not, 1 | to, 1 | be, 1");
+    let (splits, pairs) = ("to be or | not to be | 1. Map", "to, 1 | be, 1 | or, 1 | not, 1 | to, 1 | be, 1");
     let at_ms = |time_ms| opening("input=text").session_at_ms(time_ms);
-    assert_eq!(columns(&at_ms(500)), [splits, "Map", "Shuffle", "Reduce", ""]);
-    assert_eq!(columns(&at_ms(1_150)), [splits, pairs, "Shuffle", "Reduce", ""]);
-    assert_eq!(columns(&at_ms(1_400)), [splits, pairs, "Shuffle", "be | not | to | or", ""]);
+    assert_eq!(columns(&at_ms(500)), [splits, "", "2. Shuffle", "", "3. Reduce"]);
+    assert_eq!(columns(&at_ms(1_150)), [splits, pairs, "2. Shuffle", "", "3. Reduce"]);
+    assert_eq!(columns(&at_ms(1_400)), [splits, pairs, "2. Shuffle", "be | not | to | or", "3. Reduce"]);
     assert_eq!(scene(&at_ms(1_400)).moves.len(), 6);
 
     let finished = still(&ENTRY);
     save(&finished, "key");
-    assert_eq!(columns(&finished), [splits, pairs, "Shuffle", "be | not | to | or", "be: 2 | not: 1 | to: 2 | or: 1"]);
+    assert_eq!(
+        columns(&finished),
+        [splits, pairs, "2. Shuffle", "be | not | to | or", "be: 2 | not: 1 | to: 2 | or: 1 | 3. Reduce"]
+    );
     let Content::Graph(graph) = scene(&finished).board.remove(0).content else { panic!("no graph") };
-    let count_rows: Vec<u32> = graph.tiles.iter().filter(|tile| tile.at.0 == 4).map(|tile| tile.at.1).collect();
-    assert_eq!(count_rows, [0, 1, 3, 4], "a phone cuts off the last row");
-    assert_eq!(callout_title(&finished), "Every “be” went to reducer 1.");
+    let workers = |column| -> Vec<&str> {
+        let tiles = graph.tiles.iter().filter(|tile| tile.at.0 == column && tile.at.1 > 0);
+        tiles.map(|tile| &*tile.text).collect()
+    };
+    assert_eq!(workers(0), ["Worker 1", "Worker 2"]);
+    assert_eq!(workers(4), ["Worker 1", "Worker 1", "Worker 2", "Worker 2"]);
+    assert_eq!(headline_values(&finished)[0], "2");
+    assert_eq!(callout_title(&finished), "Every “be” went to Worker 1.");
     check(&mut at_ms(0), 2_500_000);
 }
 
 #[test]
 fn a_combiner_leaves_one_pair_per_word_and_split() {
     let session = counting("no no no no no no").set("combiner=on").session_at_ms(3_000);
-    assert_eq!(columns(&session)[1..], ["no, 3 | no, 3", "Shuffle", "no", "no: 6"]);
+    assert_eq!(columns(&session)[1..], ["no, 3 | no, 3", "2. Shuffle", "no", "no: 6 | 3. Reduce"]);
     assert_eq!(callout_title(&session), "The combiner cut 6 pairs to 2.");
     let without_repeats = opening("input=text combiner=on").session_at_ms(3_000);
     assert_eq!(callout_title(&without_repeats), "The combiner had nothing to add up.");

@@ -57,25 +57,24 @@ fn is_committed(task: Task, context: Context<'_>) -> bool {
     coordinator(context).and_then(|it| it.commits.get(&task)).is_some_and(|commits| !commits.is_empty())
 }
 
+/// The name of the worker whose output was committed, or else the task's own name.
+fn committer_name(task: Task, context: Context<'_>) -> String {
+    let commit = coordinator(context).and_then(|it| it.commits.get(&task)?.first());
+    commit.map_or_else(|| task.to_string(), |it| worker_name(it.worker, context.names))
+}
+
 /// Adds a tile to a graph, and returns its index.
 fn add_tile(graph: &mut Graph, tile: Tile) -> usize {
     graph.tiles.push(tile);
     graph.tiles.len() - 1
 }
 
-/// Names the shuffle, which has only arrows, and each other phase that has nothing to show yet.
-fn add_placeholders(graph: &mut Graph) {
-    let has_groups = graph.tiles.iter().any(|tile| tile.at.0 == GROUPS);
-    for (column, title) in [(PAIRS, "Map"), (SHUFFLE, "Shuffle"), (GROUPS, "Reduce")] {
-        if graph.tiles.iter().all(|tile| tile.at.0 != column) {
-            // The arrows cross in the middle rows.
-            let row = if column == SHUFFLE && has_groups { 0 } else { ROWS / 2 - 1 };
-            graph.tiles.push(Tile {
-                at: (column, row),
-                title: title.into(),
-                state: CellState::Hollow,
-                ..Tile::default()
-            });
+/// Names the phases in the first row, where that is free.
+fn add_headings(graph: &mut Graph) {
+    for (column, title) in [(SPLITS, "1. Map"), (SHUFFLE, "2. Shuffle"), (COUNTS, "3. Reduce")] {
+        let at = (column, 0);
+        if graph.tiles.iter().all(|tile| tile.at != at) {
+            graph.tiles.push(Tile { at, title: title.into(), state: CellState::Hollow, ..Tile::default() });
         }
     }
 }
@@ -96,15 +95,17 @@ impl JobScene {
         let mut moves = Vec::new();
         // The second reducer starts level with the second split, if that leaves room for its words.
         let first_words = words.iter().filter(|word| self.reducer_of(word, context) == 0).count() as u32;
-        let gap = (ROWS / 2).saturating_sub(first_words).min(ROWS - words.len() as u32);
+        let spare_rows = ROWS - words.len() as u32;
+        let heading_rows = spare_rows.min(1);
+        let gap = (ROWS / 2).saturating_sub(first_words).min(spare_rows - heading_rows);
         for (index, word) in (0..).zip(&words) {
-            let row = if index < first_words { index } else { index + gap };
+            let row = heading_rows + if index < first_words { index } else { index + gap };
             let sources: Vec<usize> =
                 pair_tiles.iter().filter(|(_, key)| *key == word).map(|(tile, _)| *tile).collect();
             moves.extend(self.add_reduce(&mut graph, word, (row, hue_of(word)), &sources, context));
         }
 
-        add_placeholders(&mut graph);
+        add_headings(&mut graph);
 
         // The heading quotes the text only if the tiles cannot, because a phone has no room to spare.
         let is_on_tiles = (0..samples.len() as u32).all(|split| self.split(split).chars().count() <= TILE_CHARS);
@@ -176,7 +177,7 @@ impl JobScene {
             Tile {
                 at: (SPLITS, first_row + (self.rows_per_split() - 1) / 2),
                 title: abridged(&self.split(split), TILE_CHARS),
-                text: running.map_or_else(|| task.to_string(), |it| worker_name(it.worker, context.names)),
+                text: running.map_or_else(|| committer_name(task, context), |it| worker_name(it.worker, context.names)),
                 state: if running.is_some() { CellState::Active } else { CellState::Plain },
                 ..Tile::default()
             },
@@ -242,7 +243,7 @@ impl JobScene {
             let state = if is_right { CellState::Active } else { CellState::AtRisk };
             let to = add_tile(
                 graph,
-                Tile { at: (COUNTS, row), title, text: task.to_string(), hue, state, ..Tile::default() },
+                Tile { at: (COUNTS, row), title, text: committer_name(task, context), hue, state, ..Tile::default() },
             );
             graph.arrows.push(Arrow { from: group, to, state: CellState::Plain });
         }
@@ -319,8 +320,8 @@ impl JobScene {
             let text = "It adds up only the repeats within one split, and this text has none.";
             return at_coordinator("The combiner had nothing to add up.", text);
         }
-        let reducer = self.reducer_of(word, context) + 1;
-        let title = format!("Every “{}” went to reducer {reducer}.", abridged(&key_text(word), TILE_CHARS));
+        let reducer = committer_name(Task::Reduce(self.reducer_of(word, context) as u32), context);
+        let title = format!("Every “{}” went to {reducer}.", abridged(&key_text(word), TILE_CHARS));
         at_coordinator(&title, &format!("A hash of the word picks the reducer, which adds up its pairs to {total}."))
     }
 }
