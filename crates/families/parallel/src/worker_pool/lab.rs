@@ -20,7 +20,7 @@ pub static ENTRY: Entry = Entry::of::<PoolLab>(&INFO);
 const WORKERS: PaneInfo = PaneInfo { id: "workers", title: "Workers", heading: "The state of each worker" };
 const CRAWL: &[(&str, Setting)] =
     &[("scenario", Setting::number(Workload::Crawl as u64)), ("workers", Setting::number(4))];
-const SPEED: f64 = 0.5;
+const SPEED: f64 = 0.6;
 /// A sweep injects faults for this long, and then runs without any.
 const CHAOS_US: u64 = 2_000_000;
 const CALM_US: u64 = 8_000_000;
@@ -46,7 +46,7 @@ static INFO: LabInfo = LabInfo {
         "Go",
         "Rust",
     ],
-    prompt: ("A pool of workers shares one job queue.", "Each fetches a page, then writes it to one store."),
+    prompt: ("A pool of workers shares one job queue.", "Each takes a job, works on it, and saves the result."),
     actions: &[action("Use 6 workers", || vec![cmd::set(Config::WORKERS, 6)])
         .then_watch("Each free worker takes the next job from the queue. Watch the throughput.")],
     hints: &[
@@ -56,11 +56,11 @@ static INFO: LabInfo = LabInfo {
             "So far, each worker adds throughput, and no job takes longer. Will many more help?",
         )
         .once(Predicate::figure_at_least(0, 1))
-        .with_actions(&[action("Use 24 workers", || vec![cmd::set(Config::WORKERS, 24)])
-            .then_watch("The store takes one write at a time. Watch the line while the new pool is measured.")]),
+        .with_actions(&[action("Use 20 workers", || vec![cmd::set(Config::WORKERS, 20)])
+            .then_watch("The store takes one write at a time. Watch the workers wait, and the throughput.")]),
         hint(
             Predicate::Note("congested"),
-            "The extra workers only wait in line for the store.",
+            "The extra workers only wait for the store.",
             "Size a worker pool to its bottleneck. Drag Workers: how few keep the store busy?",
         )
         .once(Predicate::figure_at_least(1, 1_000_000))

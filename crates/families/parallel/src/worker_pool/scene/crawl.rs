@@ -44,12 +44,13 @@ pub(super) fn scene(pool: Option<&Pool>, config: &Config, tally: &Tally) -> Scen
     }
     let mut rows: Vec<_> = stages.iter().map(|(label, jobs, hue, state)| strip(label, jobs, *hue, *state)).collect();
     rows[1].capacity = Some(config.frontier as usize);
+    let strips = Strips { columns: 22, chars: 4, label_chars: 9, rows, ..Strips::default() };
     let metrics = &tally.metrics;
     let title = format!("{} of {} pages fetched, {} dropped", metrics.fetched, config.pages, metrics.dropped);
     Scene {
         board: vec![
             BoardPart::new(title, Content::Graph(graph)),
-            flow("Pages in the pool".into(), rows, pool).on_new_row(),
+            flow("Pages in the pool".into(), Content::Strips(strips), pool).on_new_row(),
         ],
         callout: pool.and_then(|pool| callout(pool, tally)),
         key_moment: pool.is_some_and(|pool| !stages[3].1.is_empty() && !pool.runtime.is_deadlocked()),

@@ -62,8 +62,8 @@ impl Measurements {
     pub fn headlines(&self, config: &Config) -> Vec<Headline> {
         let point = self.points.get(&self.size);
         let headlines = [
-            Headline::formatted("Throughput, last round", vec![point.map_or(0, |it| it.rate)], rate_text),
-            Headline::duration("Time per job, last round", vec![point.map_or(0, |it| it.latency_us / 1_000 * 1_000)])
+            Headline::formatted("Throughput", vec![point.map_or(0, |it| it.rate)], rate_text),
+            Headline::duration("Time per job", vec![point.map_or(0, |it| it.latency_us / 1_000 * 1_000)])
                 .warn_above(3 * (config.fetch_us + config.store_us) / 2),
         ];
         headlines.map(|headline| if point.is_some() { headline } else { headline.showing("–") }).into()
@@ -92,7 +92,7 @@ impl Measurements {
             })
         };
         [
-            BoardPart::new("Throughput", curve(0, largest, |point| point.rate, rate_text)).on_new_row(),
+            BoardPart::new("Throughput", curve(0, largest, |point| point.rate, rate_text)),
             BoardPart::new(
                 "Time per job",
                 curve(1, most, |point| point.latency_us / 1_000, |ms| lab::scene::duration(1_000 * ms)),

@@ -68,11 +68,10 @@ fn strip(label: &str, jobs: &[Job], hue: Option<u32>, state: CellState) -> Strip
     Strip { label: label.into(), more: (jobs.len() - cells.len()) as u64, cells, ..Strip::default() }
 }
 
-/// The part with the rows of jobs and the buttons.
-fn flow(title: String, rows: Vec<Strip>, pool: Option<&Pool>) -> BoardPart {
-    let strips = Strips { columns: 22, chars: 4, label_chars: 9, rows, ..Strips::default() };
+/// The part with the jobs and the buttons.
+fn flow(title: String, content: Content, pool: Option<&Pool>) -> BoardPart {
     let can_stop = pool.is_some_and(|pool| !pool.is_stopped() && !pool.is_finished());
-    BoardPart::new(title, Content::Strips(strips))
+    BoardPart::new(title, content)
         .button(Button::new("Stop", Press::new(STOP, "Shut down gracefully").enabled_if(can_stop)))
         .button(Button::new("Rerun", Press::new(RERUN, "Start over with this pool size")))
 }

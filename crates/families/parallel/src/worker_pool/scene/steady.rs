@@ -1,51 +1,111 @@
-//! The steady scenario: the queue, the workers, the line at the store, and the curves.
+//! The steady scenario: the queue, the workers and the store from left to right, and the curves.
 
 use lab::scene::*;
 
+use super::super::Config;
 use super::super::oracle::Tally;
-use super::super::pool::Pool;
+use super::super::pool::{Pool, task_of};
 use super::super::worker::Worker;
-use super::super::{Config, Job};
 use super::curves::Measurements;
-use super::{flow, queued, shutdown_callout, strip};
+use super::{flow, queued, shutdown_callout};
 
-const QUEUE: Target = Target::Board(Place::new(0, 0, 3));
-const STORE: Target = Target::Board(Place::new(0, 3, 0));
+/// The indices of the first two tiles.
+const QUEUE_TILE: usize = 0;
+const STORE_TILE: usize = 1;
+const QUEUE: Target = Target::Board(Place::new(0, QUEUE_TILE, 0));
+const STORE: Target = Target::Board(Place::new(0, STORE_TILE, 0));
 
-/// The cells of the workers that `select` picks, the one with the oldest job first.
-fn worker_cells(pool: Option<&Pool>, select: fn(Worker) -> Option<Job>, state: CellState) -> Vec<Cell> {
-    let workers = pool.iter().flat_map(|pool| &pool.workers).enumerate();
-    let mut picked: Vec<(Job, usize)> = workers.filter_map(|(index, &it)| Some((select(it)?, index + 1))).collect();
-    picked.sort_unstable();
+const ROWS: u32 = 7;
+/// The most columns of workers. With the queue and the store, they fit across a phone.
+const POOL_COLUMNS: u32 = 3;
+/// A tile spans two columns of the grid, so that any number of them can be centered.
+const TILE_COLUMNS: u32 = 2;
+/// Tiles show the last three digits of a job's number.
+const JOB_NUMBERS: u32 = 1_000;
 
-    let hue = (state != CellState::Waiting).then_some(0);
-    picked.into_iter().map(|(_, number)| Cell::new(format!("W{number}"), hue).state(state)).collect()
+/// The workers that have not exited, with their indices.
+fn running_workers(pool: &Pool) -> Vec<(usize, Worker)> {
+    pool.workers.iter().copied().enumerate().filter(|(index, _)| !pool.runtime.has_exited(task_of(*index))).collect()
+}
+
+fn worker_tile(index: usize, worker: Worker) -> Tile {
+    let (text, hue, state) = match worker {
+        Worker::Idle => ("idle".to_owned(), None, CellState::Hollow),
+        Worker::Fetching(job) | Worker::Reporting(job) => {
+            (format!("job {}", job % JOB_NUMBERS), Some(0), CellState::Plain)
+        }
+        Worker::Waiting(job, _) => (format!("{} waits", job % JOB_NUMBERS), None, CellState::Waiting),
+        Worker::Storing(job) => (format!("saves {}", job % JOB_NUMBERS), Some(0), CellState::Active),
+    };
+    Tile { title: format!("Worker {}", index + 1), text, hue, state, ..Tile::default() }
+}
+
+fn queue_tile(pool: Option<&Pool>) -> Tile {
+    let text = queued(pool).first().map_or("empty".to_owned(), |job| format!("next: {}", job % JOB_NUMBERS));
+    Tile { at: (0, ROWS / 2), title: "Job queue".into(), text, ..Tile::default() }
+}
+
+fn store_tile(workers: &[(usize, Worker)]) -> Tile {
+    let job = workers.iter().find_map(|(_, it)| if let Worker::Storing(job) = it { Some(job) } else { None });
+    Tile {
+        at: ((POOL_COLUMNS + 1) * TILE_COLUMNS, ROWS / 2),
+        title: "Store".into(),
+        text: job.map_or("idle".to_owned(), |job| format!("job {}", job % JOB_NUMBERS)),
+        state: if job.is_some() { CellState::Active } else { CellState::Plain },
+        ..Tile::default()
+    }
+}
+
+/// Draws the workers as a block between the queue and the store. Only its outer columns have arrows.
+fn graph(pool: Option<&Pool>, workers: &[(usize, Worker)]) -> Graph {
+    let mut tiles: Vec<Tile> = workers.iter().map(|&(index, worker)| worker_tile(index, worker)).collect();
+    let tiles_max = (ROWS * POOL_COLUMNS) as usize;
+    if tiles.len() > tiles_max {
+        tiles.truncate(tiles_max - 1);
+        let title = format!("+{} more", workers.len() - tiles.len());
+        tiles.push(Tile { title, state: CellState::Hollow, ..Tile::default() });
+    }
+
+    let columns = (tiles.len() as u32).div_ceil(ROWS).max(1);
+    let rows = (tiles.len() as u32).div_ceil(columns);
+    let left = TILE_COLUMNS + (POOL_COLUMNS - columns) * TILE_COLUMNS / 2;
+    let top = (ROWS - rows) / 2;
+
+    let mut graph = Graph {
+        arrangement: Arrangement::Grid {
+            columns: (POOL_COLUMNS + 2) * TILE_COLUMNS,
+            rows: ROWS,
+            tile_columns: TILE_COLUMNS,
+        },
+        chars: 9,
+        tiles: vec![queue_tile(pool), store_tile(workers)],
+        arrows: Vec::new(),
+    };
+    for (position, tile) in (0..).zip(tiles) {
+        let column = position / rows;
+        let index = graph.tiles.len();
+        if column == 0 {
+            graph.arrows.push(Arrow { from: QUEUE_TILE, to: index, state: CellState::Plain });
+        }
+        if column == columns - 1 {
+            graph.arrows.push(Arrow { from: index, to: STORE_TILE, state: tile.state });
+        }
+        graph.tiles.push(Tile { at: (left + column * TILE_COLUMNS, top + position % rows), ..tile });
+    }
+    graph
 }
 
 pub(super) fn scene(pool: Option<&Pool>, config: &Config, tally: &Tally, measurements: &Measurements) -> Scene {
-    let fetching =
-        worker_cells(pool, |it| if let Worker::Fetching(job) = it { Some(job) } else { None }, CellState::Plain);
-    let waiting =
-        worker_cells(pool, |it| if let Worker::Waiting(job, _) = it { Some(job) } else { None }, CellState::Waiting);
-    let storing =
-        worker_cells(pool, |it| if let Worker::Storing(job) = it { Some(job) } else { None }, CellState::Active);
-    let line = waiting.len();
-    let busy = fetching.len() + storing.len();
-    let title = format!("Workers (W): {busy} busy, {line} in line");
+    let workers = pool.map(running_workers).unwrap_or_default();
+    let busy = workers.iter().filter(|(_, it)| matches!(it, Worker::Fetching(_) | Worker::Storing(_))).count();
+    let waiting = workers.iter().filter(|(_, it)| matches!(it, Worker::Waiting(..))).count();
+    let title = format!("{busy} busy, {waiting} waiting for the store");
 
-    let row = |label: &str, cells| Strip { label: label.into(), cells, ..Strip::default() };
-    let rows = vec![
-        Strip { capacity: Some(config.frontier as usize), ..strip("Job queue", &queued(pool), None, CellState::Plain) },
-        row("Fetching", fetching),
-        row("In line", waiting),
-        Strip { capacity: Some(1), ..row("At store", storing) },
-    ];
+    let part = flow(title, Content::Graph(graph(pool, &workers)), pool);
     Scene {
-        board: [flow(title, rows, pool)].into_iter().chain(measurements.curves(config)).collect(),
+        board: [part].into_iter().chain(measurements.curves(config)).collect(),
         lesson: Some(Lesson::Part(0)),
         callout: pool.and_then(|pool| callout(pool, config, tally, measurements)),
-        // The line at the store is forming.
-        key_moment: measurements.points.len() == 1 && !measurements.is_settled() && (1..8).contains(&line),
         ..Scene::default()
     }
 }

@@ -81,7 +81,7 @@ fn the_guide_gains_throughput_before_it_meets_the_bottleneck() {
     let mut session = Run::of_opening(&ENTRY).unwrap().into_plain().unwrap().open().unwrap();
     session.go_to_opening();
     assert_eq!(headline_values(&session), ["5.71/s", "350 ms"]);
-    for (hints, figures) in [(1, ["17/s", "350 ms"]), (2, ["20/s", "1.2 s"])] {
+    for (hints, figures) in [(1, ["17/s", "350 ms"]), (2, ["20/s", "1 s"])] {
         session.execute_all(&session.goal().actions[0].1).unwrap();
         assert_eq!(session.goal().done.len(), hints - 1, "the new pool has yet to be measured");
         let until_us = session.time_us() + 5_000_000;
@@ -89,5 +89,17 @@ fn the_guide_gains_throughput_before_it_meets_the_bottleneck() {
         assert_eq!(session.goal().done.len(), hints);
         assert_eq!(headline_values(&session), figures);
     }
-    assert_eq!(scene(&session).board[0].title, "Workers (W): 7 busy, 17 in line");
+    assert_eq!(scene(&session).board[0].title, "7 busy, 13 waiting for the store");
+}
+
+#[test]
+fn each_worker_is_drawn_with_its_job() {
+    let tiles = |settings| {
+        let Content::Graph(graph) = scene(&opening().set(settings).session_at_ms(320)).board.remove(0).content else {
+            panic!("no graph")
+        };
+        graph.tiles.iter().map(|tile| format!("{}/{}", tile.title, tile.text)).collect::<Vec<_>>()
+    };
+    assert_eq!(tiles("workers=2"), ["Job queue/next: 2", "Store/job 0", "Worker 1/saves 0", "Worker 2/1 waits"]);
+    assert_eq!(tiles("workers=64")[21..], ["Worker 20/19 waits", "+44 more/"]);
 }
