@@ -260,7 +260,9 @@ impl Tiers<'_> {
                 seats[*node] = seat.clone();
                 seats[*node].shift(self.oriented(along + lane, across));
                 if seat.group_height > 0.0 {
-                    group_padding = group_padding.min(between / 2.0);
+                    // In a column, a group's sides have no neighbor to keep clear of.
+                    let least = if self.flow == Flow::Right { NEIGHBOR_GAP } else { 0.0 };
+                    group_padding = group_padding.min(least.max(between / 2.0));
                 }
             }
             along +=

@@ -20,7 +20,7 @@ pub static ENTRY: Entry = Entry::of::<PoolLab>(&INFO);
 const WORKERS: PaneInfo = PaneInfo { id: "workers", title: "Workers", heading: "The state of each worker" };
 const CRAWL: &[(&str, Setting)] =
     &[("scenario", Setting::number(Workload::Crawl as u64)), ("workers", Setting::number(4))];
-const SPEED: f64 = 0.6;
+const SPEED: f64 = 0.5;
 /// A sweep injects faults for this long, and then runs without any.
 const CHAOS_US: u64 = 2_000_000;
 const CALM_US: u64 = 8_000_000;

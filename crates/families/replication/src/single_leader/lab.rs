@@ -146,7 +146,7 @@ static INFO: LabInfo = LabInfo {
     scenario: super::scenario::SCENARIO,
     ops: &[POST, READ],
     metrics: ReplicationMetrics::IDS,
-    speed: 0.1,
+    speed: 0.07,
     roles: Some(&ROLES),
     showcase: Showcase {
         commands: || {
