@@ -46,16 +46,17 @@ static INFO: LabInfo = LabInfo {
         "What if Payments stops answering?",
         "A circuit breaker stops the calls to a broken service, so nobody waits for it.",
     ),
-    actions: &[action("Make Payments hang", || vec![cmd::request("n2", HANG)])
-        .then_watch("Calls time out. Watch the breaker count them.")],
+    actions: &[
+        action("Make Payments hang", || vec![cmd::request("n2", HANG)]).then_watch("The breaker counts the timeouts.")
+    ],
     hints: &[
         hint(
             Predicate::Note("open"),
             "The breaker has tripped.",
-            "It is open: new calls fail at once, instead of waiting. Will it notice a repair?",
+            "While it is open, calls are rejected at once. Now and then, it tries Payments again.",
         )
         .with_actions(&[action("Repair Payments", || vec![cmd::request("n2", Op::SetMode(Service::Works))])
-            .then_watch("After a pause, the breaker goes half-open: it lets test calls (probes) through.")]),
+            .then_watch("Soon it lets test calls (probes) through.")]),
         hint(
             Predicate::Note("closed"),
             "The probes succeeded, so calls pass again.",
@@ -89,7 +90,7 @@ static INFO: LabInfo = LabInfo {
         param(Config::AUTOMATIC),
     ],
     opens_with: &[("dedicated-clients", "on"), ("latency-ms", "95..105"), ("open-ms", "1500")],
-    plain_settings: &[("open-ms", "1000")],
+    plain_settings: &[("open-ms", "500"), ("timeout-ms", "150"), ("call-every-ms", "50"), ("latency-ms", "40..50")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("call", "Request", "A client sends a request for a service.").with(&[node("Service", "n2")]).for_any_node(),

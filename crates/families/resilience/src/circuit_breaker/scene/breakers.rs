@@ -11,6 +11,7 @@ use crate::circuit_breaker::lab::PACE;
 use crate::circuit_breaker::oracle::{Phase, breaker_state};
 use crate::circuit_breaker::window::SlidingWindow;
 use crate::circuit_breaker::{CALLER, CallId, Config, Msg, Node, Note, OpensOn, SERVICES, Timer};
+use crate::services::Service;
 use crate::wire;
 
 /// The time that a rejected call takes to turn back at the gate.
@@ -146,12 +147,13 @@ fn window(service: NodeId, world: &World<Node>) -> Option<&SlidingWindow> {
 /// Describes how near a closed breaker is to its threshold, after `failures` in a row.
 fn progress(service: NodeId, failures: u32, world: &World<Node>) -> String {
     let config = world.config();
+    let is_working = world.node(service).and_then(Node::service) == Some(&Service::Works);
     match window(service, world) {
         Some(window) => match window.failure_percent(config.window) {
             Some(percent) => format!("{percent} % failed"),
             None => format!("sampling: {} of {}", window.calls(), config.window),
         },
-        None if failures == 0 => "calls pass".into(),
+        None if failures == 0 && is_working => "calls pass".into(),
         None if failures >= config.failures => "opens on a failure".into(),
         None => format!("{failures} of {} failures", config.failures),
     }

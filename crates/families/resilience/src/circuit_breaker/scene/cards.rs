@@ -52,9 +52,17 @@ pub(super) fn service(service: NodeId, received: u64, world: &World<Node>) -> Ca
         Some(State::Open { until_us }) => Some(world.clock(CALLER).true_time_of(until_us, world.time_us())),
         _ => None,
     };
+    // A repair does not end the calls that hang.
+    let is_hung = |due_us: u64| due_us > world.time_us() + world.config().timeout_us;
+    let hung = world.timers(service).filter(|running| is_hung(running.due_us)).count();
+    let work = if hung > 0 && mode == Some(&Service::Works) {
+        counter("Hung before", hung)
+    } else {
+        counter("In progress", in_progress)
+    };
     Card {
         chars: 14,
-        rows: vec![counter("Received", received), counter("In progress", in_progress)],
+        rows: vec![counter("Received", received), work],
         status: trouble.map(|text| Status::new(StatusKind::Trouble, text)),
         hue: mode.and(hue(service.0.into())),
         timer_us: open_until_us.map(|due_us| (due_us.saturating_sub(world.config().open_us), due_us)),

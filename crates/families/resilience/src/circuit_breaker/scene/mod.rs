@@ -140,7 +140,7 @@ impl BreakerScene {
     fn calls_headline(&self, world: &World<Node>, ledger: &ClientLedger) -> Headline {
         let window = ledger.window(world.time_us());
         match self.breakers.calls_while_open(PAYMENTS, world.config()) {
-            Some(calls) => Headline::count("Calls since it opened", vec![calls.into()]),
+            Some(calls) => Headline::count("Calls reaching Payments", vec![calls.into()]),
             None => self.payment_calls.rate_headline("Calls reaching Payments", window),
         }
     }
