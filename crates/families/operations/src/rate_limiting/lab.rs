@@ -42,7 +42,7 @@ static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "How do you stop a client from flooding a service?",
-        "A rate limiter admits 10 requests per second, and rejects the rest.",
+        "The gateway admits only 10 requests per second. The store keeps count.",
     ),
     actions: &[action("Send 20 at once", || test_algorithm(Algorithm::TokenBucket, Op::Burst(20)))
         .then_watch("Each request needs a token.")],
@@ -50,21 +50,21 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("rejected"),
             "The tokens ran out, so the rest were rejected.",
-            "A token bucket allows a burst, and refills at 10 per second. Is a plain count as good?",
+            "A token bucket refills steadily. A fixed window resets its count once a second instead.",
         )
         .with_actions(&[action("Try a fixed window", || test_algorithm(Algorithm::FixedWindow, Op::Straddle))
-            .then_watch("Two bursts come, just before and after the count resets.")]),
+            .then_watch("Two bursts follow.")]),
         hint(
             Predicate::Note("window-overrun"),
             "Far more than the limit got through.",
-            "The count reset between the bursts. What if the window moved with the clock?",
+            "The count reset between the two bursts. A sliding log always counts the last second.",
         )
         .with_actions(&[action("Try a sliding log", || test_algorithm(Algorithm::SlidingLog, Op::Straddle))
-            .then_watch("The same two bursts come again.")]),
+            .then_watch("The same bursts follow.")]),
         hint(
             Predicate::Note("log-held"),
             "The sliding log held the limit.",
-            "It always counts the last second. This is rate limiting: excess requests are rejected.",
+            "It rejected the whole second burst. This is rate limiting: the excess is turned away.",
         )
         .leads_to("rate-limiting-algorithms"),
     ],
@@ -85,7 +85,7 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     opens_with: &[("algorithm", "fixed-window"), ("latency-ms", "30..45")],
-    plain_settings: &[("algorithm", "token-bucket")],
+    plain_settings: &[("algorithm", "token-bucket"), ("request-every-ms", "0")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("burst", "Burst", "The client sends this many requests at once.")
@@ -95,7 +95,7 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["c1"]),
     ],
     metrics: LimitMetrics::IDS,
-    speed: 0.15,
+    speed: 0.25,
     showcase: Showcase {
         commands: || {
             vec![

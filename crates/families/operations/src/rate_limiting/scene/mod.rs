@@ -44,17 +44,34 @@ pub(super) struct LimitScene {
     admitted: Level,
     /// The number of requests under this rule that got 429 or no answer.
     refused: Level,
+    /// The number of requests that this rule has rejected. Like the timeline, it does not wait for the client to hear of it.
+    rejected: Level,
+    has_timeouts: bool,
+    /// The number of requests that each gateway admitted under earlier rules.
+    admitted_before: sim::Map<NodeId, u64>,
 }
 
 impl LimitScene {
     pub fn new(rule: Rule) -> Self {
         let level = Level::new(PACE.window_us);
         let (timeline, news, outcomes) = Default::default();
-        Self { rule, timeline, news, counts_locally: false, outcomes, admitted: level.clone(), refused: level }
+        Self {
+            rule,
+            timeline,
+            news,
+            counts_locally: false,
+            outcomes,
+            admitted: level.clone(),
+            refused: level.clone(),
+            rejected: level,
+            has_timeouts: false,
+            admitted_before: sim::Map::new(),
+        }
     }
 
     fn on_outcome(&mut self, time_us: u64, outcome: CallOutcome) {
         self.outcomes.push(outcome);
+        self.has_timeouts |= outcome == CallOutcome::TimedOut;
         self.refused.set(time_us, self.refused.get() + u64::from(outcome != CallOutcome::Ok));
     }
 
@@ -70,17 +87,22 @@ impl LimitScene {
 
     fn headlines(&self, LabContext { world, oracle, .. }: LabContext<'_, LimitLab>) -> Vec<Headline> {
         let (now_us, Rule { limit, window_us, .. }) = (store_time_us(world), self.rule);
+        let shown_us = self.shown_us(world);
         let admitted = self
             .news
-            .recent_spike(self.shown_us(world))
-            .map_or_else(|| oracle.promise.count_last(window_us, now_us), |spike| spike.total);
+            .recent_spike(shown_us)
+            .map_or_else(|| oracle.promise.count_last(window_us, shown_us), |spike| spike.total);
         let mut history = self.admitted.history(now_us);
         history.pop();
         history.push(admitted);
         vec![
             Headline::formatted("Admitted / limit", history, |admitted| format!("{admitted}/{limit}"))
                 .warn_if(timeline::is_excessive(admitted, &oracle.promise)),
-            self.refused.headline("Rejected or timed out", now_us),
+            if self.has_timeouts {
+                self.refused.headline("Rejected or timed out", now_us)
+            } else {
+                self.rejected.headline("Rejected", now_us)
+            },
         ]
     }
 }
@@ -88,7 +110,11 @@ impl LimitScene {
 impl SceneModel<LimitLab> for LimitScene {
     fn observe(&mut self, record: &Record<Node>, LabContext { world, oracle, .. }: LabContext<'_, LimitLab>) {
         if oracle.promise.rule != self.rule {
-            *self = Self { counts_locally: self.counts_locally, ..Self::new(oracle.promise.rule) };
+            *self = Self {
+                counts_locally: self.counts_locally,
+                admitted_before: oracle.admitted_by.clone(),
+                ..Self::new(oracle.promise.rule)
+            };
         }
         self.counts_locally |= world.node(FIRST_GATEWAY).and_then(Node::gateway).is_some_and(|it| it.local.is_some());
         let now_us = store_time_us(world);
@@ -97,6 +123,8 @@ impl SceneModel<LimitLab> for LimitScene {
             self.news.on_decision(decision, &oracle.promise);
             if decision.admitted {
                 self.admitted.set(now_us, oracle.promise.count_last(self.rule.window_us, now_us));
+            } else {
+                self.rejected.set(now_us, self.rejected.get() + 1);
             }
         }
         for note in record.notes() {
@@ -152,7 +180,8 @@ impl SceneModel<LimitLab> for LimitScene {
             ..Scene::default()
         };
         for gateway in world.node_ids().filter(|&node| node >= FIRST_GATEWAY) {
-            let admitted = context.oracle.admitted_by.get(&gateway).unwrap_or(&0);
+            let admitted = context.oracle.admitted_by.get(&gateway).unwrap_or(&0)
+                - self.admitted_before.get(&gateway).unwrap_or(&0);
             let rows = vec![counter("Admitted", admitted.to_string())];
             let label = world.node(gateway).and_then(Node::gateway).map(|it| format!("{} waiting", it.pending.len()));
             scene.cards.push(Card {
@@ -171,7 +200,7 @@ impl SceneModel<LimitLab> for LimitScene {
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         Some(match *msg {
             Msg::Request(_) => MessageLabel::new("request"),
-            Msg::Response { admitted, .. } => MessageLabel::new(if admitted { "200 OK" } else { "429 rejected" }),
+            Msg::Response { admitted, .. } => MessageLabel::new(if admitted { "200 OK" } else { "rejected (429)" }),
             Msg::Acquire(_) => MessageLabel::new("take 1"),
             Msg::Decision { admitted, .. } => MessageLabel::new(if admitted { "allow" } else { "deny" }),
             Msg::Check(_) => MessageLabel::new("check"),

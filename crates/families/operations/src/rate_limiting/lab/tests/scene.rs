@@ -153,11 +153,22 @@ fn the_scene_fits_every_window() {
 
 #[test]
 fn the_first_button_gets_half_of_its_burst_rejected() {
-    let mut session = opening().set("request-every-ms=0").session_at_ms(600);
+    let mut session = session::Run::of_opening(&ENTRY).unwrap().into_plain().unwrap().open().unwrap();
+    session.seek(600_000);
     session.execute_all(&session.goal().actions[0].1).unwrap();
     session.seek(900_000);
     assert_eq!(session.goal().done.len(), 1);
-    assert_eq!(headline_values(&session), ["10/10", "10"]);
+    for time_us in [900_000, 5_000_000] {
+        session.seek(time_us);
+        assert_eq!(headline_values(&session), ["10/10", "10"]);
+        assert_eq!(timeline_row(&session, "Total"), ["10 admitted in 1 s"]);
+        assert_eq!(timeline_row(&session, "Rejected"), ["10"]);
+    }
+
+    session.execute_all(&session.goal().actions[0].1).unwrap();
+    session.seek(7_000_000);
+    assert_eq!(headline_values(&session), ["20/10", "20"]);
+    assert_eq!(testkit::scene::card(&session, "g1").rows[0].value, "20");
 }
 
 #[test]
