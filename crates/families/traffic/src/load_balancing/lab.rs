@@ -44,21 +44,23 @@ static INFO: LabInfo = LabInfo {
         "A load balancer spreads the work. This one picks at random, so some queues get long.",
     ),
     actions: &[action("Compare two servers", || vec![cmd::set(Config::POLICY, Strategy::P2c)])
-        .then_watch("It draws two, and picks the less busy: the green one.")],
+        .then_watch("Of two random servers, the less busy (green) gets the request.")],
     hints: &[
         hint(
             Predicate::Given("policy"),
-            "One comparison keeps the queues short.",
+            "Picking the less busy of two evens out the queues.",
             "This is the power of two choices. How does the balancer cope with a broken server?",
         )
         .once(Predicate::figure_at_most(0, 400_000))
-        .with_actions(&[action("Break Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Fails))])]),
+        .with_actions(&[action("Break Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Fails))])
+            .then_watch("Its requests fail.")]),
         hint(
             Predicate::Note("down"),
             "A server failed its health check.",
-            "The balancer ejected it, so the other servers get its requests.",
+            "Its requests failed until the balancer ejected it. Now the others carry its load too.",
         )
-        .with_actions(&[action("Repair Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Works))])]),
+        .with_actions(&[action("Repair Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Works))])
+            .then_watch("It must pass a health check first.")]),
         hint(
             Predicate::Note("up"),
             "The server passed its check, and gets requests again.",

@@ -15,10 +15,14 @@ const SERVER_TIER: usize = 2;
 
 /// Names servers like the columns of a spreadsheet, because numbers would clash with their ids.
 pub(super) fn server_name(number: usize) -> String {
+    format!("Server {}", server_letters(number))
+}
+
+pub(super) fn server_letters(number: usize) -> String {
     let letter = |index: usize| char::from(b'A' + index as u8);
     match number / 26 {
-        0 => format!("Server {}", letter(number)),
-        round => format!("Server {}{}", letter(round - 1), letter(number % 26)),
+        0 => letter(number).to_string(),
+        round => format!("{}{}", letter(round - 1), letter(number % 26)),
     }
 }
 

@@ -11,7 +11,7 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::lab::BalanceLab;
-use super::{BALANCER, Config, Msg, Node, Sessions};
+use super::{BALANCER, Config, Health, Msg, Node, Sessions};
 use hotspot::Hotspots;
 use queues::Comparison;
 use traffic::Traffic;
@@ -89,7 +89,7 @@ impl SceneModel<BalanceLab> for BalanceScene {
                 if !queues::is_on_board(world.config()) {
                     scene.shelves.push(cards::queue(number, world));
                 }
-                let hue = self.comparison.and_then(|it| it.hue_of(number));
+                let hue = self.comparison.and_then(|it| it.hue_of(number, world));
                 scene.wires.push(Wire { hue, ..Wire::new(BALANCER.index(), node.index()) });
             } else {
                 scene.cards.push(cards::client(node, world));
@@ -99,6 +99,9 @@ impl SceneModel<BalanceLab> for BalanceScene {
         if queues::is_on_board(world.config()) {
             scene.board.push(queues::board(self.comparison, world));
             scene.lesson = Some(Lesson::Part(0));
+            if let Some(outage) = outage_headline(world) {
+                scene.headlines = vec![outage, Traffic::failures(context)];
+            }
         }
         scene
     }
@@ -120,6 +123,20 @@ impl SceneModel<BalanceLab> for BalanceScene {
             _ => None,
         }
     }
+}
+
+/// Counts the servers that work and get requests, unless all do. Errors are quick, so the response time would hide an outage.
+fn outage_headline(world: &World<Node>) -> Option<Headline> {
+    let servers = world.config().servers as usize;
+    let is_serving = |&number: &usize| {
+        cards::in_rotation(number, world)
+            && cards::server_state(number, world).is_some_and(|it| it.health != Health::Fails)
+    };
+    let serving = (0..servers).filter(is_serving).count();
+    (serving < servers).then(|| {
+        Headline::formatted("Servers at work", vec![serving as u64], |count| format!("{count} of {servers}"))
+            .warn_if(true)
+    })
 }
 
 /// Returns whether a failed health check is on its way from a server that is still in rotation.

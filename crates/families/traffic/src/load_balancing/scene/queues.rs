@@ -4,14 +4,14 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::REQUEST_HUE;
-use super::cards::{fails_open, in_rotation, queue_length, server_name};
+use super::cards::{fails_open, in_rotation, queue_length, server_letters, server_name};
 use crate::load_balancing::lab::PACE;
 use crate::load_balancing::{BALANCER, Config, Node, Note, Sessions, Strategy};
 
 /// The most servers whose queues are on the board. With more, each has a short queue beside its card.
 const ROWS_MAX: u32 = 8;
 /// The length of a queue that fills its row. If one is longer, all shrink to fit.
-const FULL_LENGTH: usize = 30;
+const FULL_LENGTH: usize = 20;
 /// Up to this scale, each request is a cell of its own.
 const CELLS_MAX: usize = 60;
 /// The position at the end of a row.
@@ -28,22 +28,41 @@ const HOLD_US: u64 = PACE.window_us / 4;
 pub(super) struct Comparison {
     picked: usize,
     passed_over: usize,
+    /// The lengths of their queues at the pick.
+    picked_length: usize,
+    passed_over_length: usize,
     at_us: u64,
 }
 
 impl Comparison {
-    /// Whether the queues still agree with it: the picked one has grown by no more than the request that it got.
+    /// Whether the queues still agree with it. Later requests soon change them.
     fn is_current(self, world: &World<Node>) -> bool {
-        queue_length(self.picked, world) <= queue_length(self.passed_over, world) + 1
+        !picks_shorter_queue(world.config())
+            || queue_length(self.picked, world) <= queue_length(self.passed_over, world)
     }
 
-    pub fn hue_of(self, number: usize) -> Option<u32> {
+    fn title(self, config: &Config) -> String {
+        if !picks_shorter_queue(config) {
+            return format!("It picked {} over {}", server_name(self.picked), server_name(self.passed_over));
+        }
+        let picked = server_letters(self.picked);
+        let other = server_letters(self.passed_over);
+        format!("{picked} had {}, {other} had {}: it picked {picked}", self.picked_length, self.passed_over_length)
+    }
+
+    pub fn hue_of(self, number: usize, world: &World<Node>) -> Option<u32> {
         match number {
+            _ if !self.is_current(world) => None,
             _ if number == self.picked => PICKED_HUE,
             _ if number == self.passed_over => PASSED_OVER_HUE,
             _ => None,
         }
     }
+}
+
+/// Whether the lengths of two queues explain a pick. Weights, latencies and old reports can favor the longer one.
+fn picks_shorter_queue(config: &Config) -> bool {
+    config.policy == Strategy::P2c && !config.unequal && config.counts_us == 0
 }
 
 /// Whether the balancer chooses each server from two random ones. Sticky sessions and failing open overrule that.
@@ -72,7 +91,17 @@ pub(super) fn follow(shown: Option<Comparison>, record: &Record<Node>, world: &W
         // A server that is drawn twice is compared with no other.
         return shown;
     }
-    Some(Comparison { picked, passed_over: if picked == first { second } else { first }, at_us: record.time_us })
+    let passed_over = if picked == first { second } else { first };
+    let picked_length = queue_length(picked, world);
+    let passed_over_length = queue_length(passed_over, world);
+
+    // The balancer also counts requests on the wire, so the queues do not explain every pick. A tie is the last resort.
+    let is_overdue = shown.is_none_or(|it| record.time_us >= it.at_us + 2 * HOLD_US);
+    let is_clear = picked_length < passed_over_length || (is_overdue && picked_length == passed_over_length);
+    if picks_shorter_queue(world.config()) && !is_clear {
+        return shown;
+    }
+    Some(Comparison { picked, passed_over, picked_length, passed_over_length, at_us: record.time_us })
 }
 
 pub(super) const fn is_on_board(config: &Config) -> bool {
@@ -92,7 +121,7 @@ pub(super) fn board(comparison: Option<Comparison>, world: &World<Node>) -> Boar
     let lengths: Vec<usize> = (0..world.config().servers as usize).map(|number| queue_length(number, world)).collect();
     let full_length = lengths.iter().copied().fold(FULL_LENGTH, usize::max);
     let row = |(number, &length): (usize, &usize)| {
-        let candidate_hue = comparison.and_then(|it| it.hue_of(number));
+        let candidate_hue = comparison.and_then(|it| it.hue_of(number, world));
         let result = match candidate_hue {
             _ if !world.is_up(Config::server(number)) => (Verdict::Bad, "down".to_owned()),
             _ if !in_rotation(number, world) => (Verdict::Bad, "ejected".to_owned()),
@@ -106,12 +135,12 @@ pub(super) fn board(comparison: Option<Comparison>, world: &World<Node>) -> Boar
     let ranges = Ranges { rows, label_chars: 8, result_chars: 10, ..Ranges::default() };
     let title = match comparison {
         None => "The queue at each server".to_owned(),
-        Some(it) => format!("It picked {} over {}", server_name(it.picked), server_name(it.passed_over)),
+        Some(it) => it.title(world.config()),
     };
     BoardPart::new(title, Content::Ranges(ranges)).owned_by(BALANCER.index())
 }
 
-/// Draws a queue with its head at the end of the row. A candidate's next place has an outline, so an empty one shows too.
+/// Draws a queue with its head at the end of the row. The picked server's next place has an outline.
 fn bars(length: usize, full_length: usize, candidate_hue: Option<u32>) -> Vec<Bar> {
     let position = |requests: usize| (String::new(), (ROW_END - requests * ROW_END / full_length) as u32);
     let bar = |from: usize, until: usize| Bar {
@@ -126,7 +155,7 @@ fn bars(length: usize, full_length: usize, candidate_hue: Option<u32>) -> Vec<Ba
     } else {
         (length > 0).then(|| bar(0, length)).into_iter().collect()
     };
-    if candidate_hue.is_some() && length < full_length {
+    if candidate_hue == PICKED_HUE && length < full_length {
         bars.push(Bar { state: CellState::Pending, ..bar(length, length + 1) });
     }
     bars

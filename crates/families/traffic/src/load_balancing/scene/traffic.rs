@@ -95,7 +95,7 @@ impl Traffic {
     }
 
     /// Shows the share of requests that failed or are stuck. Clients have no timeout, so an overload alone causes no errors.
-    fn failures(LabContext { world, oracle, ledger, .. }: LabContext<'_, BalanceLab>) -> Headline {
+    pub fn failures(LabContext { world, oracle, ledger, .. }: LabContext<'_, BalanceLab>) -> Headline {
         let window = ledger.window(world.time_us());
         let stuck_us = (STUCK_SERVICE_TIMES * world.config().service_us).max(PACE.window_us);
         let is_stuck = |age_us: &u64| (stuck_us..stuck_us + STUCK_SHOWN_US).contains(age_us);

@@ -83,7 +83,7 @@ fn the_chart_draws_short_and_long_queues_to_scale() {
         let full_length = *lengths.iter().max().unwrap();
         assert!(longest.contains(&full_length), "{lengths:?}");
 
-        let expected: Vec<u64> = lengths.iter().map(|length| length * 1_000 / full_length.max(30)).collect();
+        let expected: Vec<u64> = lengths.iter().map(|length| length * 1_000 / full_length.max(20)).collect();
         let mut session = opening().set(settings).set("queue-chart=on").session_at_ms(OPENING_MS);
         assert_eq!(chart_widths(&scene(&session)), expected);
         check(&mut session, OPENING_US + 200_000);
@@ -98,11 +98,35 @@ fn the_chart_marks_two_candidates_only_while_the_policy_has_them() {
 
     let mut session = switched.session_at_ms(OPENING_MS + 150);
     save(&session, "candidates");
-    assert_eq!(scene(&session).board[0].title, "It picked Server E over Server C");
+    assert_eq!(scene(&session).board[0].title, "E had 6, C had 19: it picked E");
     assert_eq!(colored_wires(&scene(&session)), 2);
     check(&mut session, 22_100_000);
     assert_eq!(scene(&session).board[0].title, "The queue at each server");
     assert_eq!(colored_wires(&scene(&session)), 0);
+}
+
+#[test]
+fn the_green_queue_is_never_the_longer_one() {
+    let switched = opening().set("queue-chart=on").at_ms(OPENING_MS, cmd::set(Config::POLICY, Strategy::P2c));
+    let mut session = switched.session_at_ms(OPENING_MS);
+    let mut colored = 0;
+    for step in 1..=200 {
+        session.seek(OPENING_US + step * 10_000);
+        let scene = scene(&session);
+        let widths = chart_widths(&scene);
+        let width = |hue| scene.wires.iter().find(|wire| wire.hue == Some(hue)).map(|wire| widths[wire.to - SERVER_A]);
+        assert!(width(2) <= width(1), "{widths:?}");
+        colored += u32::from(width(2).is_some());
+    }
+    assert!(colored > 160, "{colored}");
+}
+
+#[test]
+fn the_figures_beside_the_chart_show_a_broken_server_as_a_loss() {
+    let session = opening().set("queue-chart=on").at_ms(5_200, set_server_b(Health::Fails)).session_at_ms(5_900);
+    let headlines = scene(&session).headlines;
+    assert_eq!(headlines[0].value, "5 of 6");
+    assert!(headlines.iter().all(|headline| headline.warning));
 }
 
 #[test]
