@@ -51,21 +51,22 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Predicate::Given("crash"),
-            "Its heartbeats have stopped.",
-            "It stays listed until its time to live (TTL) runs out.",
+            "Instance A sends no heartbeats.",
+            "It stays listed until its time to live runs out.",
         ),
         hint(
             Predicate::Note("expired"),
-            "The registry dropped the dead instance.",
+            "The registry dropped Instance A.",
             "New lookups find only live ones. A planned shutdown need not wait for the TTL.",
         )
+        .once(Predicate::figure_at_most(1, 0))
         .within_ms(8_000)
         .with_actions(&[action("Shut down Instance D", || vec![cmd::request("n5", Op::Stop)])
             .then_watch("It tells the registry before it stops.")]),
         hint(
             Predicate::Note("deregistered"),
-            "It left the list first, so no call to it failed.",
-            "This is service discovery: instances come and go, and the registry tracks them.",
+            "Instance D left the list first, so no call to it failed.",
+            "This is service discovery: clients look up the live instances in a registry.",
         )
         .once(Predicate::figure_at_most(0, 0))
         .leads_to("the-registry-lists-the-dead"),
@@ -87,7 +88,7 @@ static INFO: LabInfo = LabInfo {
         DISTANCE,
     ],
     opens_with: &[("crash-every-ms", "0"), ("latency-ms", "120..200")],
-    plain_settings: &[("heartbeat-ms", "1200"), ("expiry-ms", "2000")],
+    plain_settings: &[("heartbeat-ms", "700"), ("expiry-ms", "1000")],
     scenario: super::scenario::SCENARIO,
     ops: &[
         op("stop", "Shut down gracefully", "An instance deregisters, drains its remaining calls, and exits."),

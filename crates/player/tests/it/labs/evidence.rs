@@ -76,6 +76,30 @@ fn a_conclusion_appears_with_its_figure_and_stays() {
 }
 
 #[test]
+fn conclusions_follow_a_press_within_seconds() {
+    let mut late = Vec::new();
+    for (lab, hints) in [
+        ("circuit-breaker", &[1, 2][..]),
+        ("rate-limiting", &[1, 2, 3]),
+        ("load-balancing", &[1, 2, 3]),
+        ("service-discovery", &[2, 3]),
+    ] {
+        let mut page = open(lab);
+        for &hint in hints {
+            page.press();
+            let waited_ms = page.watch(20_000.0, |page| {
+                page.session().goal().done.len() >= hint && page.caption().title == page.session().goal().title
+            });
+            if waited_ms > 6_000.0 {
+                late.push((lab, hint, waited_ms));
+            }
+            page.watch(7_500.0 - waited_ms, |_| false);
+        }
+    }
+    assert_eq!(late, []);
+}
+
+#[test]
 fn a_pressed_button_is_withdrawn_until_its_hint_is_due() {
     let mut page = follow_guide("sharding", 1);
     assert_eq!(page.run().guide_step().underway, None);

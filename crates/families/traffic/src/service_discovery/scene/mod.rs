@@ -18,6 +18,10 @@ use crate::serving::lab as serving;
 
 /// With more instances than this, their messages have no labels.
 const LABELED_MAX: usize = 8;
+/// The longest list that is spelled out.
+const TAGS_MAX: usize = 4;
+/// The hue of the wires that carry lookups.
+const LOOKUP_HUE: Option<u32> = Some(0);
 
 /// The events since an instance was last both alive and listed. Times are in µs.
 #[derive(Clone, Copy, Default)]
@@ -67,6 +71,16 @@ impl DiscoveryScene {
         format!("Instance {}", self.tag(node))
     }
 
+    /// Returns the tags of a short list in alphabetical order, or the length of a longer one.
+    fn list_text(&self, instances: &[NodeId]) -> String {
+        if instances.len() > TAGS_MAX {
+            return instances.len().to_string();
+        }
+        let mut tags: Vec<String> = instances.iter().map(|&node| self.tag(node)).collect();
+        tags.sort();
+        tags.join(" ")
+    }
+
     fn history(&mut self, instance: NodeId) -> &mut History {
         &mut self.instances[instance.index() - 1]
     }
@@ -107,9 +121,12 @@ impl DiscoveryScene {
         // A narrow window drops the row and the outcomes, but keeps the status.
         let status = is_stuck(world, node).then(|| Status::new(StatusKind::Trouble, "Stuck"));
         let label = client.and_then(|client| client.last).map(|last| last.name().replace('-', " "));
+        let list = Row::new("List", client.map(|client| self.list_text(&client.list)).unwrap_or_default());
+        // A phone has room for one row. A short list shows what the lookup found, and the wire shows the call.
+        let row = if self.is_list_inside() { list.mark_if(is_stuck(world, node), Mark::Wrong) } else { calling };
         Card {
             status,
-            rows: vec![calling],
+            rows: vec![row],
             outcomes: Some(outcomes),
             chars: 10,
             small: client.is_some(),
@@ -117,7 +134,8 @@ impl DiscoveryScene {
         }
     }
 
-    /// The share of recent calls that failed or are waiting for a dead instance, and the number of stale entries.
+    /// The share of recent calls that failed or are waiting for a dead instance, and the number of dead instances that are
+    /// listed, by the registry or in a list that a client is about to use or has just used.
     fn headlines(&self, LabContext { world, ledger, .. }: LabContext<'_, DiscoveryLab>) -> Vec<Headline> {
         let now_us = world.time_us();
         let stuck = world.node_ids().filter(|&node| is_stuck(world, node)).count() as u64;
@@ -162,6 +180,7 @@ impl SceneModel<DiscoveryLab> for DiscoveryScene {
             match oracle.state(number) {
                 InstanceState::Stale => stale += 1,
                 InstanceState::Listed => *history = History::default(),
+                InstanceState::Dead if is_still_used(world, Config::instance(number)) => stale += 1,
                 InstanceState::Missing | InstanceState::Dead => {}
             }
         }
@@ -201,7 +220,8 @@ impl SceneModel<DiscoveryLab> for DiscoveryScene {
         };
         let mut instances = Vec::new();
         for node in world.node_ids().filter(|&node| node != REGISTRY) {
-            scene.wires.push(Wire::new(node.index(), REGISTRY.index()));
+            let hue = if world.config().number_of(node).is_some() { None } else { LOOKUP_HUE };
+            scene.wires.push(Wire { hue, ..Wire::new(node.index(), REGISTRY.index()) });
             if let Some(number) = world.config().number_of(node) {
                 instances.push(instance_card(node, oracle.state(number), world));
             } else {
@@ -231,13 +251,12 @@ impl SceneModel<DiscoveryLab> for DiscoveryScene {
             Msg::Listed { instances, .. } => {
                 let text = match instances.len() {
                     0 => "empty list".to_owned(),
-                    1..=4 if is_small => {
-                        instances.iter().fold("list:".to_owned(), |text, &node| text + " " + &self.tag(node))
-                    }
+                    1..=TAGS_MAX if is_small => format!("list: {}", self.list_text(instances)),
                     count => format!("list of {count}"),
                 };
                 MessageLabel::new(text).leaves(Slot::Row(0))
             }
+            Msg::Lookup(_) if is_small => MessageLabel::new("who is alive?"),
             Msg::Call(_) => MessageLabel::new("call"),
             _ => return None,
         })
@@ -268,7 +287,7 @@ fn instance_card(node: NodeId, state: InstanceState, world: &World<Node>) -> Car
 
 fn registry_card(world: &World<Node>) -> Card {
     let mut card =
-        Card { rows: vec![Row::new("Lists", "")], chars: 11, ..Card::new(REGISTRY.index(), 0).role("registry") };
+        Card { rows: vec![Row::new("Entries", "")], chars: 11, ..Card::new(REGISTRY.index(), 0).role("registry") };
     let Some(registry) = world.node(REGISTRY).and_then(Node::registry) else { return card };
     card.rows[0].value = registry.list.len().to_string();
     card.label = format!("{} listed", registry.list.len());
@@ -294,6 +313,13 @@ fn callee(world: &World<Node>, client: NodeId) -> Option<NodeId> {
 /// Whether a client is waiting for a dead instance.
 fn is_stuck(world: &World<Node>, client: NodeId) -> bool {
     callee(world, client).is_some_and(|instance| !is_alive(world, instance))
+}
+
+/// Whether a client is waiting for an instance, or a list with it is on its way to one.
+fn is_still_used(world: &World<Node>, instance: NodeId) -> bool {
+    let names_it = |msg: &Msg| matches!(msg, Msg::Listed { instances, .. } if instances.contains(&instance));
+    world.node_ids().any(|client| callee(world, client) == Some(instance))
+        || world.flights().iter().any(|flight| names_it(flight.msg))
 }
 
 /// Whether the registry lists an instance.

@@ -36,7 +36,7 @@ fn the_showcase_ends_with_failed_calls_to_a_listed_instance() {
     save(&session, "key");
     assert_eq!(callout_title(&session), "Instance A is dead: calls to it time out.");
     assert_eq!(results(&session), ["dead, but listed", "alive", "alive", "alive"]);
-    assert_eq!(card(&session, "c1").rows[0].value, "A");
+    assert_eq!(card(&session, "c1").rows[0].value, "A B C D");
     assert_eq!(card(&session, "c1").rows[0].mark, Mark::Wrong);
     assert!(card(&session, "c1").outcomes.unwrap().contains(&CallOutcome::Failed));
     assert!(scene(&session).headlines.iter().all(|headline| headline.warning));
@@ -59,6 +59,8 @@ fn the_bar_of_a_dead_instance_drains_until_its_entry_is_removed() {
     assert_eq!(rows(&session)[0].bars[0].text, "Expired, until the next sweep");
     session.seek(7_600_000);
     assert_eq!(callout_title(&session), "Instance A expired and was removed.");
+    assert_eq!(headline_values(&session)[1], "1", "a client still has the old list");
+    session.seek(8_300_000);
     assert_eq!((rows(&session)[0].bars.len(), headline_values(&session)[1].as_str()), (0, "0"));
     assert_drawable(&mut crashing().session_at_ms(0), 15_000_000, 20);
 }
@@ -70,6 +72,22 @@ fn all_instances_stay_alive_until_the_reader_crashes_one() {
     session.execute_all(&session.goal().actions[0].1).unwrap();
     session.seek(22_000_000);
     assert_eq!(results(&session), ["dead, but listed", "alive", "alive", "alive"]);
+}
+
+#[test]
+fn no_client_is_stuck_once_the_guide_says_that_the_instance_was_dropped() {
+    for press_ms in (1_500..3_500).step_by(170) {
+        let mut session = session::Run::of_opening(&ENTRY).unwrap().into_plain().unwrap().open().unwrap();
+        session.seek(press_ms * 1_000);
+        assert!(card(&session, "c1").rows[0].value.starts_with('A'), "{press_ms}");
+        session.execute_all(&session.goal().actions[0].1).unwrap();
+        assert!(step_until(&mut session, 8_000_000, |it| it.goal().done.len() == 2));
+
+        let until_us = session.time_us() + 2_000_000;
+        let has_stuck_client = |it: &Session| ["c1", "c2"].iter().any(|client| card(it, client).status.is_some());
+        assert!(!step_until(&mut session, until_us, has_stuck_client), "{press_ms}");
+        assert_eq!(card(&session, "c1").rows[0].value, "B C D");
+    }
 }
 
 #[test]
