@@ -95,7 +95,7 @@ static INFO: LabInfo = LabInfo {
             .sent_to(&["c1"]),
     ],
     metrics: LimitMetrics::IDS,
-    speed: 0.25,
+    speed: 0.15,
     showcase: Showcase {
         commands: || {
             vec![

@@ -78,11 +78,12 @@ fn a_conclusion_appears_with_its_figure_and_stays() {
 #[test]
 fn conclusions_follow_a_press_within_seconds() {
     let mut late = Vec::new();
-    for (lab, hints) in [
-        ("circuit-breaker", &[1, 2][..]),
-        ("rate-limiting", &[1, 2, 3]),
-        ("load-balancing", &[1, 2, 3]),
-        ("service-discovery", &[2, 3]),
+    for (lab, hints, limit_ms) in [
+        ("circuit-breaker", &[1, 2][..], 6_000.0),
+        // Its bursts wait for the end of a window.
+        ("rate-limiting", &[1, 2, 3], 11_000.0),
+        ("load-balancing", &[1, 2, 3], 6_000.0),
+        ("service-discovery", &[2, 3], 6_000.0),
     ] {
         let mut page = open(lab);
         for &hint in hints {
@@ -90,10 +91,10 @@ fn conclusions_follow_a_press_within_seconds() {
             let waited_ms = page.watch(20_000.0, |page| {
                 page.session().goal().done.len() >= hint && page.caption().title == page.session().goal().title
             });
-            if waited_ms > 6_000.0 {
+            if waited_ms > limit_ms {
                 late.push((lab, hint, waited_ms));
             }
-            page.watch(7_500.0 - waited_ms, |_| false);
+            page.watch(limit_ms + 1_500.0 - waited_ms, |_| false);
         }
     }
     assert_eq!(late, []);

@@ -33,7 +33,7 @@ pub(crate) fn base_card<P: LabProtocol>(id: NodeId, tier: usize, world: &World<P
 
 /// Shows the coordinator's vote count, which a crash loses.
 pub(crate) fn votes(transfer: &TransferState) -> Row {
-    Row::new("Votes", format!("{} of {} yes", transfer.yes_votes, transfer.parts.len()))
+    Row::new("Votes in", format!("{} of {} yes", transfer.yes_votes, transfer.parts.len()))
         .hue(hue(transfer.tx))
         .mark_if(transfer.votes_lost, Mark::Stale)
 }

@@ -195,7 +195,7 @@ impl SceneModel<LockLab> for LockScene {
             flow: Flow::Right,
             cards,
             wires,
-            lesson: Some(Lesson::Row { node: DATABASE.index(), row: 0 }),
+            lesson: Some(Lesson::Row { node: DATABASE.index(), row: 1 }),
             callout: self.callout(context),
             headlines: self.headlines(world),
             controls: vec![

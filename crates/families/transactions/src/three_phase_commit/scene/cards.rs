@@ -54,7 +54,7 @@ impl Progress {
 /// Shows the votes on the transfer in focus, and the phase that the coordinator has reached.
 pub(super) fn coordinator(in_focus: Option<&TransferState>, context: Context<'_>) -> Card {
     let mut card = Card {
-        rows: vec![Row::new("Phase", ""), Row::new("Votes", "")],
+        rows: vec![Row::new("Phase", ""), Row::new("Votes in", "")],
         chars: 20,
         status: stalled_on(context.world).map(|_| Status::new(StatusKind::Paused, "Stalled")),
         outcomes: Some(Vec::new()),

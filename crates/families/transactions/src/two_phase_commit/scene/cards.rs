@@ -19,7 +19,7 @@ pub(super) const STATE: Slot = Slot::Row(2);
 /// Shows the decision, the votes and the phase of the transfer in focus. The decision comes first, because a small card
 /// keeps only its first row.
 pub(super) fn coordinator(transfers: &Transfers, context: Context<'_>) -> Card {
-    let mut rows = vec![Row::new("Decision", ""), Row::new("Votes", "")];
+    let mut rows = vec![Row::new("Decision", ""), Row::new("Votes in", "")];
     if let Some(transfer) = transfers.in_focus() {
         rows[0] = match transfer.decision {
             Some(commit) => Row::new("Decision", decision_name(commit))

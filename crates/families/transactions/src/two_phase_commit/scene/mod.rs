@@ -79,7 +79,7 @@ impl SceneModel<CommitLab<Node>> for BankScene {
         cards.extend(banks(world).map(|bank| cards::bank(bank, transfer, context)));
         Scene {
             cards,
-            lesson: Some(Lesson::Row { node: COORDINATOR.index(), row: 0 }),
+            lesson: Some(Lesson::Row { node: COORDINATOR.index(), row: 1 }),
             callout: self.callouts.current(transfer, context),
             headlines: self.headlines(context),
             controls: vec![
