@@ -144,8 +144,8 @@ fn the_load_balancers_cards_count_only_requests_that_flow() {
 
 #[test]
 fn a_failover_without_losses_marks_the_lost_posts_as_earlier() {
-    assert_eq!(row(&follow_guide("single-leader", 1), "c1", "Posts").unwrap(), "1 lost");
-    assert_eq!(row(&follow_guide("single-leader", 3), "c1", "Lost earlier").unwrap(), "1");
+    assert_eq!(row(&follow_guide("single-leader", 1), "c1", "Posts").unwrap(), "2 lost");
+    assert_eq!(row(&follow_guide("single-leader", 3), "c1", "Lost earlier").unwrap(), "2");
 }
 
 #[test]
