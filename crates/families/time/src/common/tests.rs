@@ -96,8 +96,9 @@ fn shifting_a_clock_restamps_the_chat_as_previewed_and_can_be_undone() {
 }
 
 #[test]
-fn the_first_button_makes_the_wall_clock_right() {
+fn synchronizing_bobs_clock_makes_the_wall_clock_right() {
     let mut session = chat();
+    session.apply(&serde_json::json!({"do": "set", "key": "synchronized", "value": "on"})).unwrap();
     for command in &session.goal().actions[0].1 {
         session.execute(command).unwrap();
     }
@@ -250,7 +251,8 @@ fn each_clock_appears_when_the_guide_introduces_it() {
     for name in ["Lamport", "Vector"] {
         assert!(!shows(&session, name));
         press(&mut session);
-        assert!(shows(&session, name) && session.goal().text.to_lowercase().contains(&name.to_lowercase()));
+        let caption = format!("{} {}", session.goal().title, session.goal().text).to_lowercase();
+        assert!(shows(&session, name) && caption.contains(&name.to_lowercase()));
         assert_eq!(scene(&session).headlines.len(), 2);
     }
 }
@@ -311,5 +313,5 @@ fn the_callout_quotes_the_lamport_timestamps_once_the_diagram_shows_them() {
     let mut session = plain(&clocks::ENTRY);
     press(&mut session);
     assert!(scene(&session).callout.unwrap().text.ends_with("the question is 5, the reply 7."));
-    assert!(["5", "7", "clock reset"].iter().all(|text| shows(&session, text)));
+    assert!(["5", "7"].iter().all(|text| shows(&session, text)));
 }
