@@ -27,6 +27,20 @@ test("a drag to a third site changes the table, and the link keeps it", async ({
   await expect(row(page, "Virginia")).toContainText("back within", { timeout: 60_000 });
 });
 
+test("the home page's menu leads to sites", async ({ page }) => {
+  await open(page, "?paused=1");
+  await page.getByRole("button", { name: "More", exact: true }).click();
+  await page.getByRole("button", { name: /^Place your cluster/ }).click();
+  await expect(site(page, "Virginia")).toBeVisible();
+});
+
+test("the story editor says that its sites come from its text", async ({ page }) => {
+  await open(page, "?lab=raft-election&make=1");
+  await page.getByRole("textbox", { name: "Scenario" }).fill("raft\nsite Oslo: A, B\nsite Lima: C\nwait for leader");
+  await page.getByRole("button", { name: "Add a server to Lima" }).click();
+  await expect(page.getByRole("region", { name: "Make your own" })).toContainText("The sites come from the text.");
+});
+
 test("a row plays its fault, and a site's menu repairs it", async ({ page }) => {
   await open(page, SITES);
   await row(page, "Frankfurt").click({ timeout: 60_000 });

@@ -164,6 +164,8 @@ export class Panel {
     netsplit.goToStep(index);
     netsplit.seek(steps[index].end_us);
     if (!this.#isCurrent) throw new Error("Correct the text first, then act on the picture.");
+    const placement = (/** @type {Record<string, unknown>} */ { sites, names }) => JSON.stringify([sites, names]);
+    if (run.sites && placement(run) !== placement(netsplit.run())) throw new Error("The sites come from the text. To change them, edit its “site” and “latency” lines.");
     const added = await this.#language.withMoves(this.#editor.text, index, run);
     if (!added) return;
     this.#editor.replace(added.text, added.line);

@@ -61,6 +61,7 @@ pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
     };
     view! {
         <div class="menu" on:click=close>
+            {at_home.then(|| view! { <PlaceClusterItem /> })}
             {has_header.then(|| view! { <HeaderItems form /> })}
             <div role="group" aria-label="Run">
                 <h2>"Run"</h2>
@@ -77,6 +78,21 @@ pub fn MoreItems(form: RwSignal<Option<Dialog>>) -> impl IntoView {
             {in_cluster.then(network_group)}
             {(!at_home).then(view_group)}
             {has_header.then(|| view! { <PageItems /> })}
+        </div>
+    }
+    .into_any()
+}
+
+/// The home page's entry to sites is below its first screen, so its menu has one too.
+#[component]
+fn PlaceClusterItem() -> impl IntoView {
+    let router = use_router();
+    view! {
+        <div>
+            <button class="wide" on:click=move |_| _ = router.go_to(catalog::Destination::Sites)>
+                <Glyph icon=Icon::Beside />
+                <span>"Place your cluster in data centers"</span>
+            </button>
         </div>
     }
     .into_any()

@@ -332,7 +332,7 @@ impl CaptionSelector {
             let topic = Topic::Answer { move_step: latest.step, kind: answer.kind, basis: answer.basis };
             return (topic, self.of_answer(answer));
         }
-        if let Some(callout) = callout.filter(|_| self.is_callouts_turn()) {
+        if let Some(callout) = callout.filter(|_| self.is_callouts_turn(session)) {
             return by_title(of_callout(callout));
         }
 
@@ -353,8 +353,10 @@ impl CaptionSelector {
     }
 
     /// Callouts describe a run that neither the reader's moves nor a guide's hints do, such as the demonstration of a bug.
-    fn is_callouts_turn(&self) -> bool {
-        !self.step.has_hints && !self.step.is_pending && !self.is_step_new() && self.answers.latest().is_none()
+    /// With sites, the guide's verdict and instructions stay.
+    fn is_callouts_turn(&self, session: &Session) -> bool {
+        let has_guide = self.step.has_hints || self.mode == CaptionMode::Guide && !session.sites().is_empty();
+        !has_guide && !self.step.is_pending && !self.is_step_new() && self.answers.latest().is_none()
     }
 
     /// Until a pressed button has a result, the guide says what to watch.

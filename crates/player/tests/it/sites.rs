@@ -49,6 +49,13 @@ fn undo_takes_back_faults_and_edits_in_their_order() {
 }
 
 #[test]
+fn the_instructions_stay_through_the_first_election() {
+    let mut page = open();
+    page.send(Event::Seek(0)).play().wait(20_000);
+    assert_eq!(page.player.run(Side::First).caption().title, "Will this cluster survive?");
+}
+
+#[test]
 fn a_client_stays_in_its_site() {
     let mut page = open();
     drag_to_site(&mut page, "c1", 1);

@@ -30,7 +30,7 @@ impl Session {
         }
         if !self.sites().is_empty() {
             let title = self.survival.as_deref().unwrap_or("Will this cluster survive?");
-            let text = "Drag a server to another site, or select a site or link. Click a row to watch it fail.";
+            let text = "Drag a server to another site, or select a site or link. A row plays its failure.";
             return Goal { title: title.into(), text: text.into(), ..Goal::default() };
         }
         let mut now = self.core.progress().cast_of(self.core.net(), self.core.spans().in_charge());
