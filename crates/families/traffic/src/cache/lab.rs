@@ -65,13 +65,13 @@ static INFO: LabInfo = LabInfo {
         .once(Predicate::figure_at_least(1, 1_000_000))
         .within_ms(QUEUE_WAIT_MS)
         .with_actions(&[action("Restart the cache", || vec![cmd::restart("n1"), cmd::set(Config::LATE_FILL, true)])
-            .then_watch("It starts empty, so reads miss. Their replies refill it.")]),
+            .then_watch("It starts empty. Each miss refills it, while the database works off its queue.")]),
         hint(
             Predicate::Note("filled"),
-            "Reads hit the cache again.",
+            "Reads hit the cache, and are fast again.",
             "This is cache-aside: on a miss, query the database and cache the reply for next time.",
         )
-        .once(Predicate::figure_at_least(0, 50))
+        .once(Predicate::figure_at_most(1, 700_000))
         .within_ms(QUEUE_WAIT_MS)
         .leads_to("everybody-at-once"),
     ],

@@ -197,7 +197,7 @@ impl SystemScene {
         // While nothing ends, the requests that hang are the news.
         let hanging_us = oldest_us.map(|began_us| now_us - began_us).filter(|&waited_us| waited_us > HANGING_US);
         let results = &self.successes;
-        let mut success = results.mean_headline(Headline::percent, "Requests that succeed", window);
+        let mut success = results.mean_headline(Headline::percent, "Success rate", window);
         // A window in which no request ended is no outage.
         let shares = results.means(window).into_iter().zip(results.counts(window));
         success.history = shares.filter(|&(_, count)| count > 0).map(|(share, _)| share).collect();

@@ -33,7 +33,7 @@ pub(super) fn part(LabContext { world, oracle, .. }: LabContext<'_, CqrsLab>) ->
         Cell::new(text, None).state(CellState::Hollow)
     };
     let cursor = |id: NodeId| StripCursor {
-        label: format!("{} has read", words::model_name(id)),
+        label: format!("{} is here", words::model_name(id)),
         before: version_of(id, world),
         filled: id == BALANCE,
         ..StripCursor::default()

@@ -34,7 +34,7 @@ fn worker_tile(index: usize, worker: Worker) -> Tile {
         Worker::Fetching(job) | Worker::Reporting(job) => {
             (format!("job {}", job % JOB_NUMBERS), Some(0), CellState::Plain)
         }
-        Worker::Waiting(job, _) => (format!("{} waits", job % JOB_NUMBERS), None, CellState::Waiting),
+        Worker::Waiting(..) => ("waiting".to_owned(), None, CellState::Waiting),
         Worker::Storing(job) => (format!("saves {}", job % JOB_NUMBERS), Some(0), CellState::Active),
     };
     Tile { title: format!("Worker {}", index + 1), text, hue, state, ..Tile::default() }
@@ -56,7 +56,8 @@ fn store_tile(workers: &[(usize, Worker)]) -> Tile {
     }
 }
 
-/// Draws the workers as a block between the queue and the store. Only its outer columns have arrows.
+/// Draws the workers as a block between the queue and the store. Only a single column has arrows, because several
+/// would look like stages.
 fn graph(pool: Option<&Pool>, workers: &[(usize, Worker)]) -> Graph {
     let mut tiles: Vec<Tile> = workers.iter().map(|&(index, worker)| worker_tile(index, worker)).collect();
     let tiles_max = (ROWS * POOL_COLUMNS) as usize;
@@ -84,10 +85,8 @@ fn graph(pool: Option<&Pool>, workers: &[(usize, Worker)]) -> Graph {
     for (position, tile) in (0..).zip(tiles) {
         let column = position / rows;
         let index = graph.tiles.len();
-        if column == 0 {
+        if columns == 1 {
             graph.arrows.push(Arrow { from: QUEUE_TILE, to: index, state: CellState::Plain });
-        }
-        if column == columns - 1 {
             graph.arrows.push(Arrow { from: index, to: STORE_TILE, state: tile.state });
         }
         graph.tiles.push(Tile { at: (left + column * TILE_COLUMNS, top + position % rows), ..tile });

@@ -100,6 +100,6 @@ fn each_worker_is_drawn_with_its_job() {
         };
         graph.tiles.iter().map(|tile| format!("{}/{}", tile.title, tile.text)).collect::<Vec<_>>()
     };
-    assert_eq!(tiles("workers=2"), ["Job queue/next: 2", "Store/job 0", "Worker 1/saves 0", "Worker 2/1 waits"]);
-    assert_eq!(tiles("workers=64")[21..], ["Worker 20/19 waits", "+44 more/"]);
+    assert_eq!(tiles("workers=2"), ["Job queue/next: 2", "Store/job 0", "Worker 1/saves 0", "Worker 2/waiting"]);
+    assert_eq!(tiles("workers=64")[21..], ["Worker 20/waiting", "+44 more/"]);
 }

@@ -133,7 +133,7 @@ pub(super) fn board(comparison: Option<Comparison>, world: &World<Node>) -> Boar
     };
     let rows = lengths.iter().enumerate().map(row).collect();
     let ranges = Ranges { rows, label_chars: 8, result_chars: 10, ..Ranges::default() };
-    let title = match comparison {
+    let title = match comparison.filter(|it| it.is_current(world)) {
         None => "The queue at each server".to_owned(),
         Some(it) => it.title(world.config()),
     };
