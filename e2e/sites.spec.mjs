@@ -36,7 +36,8 @@ test("the home page's menu leads to sites", async ({ page }) => {
 
 test("the story editor says that its sites come from its text", async ({ page }) => {
   await open(page, "?lab=raft-election&make=1");
-  await page.getByRole("textbox", { name: "Scenario" }).fill("raft\nsite Oslo: A, B\nsite Lima: C\nwait for leader");
+  await page.getByRole("textbox", { name: "Scenario" }).press("ControlOrMeta+a");
+  await page.keyboard.insertText("raft\nsite Oslo: A, B\nsite Lima: C\nwait for leader");
   await page.getByRole("button", { name: "Add a server to Lima" }).click();
   await expect(page.getByRole("region", { name: "Make your own" })).toContainText("The sites come from the text.");
 });
@@ -54,6 +55,8 @@ test("a name that is taken is refused, and stays in its field", async ({ page })
   await open(page, `${SITES}&paused=1`);
   await site(page, "Dublin").press("Enter");
   await page.getByRole("button", { name: "Rename" }).click();
+  await expect(page.getByLabel("Name", { exact: true })).toHaveJSProperty("selectionEnd", "Dublin".length);
+  await expect(page.getByLabel("Name", { exact: true })).toHaveJSProperty("selectionStart", 0);
   await page.getByLabel("Name", { exact: true }).fill("frankfurt");
   await page.keyboard.press("Enter");
   await expect(page.getByRole("alert")).toHaveText("There is already a site called frankfurt.");

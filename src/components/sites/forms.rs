@@ -30,9 +30,11 @@ fn form(
             Err(refusal) => error.set(Some(refusal.problem)),
         }
     };
+    // The first field gets the focus before it has its text.
+    let select_text = |event| request_animation_frame(move || events::select_input_text(&event));
     view! {
         <form on:submit=submit on:input=move |_| error.set(None)>
-            <div class="fields" on:focusin=|event| events::select_input_text(&event)>{fields}</div>
+            <div class="fields" on:focusin=select_text>{fields}</div>
             {move || error.get().map(|error| view! { <p class="field-error" role="alert">{error}</p> })}
             <div class="row"><button class="primary" type="submit">"Set"</button>{extra}</div>
         </form>

@@ -68,10 +68,10 @@ static INFO: LabInfo = LabInfo {
             .then_watch("It starts empty. Each miss refills it, while the database works off its queue.")]),
         hint(
             Predicate::Note("filled"),
-            "Reads hit the cache, and are fast again.",
+            "Reads hit the cache again, so the queue drains.",
             "This is cache-aside: on a miss, query the database and cache the reply for next time.",
         )
-        .once(Predicate::figure_at_most(1, 700_000))
+        .once(Predicate::figure_at_least(0, 50))
         .within_ms(QUEUE_WAIT_MS)
         .leads_to("everybody-at-once"),
     ],
