@@ -158,9 +158,10 @@ fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
         let (first, second) = (mix(start, first, 0.3), mix(end, second, 0.3));
         candidates.push([start, (first.0 + dx, first.1 + dy), (second.0 + dx, second.1 + dy), end]);
     }
-    if from.tier != to.tier && in_line {
-        // A dragged node can stand in line with another tier, behind one of its cards.
-        for depth in [1.0, 2.0, 3.0] {
+    if in_line {
+        // A dragged node can stand in line with another tier, behind one of its cards. Wide frames leave only a slim margin.
+        let depths: &[f64] = if from.tier == to.tier { &[0.25] } else { &[1.0, 2.0, 3.0] };
+        for &depth in depths {
             candidates.extend([1.0, -1.0].map(|side| {
                 let [start, first, second, end] = bow(from.hull(), to.hull(), plan.flow, side);
                 [start, mix(start, first, depth), mix(end, second, depth), end]

@@ -27,6 +27,15 @@ fn added_raft_servers_leave_the_logs_in_view() {
 }
 
 #[test]
+fn the_link_between_the_outer_crdt_lists_passes_beside_the_middle_one() {
+    let mut page = Page::of_lab(entry("crdt"));
+    page.send(Event::SetViewport(PHONE)).wait(1_000);
+
+    let middle = page.run().layout().unwrap().extent(1);
+    assert!(!view::shapes::route(page.stage(), 0, 2).into_iter().any(|point| middle.contains(point)));
+}
+
+#[test]
 fn the_traffic_and_resilience_labs_open_without_scrolling() {
     for lab in ["load-balancing", "service-discovery", "cache", "bulkhead", "retry-backoff", "circuit-breaker"] {
         let mut page = Page::of_lab(entry(lab));
