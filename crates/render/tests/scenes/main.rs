@@ -127,7 +127,8 @@ fn links_go_around_other_cards() {
 #[test]
 fn a_link_to_a_dragged_card_goes_around_one_in_its_row() {
     let mut arranger = Arranger::default();
-    let (mut before, mut stage) = (examples::commit(4), examples::commit(4));
+    let mut before = examples::commit(4);
+    let mut stage = examples::commit(4);
     arranger.arrange(&mut before, DESKTOP);
     let row = f64::from(before.nodes[0].position.y);
     for (node, x) in [(0, 130.0), (1, 860.0), (2, 640.0)] {

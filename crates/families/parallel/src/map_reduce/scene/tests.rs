@@ -105,7 +105,8 @@ fn counting(text: &str) -> Scenario<MapReduceLab> {
 
 #[test]
 fn a_text_is_drawn_as_far_as_its_job_has_come() {
-    let (splits, pairs) = ("to be or | not to be | 1. Map", "to, 1 | be, 1 | or, 1 | not, 1 | to, 1 | be, 1");
+    let splits = "to be or | not to be | 1. Map";
+    let pairs = "to, 1 | be, 1 | or, 1 | not, 1 | to, 1 | be, 1";
     let at_ms = |time_ms| opening("input=text").session_at_ms(time_ms);
     assert_eq!(columns(&at_ms(500)), [splits, "", "2. Shuffle", "", "3. Reduce"]);
     assert_eq!(columns(&at_ms(1_150)), [splits, pairs, "2. Shuffle", "", "3. Reduce"]);
