@@ -1,13 +1,19 @@
 // Makes the page a figure: one tour step, timed commands, a loop, a caption, no guide. See docs/EMBEDDING.md.
 // boot.js starts it if the address asks for any of these, and passes its result to the bridge.
 import { shownProblem, tourOpened } from "./bridge/watch.js";
+import { cancelAutoplay, playWhenInView } from "./figure/autoplay.js";
 import { readOptions } from "./figure/options.js";
-import { Playback } from "./figure/playback.js";
 import { addRow } from "./figure/row.js";
 import { holdStep } from "./figure/step.js";
 import { make } from "./kit/dom.js";
 
 const root = document.documentElement;
+
+/** @param {string} name `replay`, or one of the figure's own actions. */
+function act(name) {
+  cancelAutoplay();
+  return netsplitFigure.act(name);
+}
 
 async function open() {
   const options = readOptions(new URLSearchParams(location.search), new URLSearchParams(location.hash.slice(1)));
@@ -21,19 +27,18 @@ async function open() {
   const problem = shownProblem();
   if (problem && /^\S+: /.test(problem)) return { problem: problem.split(" · ")[0] };
 
-  const playback = new Playback(options);
-  await playback.open();
-  addRow(options, playback);
+  if (await netsplitFigure.open(options)) playWhenInView();
+  addRow(options, () => act("replay"));
   const isOneStep = options.embedded && netsplit.getTour() && (options.step || !options.guide);
-  addEventListener("click", playback.cancelAutoplay, true);
+  addEventListener("click", cancelAutoplay, true);
   const pausing = ["pause", "seek", "step", "load", "loadTour", "explain"].map((name) => {
     const method = (/** @type {unknown[]} */ ...args) => {
-      playback.cancelAutoplay();
+      cancelAutoplay();
       return netsplit[name](...args);
     };
     return [name, method];
   });
-  return { methods: { ...Object.fromEntries(pausing), act: playback.act, ...(isOneStep && holdStep()) } };
+  return { methods: { ...Object.fromEntries(pausing), act, ...(isOneStep && holdStep()) } };
 }
 
 /** @param {string} problem */

@@ -1,6 +1,6 @@
 // Reads the figures of a scenario file or a Markdown file, runs them, and reports the results.
 import { FenceError, locateAll, parseFence } from "../embed/fence/parse.js";
-import { checkActions, drawStill, tourFile } from "../embed/still/draw.js";
+import { drawStill, tourFile } from "../embed/still/draw.js";
 import { loadEngine } from "./engine.mjs";
 import { findFences } from "./markdown.mjs";
 import { STANDARD_STREAM, readText } from "./text.mjs";
@@ -37,7 +37,6 @@ async function runFence(fence, options) {
     if (options.step && !figure.query.tour) throw new Error("step: needs a scenario or a tour");
     const engine = await loadEngine();
     const still = await drawStill(engine, figure, options);
-    await checkActions(engine, figure, still);
     /** @type {(problem: Problem) => Problem} A fence may also link to a scenario, whose lines are not in this file. */
     const inFile = (problem) => (figure.scenario ? { ...problem, line: fence.start + 1 + problem.line } : { line, message: `tour: line ${problem.line}: ${problem.message}` });
     return { line, errors: [], warnings: still.scenario?.warnings.map(inFile), failures: still.scenario?.failures.map(inFile), drawn: { fence, figure, still } };

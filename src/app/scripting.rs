@@ -15,7 +15,7 @@ use crate::platform::theme;
 use crate::playground::{Event, Playground};
 
 impl AppState {
-    fn require_run(self) -> Result<Playground, InputError> {
+    pub(super) fn require_run(self) -> Result<Playground, InputError> {
         self.current_run().ok_or_else(|| InputError::new("", "no run is open"))
     }
 

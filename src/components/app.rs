@@ -34,6 +34,7 @@ pub fn App() -> impl IntoView {
     provide_context(tours);
     tours.emit_events();
     api::install(app, tours);
+    api::install_figure(crate::app::Figure::new(app, tours));
     theme::on_system_change(move || app.theme_changed());
     router.start(opening);
     location::on_fragment_change(move || {

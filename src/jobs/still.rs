@@ -5,6 +5,7 @@ use catalog::still::Still;
 use lab::{InputError, json};
 use serde_json::{Value, json};
 use session::LoadError;
+use tours::figure::{FigurePlan, FigureScene, FigureSpec, FigureSubject};
 use tours::{Plan, ScenarioPlan, Tour, TourError};
 use view::Theme;
 
@@ -83,7 +84,7 @@ pub fn answer(mut request: Request) -> Result<String, Problems> {
         caption.clone_into(&mut still.caption);
     }
     let mut session = still.play()?;
-    let (digest, nodes) = (session.digest(), session.stage().nodes);
+    let digest = session.digest();
     if fields["at_us"].is_null() {
         still.rewind_to_evidence(&mut session);
     }
@@ -97,8 +98,6 @@ pub fn answer(mut request: Request) -> Result<String, Problems> {
         "digest": digest,
         "link": tour.as_deref().map(tours::link::encode).transpose()?,
         "scenario": compiled.as_ref().and_then(|tour| tour.scenario.as_ref()).map(ScenarioPlan::to_json),
-        "nodes": nodes.iter().map(|node| json!({"id": node.id, "name": node.identity.name})).collect::<Value>(),
-        "ops": info.ops.iter().map(|op| json!({"id": op.id, "form": op.form()})).collect::<Value>(),
     });
     Ok(answer.to_string())
 }
@@ -119,49 +118,23 @@ fn of_tour(Request { fields, query, .. }: &Request, tour: &mut Tour) -> Result<S
     if is_opening && let Some((_, stop)) = (1..).zip(&plan.stops).find(|(number, _)| Some(*number) == step) {
         still.time_us = stop.start_us;
     }
-    if let Some(added) = fields["commands"].as_array() {
-        add_commands(&mut still.run, added)?;
-    }
+    // The picture has none of the figure's actions, but their errors are reported.
+    FigurePlan::compile(&FigureSpec::from_json(fields), FigureSubject::TourStep, still.run.clone())?;
     Ok(still)
 }
 
 fn of_run(Request { fields, options, .. }: &mut Request) -> Result<Still, Problems> {
-    let mut run = options.read_run()?;
+    let run = options.read_run()?;
     check(options)?;
-    if let Some(system) = fields["system"].as_str() {
-        run.set_system(system)?;
-    }
-    let added = fields["commands"].as_array().map_or(&[][..], Vec::as_slice);
-    add_commands(&mut run, added)?;
-    let times_us = added.iter().filter_map(|command| command["at_us"].as_u64());
-    let opening_us = match &run.end {
-        Some(end) => end.time_us,
-        None => run.open()?.opening_us(),
-    };
-    let start_us = fields["start_us"].as_u64().unwrap_or_else(|| times_us.clone().fold(opening_us, u64::min));
+    let spec = FigureSpec::from_json(fields);
+    let subject = if options.linked { FigureSubject::Link } else { FigureSubject::Lab };
+    let FigureScene { run, start_us, .. } = FigurePlan::compile(&spec, subject, run)?.opening;
+
     let time_us = if fields["opening"] == true || options.linked {
         start_us
     } else {
-        times_us.fold(start_us, u64::max) + (WATCHED_US * options.speed.unwrap_or(run.entry.info.speed)) as u64
+        let watched_us = WATCHED_US * options.speed.unwrap_or(run.entry.info.speed);
+        start_us.max(spec.last_command_us().unwrap_or(0)) + watched_us as u64
     };
     Ok(Still::of_run(run, time_us))
-}
-
-/// Merges commands into a run. An error names the command by its index in `added`.
-fn add_commands(run: &mut session::Run, added: &[Value]) -> Result<(), InputError> {
-    if added.is_empty() {
-        return Ok(());
-    }
-    let json = run.to_json();
-    let own = json["commands"].as_array().into_iter().flatten().map(|command| (None, command));
-    let mut all: Vec<_> = own.chain((0_usize..).map(Some).zip(added)).collect();
-    all.sort_by_key(|(_, command)| command["at_us"].as_u64());
-    run.set_commands(&all.iter().map(|&(_, command)| command.clone()).collect()).map_err(|mut error| {
-        for (position, (index, _)) in all.iter().enumerate() {
-            if let Some(index) = index {
-                error.place = error.place.replace(&format!("commands[{position}]"), &format!("added[{index}]"));
-            }
-        }
-        error
-    })
 }

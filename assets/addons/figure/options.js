@@ -1,46 +1,9 @@
 // Reads a figure's options from the address. Errors start with the parameter's name.
 import { parseCaption } from "../../../packages/embed/fence/caption.js";
 import { parseLoop, parseTime } from "../../../packages/embed/fence/time.js";
+import { parseActions, parseCommands } from "../../../packages/embed/fence/timing.js";
 
 /** @typedef {ReturnType<typeof readOptions>} Options */
-/** @typedef {import("../../../packages/embed/index.js").Command} Command */
-
-/** @type {(text: string, place: string) => any} */
-function parseJson(text, place) {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    throw new Error(`${place}: is not JSON: ${/** @type {Error} */ (error).message}`);
-  }
-}
-
-/** @type {(value: any, place: string) => Command[]} */
-function commandList(value, place) {
-  if (!Array.isArray(value) || !value.every((command) => command?.do)) throw new Error(`${place}: expected a list of commands`);
-  return value;
-}
-
-/** @type {(text: unknown, place: string) => number | undefined} */
-const optionalTime = (text, place) => (text === undefined ? undefined : parseTime(text, place));
-
-/** @type {(value: unknown, place: string) => { command: Command, at_us?: number, place: string }[]} */
-function readCommands(value, place) {
-  return commandList(value, place).map(({ at, at_us, ...command }, index) => ({
-    command,
-    at_us: /** @type {number | undefined} */ (at_us) ?? optionalTime(at, `${place}[${index}].at`),
-    place: `${place}[${index}]`,
-  }));
-}
-
-/** @param {string} text */
-function parseActions(text) {
-  return Object.entries(parseJson(text, "try") ?? {}).map(([name, action]) => {
-    const commands = readCommands(action?.do, `try.${name}.do`);
-    const times = commands.flatMap(({ at_us }) => at_us ?? []);
-    const at_us = optionalTime(action.at, `try.${name}.at`) ?? (times.length > 0 ? Math.min(...times) : undefined);
-    return { name, commands, at_us, until_us: optionalTime(action.until, `try.${name}.until`) };
-  });
-}
 
 /** @param {string} text */
 function parseStep(text) {
@@ -74,6 +37,7 @@ export function readOptions(query, fragment) {
     guide,
     loop,
     compared,
+    linked: location.hash.startsWith("#v1."),
     system: fragment.get("system"),
     /** Whether the figure's own row replaces the page's controls. */
     slim: embedded && !guide && !query.has("chrome"),
@@ -85,7 +49,7 @@ export function readOptions(query, fragment) {
     until_us: read("until", parseTime),
     paused: read("paused", String) === "1" || query.has("t"),
     speed: read("speed", Number),
-    commands: read("do", (text) => readCommands(parseJson(text, "do"), "do")) ?? [],
+    commands: read("do", parseCommands) ?? [],
     actions: read("try", parseActions) ?? [],
   };
 }

@@ -16,8 +16,8 @@ function labUrl() {
   return url.href;
 }
 
-/** @type {(options: import("./options.js").Options, playback: import("./playback.js").Playback) => void} */
-export function addRow({ slim, caption }, playback) {
+/** @type {(options: import("./options.js").Options, replay: () => void) => void} */
+export function addRow({ slim, caption }, replay) {
   if (!slim && !caption) return;
   const row = make("section", { class: "figure-row", "aria-label": "Figure" }, make("p", { dir: "auto" }, caption));
   document.body.append(row);
@@ -29,7 +29,7 @@ export function addRow({ slim, caption }, playback) {
   const refresh = () => (link.href = labUrl());
   const play = make("button", { onclick: toggle });
   const link = make("a", { href: labUrl(), target: "_blank", rel: "noopener", onpointerdown: refresh, onfocus: refresh, onclick: refresh }, "Open in the lab");
-  row.prepend(play, make("button", { onclick: () => playback.act("replay") }, "Replay"));
+  row.prepend(play, make("button", { onclick: replay }, "Replay"));
   row.append(link);
   // The API has no event for pausing, but the page's own, hidden Play button changes its name.
   new MutationObserver(update).observe(document.querySelector(".transport") ?? document.body, { subtree: true, attributeFilter: ["aria-label"] });

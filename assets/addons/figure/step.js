@@ -4,7 +4,7 @@ const TOUR_KEYS = ["n", "N", "p", "P", "PageDown", "PageUp"];
 const SLIDE_KEYS = [" ", "ArrowRight", "ArrowLeft"];
 
 /** Skips the step's question and does what it asks of the reader. Returns whether it asked anything. */
-export const performTry = () => ["asking", "inviting"].includes(netsplit.getTour()?.standing) && netsplit.nextStep();
+const performTry = () => ["asking", "inviting"].includes(netsplit.getTour()?.standing) && netsplit.nextStep();
 
 /** Removes the buttons and keys that leave the step. Returns the methods that a host's clicker gets in place of the page's. */
 export function holdStep() {

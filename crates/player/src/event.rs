@@ -11,6 +11,7 @@ use render::reveal::Reveal;
 use serde_json::Value;
 use session::sites::SiteEdit;
 use session::{Contrast, Edit, Run};
+use tours::figure::FigurePlan;
 use view::Picture;
 use view::geometry::Spot;
 use view::lens::LensKind;
@@ -168,6 +169,16 @@ pub enum Event {
     /// Restores the result of [`Player::save`](crate::Player::save).
     Restore(Value),
 
+    // A figure in a document. For a figure of a tour's step, the host first enters that step.
+    /// Makes the page a figure, and continues as `RewindFigure`.
+    OpenFigure(Box<FigurePlan>),
+    /// Discards what the reader did, and pauses at the figure's beginning.
+    RewindFigure,
+    /// Goes to the moment at which the figure would pause.
+    SkipFigure,
+    /// Performs one of the figure's named actions.
+    ActOnFigure(String),
+
     // Comparing and explaining.
     /// Opens or closes a second run beside the first.
     Compare(Option<Contrast>),
@@ -264,7 +275,9 @@ impl Event {
             Self::GoToStart(_) | Self::Reset | Self::Reseed(_) | Self::ChooseVariant(_) | Self::GiveState { .. }
         );
         let is_other_run = matches!(self, Self::Open { .. } | Self::Restore(_) | Self::GoBack | Self::ShowBranch(_));
-        is_seek || is_restart || is_other_run
+        let is_figure =
+            matches!(self, Self::OpenFigure(_) | Self::RewindFigure | Self::SkipFigure | Self::ActOnFigure(_));
+        is_seek || is_restart || is_other_run || is_figure
     }
 }
 

@@ -8,11 +8,13 @@
 //! and [`Player`] tracks a reader's progress. The crate does not depend on the page.
 //!
 //! A [`challenge`] uses the same commands and conditions, and [`completion`] records which tours and challenges are done.
+//! A [`figure`] in a document compiles to a plan of its own.
 
 pub mod challenge;
 pub mod completion;
 mod condition;
 mod error;
+pub mod figure;
 pub mod link;
 mod moves;
 mod names;

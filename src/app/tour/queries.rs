@@ -1,5 +1,6 @@
 //! Common questions about the running tour. Each tracks the signals that its answer depends on, unless it says otherwise.
 
+use leptos::prelude::untrack;
 use render::gesture_hint::GestureHint;
 use tours::{StepKind, StepStatus};
 
@@ -9,6 +10,21 @@ impl Tours {
     /// The id of the running tour. Untracked.
     pub fn id(self) -> Option<String> {
         self.control.with_value(|control| Some(control.reader()?.tour().id.clone()))
+    }
+
+    /// The text of the latest tour. Untracked.
+    pub fn text(self) -> String {
+        self.text.get_value()
+    }
+
+    /// The time at which a step ends, in µs. Untracked.
+    pub fn step_end_us(self, index: usize) -> Option<u64> {
+        self.control.with_value(|control| Some(control.reader()?.plan().stops.get(index)?.end_us))
+    }
+
+    /// Whether a scenario is running, and not as a figure of one step. Untracked.
+    pub fn plays_whole_scenario(self) -> bool {
+        !self.is_one_step_figure && untrack(|| self.is_scenario())
     }
 
     pub fn is_running(self) -> bool {

@@ -1,5 +1,6 @@
 //! The ways to start a tour: from an address, a link, a file or a menu. Each first loads the code that the tour needs.
 
+use lab::InputError;
 use player::tour::Autoplay;
 use session::TourEntry;
 use tours::{Player, TourError, link};
@@ -53,6 +54,17 @@ impl Tours {
     pub fn choose(self, id: &str) {
         self.app.notices.clear();
         self.start_built_in(id, Origin::Chosen);
+    }
+
+    /// Enters a step of the tour with this text, whose lab is loaded. If that tour is not running, it starts.
+    pub(in crate::app) fn enter_step_of(self, text: &str, index: usize) -> Result<(), InputError> {
+        if self.step.with_untracked(Option::is_some) && self.text.with_value(|running| running == text) {
+            self.send(TourEvent::Enter(index));
+        } else {
+            let reader = self.read(text).map_err(|error| error.as_input())?;
+            self.open(reader, text, Origin::Text, index, Autoplay::Off);
+        }
+        Ok(())
     }
 
     fn start_from_link(self, fragment: &str) {

@@ -74,6 +74,14 @@ pub trait TourApi: Copy + 'static {
     fn call(&self, call: TourCall) -> Result<Value, InputError>;
 }
 
+/// The methods of `window.netsplitFigure`, which only the add-on `figure` calls.
+pub trait FigureApi: Copy + 'static {
+    /// Opens the figure with these fields, paused. Returns whether it should play once it is in view.
+    fn open(&self, fields: &Value) -> Result<bool, InputError>;
+    /// Performs `replay`, or one of the figure's own actions.
+    fn act(&self, name: &str) -> Result<(), InputError>;
+}
+
 /// A call to the running tour.
 #[derive(Clone, Copy)]
 pub enum TourCall {
@@ -170,6 +178,24 @@ pub fn install(api: impl Api, tours: impl TourApi) {
     }
     method("labs", answer(|| to_js(&catalog::catalog().describe())));
     method("on", events::subscribe_method());
+}
+
+/// Installs `window.netsplitFigure`.
+pub fn install_figure(figure: impl FigureApi) {
+    let open = promise(Box::new(move |fields, _, settle| {
+        settle(Ok(figure.open(&from_js(fields, "figure")?)?.into()));
+        Ok(())
+    }));
+    let act = promise(Box::new(move |name, _, settle| {
+        figure.act(&text(name, "action")?)?;
+        settle(Ok(Value::Null));
+        Ok(())
+    }));
+
+    let methods = js_sys::Object::new();
+    let _ = Reflect::set(&methods, &"open".into(), &open);
+    let _ = Reflect::set(&methods, &"act".into(), &act);
+    let _ = Reflect::set(&js_sys::global(), &"netsplitFigure".into(), &methods);
 }
 
 /// The body of an async method with two arguments. It fails at once or settles later.

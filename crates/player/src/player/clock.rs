@@ -145,6 +145,9 @@ impl Player {
             Some(rest_us) => (shown_us + self.hand_frame_length_us(rest_us, elapsed_ms)).min(rest_us).max(shown_us),
             None => (shown_us + self.frame_length_us(elapsed_ms)).min(self.playback.limit_us()),
         };
+        if let Some(end_us) = self.figure_end_us() {
+            until_us = until_us.min(end_us as f64).max(shown_us);
+        }
         if let Some(comparison) = &mut self.comparison {
             until_us = advance(&mut comparison.second.session, until_us).max(shown_us).min(until_us);
         }
@@ -153,6 +156,9 @@ impl Player {
         for (run, _) in self.sides_mut() {
             run.emphasis.advance(elapsed_ms);
             run.captions.advance(elapsed_ms);
+        }
+        if self.end_figure_scene_if_due() {
+            return;
         }
         self.rest_if_due();
         if !self.playback.is_playing() {

@@ -43,6 +43,7 @@ impl Player {
         // The same positions may now hold other commands.
         self.first.captions.answers.reset();
         self.first.captions.drop_remark();
+        self.check_figure_run();
         self.refresh();
         self.outputs.push(Output::RunChanged);
     }

@@ -6,6 +6,7 @@ mod clock;
 mod commands;
 mod compare;
 mod drag;
+mod figure;
 mod open;
 mod ring;
 mod ring_input;
@@ -44,6 +45,7 @@ pub struct Player {
     caption_mode: CaptionMode,
     display: Display,
     history: History,
+    figure: Option<figure::Figure>,
     /// For each edit of the sites that can be undone, the number of commands that the run had after it.
     site_edits: Vec<usize>,
     pointer: Pointer,
@@ -74,6 +76,7 @@ impl Player {
             display: Display::new(run.entry.info),
             caption_mode: CaptionMode::default(),
             history: History::default(),
+            figure: None,
             site_edits: Vec::new(),
             pointer: Pointer::default(),
             aimed: None,
@@ -189,6 +192,11 @@ impl Player {
             Event::GiveState { node, texts } => self.give_state(&node, &texts)?,
             Event::GoBack => self.go_back()?,
             Event::Restore(saved) => self.restore(&saved)?,
+
+            Event::OpenFigure(plan) => self.open_figure(*plan)?,
+            Event::RewindFigure => self.rewind_figure()?,
+            Event::SkipFigure => self.skip_figure(),
+            Event::ActOnFigure(name) => self.act_on_figure(&name)?,
 
             Event::Compare(Some(contrast)) => self.compare(contrast)?,
             Event::Compare(None) => self.comparison = None,

@@ -128,6 +128,7 @@ impl Handler<'_> {
         match (std::mem::replace(&mut self.tour.status, status), status) {
             // The reader has acted on the stage in place of pressing the step's button.
             (StepStatus::Inviting, StepStatus::Waiting) => self.play_step(),
+            (_, StepStatus::Reached) if self.player.figure_end_us().is_some() => {}
             (before, StepStatus::Reached) if before != status && !self.tour.reader.step().go_on => {
                 if self.is_playing() {
                     self.send(Event::Pause);

@@ -6,6 +6,7 @@ mod by_hand;
 mod caption;
 mod commands;
 mod comparison;
+mod figure;
 mod gestures;
 mod glide;
 mod history;
