@@ -350,7 +350,7 @@ mod tests {
 
     #[test]
     fn a_request_hides_no_fault() {
-        let strip = Strip { marks: vec![mark(5, MarkKind::Fault), mark(5, MarkKind::Request)], ..Strip::default() };
+        let strip = Strip { marks: [mark(5, MarkKind::Fault), mark(5, MarkKind::Request)].into(), ..Strip::default() };
         let drawn = flags(&strip, Window { from_us: 0, to_us: 1_000 }, Sizes::of(800.0));
         assert_eq!(drawn[0].kind, MarkKind::Fault);
     }
@@ -365,7 +365,7 @@ mod tests {
             mark(900_000, MarkKind::Fault),
             mark(1_500_000, MarkKind::Fault),
         ];
-        let strip = Strip { marks, ..Strip::default() };
+        let strip = Strip { marks: marks.into(), ..Strip::default() };
         let window = Window { from_us: 0, to_us: 1_000_000 };
         let flags = flags(&strip, window, Sizes::of(1_000.0));
         assert_eq!(

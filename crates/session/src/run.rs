@@ -353,10 +353,18 @@ impl Run {
     #[must_use]
     pub fn to_json_text(&self) -> String {
         let names = self.names();
-        let commands: Vec<String> = self.commands_json(&names).map(|command| command.to_string()).collect();
-        // Inside a string, the quotes would be escaped.
         let rest = self.to_json_with(Value::Null, &names).to_string();
-        rest.replacen("\"commands\":null", &format!("\"commands\":[{}]", commands.join(",")), 1)
+        // Inside a string, the quotes would be escaped.
+        let (before, after) = rest.split_once("\"commands\":null").expect("a run has the field");
+
+        let mut text = format!("{before}\"commands\":[");
+        for (index, command) in self.commands_json(&names).enumerate() {
+            if index > 0 {
+                text.push(',');
+            }
+            text += &command.to_string();
+        }
+        text + "]" + after
     }
 
     fn commands_json(&self, names: &Names) -> impl Iterator<Item = Value> {

@@ -1,5 +1,7 @@
 //! The timeline of a run: leadership periods, commands, violations and branches.
 
+use std::sync::Arc;
+
 /// Formats a time for a label: `5.642 s`.
 #[must_use]
 pub fn seconds(time_us: u64) -> String {
@@ -12,7 +14,7 @@ pub struct Strip {
     /// The periods in which a node held or sought a role, ordered by start.
     pub bands: Vec<Band>,
     /// Commands and violations, ordered by time.
-    pub marks: Vec<Mark>,
+    pub marks: Arc<[Mark]>,
     /// The start and end of each node pause, in µs. The end is `None` if no resume is scheduled.
     pub pauses_us: Vec<(u64, Option<u64>)>,
     /// All branches, in order of creation.
@@ -268,11 +270,11 @@ mod tests {
                 // No election precedes this band.
                 band(BandKind::Holder, 40, None),
             ],
-            marks: vec![
+            marks: Arc::new([
                 mark(MarkKind::Fault, Some(20), 20_000),
                 mark(MarkKind::Violation, Some(35), 35_000),
                 mark(MarkKind::Fault, None, 90_000),
-            ],
+            ]),
             ..Strip::default()
         };
         let step = |target: Option<Target>| target.map(|target| target.step);

@@ -1,6 +1,8 @@
 //! The story, in sentences, the oldest first: the turning points, and what lies between them in one line each; or every
 //! step; or routine as well. What is told in one line unfolds. Or what somebody has done, to be changed.
 
+use std::ops::Range;
+
 use leptos::prelude::*;
 use view::Sentence;
 use view::lens::LensKind;
@@ -20,6 +22,9 @@ use super::Frame;
 
 /// Most steps that one line unfolds to.
 const UNFOLDED_MAX: usize = 100;
+/// The most lines before and after the present while only screen readers get the story. Each line takes kilobytes of memory.
+const HIDDEN_PAST_MAX: usize = 40;
+const HIDDEN_FUTURE_MAX: usize = 10;
 /// The number of lines in fast forward, and the time between their updates in ms.
 const FAST_FORWARD_LINES: usize = 14;
 const FAST_FORWARD_MS: f64 = 400.0;
@@ -113,10 +118,14 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
         (step.get() > newest).then(|| (newest + 1, step.get()))
     });
     let present = Memo::new(move |_| told_at(step.get()));
+    let rendered = Memo::new(move |_| {
+        let present = (!shown.get()).then(|| present.get());
+        lines.with(|lines| present.map_or(0..lines.len(), |present| near_present(lines, present)))
+    });
     let faults = Memo::new(move |_| {
         known.with(|_| ());
         let marks = playground.read(|session| session.strip().marks);
-        marks.into_iter().filter(|mark| mark.kind == MarkKind::Fault).filter_map(|mark| mark.step).collect()
+        marks.iter().filter(|mark| mark.kind == MarkKind::Fault).filter_map(|mark| mark.step).collect()
     });
     let reader = Reader { step, faults, active: RwSignal::new(None) };
     // The line used last, or the present one.
@@ -176,7 +185,7 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
                         {move || is_empty.get().then(|| view! { <p class="no-story">{NOTHING_YET}</p> })}
                         <ol>
                             <For
-                                each=move || lines.get()
+                                each=move || lines.with(|lines| lines[rendered.get()].to_vec())
                                 key=move |line| (playground.story_version.get_untracked(), line.key())
                                 children=line
                             />
@@ -188,6 +197,12 @@ pub fn Story(shown: Memo<bool>) -> impl IntoView {
         </div>
     }
     .into_any()
+}
+
+/// The indices of the lines around the present one.
+fn near_present(lines: &[Line], present: Option<(u64, u64)>) -> Range<usize> {
+    let past = lines.iter().position(|line| Some(line.key()) == present).map_or(0, |index| index + 1);
+    past.saturating_sub(HIDDEN_PAST_MAX)..lines.len().min(past + HIDDEN_FUTURE_MAX)
 }
 
 /// A sentence, which leads to its step, or several in one, which unfold. It may be one of its own parts.

@@ -152,7 +152,7 @@ fn a_buttons_mark_on_the_timeline_has_its_words() {
         let mut session = opened(lab);
         let (label, commands) = session.goal().actions.remove(0);
         session.execute_all(&commands).unwrap();
-        let marks: Vec<_> = session.strip().marks.into_iter().map(|mark| (mark.kind, mark.short)).collect();
+        let marks: Vec<_> = session.strip().marks.iter().map(|mark| (mark.kind, mark.short.clone())).collect();
         assert_eq!(marks, [(view::timeline::MarkKind::Fault, label.to_string())]);
     }
 }

@@ -303,7 +303,8 @@ fn what_broke_has_its_causes_in_order() {
         assert!(causes.last().unwrap().step <= violation.step, "{name}");
         assert!(causes.iter().all(|cause| !cause.text.is_empty()), "{name}: {causes:?}");
         // These runs are minimal: without any one of their faults nothing would have broken.
-        let faults = session.strip().marks.into_iter().filter(|mark| mark.kind == MarkKind::Fault);
+        let marks = session.strip().marks;
+        let faults = marks.iter().filter(|mark| mark.kind == MarkKind::Fault);
         let faults: Vec<u64> = faults.filter_map(|mark| mark.step.filter(|&step| step < violation.step)).collect();
         let names_one = causes.iter().any(|cause| faults.contains(&cause.step));
         assert!(faults.is_empty() || names_one, "{name}: none of what was done is among {causes:?}");

@@ -1,4 +1,4 @@
-//! Builds the timeline strip. The page asks for it ten times a second, so the part that describes commands is cached.
+//! Builds the timeline strip. The page asks for it ten times a second, so its marks are cached and shared.
 
 use lab::Violation;
 use lab::bands::{self, Course};
@@ -7,7 +7,7 @@ use view::timeline::Strip;
 
 use super::Session;
 
-/// A strip with only the commands' marks, pauses and branches.
+/// A strip with its marks, pauses and branches, but no bands.
 pub(super) struct CommandStrip {
     inputs: Inputs,
     strip: Strip,
@@ -19,6 +19,7 @@ struct Inputs {
     commands_revision: u64,
     /// The steps of the commands, which scheduled ones get only when they are applied.
     steps: Vec<u64>,
+    violations: Vec<Violation>,
     names: Vec<String>,
     wording: Wording,
 }
@@ -31,9 +32,6 @@ impl Session {
         let mut strip = self.command_strip();
         let position = self.core.position();
         strip.branches[position.branch.0 as usize].explored_us = position.explored_us;
-
-        strip.marks.extend(self.named_violations().iter().map(Violation::mark));
-        strip.marks = bands::in_order(strip.marks);
 
         if let Some(roles) = self.run.entry.info.roles {
             strip.bands = self.core.spans().bands(&self.names, roles);
@@ -49,16 +47,19 @@ impl Session {
         let inputs = Inputs {
             commands_revision: self.core.commands_revision(),
             steps: self.command_steps(),
+            violations: self.named_violations(),
             names: self.subjects(),
             wording: self.reveal.wording.clone(),
         };
 
         let mut cached = self.command_strip.borrow_mut();
         cached.take_if(|cached| cached.inputs != inputs);
-        cached.get_or_insert_with(|| CommandStrip { inputs, strip: self.describe_commands() }).strip.clone()
+        let cached =
+            cached.get_or_insert_with(|| CommandStrip { strip: self.describe_commands(&inputs.violations), inputs });
+        cached.strip.clone()
     }
 
-    fn describe_commands(&self) -> Strip {
+    fn describe_commands(&self, violations: &[Violation]) -> Strip {
         let shown = self.core.position().branch;
         let course = |(id, parent, at_us)| {
             let (commands, explored_us) = self.core.course(id, &self.names);
@@ -74,10 +75,11 @@ impl Session {
             mark.short = self.with_names(&mark.short);
             mark.text = self.with_names(&mark.text);
         }
+        marks.extend(violations.iter().map(Violation::mark));
 
         Strip {
             bands: Vec::new(),
-            marks,
+            marks: bands::in_order(marks).into(),
             pauses_us: bands::pauses_us(commands),
             branches: bands::branches(&courses, shown, |command| self.with_names(&self.words(command).action())),
         }
