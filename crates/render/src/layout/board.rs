@@ -139,6 +139,9 @@ fn arrange(parts: &[BoardSpec], shown: &[usize], fit: Fit, area: Rect, fill: boo
         for (_, (_, height)) in rows.iter_mut().flatten().filter(|(index, _)| parts[*index].grows) {
             *height = (*height * growth).floor();
         }
+        for row in &mut rows {
+            fill_row_height(parts, row);
+        }
     }
     let spare = area.height - height(&rows);
     if spare < 0.0 {
@@ -154,6 +157,14 @@ fn arrange(parts: &[BoardSpec], shown: &[usize], fit: Fit, area: Rect, fill: boo
     let weight: usize = shown.iter().map(|&index| lesson_factor(parts[index].is_lesson)).sum();
     let score = fit.score() * weight as f64 - penalty(parts, shown);
     Some(Rows { parts: placed, rest: Rect { height: top - GAP - area.y, ..area }, score })
+}
+
+/// Gives a low chart the room beside a taller part, up to its full height.
+fn fill_row_height(parts: &[BoardSpec], row: &mut [Sized]) {
+    let room = row_height(row);
+    for (index, (_, height)) in row.iter_mut().filter(|(index, _)| parts[*index].grows) {
+        *height = height.max(room.min(parts[*index].size.height));
+    }
 }
 
 /// Widens the parts of a row in proportion to the room that each could use, and centers them.
