@@ -2,17 +2,19 @@
 import { h } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 
-/** @typedef {{ property: string, name: string, status: string, reason: string | null }} Verdict */
+/** @typedef {{ property: string, name: string, status: string, reason: string | null, time_us: number | null }} Verdict */
 
 /** @type {Record<string, { word: string, icon?: string }>} */
 const STATUSES = { violated: { word: "violated", icon: "M6 6l12 12M18 6L6 18" }, pending: { word: "not measured yet" } };
 const HOLDS = { word: "holds", icon: "M5 13l4 4L19 7" };
 
 /** @param {Verdict} verdict */
-function line({ property, name, status, reason }) {
+function line({ property, name, status, reason, time_us }) {
   const { word, icon } = STATUSES[status] ?? HOLDS;
   const mark = h("span", { class: "mark", role: "img", "aria-label": word }, icon && h("svg", { class: "icon", viewBox: "0 0 24 24" }, h("path", { d: icon })));
-  return h("li", { key: property, class: status, title: reason ?? undefined }, mark, h("span", {}, name));
+  // A violation stays for the rest of the run, so its time tells it from the present.
+  const when = status === "violated" && time_us !== null && h("small", {}, `Missed at ${(time_us / 1e6).toFixed(1)} s`);
+  return h("li", { key: property, class: status, title: reason ?? undefined }, mark, h("span", {}, name, when));
 }
 
 /** @param {string[]} warnings */

@@ -69,9 +69,16 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("filled"),
             "Reads hit the cache again, so the queue drains.",
-            "This is cache-aside: on a miss, query the database and cache the reply for next time.",
+            "Each miss queried the database, and cached the reply for next time.",
         )
         .once(Predicate::figure_at_least(0, 50))
+        .within_ms(QUEUE_WAIT_MS),
+        hint(
+            Predicate::Note("got"),
+            "The queue is gone, and reads are fast again.",
+            "This is cache-aside: read from the cache, and query the database only on a miss.",
+        )
+        .once(Predicate::figure_at_most(1, 600_000))
         .within_ms(QUEUE_WAIT_MS)
         .leads_to("everybody-at-once"),
     ],

@@ -53,12 +53,13 @@ static INFO: LabInfo = LabInfo {
         )
         .once(Predicate::figure_at_most(0, 400_000))
         .with_actions(&[action("Break Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Fails))])
-            .then_watch("Its requests fail.")]),
+            .then_watch("It answers with errors, until a health check finds out.")]),
         hint(
             Predicate::Note("down"),
-            "A server failed its health check.",
-            "Its requests failed until the balancer ejected it. Now the others carry its load too.",
+            "The balancer ejected Server B, so the errors stopped.",
+            "It failed a health check. Four servers now do the work of five, so their queues grow.",
         )
+        .once(Predicate::figure_at_most(1, 0))
         .with_actions(&[action("Repair Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Works))])
             .then_watch("It must pass a health check first.")]),
         hint(

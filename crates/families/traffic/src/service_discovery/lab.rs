@@ -65,7 +65,12 @@ static INFO: LabInfo = LabInfo {
             .then_watch("It tells the registry before it stops.")]),
         hint(
             Predicate::Note("deregistered"),
-            "Instance D left the list first, so no call to it failed.",
+            "Instance D has left the registry.",
+            "It still answers calls, until each client has looked up a list without it.",
+        ),
+        hint(
+            Predicate::Note("stopped"),
+            "Instance D stopped, and no call to it failed.",
             "This is service discovery: clients look up the live instances in a registry.",
         )
         .once(Predicate::figure_at_most(0, 0))

@@ -67,8 +67,8 @@ static INFO: LabInfo = LabInfo {
         )
         .once(Predicate::figure_at_most(0, 80))
         .expecting_violation()
-        .with_actions(&[action("Allow 6 calls at once", || vec![cmd::set(Config::SERVICE_LIMIT, 6)])
-            .then_watch("Further payments fail at once. Watch the workers come free.")]),
+        .with_actions(&[action("Limit its calls", || vec![cmd::set(Config::SERVICE_LIMIT, 6)])
+            .then_watch("Each replica now lets only 6 workers wait for Payments. Watch the others come free.")]),
         hint(
             Predicate::Given("service-limit"),
             "Browsing works again, although Payments is slow.",

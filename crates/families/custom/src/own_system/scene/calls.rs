@@ -64,7 +64,7 @@ impl Arrow {
         let caller = &config.system.components[self.ends.0];
         let calls = caller.calls.iter().filter(|call| call.callee == self.ends.1);
         match calls.map(|call| config.service_limit_of(caller, call)).min().flatten() {
-            Some(limit) => self.protections.iter().cloned().chain([plain(format!("{limit} at once"))]).collect(),
+            Some(limit) => self.protections.iter().cloned().chain([bulkhead(caller, limit)]).collect(),
             None => Arc::clone(&self.protections),
         }
     }
@@ -92,6 +92,11 @@ fn plain(text: impl Into<String>) -> Protection {
     Protection { text: text.into(), limit: None }
 }
 
+/// Each replica has a limit of its own, and the card shows their total.
+fn bulkhead(caller: &Component, limit: u32) -> Protection {
+    plain(if caller.replicas > 1 { format!("{limit} per replica") } else { format!("{limit} at once") })
+}
+
 fn time_limit(name: &str, limit_us: u64) -> Protection {
     Protection { text: format!("{} {name}", duration(limit_us)), limit: Some(duration(limit_us)) }
 }
@@ -109,7 +114,7 @@ fn protections(caller: &Component, call: &Call) -> Vec<Protection> {
         timeout_us.map(|limit_us| time_limit("timeout", limit_us)),
         retries,
         call.breaker.is_some().then(|| plain("breaker")),
-        call.limit.map(|limit| plain(format!("{limit} at once"))),
+        call.limit.map(|limit| bulkhead(caller, limit)),
         call.hedge_us.is_some().then(|| plain("hedged")),
         call.optional.then(|| plain("optional")),
     ];

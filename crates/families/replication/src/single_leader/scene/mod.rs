@@ -186,7 +186,9 @@ impl ReplicationScene {
             let last = entries.iter().rfind(|entry| post_in(entry).is_some_and(|post| post.acknowledged));
             Cursor { label: "acknowledged", before: last.map_or(committed, |entry| entry.at.index) + 1, hue: None }
         } else {
-            Cursor { label: "copied", before: end + 1, hue: None }
+            // A former primary's lost posts are copies of nothing.
+            let first_lost = entries.iter().find(|entry| post_in(entry).is_some_and(|post| post.lost));
+            Cursor { label: "copied", before: first_lost.map_or(end + 1, |entry| entry.at.index), hue: None }
         };
         // The gap reaches to the end of the longest log, which after a failover may be the old primary's.
         let end_of = |server: NodeId| log_of(world, server).map_or(0, |log| log.end().index);

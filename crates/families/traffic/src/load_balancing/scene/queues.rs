@@ -28,9 +28,6 @@ const HOLD_US: u64 = PACE.window_us / 4;
 pub(super) struct Comparison {
     picked: usize,
     passed_over: usize,
-    /// The lengths of their queues at the pick.
-    picked_length: usize,
-    passed_over_length: usize,
     at_us: u64,
 }
 
@@ -41,13 +38,14 @@ impl Comparison {
             || queue_length(self.picked, world) <= queue_length(self.passed_over, world)
     }
 
+    /// It has no numbers, because the queues change several times while it is shown.
     fn title(self, config: &Config) -> String {
         if !picks_shorter_queue(config) {
             return format!("It picked {} over {}", server_name(self.picked), server_name(self.passed_over));
         }
         let picked = server_letters(self.picked);
         let other = server_letters(self.passed_over);
-        format!("{picked} had {}, {other} had {}: it picked {picked}", self.picked_length, self.passed_over_length)
+        format!("It compared {picked} with {other}, and picked {picked}")
     }
 
     pub fn hue_of(self, number: usize, world: &World<Node>) -> Option<u32> {
@@ -101,7 +99,7 @@ pub(super) fn follow(shown: Option<Comparison>, record: &Record<Node>, world: &W
     if picks_shorter_queue(world.config()) && !is_clear {
         return shown;
     }
-    Some(Comparison { picked, passed_over, picked_length, passed_over_length, at_us: record.time_us })
+    Some(Comparison { picked, passed_over, at_us: record.time_us })
 }
 
 pub(super) const fn is_on_board(config: &Config) -> bool {

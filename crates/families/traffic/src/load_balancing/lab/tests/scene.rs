@@ -98,7 +98,7 @@ fn the_chart_marks_two_candidates_only_while_the_policy_has_them() {
 
     let mut session = switched.session_at_ms(OPENING_MS + 150);
     save(&session, "candidates");
-    assert_eq!(scene(&session).board[0].title, "E had 6, C had 19: it picked E");
+    assert_eq!(scene(&session).board[0].title, "It compared E with C, and picked E");
     assert_eq!(colored_wires(&scene(&session)), 2);
     check(&mut session, 22_100_000);
     assert_eq!(scene(&session).board[0].title, "The queue at each server");
