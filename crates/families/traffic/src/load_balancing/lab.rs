@@ -56,8 +56,14 @@ static INFO: LabInfo = LabInfo {
             .then_watch("It answers with errors, until a health check finds out.")]),
         hint(
             Predicate::Note("down"),
-            "The balancer ejected Server B, so the errors stopped.",
-            "It failed a health check. Four servers now do the work of five, so their queues grow.",
+            "Server B failed its health check, and was ejected.",
+            "Until then, it failed every request that it got. Now it gets none.",
+        )
+        .once(Predicate::figure_at_least(1, 1)),
+        hint(
+            Predicate::Note("picked"),
+            "The errors have stopped, but the queues grow.",
+            "Four servers now have to do the work of five.",
         )
         .once(Predicate::figure_at_most(1, 0))
         .with_actions(&[action("Repair Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Works))])
