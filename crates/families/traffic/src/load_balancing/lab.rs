@@ -5,6 +5,7 @@ mod tests;
 
 use algorithms::traffic::Outcome;
 use lab::pace::Pace;
+use lab::predicate::Constraint;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 
@@ -59,7 +60,7 @@ static INFO: LabInfo = LabInfo {
             "Server B failed its health check, and was ejected.",
             "Until then, it failed every request that it got. Now it gets none.",
         )
-        .once(Predicate::figure_at_least(1, 1)),
+        .once(Predicate::Metric { metric: "failed", constraint: Constraint::Within(1, i64::MAX) }),
         hint(
             Predicate::Note("picked"),
             "The errors have stopped, but the queues grow.",

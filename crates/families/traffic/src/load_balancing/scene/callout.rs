@@ -3,12 +3,12 @@
 use lab::prelude::*;
 use lab::scene::*;
 
-use super::cards::{fails_open, in_rotation, is_connected, load_percent, none_passes_check, server_name, server_state};
+use super::cards::{fails_open, in_rotation, is_connected, is_failing, load_percent, none_passes_check, server_name};
 use super::hotspot::Hotspots;
 use super::queues;
 use crate::load_balancing::lab::PACE;
 use crate::load_balancing::oracle::Loss;
-use crate::load_balancing::{BALANCER, Config, Health, Node, Sessions, Strategy};
+use crate::load_balancing::{BALANCER, Config, Node, Sessions, Strategy};
 
 /// A stage has no room for the queues and sessions of more servers, so no callout explains them.
 const QUEUES_SHOWN_MAX: u32 = 16;
@@ -65,8 +65,8 @@ fn lost_sessions(loss: Loss, config: &Config) -> Option<Callout> {
 
 fn failing_server(world: &World<Node>) -> Option<Callout> {
     let config = world.config();
-    let fails = |number| server_state(number, world).is_some_and(|server| server.health == Health::Fails);
-    let number = (0..config.servers as usize).find(|&number| fails(number) && in_rotation(number, world))?;
+    let number =
+        (0..config.servers as usize).find(|&number| is_failing(number, world) && in_rotation(number, world))?;
     let (name, target) = (server_name(number), Target::Node(Config::server(number).index()));
     if !config.bugs.shallow_check {
         let text = "It stays in rotation until it fails a health check.";

@@ -113,6 +113,11 @@ pub(super) fn server_state(number: usize, world: &World<Node>) -> Option<&Server
     world.node(Config::server(number))?.server()
 }
 
+/// Returns whether a server runs, but answers every request with an error.
+pub(super) fn is_failing(number: usize, world: &World<Node>) -> bool {
+    server_state(number, world).is_some_and(|server| server.health == Health::Fails)
+}
+
 pub(super) fn queue_length(number: usize, world: &World<Node>) -> usize {
     server_state(number, world).map_or(0, |server| server.station.pool.queue().len())
 }

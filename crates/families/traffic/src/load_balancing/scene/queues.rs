@@ -4,7 +4,7 @@ use lab::prelude::*;
 use lab::scene::*;
 
 use super::REQUEST_HUE;
-use super::cards::{fails_open, in_rotation, queue_length, server_letters, server_name};
+use super::cards::{fails_open, in_rotation, is_failing, queue_length, server_letters, server_name};
 use crate::load_balancing::lab::PACE;
 use crate::load_balancing::{BALANCER, Config, Node, Note, Sessions, Strategy};
 
@@ -123,6 +123,7 @@ pub(super) fn board(comparison: Option<Comparison>, world: &World<Node>) -> Boar
         let result = match candidate_hue {
             _ if !world.is_up(Config::server(number)) => (Verdict::Bad, "down".to_owned()),
             _ if !in_rotation(number, world) => (Verdict::Bad, "ejected".to_owned()),
+            _ if is_failing(number, world) => (Verdict::Bad, "failing".to_owned()),
             PICKED_HUE => (Verdict::Good, format!("{length} waiting")),
             _ => (Verdict::Neutral, format!("{length} waiting")),
         };
