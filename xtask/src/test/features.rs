@@ -281,7 +281,7 @@ pub const FEATURES: &[Feature] = &[
     Feature {
         name: "figures",
         suite: Suite::Specs(&["fence", "figure"]),
-        sources: &["packages/embed/fence", "assets/addons/figure"],
+        sources: &["packages/embed/fence", "assets/addons/figure", "crates/tours/src/figure", "src/app/figure.rs"],
     },
     Feature {
         name: "publishing",

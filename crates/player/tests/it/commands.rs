@@ -90,7 +90,7 @@ fn an_explanation_pauses_before_its_violation_but_links_to_it() {
 #[test]
 fn the_timeline_follows_commands_undo_and_time() {
     let mut page = Page::raft();
-    let marks = |page: &Page| page.session().strip().marks.into_iter().map(|mark| mark.text).collect::<Vec<_>>();
+    let marks = |page: &Page| page.session().strip().marks.iter().map(|mark| mark.text.clone()).collect::<Vec<_>>();
     assert_eq!(marks(page.send(crash("n1"))), ["n1 crashed"]);
     // The other command has the same step and time.
     assert_eq!(marks(page.send(Event::Undo).send(crash("n2"))), ["n2 crashed"]);
