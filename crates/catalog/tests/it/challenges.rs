@@ -178,7 +178,7 @@ fn ids_are_unique_and_every_family_has_a_challenge() {
 #[test]
 fn released_ids_are_still_challenges() {
     let released = include_str!("../../../../fixtures/released/challenges.txt");
-    assert!(released.lines().count() >= 57);
+    assert!(released.lines().count() >= 60);
     for id in released.lines() {
         assert!(challenges::find(id).is_ok(), "{id}");
     }

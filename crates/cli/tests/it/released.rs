@@ -67,6 +67,11 @@ const CALLS: &[&str] = &[
     "compare-clocks [1,0] [1,2]",
     "replay inputs/run-of-large-system.json --json",
     "run own-system --system inputs/large-system.toml --for 2s --json",
+    "replay inputs/run-format-5.json --json",
+    "replay inputs/run-format-6.json --json",
+    "explore inputs/sites.netsplit --single-faults --json",
+    "tour inputs/outage.netsplit --check --strict",
+    "render inputs/outage.netsplit --lens sequence",
 ];
 
 /// The fields of a trace whose values are names.
@@ -360,4 +365,9 @@ fn the_released_raft_ring_and_clock_tours_play_to_their_ends() {
 #[test]
 fn the_released_explainers_play_to_their_ends() {
     assert_tours_play("tours/format-6", 10);
+}
+
+#[test]
+fn the_released_tours_of_format_7_play_to_their_ends() {
+    assert_tours_play("tours/format-7", 14);
 }

@@ -1,4 +1,4 @@
-//! The public items of `algorithms` in 0.4.0, by module: names, signatures, fields and variants. It only has to compile.
+//! The public items of `algorithms` in 0.5.0, by module: names, signatures, fields and variants. It only has to compile.
 
 mod root {
     use algorithms::embed;
@@ -810,6 +810,7 @@ mod traffic_balance {
         };
         let _ = |Server { weight: _, up: _, under_way: _, seen: _, latency_us: _, .. }: Server| ();
         let _: fn(Policy, &[u32]) -> Balancer = Balancer::new;
+        let _: fn(Balancer, u32) -> Balancer = Balancer::starting_at;
         let _: fn(&Balancer) -> &[Server] = Balancer::servers;
         let _: fn(&mut Balancer, Policy, &[u32]) = Balancer::change;
         let _: fn(&mut Balancer, usize, bool) = Balancer::set_up;
@@ -834,6 +835,7 @@ mod traffic_breaker {
         let _: fn(&Breaker) -> State = Breaker::state;
         let _: fn(&Breaker) -> u64 = Breaker::transitions;
         let _: fn(&mut Breaker, u64) -> Option<Permit> = Breaker::admit;
+        let _: fn(&Breaker, &Permit) -> bool = Breaker::is_current;
         let _: fn(&mut Breaker, Permit, algorithms::traffic::Outcome, u64) = Breaker::record;
     }
 }

@@ -1,4 +1,4 @@
-//! The public items of `check` in 0.4.0, by module: names, signatures, fields and variants. It only has to compile.
+//! The public items of `check` in 0.5.0, by module: names, signatures, fields and variants. It only has to compile.
 
 mod root {
     use check::{
@@ -633,6 +633,7 @@ mod verdict {
 
     fn pin_oracle<P: sim::Protocol, This: Oracle<P>>() {
         let _: fn(&This, u64) -> Vec<Verdict> = <This as Oracle<P>>::verdicts;
+        let _: fn(&This, &Property, u64) -> String = <This as Oracle<P>>::basis;
         let _: fn(&This) -> Option<&check::Board> = <This as Oracle<P>>::board;
         let _: fn(&This) -> bool = <This as Oracle<P>>::violated;
         let _: fn(&mut This, &sim::World<P>) = <This as Oracle<P>>::finish;
@@ -660,5 +661,11 @@ mod works {
         let _: fn(&Bounds, &sim::World<P>, &[sim::NodeId]) -> Option<&'static str> = Bounds::fault::<P>;
         let _: fn(&sim::World<P>, sim::NodeId, sim::NodeId) -> bool = holds_message::<P>;
         let _: fn(&mut Backlogs, &sim::Record<P>, &sim::World<P>) -> bool = Backlogs::observe::<P>;
+    }
+
+    fn pin_by_hand<P: sim::Protocol>() {
+        let _: &str = check::works::BY_HAND;
+        let _: fn(&sim::World<P>, sim::NodeId) -> bool = check::works::timers_wait::<P>;
+        let _: fn(&sim::Event<P>, sim::NodeId) -> bool = check::works::resumes_timers::<P>;
     }
 }

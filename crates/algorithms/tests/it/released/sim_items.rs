@@ -1,4 +1,4 @@
-//! The public items of `sim` in 0.4.0, by module: names, signatures, fields and variants. It only has to compile.
+//! The public items of `sim` in 0.5.0, by module: names, signatures, fields and variants. It only has to compile.
 
 mod root {
     use sim::{
@@ -556,6 +556,10 @@ mod timeline {
     fn pin_timeline_2<'r, P: sim::Protocol + 'r, O: sim::Observer<P> + 'r>() {
         let _: fn(&'r Timeline<P, O>) -> _ = Timeline::<P, O>::branches;
     }
+
+    fn pin_keyframe_before<P: sim::Protocol, O: sim::Observer<P>>() {
+        let _: fn(&Timeline<P, O>, usize) -> sim::Driver<P, O> = Timeline::<P, O>::keyframe_before;
+    }
 }
 
 mod world {
@@ -683,5 +687,41 @@ mod world_record {
     fn pin_observer<P: sim::Protocol, This: Observer<P>>() {
         let _: fn(&mut This, &Record<P>, &sim::World<P>) = <This as Observer<P>>::observe;
         let _: fn(&This) -> u64 = <This as Observer<P>>::extra_work;
+    }
+}
+
+mod manual {
+    use sim::manual::Manual;
+
+    fn pin_manual<Op>() {
+        let _ = |value: sim::Manual| match value {
+            Manual::Start | Manual::Stop | Manual::Fire { node: _, index: _ } => {}
+        };
+        let _: fn(Manual) -> sim::Command<Op> = Manual::command::<Op>;
+        let _: fn(&sim::Command<Op>) -> Option<Manual> = Manual::of::<Op>;
+    }
+
+    fn pin_world<P: sim::Protocol>(world: &sim::World<P>, node: sim::NodeId) {
+        let _: bool = world.is_manual();
+        let _: bool = world.link_held_by_command(node, node);
+        let _: Vec<sim::world::RunningTimer<P::Timer>> = world.waiting_timers(node);
+    }
+}
+
+mod topology {
+    use sim::topology::Topology;
+
+    fn pin_items() {
+        let _: fn(&[usize], usize, &dyn Fn(usize, usize) -> u64) -> sim::Topology = Topology::new;
+        let _: fn(&Topology) -> bool = Topology::is_empty;
+        let _: fn(&Topology, sim::NodeId) -> usize = Topology::site_of;
+        let _: fn(&Topology, sim::NodeId, sim::NodeId) -> Option<u64> = Topology::latency_us;
+        let _: fn(&Topology) -> u64 = Topology::longest_us;
+        let _: fn(&sim::Net) -> &Topology = sim::Net::topology;
+    }
+
+    fn pin_protocol<P: sim::Protocol>() {
+        let _: fn(&P::Config) -> Topology = P::topology;
+        let _: fn(sim::NodeId, &P::Config) -> Vec<sim::Write<P>> = P::initial_writes;
     }
 }
