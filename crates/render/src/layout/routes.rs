@@ -152,7 +152,10 @@ fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
     }
     // Below a column there is only a narrow lane above the board.
     let above_board = (plan.flow == Flow::Right).then_some(200.0);
-    for shift in [90.0, -90.0, 170.0, -170.0, 260.0, -260.0].into_iter().chain(above_board) {
+    // The last shifts find the narrow lanes between the cards of a column.
+    for shift in
+        [90.0, -90.0, 170.0, -170.0, 260.0, -260.0].into_iter().chain(above_board).chain([45.0, -45.0, 130.0, -130.0])
+    {
         let (dx, dy) = if plan.flow == Flow::Right { (0.0, shift) } else { (shift, 0.0) };
         let [start, first, second, end] = straight;
         let (first, second) = (mix(start, first, 0.3), mix(end, second, 0.3));
