@@ -90,7 +90,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("merged"),
             "The copies are equal again, and no edit is lost.",
-            "That makes the list a conflict-free replicated data type (CRDT). And a single value?",
+            "Copies of a conflict-free replicated data type (CRDT) always converge. And one value?",
         )
         .once(ALL_EDITS_ARE_EVERYWHERE)
         .with_actions(&[action("Pick a shopping day", || {

@@ -59,7 +59,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("lease-expired"),
             "The job went back, for another consumer.",
-            "No ack came in time, so the job was not lost. But what if a job can never succeed?",
+            "The broker keeps each job until its ack comes. But what if a job can never succeed?",
         )
         .with_actions(&[action("Send a poison job", || vec![cmd::request("p1", Op::Poison)])
             .then_watch("This job fails on every try. Watch it come back until the queue gives up.")]),

@@ -42,7 +42,7 @@ static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "How do you stop a client from flooding a service?",
-        "The gateway admits only 10 requests per second. The store keeps count.",
+        "The gateway admits 10 requests per second on average. The store keeps count.",
     ),
     actions: &[action("Send 20 at once", || test_algorithm(Algorithm::TokenBucket, Op::Burst(20)))
         .then_watch("Each request needs a token.")],

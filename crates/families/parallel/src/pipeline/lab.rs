@@ -62,7 +62,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         .with_actions(&[action("Add a worker to stage 1", || vec![cmd::set(Config::WORKERS_1, 2)])]),
         hint(
             Predicate::Given("workers-1"),
-            "No faster: the new worker only waits too.",
+            "No faster: stage 1 only waits longer.",
             "The slowest stage, the bottleneck, sets the pace. Try a worker there.",
         )
         .with_actions(&[action("Add a worker to stage 3", || vec![cmd::set(Config::WORKERS_3, 2)])

@@ -70,7 +70,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("hot-shard"),
             "One shard takes every write: a hot shard.",
-            "The newest key is always in the last range. A hash would give each key a random spot.",
+            "The newest key is always in the last range. A hash would scatter neighboring keys.",
         )
         .allowing(&["move-boundary"])
         .with_actions(&[action("Shard by hash", || vec![cmd::set(Config::STRATEGY, Strategy::HashRange)])

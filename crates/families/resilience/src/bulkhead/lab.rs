@@ -57,7 +57,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("rejected"),
             "Payments is healthy, but its calls fail too.",
-            "Slow shipments hold the threads that they need. Give each service its own pool.",
+            "Slow shipments hold all of the shared threads. Give each service its own pool.",
         )
         .once(Predicate::figure_at_least(0, 20))
         .within_ms(5_000)

@@ -67,7 +67,7 @@ static INFO: LabInfo = LabInfo {
             "{old} still thinks it holds the lock, and was about to write. What if it wakes up?",
         )
         .with_actions(&[action("Wake the old holder", || vec![cmd::resume(cmd::OLD_LEADER)])
-            .then_watch("It does not know that it lost the lock, so it writes with its old token.")]),
+            .then_watch("It wakes up unaware that it lost the lock, and first writes with its old token.")]),
         hint(
             Predicate::Note("fenced"),
             "The database rejected the old holder’s write.",

@@ -37,7 +37,7 @@ static INFO: LabInfo = LabInfo {
         "Step Functions",
         "Garcia-Molina",
     ],
-    prompt: ("A saga is a chain of undoable steps.", "An order charges, reserves and ships. What if shipping fails?"),
+    prompt: ("In a saga, each step has an undo.", "An order charges, reserves and ships. What if shipping fails?"),
     actions: &[action("Make shipping fail", || {
         vec![cmd::set(Config::HOLD_ORDERS, true), cmd::request("n1", Op::FailingOrder(3))]
     })

@@ -58,7 +58,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Given("crash"),
             "Without the coordinator, the banks are stuck.",
-            "It may have decided either way, so they cannot guess. Their accounts stay locked.",
+            "For all they know, it may have decided either way. So their accounts stay locked.",
         )
         .with_actions(&[action("Restart it", || {
             vec![cmd::set(Config::STALL, false), cmd::restart(cmd::TRIGGERING_NODE)]

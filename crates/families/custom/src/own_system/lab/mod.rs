@@ -63,7 +63,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("overloaded"),
             "The shop now turns browsers away too.",
-            "All of its workers are waiting for Payments. Let only a few of them do that.",
+            "It has no free worker, because most wait for Payments. Let only a few of them do that.",
         )
         .once(Predicate::figure_at_most(0, 80))
         .expecting_violation()

@@ -159,7 +159,10 @@ impl BreakerScene {
         let mut history = self.last_wait_us.history(now_us);
         let wait_us = history.pop().unwrap_or(0).max(unanswered_us);
         history.push(wait_us);
-        Headline::duration("Last payment’s wait", history).warn_above(world.config().timeout_us)
+
+        // The client's wait includes its round trip to the gateway, which the timeout does not.
+        let timed_out_us = world.config().timeout_us + 2 * world.cluster().link.latency_us.0;
+        Headline::duration("Last payment’s wait", history).warn_above(timed_out_us)
     }
 }
 
