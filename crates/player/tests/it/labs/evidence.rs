@@ -25,8 +25,12 @@ fn follow_guide(lab: &str, hint: usize) -> Page {
         if page.session().goal().done.len() < reached {
             page.press();
         }
-        let is_shown =
-            |page: &Page| page.session().goal().done.len() >= reached && page.caption().source == CaptionSource::Guide;
+        let is_shown = |page: &Page| {
+            let goal = page.session().goal();
+            goal.done.len() >= reached
+                && page.caption().source == CaptionSource::Guide
+                && page.caption().title == goal.title
+        };
         assert!(page.watch(20_000.0, is_shown) < 20_000.0, "{lab}, hint {reached}: {:?}", page.caption());
     }
     page
@@ -57,8 +61,8 @@ fn a_conclusion_appears_with_its_figure_and_stays() {
         ("worker-pool", 2, 1, 1_000_000..=2_000_000),
         ("sharding", 3, 0, 0..=60),
         ("load-balancing", 1, 0, 0..=450_000),
-        ("service-discovery", 3, 0, 0..=0),
-        ("cache", 2, 0, 40..=100),
+        ("service-discovery", 4, 0, 0..=0),
+        ("cache", 3, 1, 0..=750_000),
         ("pipeline", 3, 0, 25..=35),
         ("bulkhead", 1, 0, 20..=100),
         ("bulkhead", 2, 0, 0..=0),
@@ -82,7 +86,7 @@ fn conclusions_follow_a_press_within_seconds() {
         ("circuit-breaker", &[1, 2][..], 6_000.0),
         // Its bursts wait for the end of a window.
         ("rate-limiting", &[1, 2, 3], 11_000.0),
-        ("load-balancing", &[1, 2, 3], 6_000.0),
+        ("load-balancing", &[1, 2, 3, 4], 6_000.0),
         ("service-discovery", &[2, 3], 6_000.0),
     ] {
         let mut page = open(lab);

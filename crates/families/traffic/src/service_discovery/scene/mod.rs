@@ -121,14 +121,14 @@ impl DiscoveryScene {
         // A narrow window drops the row and the outcomes, but keeps the status.
         let status = is_stuck(world, node).then(|| Status::new(StatusKind::Trouble, "Stuck"));
         let label = client.and_then(|client| client.last).map(|last| last.name().replace('-', " "));
-        let list = Row::new("Last list", client.map(|client| self.list_text(&client.list)).unwrap_or_default());
+        let list = Row::new("List", client.map(|client| self.list_text(&client.list)).unwrap_or_default());
         // A phone has room for one row. A short list shows what the lookup found, and the wire shows the call.
         let row = if self.is_list_inside() { list.mark_if(is_stuck(world, node), Mark::Wrong) } else { calling };
         Card {
             status,
             rows: vec![row],
             outcomes: Some(outcomes),
-            chars: if self.is_list_inside() { 15 } else { 10 },
+            chars: 10,
             small: client.is_some(),
             ..Card::new(node.index(), 0).role("client").label(label)
         }
