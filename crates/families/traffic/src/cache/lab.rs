@@ -22,6 +22,8 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 
 /// The time that a hint allows for the database's queue to fill or drain.
 const QUEUE_WAIT_MS: u64 = 6_000;
+/// The time that the guide allows for the queue to drain. Entries that expire meanwhile keep adding to it.
+const DRAIN_WAIT_MS: u64 = 60_000;
 
 static INFO: LabInfo = LabInfo {
     id: "cache",
@@ -79,7 +81,7 @@ static INFO: LabInfo = LabInfo {
             "This is cache-aside: read from the cache, and query the database only on a miss.",
         )
         .once(Predicate::figure_at_most(1, 600_000))
-        .within_ms(QUEUE_WAIT_MS)
+        .within_ms(DRAIN_WAIT_MS)
         .leads_to("everybody-at-once"),
     ],
     variants: &[
