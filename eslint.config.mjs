@@ -3,7 +3,7 @@ import js from "@eslint/js";
 import globals from "globals";
 import { UNCHECKED } from "./xtask/src/js-files.mjs";
 
-const browser = { ...globals.browser, netsplit: "readonly" };
+const browser = { ...globals.browser, netsplit: "readonly", netsplitFigure: "readonly" };
 /** The globals of `packages/netsplit/node.d.ts`. */
 const SCRIPT_GLOBALS = "node disk assert sleep console RpcError setTimeout setInterval clearTimeout clearInterval".split(" ");
 

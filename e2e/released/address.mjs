@@ -36,6 +36,7 @@ export const ADDRESSES = {
   '?lab=raft-election&at=900ms&until=1.2s&speed=1&do=[{"at":"1s","do":"crash","node":"n1"}]&try={"heal":{"do":[{"do":"heal-all"}]}}': [
     "commands", "time_us", "playing", "problem",
   ],
+  "?lab=quorum&sites=1&paused=1": ["lab", "sites", "problem"],
   "?page=labs": ["list", "problem"],
   "?page=challenges": ["list", "problem"],
   "?page=paths": ["list", "problem"],
@@ -51,12 +52,13 @@ const LATE = { tour: ".tour", editor: ".editor", dialog: "dialog[open]", log: ".
 /** Runs in the page. Returns all effects that an address can have. */
 function effects() {
   const { lab, variant, seed, set, time_us, playing, speed } = window.netsplit.getState();
-  const { names, commands } = window.netsplit.run();
+  const { names, commands, sites } = window.netsplit.run();
   const root = document.documentElement;
   const shows = (selector) => document.querySelector(selector)?.checkVisibility() ?? false;
   const lenses = [...document.querySelectorAll('.lens[class*="lens-"]:not(.unseen *)')].map((lens) => /\blens-(\S+)/.exec(lens.className)[1]);
   return {
     lab, variant, seed, set, time_us, playing, speed, names, commands,
+    sites: sites?.length,
     home: root.hasAttribute("data-home"),
     present: root.hasAttribute("data-present"),
     dark: getComputedStyle(root).colorScheme === "dark",
