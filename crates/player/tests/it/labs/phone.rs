@@ -36,8 +36,10 @@ fn the_link_between_the_outer_crdt_lists_passes_beside_the_middle_one() {
 }
 
 #[test]
-fn the_traffic_and_resilience_labs_open_without_scrolling() {
-    for lab in ["load-balancing", "service-discovery", "cache", "bulkhead", "retry-backoff", "circuit-breaker"] {
+fn the_pattern_labs_open_without_scrolling() {
+    for lab in
+        ["load-balancing", "service-discovery", "cache", "bulkhead", "retry-backoff", "circuit-breaker", "worker-pool"]
+    {
         let mut page = Page::of_lab(entry(lab));
         page.send(Event::SetViewport(PHONE)).wait(1_000);
 

@@ -15,6 +15,8 @@ const STORE_TILE: usize = 1;
 const QUEUE: Target = Target::Board(Place::new(0, QUEUE_TILE, 0));
 const STORE: Target = Target::Board(Place::new(0, STORE_TILE, 0));
 
+/// The fewest and the most rows. A small pool leaves a phone room for the curves.
+const ROWS_MIN: u32 = 3;
 const ROWS: u32 = 7;
 /// The most columns of workers. With the queue and the store, they fit across a phone.
 const POOL_COLUMNS: u32 = 3;
@@ -40,15 +42,15 @@ fn worker_tile(index: usize, worker: Worker) -> Tile {
     Tile { title: format!("Worker {}", index + 1), text, hue, state, ..Tile::default() }
 }
 
-fn queue_tile(pool: Option<&Pool>) -> Tile {
+fn queue_tile(pool: Option<&Pool>, row: u32) -> Tile {
     let text = queued(pool).first().map_or("empty".to_owned(), |job| format!("next: {}", job % JOB_NUMBERS));
-    Tile { at: (0, ROWS / 2), title: "Job queue".into(), text, ..Tile::default() }
+    Tile { at: (0, row), title: "Job queue".into(), text, ..Tile::default() }
 }
 
-fn store_tile(workers: &[(usize, Worker)]) -> Tile {
+fn store_tile(workers: &[(usize, Worker)], row: u32) -> Tile {
     let job = workers.iter().find_map(|(_, it)| if let Worker::Storing(job) = it { Some(job) } else { None });
     Tile {
-        at: ((POOL_COLUMNS + 1) * TILE_COLUMNS, ROWS / 2),
+        at: ((POOL_COLUMNS + 1) * TILE_COLUMNS, row),
         title: "Store".into(),
         text: job.map_or("idle".to_owned(), |job| format!("job {}", job % JOB_NUMBERS)),
         state: if job.is_some() { CellState::Active } else { CellState::Plain },
@@ -70,16 +72,19 @@ fn graph(pool: Option<&Pool>, workers: &[(usize, Worker)]) -> Graph {
     let columns = (tiles.len() as u32).div_ceil(ROWS).max(1);
     let rows = (tiles.len() as u32).div_ceil(columns);
     let left = TILE_COLUMNS + (POOL_COLUMNS - columns) * TILE_COLUMNS / 2;
-    let top = (ROWS - rows) / 2;
+    // The pool's size decides, so that the picture keeps its height while workers exit.
+    let is_small = pool.is_some_and(|pool| pool.size <= ROWS_MIN as usize) && rows <= ROWS_MIN;
+    let grid_rows = if is_small { ROWS_MIN } else { ROWS };
+    let top = (grid_rows - rows) / 2;
 
     let mut graph = Graph {
         arrangement: Arrangement::Grid {
             columns: (POOL_COLUMNS + 2) * TILE_COLUMNS,
-            rows: ROWS,
+            rows: grid_rows,
             tile_columns: TILE_COLUMNS,
         },
         chars: 9,
-        tiles: vec![queue_tile(pool), store_tile(workers)],
+        tiles: vec![queue_tile(pool, grid_rows / 2), store_tile(workers, grid_rows / 2)],
         arrows: Vec::new(),
     };
     for (position, tile) in (0..).zip(tiles) {
