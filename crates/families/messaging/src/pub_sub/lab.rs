@@ -71,7 +71,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("assigned"),
             "Billing catches up from where it stopped.",
-            "The broker remembers how far each subscriber has read. It can also start over.",
+            "The broker remembers how far each subscriber has read. A subscriber can also start over.",
         )
         .allowing(&["publish", "offsets"])
         .with_actions(&[action("Replay from the start", || vec![cmd::request("n1", Op::Rewind(1, "t0p0".into(), 0))])]),

@@ -63,8 +63,8 @@ static INFO: LabInfo = LabInfo {
         .once(Predicate::Metric { metric: "failed", constraint: Constraint::Within(1, i64::MAX) }),
         hint(
             Predicate::Note("picked"),
-            "The errors have stopped, but the queues grow.",
-            "Four servers now have to do the work of five.",
+            "The errors have stopped.",
+            "The other servers now carry Server B’s load too. Watch their queues.",
         )
         .once(Predicate::figure_at_most(1, 0))
         .with_actions(&[action("Repair Server B", || vec![cmd::request("n3", Op::SetHealth(Health::Works))])

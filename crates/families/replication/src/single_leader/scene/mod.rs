@@ -186,7 +186,7 @@ impl ReplicationScene {
             let last = entries.iter().rfind(|entry| post_in(entry).is_some_and(|post| post.acknowledged));
             Cursor { label: "acknowledged", before: last.map_or(committed, |entry| entry.at.index) + 1, hue: None }
         } else {
-            // A former primary's lost posts are copies of nothing.
+            // A former primary's lost posts were never replicated, so the cursor stops before them.
             let first_lost = entries.iter().find(|entry| post_in(entry).is_some_and(|post| post.lost));
             Cursor { label: "copied", before: first_lost.map_or(end + 1, |entry| entry.at.index), hue: None }
         };
