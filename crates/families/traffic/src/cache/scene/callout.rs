@@ -6,7 +6,7 @@ use lab::scene::*;
 use super::cards::{entries, is_overloaded, queued, ttl_left_us, waiters};
 use super::reads::{Reads, bypassing_read};
 use crate::cache::lab::PACE;
-use crate::cache::{CACHE, CACHE_TIMEOUT_US, DATABASE, Msg, Node, Note, TtlStart};
+use crate::cache::{CACHE, CACHE_TIMEOUT_US, DATABASE, Msg, Node, Note, SERVERS, TtlStart};
 
 const AT_CACHE: Target = Target::Node(CACHE.index());
 const AT_DATABASE: Target = Target::Node(DATABASE.index());
@@ -69,6 +69,7 @@ impl Incidents {
 
     pub fn explain(&self, reads: &Reads, world: &World<Node>) -> Option<Callout> {
         explain_stale_entry(reads, world)
+            .or_else(|| explain_cut_off_clients(world))
             .or_else(|| explain_outage(world))
             .or_else(|| self.explain_cold_cache(world))
             .or_else(|| self.explain_refused_fill(world))
@@ -129,6 +130,20 @@ fn explain_stale_entry(reads: &Reads, world: &World<Node>) -> Option<Callout> {
         "A slow reader fetched the old value before a write, and filled it in afterward."
     };
     Some(Callout::new(AT_CACHE, format!("The cache serves a stale value for key {key}."), text))
+}
+
+/// Explains running clients that have no server to ask, unless both servers are down.
+fn explain_cut_off_clients(world: &World<Node>) -> Option<Callout> {
+    let servers = || [CACHE, DATABASE].into_iter().filter(|&server| world.is_up(server));
+    servers().next()?;
+    let clients = || world.node_ids().filter(|&node| node.0 >= SERVERS && world.is_up(node));
+    let is_cut_off = |&client: &NodeId| !servers().any(|it| world.link_up(client, it) && world.link_up(it, client));
+    let first = clients().find(is_cut_off)?;
+    let (title, text) = match clients().filter(is_cut_off).count() {
+        1 => ("A client reaches neither server.".to_owned(), "Its new reads time out, even for cached keys."),
+        count => (format!("{count} clients reach neither server."), "Their new reads time out, even for cached keys."),
+    };
+    Some(Callout::new(Target::Node(first.index()), title, text))
 }
 
 fn explain_outage(world: &World<Node>) -> Option<Callout> {

@@ -100,6 +100,12 @@ fn faults_and_refused_fills_are_explained() {
         (quiet().at_ms(2_100, cmd::crash("n1")), "The cache is down."),
         (quiet().at_ms(2_100, cmd::crash("n2")), "The database is down."),
         (quiet().at_ms(2_100, cmd::pause("n1")), "Reads are bypassing the cache."),
+        (quiet().at_ms(2_100, cmd::partition(&[&["c1"], &["n1", "n2"]])), "A client reaches neither server."),
+        (
+            quiet().at_ms(2_100, cmd::partition(&[&["c1", "c2", "c3"], &["n1", "n2"]])),
+            "3 clients reach neither server.",
+        ),
+        (quiet().at_ms(2_100, cmd::partition(&[&["c1", "c2", "c3"], &["n1"]])), "Reads are bypassing the cache."),
         (quiet().set("ttl-ms=100"), "Values expire before they reach the cache."),
     ];
     for (scenario, title) in cases {
