@@ -1,11 +1,11 @@
 //! The canvas backend: paints figures in the current theme's colors.
 
 use lab::Map;
-use render::{Arranger, Color, Layout, Rect, draw, thumbnail};
+use render::{Arranger, Color, Layout, Rect, draw, svg, thumbnail};
 use view::zoom::Zoom;
 use view::{Stage, Theme};
 use wasm_bindgen::JsCast;
-use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
+use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement};
 
 use super::{figures, media};
 
@@ -18,16 +18,25 @@ pub struct Painter {
     arranger: Arranger,
     /// The part of the stage that a thumbnail shows.
     crop: Option<Rect>,
+    /// The SVG group that has the figures while a dragged node carries a part of the board. Most of the stage is then repainted in
+    /// each frame, and without a GPU, compositing the canvas over it costs more than a few more elements.
+    group: Option<Element>,
 }
 
 impl Painter {
     /// A painter for a canvas; `None` where canvases do not work.
     pub fn new(canvas: HtmlCanvasElement) -> Option<Self> {
         let context = canvas.get_context("2d").ok()??.dyn_into::<CanvasRenderingContext2d>().ok()?;
-        let mut painter = Self { canvas, context, colors: Map::new(), arranger: Arranger::default(), crop: None };
+        let arranger = Arranger::default();
+        let mut painter = Self { canvas, context, colors: Map::new(), arranger, crop: None, group: None };
         painter.read_theme();
         painter.resize();
         Some(painter)
+    }
+
+    /// Sets the SVG group that can replace the canvas.
+    pub fn with_group(self, group: Element) -> Self {
+        Self { group: Some(group), ..self }
     }
 
     /// Reads the theme's colors anew.
@@ -51,12 +60,18 @@ impl Painter {
 
     /// Draws timers and messages as they are at `time_us`.
     pub fn draw(&self, stage: &Stage, layout: &Layout, time_us: f64, zoom: Zoom) {
+        let motion = draw::motion(stage, layout, time_us, media::prefers_reduced_motion());
+        if let Some(group) = &self.group {
+            let uses_group = layout.carried_origin().is_some();
+            if uses_group || group.has_child_nodes() {
+                group.set_inner_html(&svg::markup(if uses_group { &motion } else { &[] }));
+            }
+            if self.canvas.class_list().toggle_with_force("replaced", uses_group) == Ok(true) {
+                return;
+            }
+        }
         self.clear(stage, zoom);
-        figures::paint(
-            &self.context,
-            &self.colors,
-            &draw::motion(stage, layout, time_us, media::prefers_reduced_motion()),
-        );
+        figures::paint(&self.context, &self.colors, &motion);
     }
 
     /// Draws a thumbnail of a session's stage at `time_us`. Every frame is cropped like the first.

@@ -72,6 +72,7 @@ pub fn StageView() -> impl IntoView {
     let playground = use_playground();
     let router = use_router();
     let canvas = NodeRef::<Canvas>::new();
+    let motion = NodeRef::<leptos::svg::G>::new();
     let layers = NodeRef::<Div>::new();
     let section = NodeRef::<Section>::new();
     let ring = use_ring();
@@ -142,9 +143,9 @@ pub fn StageView() -> impl IntoView {
         }
     });
     Effect::new(move |_| {
-        if let Some(canvas) = canvas.get() {
+        if let Some((canvas, motion)) = canvas.get().zip(motion.get()) {
             events::on_resize(&canvas, move || playground.repaint(Painter::resize)).keep();
-            playground.set_painter(Painter::new(canvas));
+            playground.set_painter(Painter::new(canvas).map(|painter| painter.with_group(motion.into())));
         }
     });
     Effect::new(move |_| {
@@ -222,6 +223,7 @@ pub fn StageView() -> impl IntoView {
                     {move || ring.shown.get().then(|| view! { <RingControls /> })}
                     {move || board_lab.get().map(|_| view! { <board::BoardControls /> })}
                     <svg class="layer top" viewBox=view_box aria-hidden="true">
+                        <g class="motion" node_ref=motion></g>
                         <scene::Annotations />
                         {move || has_preview.get().then(|| view! { <ghost::Ghosts /> })}
                         <Caught />

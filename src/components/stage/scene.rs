@@ -38,9 +38,14 @@ pub fn Backdrop() -> impl IntoView {
     let playground = use_playground();
     let home =
         move |stage: &Stage, _: &Layout| playground.distance_marks().map(|it| it.ghost(stage)).unwrap_or_default();
+    let carried_place = Memo::new(move |_| {
+        let (x, y) = playground.with_layout(|_, layout| layout.carried_origin())??;
+        Some(format!("translate({x:.1} {y:.1})"))
+    });
     (
         figures("sides", unless_custom(draw::sides)),
-        figures("backdrop", unless_custom(draw::backdrop)),
+        figures("backdrop", unless_custom(draw::fixed_backdrop)),
+        view! { <g transform=move || carried_place.get()>{figures("carried", in_step_with_board(draw::carried))}</g> },
         figures("node-home", Box::new(home)),
     )
 }

@@ -28,6 +28,7 @@ use crate::figure::{Drawing, Figure};
 use crate::layout::Layout;
 use crate::layout::detail::Detail;
 use crate::layout::diagram::card_title;
+use crate::rect::Rect;
 
 /// The regions and border of a partition.
 #[must_use]
@@ -38,6 +39,41 @@ pub fn sides(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 /// Sites, groups, shelves and the board.
 #[must_use]
 pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
+    backdrop_with(stage, layout, &board_surroundings(stage, layout))
+}
+
+/// The [`backdrop`] without what is [`carried`].
+#[must_use]
+pub fn fixed_backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
+    let mut around = board_surroundings(stage, layout);
+    if let Some(seat) = layout.carrier.map(|node| &layout.plan.seats[node]) {
+        around.frames.retain(|frame| Some(*frame) != seat.frame());
+        around.parts = around.parts.iter().map(|part| part.filter(|_| *part != seat.annex)).collect();
+    }
+    backdrop_with(stage, layout, &around)
+}
+
+/// The part of the board that the dragged node carries, relative to [`Layout::carried_origin`]. Its figures stay the same as
+/// the node moves, so the page only translates them.
+#[must_use]
+pub fn carried(stage: &Stage, layout: &Layout) -> Vec<Figure> {
+    let Some((node, (x, y))) = layout.carrier.zip(layout.carried_origin()) else { return Vec::new() };
+    let (seat, mut around) = (&layout.plan.seats[node], board_surroundings(stage, layout));
+    let relative = |rect: Rect| rect.moved((-x, -y));
+    around.frames = seat.frame().map(relative).into_iter().collect();
+    around.parts = around.parts.iter().map(|part| part.filter(|_| *part == seat.annex).map(relative)).collect();
+    around.cards = around.cards.into_iter().map(relative).collect();
+    layer(stage, layout, &|out, scene| {
+        crate::board::draw(out, scene, &around);
+    })
+}
+
+fn board_surroundings(stage: &Stage, layout: &Layout) -> Surroundings {
+    let cut_links = stage.links.iter().filter(|link| !link.up()).map(|link| (link.a, link.b)).collect();
+    Surroundings { cut_links, ..layout.plan.surroundings() }
+}
+
+fn backdrop_with(stage: &Stage, layout: &Layout, around: &Surroundings) -> Vec<Figure> {
     if let Some(custom) = &layout.custom {
         return custom.backdrop();
     }
@@ -45,10 +81,7 @@ pub fn backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
         sites::draw(out, stage, scene, layout);
         group::draw(out, scene, layout);
         shelf::draw_all(out, stage, scene, layout);
-        if !scene.board.is_empty() {
-            let cut_links = stage.links.iter().filter(|link| !link.up()).map(|link| (link.a, link.b)).collect();
-            crate::board::draw(out, scene, &Surroundings { cut_links, ..layout.plan.surroundings() });
-        }
+        crate::board::draw(out, scene, around);
     })
 }
 

@@ -64,7 +64,16 @@ impl Layout {
         let seats = bodies.iter().map(|body| Seat::new(0, Detail::Round, *body)).collect();
         let plan = Plan { bounds, map: bounds, flow: Flow::Mesh, seats, ..Plan::default() };
         let placement = Arc::new(Placement { size: (bounds.width, bounds.height), routes, ..Placement::default() });
-        Self { scale, custom: Some(picture), diagram: None, plan, gates: Vec::new(), headings: Vec::new(), placement }
+        Self {
+            scale,
+            custom: Some(picture),
+            diagram: None,
+            plan,
+            gates: Vec::new(),
+            headings: Vec::new(),
+            carrier: None,
+            placement,
+        }
     }
 
     /// Moves the stage's nodes to their places in a custom picture.

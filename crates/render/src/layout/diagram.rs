@@ -87,7 +87,7 @@ pub fn obstacle(seat: &Seat) -> Rect {
 impl Layout {
     pub(crate) fn of_diagram(diagram: Diagram, plan: Plan, scale: f64, placement: Placement) -> Self {
         let (diagram, placement) = (Some(diagram), Arc::new(placement));
-        Self { scale, custom: None, diagram, plan, gates: Vec::new(), headings: Vec::new(), placement }
+        Self { scale, custom: None, diagram, plan, gates: Vec::new(), headings: Vec::new(), carrier: None, placement }
     }
 
     /// Whether it is the overview of a large system, which readers zoom into.

@@ -60,6 +60,8 @@ pub struct Layout {
     pub(crate) plan: Plan,
     pub(crate) gates: Vec<GateSeat>,
     pub(crate) headings: Vec<Heading>,
+    /// The node that is being dragged, if a part of the board hangs from it.
+    pub(crate) carrier: Option<usize>,
     placement: Arc<Placement>,
 }
 
@@ -74,6 +76,12 @@ impl Layout {
     #[must_use]
     pub fn shows_part(&self, part: usize) -> bool {
         matches!(self.plan.board.get(part), Some(Some(_)))
+    }
+
+    /// The top left corner of the part of the board that the dragged node carries, if there is one.
+    #[must_use]
+    pub fn carried_origin(&self) -> Option<Spot> {
+        self.plan.seats[self.carrier?].annex.map(|annex| (annex.x, annex.y))
     }
 
     /// The height of the picture, in pixels. It may exceed that of a viewport that scrolls.
@@ -179,7 +187,9 @@ impl Layout {
         };
         let routes = routes::reusing(&plan, &gates, &known_route);
         let placement = Arc::new(Placement { routes, ..plan.placement() });
-        Self { scale, custom: None, diagram: None, plan, gates, headings: Vec::new(), placement }
+        let held = wishes.iter().position(|wish| matches!(wish, Wish::Held(_)));
+        let carrier = held.filter(|&node| plan.seats[node].annex.is_some());
+        Self { scale, custom: None, diagram: None, plan, gates, headings: Vec::new(), carrier, placement }
     }
 
     /// The rectangle of a target. A shelf or a part of the board that is not shown is represented by its owner.

@@ -1,8 +1,9 @@
 //! The board's layout, controls and motion.
 
 use netsplit_render::board::{Hotspot, HotspotKind};
-use netsplit_render::{Arranger, Viewport, audit, draw, hotspots};
+use netsplit_render::{Arranger, Figure, Viewport, audit, draw, hotspots};
 use view::Stage;
+use view::layout::Point;
 use view::scene::{Arrangement, BoardPart, Card, Content, Graph, Lesson, Move, NodeKind, Place, Scene};
 
 use crate::{DESKTOP, PHONE, board_examples, examples, problems, texts};
@@ -177,4 +178,33 @@ fn an_empty_slot_is_not_drawn() {
         draw::backdrop(&stage, &layout).len()
     };
     assert!(figures(view::scene::CellState::Hollow) < figures(view::scene::CellState::Plain));
+}
+
+#[test]
+fn a_dragged_node_carries_the_same_figures_to_each_place() {
+    let held_at = |position: Point| {
+        let (mut stage, mut arranger) = (board_examples::partitions(), Arranger::default());
+        (stage.nodes[1].position, stage.nodes[1].moved) = (position, true);
+        arranger.held = Some(1);
+        let layout = arranger.arrange(&mut stage, Viewport::new(1_400.0, 800.0)).unwrap();
+        let (fixed, carried) = (draw::fixed_backdrop(&stage, &layout), draw::carried(&stage, &layout));
+        assert_eq!(fixed.len() + carried.len(), draw::backdrop(&stage, &layout).len());
+        assert!(!texts(&fixed).contains(&"Topic: orders"));
+        (layout.carried_origin().unwrap(), carried)
+    };
+    let [(here, first), (there, second)] = [Point { x: 480, y: 120 }, Point { x: 500, y: 200 }].map(held_at);
+    let boxes = |figures: &[Figure]| figures.iter().filter_map(Figure::text_box).collect::<Vec<_>>();
+
+    assert_ne!(here, there);
+    assert!(texts(&first).contains(&"Topic: orders"));
+    assert_eq!(boxes(&first), boxes(&second));
+}
+
+#[test]
+fn a_node_at_rest_carries_nothing() {
+    let mut stage = board_examples::partitions();
+    let layout = Arranger::default().arrange(&mut stage, DESKTOP).unwrap();
+
+    assert_eq!((layout.carried_origin(), draw::carried(&stage, &layout)), (None, Vec::new()));
+    assert_eq!(draw::fixed_backdrop(&stage, &layout), draw::backdrop(&stage, &layout));
 }
