@@ -90,6 +90,19 @@ test("until holds the last frame, and a timed action has the same outcome on eve
   await expect.poll(async () => (await stateOf(lab)).time_us).toBeGreaterThan(1_600_000);
 });
 
+test("a loop repeats one step of a scenario, and does not stop a whole one", async ({ page, host }) => {
+  const story = "raft: Oslo, Paris, Tokyo\nisolate leader\nwait for new leader\nheal";
+  await host.open(`<netsplit-lab scenario="${story}" step="2" loop="400ms..500ms"></netsplit-lab>`);
+  const lab = labOf(page);
+  await ready(lab);
+  const [before, after] = await nextJump(lab);
+  expect([before <= 500_000, after >= 400_000]).toEqual([true, true]);
+
+  await lab.evaluate((lab) => lab.removeAttribute("step"));
+  await ready(lab);
+  await expect.poll(() => call(lab, "getTour"), { timeout: 30_000 }).toMatchObject({ index: 2, standing: "reached" });
+});
+
 test("step opens a tour there, and a step that it lacks is reported", async ({ page }) => {
   await open(page, "?tour=cut-the-leader-off&step=3");
   await expect(page.locator(".tour-place")).toContainText("Step 3 of");
