@@ -36,7 +36,7 @@ test("the arrow keys drag a node", async ({ page }) => {
 
 test("a chart follows its dragged node, and the canvas returns at the drop", async ({ page }) => {
   await open(page, "?lab=load-balancing");
-  const heading = page.locator(".layers").getByText("The queue at each server");
+  const heading = page.locator(".layers").getByText("The queue at each server", { exact: true });
   const before = await heading.boundingBox();
   const [x, y] = await nodeCenter(page, "n1");
   await dragMouse(page, [[x, y], [x + 40, y]], false);
