@@ -20,6 +20,8 @@ use crate::story::Story;
 
 /// During playback, labels and lenses refresh at most this often.
 const LABEL_MS: f64 = 100.0;
+/// The same during a drag, which needs the time for the stage.
+const DRAG_LABEL_MS: f64 = 300.0;
 
 /// The part of a stage that has to be drawn again. Each level includes those before it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -197,9 +199,11 @@ impl RunView {
     }
 
     /// Updates the views that are due in a frame of playback. In fast-forward, only the canvas follows every step.
+    /// During a drag, the story waits for the drop.
     pub(crate) fn refresh_frame(&mut self, surface: &mut Surface, now_ms: f64, is_fast_forward: bool) {
-        let has_labels = now_ms - self.labeled_ms >= LABEL_MS;
-        if self.story.is_due(now_ms, has_labels) {
+        let is_dragging = surface.dragged.is_some();
+        let has_labels = now_ms - self.labeled_ms >= if is_dragging { DRAG_LABEL_MS } else { LABEL_MS };
+        if !is_dragging && self.story.is_due(now_ms, has_labels) {
             self.update_story(now_ms);
         }
         // A scheduled command is a new move, and may remove the node that the answer points at.

@@ -104,3 +104,22 @@ fn one_event_reports_only_the_newest_thousand_notes() {
     assert_eq!(page.outputs.len(), 1_000);
     assert!(matches!(page.outputs.last(), Some(Output::Note(note)) if note.step > 19_900));
 }
+
+#[test]
+fn a_drag_slows_the_labels_and_the_story_catches_up_at_its_end() {
+    let label_count = |page: &mut Page| (0..120).filter(|_| page.frame().first.labels).count();
+    let [mut plain, mut dragged] = [Page::raft(), Page::raft()];
+    for page in [&mut plain, &mut dragged] {
+        page.send(Event::SetSpeed(Some(0.5))).play().wait(200);
+    }
+    let story = dragged.story();
+    dragged.send(Event::DragNode { node: "n2".into(), spot: dragged.center("n2") });
+
+    let (usual, slowed) = (label_count(&mut plain), label_count(&mut dragged));
+    assert!(slowed > 0 && 2 * slowed < usual, "{slowed} of {usual}");
+    assert_ne!(plain.story(), story);
+    assert_eq!(dragged.story(), story);
+
+    dragged.send(Event::CancelDrag).wait(200).send(Event::Step(1));
+    assert_eq!(dragged.story(), plain.wait(200).send(Event::Step(1)).story());
+}
