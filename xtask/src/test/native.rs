@@ -26,14 +26,21 @@ const OF_ONE_LAB: [&str; 13] = [
 ];
 
 /// Name filters for the catalog's slow per-lab tests. They run with each selected lab.
-const SLOW_PER_LAB: &[&str] =
-    &["sweeps::correct_survives", "sweeps::each_bug", "search::every_", "memory_levels_off_in_a_long_run"];
+const SLOW_PER_LAB: &[&str] = &[
+    "layout::every_tour_step_starts_and_ends",
+    "memory_levels_off_in_a_long_run",
+    "search::every_",
+    "status::the_status_agrees_with_a_count",
+    "sweeps::a_seed_plays_the_same",
+    "sweeps::correct_survives",
+    "sweeps::each_bug",
+    "sweeps::whatever_a_sweep_plans",
+];
 
 /// Name filters for the slow tests that repeat a check over all labs, tours or scenarios. They are the part `catalog`, which CI
 /// always runs.
 const SLOW_CATALOG: &[&str] = &[
     "chaos::no_lab_panics_or_hangs",
-    "layout::every_tour_step_starts_and_ends",
     "quoted_numbers::tour_steps_quote_the_stage",
     "released::scenarios::every_",
     "scenarios::claims::",
@@ -44,9 +51,6 @@ const SLOW_CATALOG: &[&str] = &[
     "scenarios::text::a_damaged_scenario",
     "scenarios::text::indentation_bullets",
     "service::under_any_single_fault",
-    "status::the_status_agrees_with_a_count",
-    "sweeps::a_seed_plays_the_same",
-    "sweeps::whatever_a_sweep_plans",
     "tours::a_step_goes_on_where",
 ];
 
@@ -102,7 +106,7 @@ pub fn slow_engine_tests(report: &mut Report) {
     report.suite("engine", cargo::shared(&[&["--tests", "--"], SLOW_ENGINE].concat()), count_cargo);
 }
 
-/// The sweeps, the guided search and the soak of these labs, and all tests of their families.
+/// The slow per-lab tests of these labs, and all tests of their families.
 pub fn slow_lab_tests(report: &mut Report, labs: &[System]) {
     let mut families: Vec<String> = labs.iter().map(System::family_name).collect();
     families.dedup();

@@ -8,7 +8,7 @@ use crate::git::Change;
 use crate::systems::System;
 
 /// The caps that keep a cold CI run within its time.
-const LAB_QUOTA: Quota = Quota { changed_max: 2, rotation: 2 };
+const LAB_QUOTA: Quota = Quota { changed_max: 1, rotation: 1 };
 const FEATURE_QUOTA: Quota = Quota { changed_max: 2, rotation: 1 };
 
 #[derive(Clone, Copy)]
@@ -98,7 +98,10 @@ mod tests {
 
     #[test]
     fn a_file_selects_its_lab_or_its_family() {
-        let selected = |path| labs(&systems::all().unwrap(), &changed(path), 0).changed;
+        let selected = |path| {
+            let Selection { changed, over_cap, .. } = labs(&systems::all().unwrap(), &changed(path), 0);
+            [changed, over_cap].concat()
+        };
         assert_eq!(selected("crates/families/time/src/clocks/mod.rs"), ["clocks"]);
         assert_eq!(selected("crates/families/storage/src/lib.rs"), ["distributed-files", "lsm-tree"]);
         assert!(selected("crates/sim/src/lib.rs").is_empty());
