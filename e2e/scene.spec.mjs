@@ -168,6 +168,8 @@ test("the scene is in getState(), in the export and in the text for screen reade
   await seek(page, 1_000_000);
   const { scene, nodes } = await state(page);
   expect(nodes[0]).toMatchObject({ id: "n1", name: "Coordinator", kind: "coordinator" });
+  // The caption first names the move, and then gives the answer.
+  await expect(page.locator(".caption-words")).toContainText("All votes are in");
   await expect(page.locator("body > [role=status]")).toHaveText((await page.locator(".caption-words > *").allTextContents()).join(" "));
   expect(scene.callout.title).toBe("All votes are in, and all are yes.");
   await expect(page.locator(".halo > *").first()).toBeVisible();
