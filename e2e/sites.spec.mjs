@@ -47,7 +47,7 @@ test("a row plays its fault, and a site's menu repairs it", async ({ page }) => 
   await row(page, "Frankfurt").click({ timeout: 60_000 });
   await expect(row(page, "Frankfurt")).toHaveClass(/present/);
   await site(page, "Frankfurt").press("Enter");
-  await page.getByRole("button", { name: "Restart", exact: true }).click();
+  await page.getByRole("toolbar", { name: "Actions" }).getByRole("button", { name: "Restart", exact: true }).click();
   await expect(row(page, "Frankfurt")).not.toHaveClass(/present/);
 });
 
