@@ -44,6 +44,8 @@ const TOOLS = {
     presenter: async (page) => {
       const [window] = await Promise.all([page.waitForEvent("popup"), page.keyboard.press("p")]);
       await expect(window.locator(".bespoke-marp-active h1")).toBeVisible();
+      // This view loads the deck twice, and the clicker skips a story that is still loading after three seconds.
+      await expect(window.locator("netsplit-lab").first()).toHaveJSProperty("status", "ready");
       return window;
     },
   },
