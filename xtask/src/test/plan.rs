@@ -10,10 +10,10 @@ use crate::{bundle, sandbox, setup};
 /// The parts that CI always runs.
 pub const FIXED_PARTS: [&str; 3] = ["lints", "catalog", "published"];
 
-/// The parts that together cover all slow suites once.
+/// The parts that together cover all slow suites once. The families come first, because CI runs each of their labs least often.
 pub fn all_parts() -> Result<Vec<String>, String> {
     let named = FIXED_PARTS.into_iter().chain(FEATURES.iter().map(|feature| feature.name));
-    Ok(named.map(str::to_owned).chain(systems::families(&systems::home())?).collect())
+    Ok(systems::families(&systems::home())?.into_iter().chain(named.map(str::to_owned)).collect())
 }
 
 /// The suites to run.
