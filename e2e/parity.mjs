@@ -1,12 +1,12 @@
 // Compares runs between the native command line tool and the page in Chromium, digest by digest, and finds the first
 // step at which they differ. `cargo xtask parity` starts it; its last line is `N passed, N failed`. Arguments
-// name the labs to compare; the default is all.
+// name the labs to compare; the default is all. `--no-seeking` leaves out the visits to moments out of order.
 //
 // Digests are rolling: once two runs differ they differ for ever, so the first difference can be bisected.
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
+import { parseArgs, promisify } from "node:util";
 import { launch, open, testLaunchOptions, url } from "./browser.mjs";
 import { filesOf, systems } from "./systems.mjs";
 
@@ -19,6 +19,7 @@ const VISITS = 60;
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
 
 const run = promisify(execFile);
+const { values: flags, positionals: wanted } = parseArgs({ options: { "no-seeking": { type: "boolean" } }, allowPositionals: true });
 
 /** The native run: its end, and pairs of step and digest in ascending order. */
 async function native(file) {
@@ -132,7 +133,7 @@ async function compare(page, file) {
       return [`every step agrees, but the end does not: ${key} is ${end[key]} natively and ${found.end[key]} in the page`];
     }
   }
-  const later = [...(await wander(page, data, known)), ...(await replayLink(found))];
+  const later = [...(flags["no-seeking"] ? [] : await wander(page, data, known)), ...(await replayLink(found))];
   if (later.length > 0) return later;
   console.log(`${file}: ${end.step} steps, ${checked.length} digests compared, end ${end.digest}`);
   return [];
@@ -161,7 +162,6 @@ async function judge(page, system) {
 }
 
 // Two at a time, from one list.
-const wanted = process.argv.slice(2);
 const waiting = systems.filter(({ id }) => wanted.length === 0 || wanted.includes(id)).values();
 const work = async () => {
   const page = await browser.newPage({ baseURL: url, serviceWorkers: "block" });

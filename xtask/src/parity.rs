@@ -8,7 +8,7 @@ use crate::{browser, build, proc};
 pub fn command() -> Result<(), String> {
     build::page(build::BuildProfile::Publish)?;
     proc::show(native(), "building the command line tool")?;
-    proc::show(compare()?, "parity")
+    proc::show(compare(&[])?, "parity")
 }
 
 /// Builds the command line tool, with the profile of tests: after them it is there.
@@ -16,6 +16,6 @@ pub fn native() -> Command {
     proc::cargo(&["build", "--locked", "--package", "netsplit-cli"])
 }
 
-pub fn compare() -> Result<Command, String> {
-    browser::node(&["e2e/parity.mjs"])
+pub fn compare(flags: &[&str]) -> Result<Command, String> {
+    browser::node(&[&["e2e/parity.mjs"], flags].concat())
 }

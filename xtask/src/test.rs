@@ -11,7 +11,7 @@ mod report;
 mod selection;
 mod timing;
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use crate::build::{self, BuildProfile};
 use crate::setup::{browsers, system};
@@ -30,7 +30,8 @@ pub fn command(args: &[String]) -> Result<bool, String> {
     match args[..] {
         [] => core(&mut report, build::quickest_profile()?)?,
         ["--published"] => core(&mut report, BuildProfile::Publish)?,
-        ["ci"] => ci::run(&mut report)?,
+        ["ci"] => ci::run(&mut report, Duration::MAX)?,
+        ["ci", "--minutes", minutes] => ci::run(&mut report, ci::limit(minutes)?)?,
         ["ci", "--list"] => return ci::select().map(|_| true),
         ["full"] => full::run(&mut report)?,
         ["full", "--list"] => return full::list().map(|()| true),

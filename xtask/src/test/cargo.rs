@@ -46,11 +46,13 @@ pub fn crates(names: &[impl AsRef<str>], args: &[&str]) -> Command {
 /// The unit tests of these families.
 pub fn families(names: &[impl AsRef<str>], args: &[&str]) -> Command {
     let mut cargo = crates(names, &["--lib"]);
-    for name in OPTIMIZED_FOR_UNIT_TESTS {
-        cargo.arg(format!("--config=profile.dev.package.{}.opt-level=1", package(name)));
-    }
-    cargo.args(args);
+    cargo.args(OPTIMIZED_FOR_UNIT_TESTS.map(optimize)).args(args);
     cargo
+}
+
+/// The flag that optimizes a crate which `Cargo.toml` leaves unoptimized.
+pub fn optimize(name: impl AsRef<str>) -> String {
+    format!("--config=profile.dev.package.{}.opt-level=1", package(name))
 }
 
 /// The commands that build the tests of [`families`] and [`catalog`]. With the same profile, one command compiles both side by side.

@@ -1,25 +1,57 @@
-//! `cargo xtask test ci`: finds the changes since a base commit, and runs the fixed parts and the selected ones.
+//! `cargo xtask test ci`: runs the required parts, and then a selection for the changes since a base commit, while time remains.
 
 use std::path::PathBuf;
+use std::time::{Duration, Instant};
 
-use super::plan::{FIXED_PARTS, Plan};
+use super::plan::Plan;
 use super::report::Report;
 use super::selection;
 use crate::{files, git, paths, systems};
 
-pub fn run(report: &mut Report) -> Result<(), String> {
-    let parts = select()?;
+/// The parts that run however long they take.
+const REQUIRED: [&str; 2] = ["lints", "published"];
+
+/// No selected part starts after `limit`.
+pub fn run(report: &mut Report, limit: Duration) -> Result<(), String> {
+    let (started, selected) = (Instant::now(), select()?);
     let (head, is_committed) = (git::merge_base("HEAD")?, git::changes_since("HEAD")?.is_empty());
-    Plan::of_parts(&parts)?.run(report)?;
+    Plan::of_parts(&REQUIRED)?.run(report)?;
+    let left_out = run_within(&selected, limit, || started.elapsed(), |part| Plan::of_parts(&[part])?.run(report))?;
+    if !left_out.is_empty() {
+        report.not_run("selection", &format!("out of time, so run: cargo xtask test full {}", left_out.join(" ")));
+    }
     if report.failed() == 0 && is_committed {
         files::write(&passed_commits()?.join(head), b"")?;
     }
     // CI often keeps only the end of a log.
-    print_repeat_command(&parts);
+    print_repeat_command(&selected);
     Ok(())
 }
 
-/// Prints the selection, and returns its parts.
+/// Runs parts in order until the limit has passed, and returns the rest.
+fn run_within(
+    parts: &[String],
+    limit: Duration,
+    elapsed: impl Fn() -> Duration,
+    mut run: impl FnMut(&str) -> Result<(), String>,
+) -> Result<&[String], String> {
+    for (index, part) in parts.iter().enumerate() {
+        if elapsed() >= limit {
+            return Ok(&parts[index..]);
+        }
+        println!("\n==== {part}");
+        run(part)?;
+    }
+    Ok(&[])
+}
+
+/// Parses the value of `--minutes`.
+pub fn limit(minutes: &str) -> Result<Duration, String> {
+    let whole: u32 = minutes.parse().map_err(|_| format!("--minutes takes a whole number, not `{minutes}`"))?;
+    Ok(Duration::from_mins(whole.into()))
+}
+
+/// Prints the selection, and returns its parts, the most important first.
 pub fn select() -> Result<Vec<String>, String> {
     let history = git::history()?;
     let (base, reason) = base_commit(&history)?;
@@ -28,17 +60,15 @@ pub fn select() -> Result<Vec<String>, String> {
     println!("changed files since {base:.8} ({reason}): {}", changes.len());
     let labs = selection::labs(&systems::all()?, &changes, history.len());
     let features = selection::features(&changes, history.len());
-    let mut parts = FIXED_PARTS.map(str::to_owned).to_vec();
-    for (kind, selected) in [("labs", labs), ("features", features)] {
-        println!("{kind}\n{selected}");
-        parts.extend(selected.changed.into_iter().chain(selected.rotation));
-    }
+    println!("labs\n{labs}\nfeatures\n{features}");
+    let [catalog, plain] = ["catalog", "plain"].map(|part| vec![part.to_owned()]);
+    let parts = [labs.changed, features.changed, catalog, labs.rotation, features.rotation, plain].concat();
     print_repeat_command(&parts);
     Ok(parts)
 }
 
-fn print_repeat_command(parts: &[String]) {
-    println!("repeat this selection with: cargo xtask test full {}", parts.join(" "));
+fn print_repeat_command(selected: &[String]) {
+    println!("repeat this selection with: cargo xtask test full {} {}", REQUIRED.join(" "), selected.join(" "));
 }
 
 /// The folder with an empty file for each commit that has passed on this machine.
@@ -58,5 +88,34 @@ fn base_commit(history: &[String]) -> Result<(String, &'static str), String> {
     match git::a_day_before_head() {
         Some(commit) => Ok((commit, "a day before HEAD")),
         None => Ok((history.last().ok_or("the repository has no commit")?.clone(), "the oldest commit in this clone")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use super::*;
+
+    /// The parts left out when each of three takes four minutes.
+    fn left_out(minutes: &str) -> String {
+        let (parts, clock) = (["a", "b", "c"].map(String::from), Cell::new(Duration::ZERO));
+        let take_four_minutes = |_: &str| {
+            clock.set(clock.get() + Duration::from_mins(4));
+            Ok(())
+        };
+        run_within(&parts, limit(minutes).unwrap(), || clock.get(), take_four_minutes).unwrap().concat()
+    }
+
+    #[test]
+    fn no_part_starts_after_the_limit() {
+        assert_eq!(["0", "4", "5", "9"].map(left_out), ["abc", "bc", "c", ""]);
+    }
+
+    #[test]
+    fn a_limit_is_whole_minutes() {
+        for text in ["", "-1", "1.5", "5m"] {
+            assert_eq!(limit(text), Err(format!("--minutes takes a whole number, not `{text}`")));
+        }
     }
 }

@@ -3,7 +3,7 @@
 use super::report::Report;
 use super::{native, page};
 
-/// A group of slow tests. CI's cap counts features, so keep each to about two minutes.
+/// A group of slow tests. CI finishes a feature that it has started, so keep each to a few minutes.
 pub struct Feature {
     pub name: &'static str,
     pub suite: Suite,
@@ -358,6 +358,7 @@ pub const FEATURES: &[Feature] = &[
         sources: &["xtask/src/deploy", "xtask/src/freeze", "assets/addons/kit/release"],
     },
     Feature { name: "chaos", suite: Suite::Specs(&["chaos"]), sources: &["src/reactive", "e2e/chaos", "e2e/random"] },
+    Feature { name: "seeking", suite: Suite::Page(page::parity), sources: &["e2e/parity", "crates/session/src/"] },
     Feature {
         name: "browsers",
         suite: Suite::Page(page::other_browsers),

@@ -1,5 +1,7 @@
 //! The suites that need no browser: lints, Rust tests, API docs and the sweep recipes.
 
+use std::process::Command;
+
 use super::cargo::{self, NATIVE};
 use super::report::{Report, count_cargo};
 use crate::systems::{self, System};
@@ -37,10 +39,12 @@ const SLOW_PER_LAB: &[&str] = &[
     "sweeps::whatever_a_sweep_plans",
 ];
 
-/// Name filters for the slow tests that repeat a check over all labs, tours or scenarios. They are the part `catalog`, which CI
-/// always runs.
+/// Name filters for the slow tests that repeat a check over all labs, tours or scenarios. They are the part `catalog`.
 const SLOW_CATALOG: &[&str] = &[
     "chaos::no_lab_panics_or_hangs",
+    "goals::each_goal_comes_true",
+    "labs::answers::every_random_move",
+    "labs::caption::random_faults",
     "quoted_numbers::tour_steps_quote_the_stage",
     "released::scenarios::every_",
     "scenarios::claims::",
@@ -102,6 +106,13 @@ pub fn slow_catalog_tests(report: &mut Report) {
     report.suite("catalog", cargo::shared(&[&["--tests", "--"], SLOW_CATALOG].concat()), count_cargo);
 }
 
+/// The standard command must pass without anything that xtask makes, so this hides the script interpreter.
+pub fn plain_tests(report: &mut Report) {
+    let mut tests = proc::cargo(&["test", "--locked"]);
+    tests.env("NETSPLIT_SANDBOX", "missing");
+    report.suite("plain", Ok(tests), count_cargo);
+}
+
 pub fn slow_engine_tests(report: &mut Report) {
     report.suite("engine", cargo::shared(&[&["--tests", "--"], SLOW_ENGINE].concat()), count_cargo);
 }
@@ -112,9 +123,17 @@ pub fn slow_lab_tests(report: &mut Report, labs: &[System]) {
     families.dedup();
     report.suite("family tests", Ok(cargo::families(&families, &[])), count_cargo);
     report.step("family docs", cargo::crates(&families, &["--doc"]));
-    let mut sweeps = cargo::catalog(&["--test", "soak", "--"]);
-    sweeps.args(SLOW_PER_LAB).env("NETSPLIT_LAB", systems::id_list(labs));
-    report.suite("lab sweeps", Ok(sweeps), count_cargo);
+    report.suite("lab sweeps", lab_sweeps(labs), count_cargo);
+}
+
+fn lab_sweeps(labs: &[System]) -> Result<Command, String> {
+    let mut sweeps = cargo::catalog(&["--test", "soak"]);
+    // Optimized labs sweep five times as fast. All families are optimized, so that every selection shares one build.
+    if labs.len() > 1 {
+        sweeps.args(systems::families(&systems::home())?.iter().map(cargo::optimize));
+    }
+    sweeps.arg("--").args(SLOW_PER_LAB).env("NETSPLIT_LAB", systems::id_list(labs));
+    Ok(sweeps)
 }
 
 /// Builds the command line alone, for the suites that compare against it.

@@ -39,7 +39,8 @@ pub fn script_checks(report: &mut Report) {
 pub fn wasm_lints(report: &mut Report) {
     let target = ["--profile", "page", "--target", "wasm32-unknown-unknown"];
     let packages = ["clippy", "--locked", "--no-deps", "-p", "netsplit-app", "-p", "netsplit-sandbox"];
-    let clippy = [&packages[..], &target[..], &["--", "-D", "warnings"]].concat();
+    // Their code is the same with fewer families.
+    let clippy = [&packages[..], &target[..], &["--no-default-features", "--", "-D", "warnings"]].concat();
     report.step("lints, wasm", proc::cargo(&clippy));
 }
 
@@ -74,9 +75,14 @@ pub fn lab_journeys(report: &mut Report, labs: &[System]) {
     report.suite("lab journeys", journeys, count_playwright);
 }
 
-/// Opens every lab on the page in dist/, and compares its digests with the command line's.
+/// Opens every lab on the page in dist/, and compares its digests with the command line's, also after seeking back and forth.
 pub fn parity(report: &mut Report) {
-    report.suite("parity", parity::compare(), count_plain);
+    report.suite("seeking", parity::compare(&[]), count_plain);
+}
+
+/// The same in half the time.
+pub fn parity_without_seeking(report: &mut Report) {
+    report.suite("parity", parity::compare(&["--no-seeking"]), count_plain);
 }
 
 /// All journeys in Chromium, and parity.

@@ -1,4 +1,4 @@
-//! Runs any set of the slow suites. A part is `lints`, `catalog`, `published`, a feature, a family or a lab.
+//! Runs any set of the slow suites. A part is `lints`, `catalog`, `published`, `plain`, a feature, a family or a lab.
 
 use super::features::{FEATURES, Feature, Suite};
 use super::report::Report;
@@ -7,12 +7,12 @@ use crate::build::{self, BuildProfile};
 use crate::systems::{self, System};
 use crate::{bundle, sandbox, setup};
 
-/// The parts that CI always runs.
-pub const FIXED_PARTS: [&str; 3] = ["lints", "catalog", "published"];
+/// The parts that belong to no lab or feature.
+const GENERAL_PARTS: [&str; 4] = ["lints", "catalog", "published", "plain"];
 
 /// The parts that together cover all slow suites once. The families come first, because CI runs each of their labs least often.
 pub fn all_parts() -> Result<Vec<String>, String> {
-    let named = FIXED_PARTS.into_iter().chain(FEATURES.iter().map(|feature| feature.name));
+    let named = GENERAL_PARTS.into_iter().chain(FEATURES.iter().map(|feature| feature.name));
     Ok(systems::families(&systems::home())?.into_iter().chain(named.map(str::to_owned)).collect())
 }
 
@@ -21,6 +21,7 @@ pub struct Plan {
     lints: bool,
     catalog: bool,
     published: bool,
+    plain: bool,
     labs: Vec<System>,
     features: Vec<&'static Feature>,
 }
@@ -39,8 +40,8 @@ impl Plan {
         let has = |name: &str| parts.iter().any(|part| part.as_ref() == name);
         labs.retain(|lab| has(&lab.id) || has(&lab.family_name()));
         let features = FEATURES.iter().filter(|feature| has(feature.name)).collect();
-        let [lints, catalog, published] = FIXED_PARTS.map(has);
-        Ok(Self { lints, catalog, published, labs, features })
+        let [lints, catalog, published, plain] = GENERAL_PARTS.map(has);
+        Ok(Self { lints, catalog, published, plain, labs, features })
     }
 
     pub fn run(&self, report: &mut Report) -> Result<(), String> {
@@ -78,6 +79,9 @@ impl Plan {
         if self.catalog {
             native::slow_catalog_tests(report);
         }
+        if self.plain {
+            native::plain_tests(report);
+        }
         if !self.labs.is_empty() {
             native::slow_lab_tests(report, &self.labs);
         }
@@ -91,7 +95,7 @@ impl Plan {
     fn browser_suites(&self, report: &mut Report) {
         let mut specs: Vec<&str> = self.features.iter().flat_map(|feature| feature.specs()).copied().collect();
         if self.published {
-            page::parity(report);
+            page::parity_without_seeking(report);
             specs.extend(page::PUBLISHED);
         }
         if !specs.is_empty() {
@@ -117,14 +121,14 @@ mod tests {
     #[test]
     fn all_parts_cover_every_lab_and_feature() {
         let plan = Plan::of_parts(&all_parts().unwrap()).unwrap();
-        assert!(plan.lints && plan.catalog && plan.published);
+        assert!(plan.lints && plan.catalog && plan.published && plan.plain);
         assert_eq!((plan.labs.len(), plan.features.len()), (systems::all().unwrap().len(), FEATURES.len()));
     }
 
     #[test]
     fn a_part_selects_nothing_else() {
         let plan = Plan::of_parts(&["paxos", "embed", "custom"]).unwrap();
-        assert!(!plan.lints && !plan.catalog && !plan.published);
+        assert!(!plan.lints && !plan.catalog && !plan.published && !plan.plain);
         assert_eq!(systems::id_list(&plan.labs), "paxos,own-node,own-system");
         assert!(plan.features.iter().map(|feature| feature.name).eq(["embed"]));
         assert!(Plan::of_parts(&["paxo"]).is_err_and(|error| error.contains("no part `paxo`")));

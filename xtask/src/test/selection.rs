@@ -7,7 +7,7 @@ use super::features::{self, FEATURES};
 use crate::git::Change;
 use crate::systems::System;
 
-/// The caps that keep a cold CI run within its time.
+/// The caps on a CI run.
 const LAB_QUOTA: Quota = Quota { changed_max: 1, rotation: 1 };
 const FEATURE_QUOTA: Quota = Quota { changed_max: 2, rotation: 1 };
 
