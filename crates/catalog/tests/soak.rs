@@ -21,7 +21,8 @@ fn levels_off(mut play_round: impl FnMut()) -> Result<(), Vec<f32>> {
     HEAP.reset_peak_usage();
     let baseline = HEAP.current_usage_as_mb();
     let mut peaks = Vec::new();
-    for rounds in [1, 1, 2, 4] {
+    // The number of keyframes reaches its limit after nine rounds.
+    for rounds in [1, 1, 2, 4, 8] {
         for _ in 0..rounds {
             play_round();
         }
