@@ -10,7 +10,7 @@ import { built, source } from "./site/built.mjs";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 /** Fields of the root's package.json that only a checkout needs. */
-const CHECKOUT_FIELDS = ["private", "scripts", "allowScripts", "devDependencies"];
+const CHECKOUT_FIELDS = ["private", "scripts", "allowScripts", "workspaces", "devDependencies"];
 
 /**
  * Copies the newest build. `dist/` also keeps the hashed files of earlier builds, for tabs that are still open.
@@ -30,7 +30,8 @@ function stagePage(dist, stage) {
  */
 function stageCommand(stage) {
   const locked = Object.entries(JSON.parse(source("package-lock.json")).packages);
-  const dependencies = locked.filter(([path, { dev }]) => path && !dev).map(([path]) => path);
+  // The lock file also lists each workspace and a link to it, and marks neither as `dev`.
+  const dependencies = locked.filter(([path, { dev, link }]) => path.startsWith("node_modules/") && !dev && !link).map(([path]) => path);
   for (const path of ["packages/netsplit", "packages/embed/fence", "packages/embed/still", ...LICENSES, ...Object.values(SCRIPTS), ...dependencies]) {
     cpSync(join(ROOT, path), join(stage, path), { recursive: true });
   }
