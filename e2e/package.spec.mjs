@@ -121,7 +121,11 @@ test.describe("installed from the packed file", () => {
     expect(notices, "crates that the page does not contain").not.toMatch(/^(clap|leptos_macro|netsplit-\w+) v/m);
     expect(read(installed, "README.md")).toBe(read(ROOT, "packages/netsplit/README.md"));
     const manifest = JSON.parse(read(installed, "package.json"));
-    for (const field of ["private", "scripts", "devDependencies"]) expect(manifest).not.toHaveProperty(field);
+    for (const field of ["private", "scripts", "workspaces", "devDependencies"]) expect(manifest).not.toHaveProperty(field);
+  });
+
+  test("it has nothing of the linters' workspace, which a fresh clone has not installed", () => {
+    expect(["tools", "node_modules/netsplit-checks"].filter((path) => existsSync(join(installed, path)))).toEqual([]);
   });
 
   test("it serves with compression, types, caching and the policy", async ({ request, baseURL }) => {
