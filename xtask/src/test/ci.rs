@@ -13,7 +13,8 @@ const REQUIRED: [&str; 2] = ["lints", "published"];
 
 /// No selected part starts after `limit`.
 pub fn run(report: &mut Report, limit: Duration) -> Result<(), String> {
-    let (started, selected) = (Instant::now(), select()?);
+    let started = Instant::now();
+    let selected = select()?;
     let (head, is_committed) = (git::merge_base("HEAD")?, git::changes_since("HEAD")?.is_empty());
     Plan::of_parts(&REQUIRED)?.run(report)?;
     let left_out = run_within(&selected, limit, || started.elapsed(), |part| Plan::of_parts(&[part])?.run(report))?;
@@ -99,7 +100,8 @@ mod tests {
 
     /// The parts left out when each of three takes four minutes.
     fn left_out(minutes: &str) -> String {
-        let (parts, clock) = (["a", "b", "c"].map(String::from), Cell::new(Duration::ZERO));
+        let parts = ["a", "b", "c"].map(String::from);
+        let clock = Cell::new(Duration::ZERO);
         let take_four_minutes = |_: &str| {
             clock.set(clock.get() + Duration::from_mins(4));
             Ok(())
