@@ -69,10 +69,12 @@ pub fn quiet(mut command: Command) -> Option<String> {
 /// What a command makes of its standard input.
 pub fn filter(mut command: Command, input: &[u8], what: &str) -> Result<Vec<u8>, String> {
     let failed = |error: std::io::Error| format!("{what} failed: {error}");
-    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().map_err(failed)?;
+    command.stdin(Stdio::piped()).stdout(Stdio::piped());
+    let (mut child, errors) = spawn_relaying_errors(&mut command).map_err(failed)?;
     // It reads all of it before it answers.
     child.stdin.take().map_or(Ok(()), |mut stdin| stdin.write_all(input)).map_err(failed)?;
     let output = child.wait_with_output().map_err(failed)?;
+    errors.finish();
     if output.status.success() { Ok(output.stdout) } else { Err(format!("{what} failed")) }
 }
 
@@ -173,6 +175,7 @@ pub fn stream_with_silence(
 /// A child that runs in the background until its standard input closes, which happens when xtask exits.
 pub struct Service {
     child: Arc<Mutex<Child>>,
+    errors: Relay,
     name: &'static str,
 }
 
@@ -180,18 +183,46 @@ impl Service {
     /// Starts the child, and returns it with its first line of output.
     pub fn start(mut command: Command, name: &'static str) -> Result<(Self, String), String> {
         command.stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut child = command.spawn().map_err(|error| cannot_start(&command, name, &error))?;
+        let (mut child, errors) =
+            spawn_relaying_errors(&mut command).map_err(|error| cannot_start(&command, name, &error))?;
         let (sender, lines) = mpsc::channel();
         forward(child.stdout.take(), sender);
-        let service = Self { child: register(child), name };
-        let line = lines.recv().map_err(|_| format!("{name} did not start"))?;
-        Ok((service, line))
+        let child = register(child);
+        let Ok(line) = lines.recv() else {
+            errors.finish();
+            return Err(format!("{name} did not start"));
+        };
+        Ok((Self { child, errors, name }, line))
     }
 
     /// Blocks until the child exits, which is always an error.
     pub fn wait(self) -> Result<(), String> {
-        Err(format!("{} stopped ({})", self.name, wait(&self.child, self.name)?))
+        let status = wait(&self.child, self.name)?;
+        self.errors.finish();
+        Err(format!("{} stopped ({status})", self.name))
     }
+}
+
+/// A thread that copies a child's standard error to ours.
+struct Relay(thread::JoinHandle<()>);
+
+impl Relay {
+    /// Waits until the child's last error has been printed.
+    fn finish(self) {
+        let _ = self.0.join();
+    }
+}
+
+/// A child must not inherit our standard error. Node.js makes a pipe non-blocking for all processes that share it, so
+/// after `2>&1` our own `println!` would panic whenever the reader falls behind.
+fn spawn_relaying_errors(command: &mut Command) -> std::io::Result<(Child, Relay)> {
+    let mut child = command.stderr(Stdio::piped()).spawn()?;
+    let mut errors = child.stderr.take().expect("a piped standard error");
+    let relay = thread::spawn(move || {
+        // If our standard error is closed, there is nowhere to report that.
+        let _ = std::io::copy(&mut errors, &mut std::io::stderr());
+    });
+    Ok((child, Relay(relay)))
 }
 
 /// Starts a task on another thread, and returns a function that waits for its result.
@@ -269,6 +300,23 @@ mod tests {
         shell.args(["-c", "echo $(($(nice) >= 10)) $1 $ADDED ${HOME-removed} ${PWD##*/}", "sh", "argument"]);
         shell.env("ADDED", "added").env_remove("HOME").current_dir(crate::paths::root().join("xtask"));
         assert_eq!(quiet(with_niceness(shell, 10)).as_deref(), Some("1 argument added removed xtask"));
+    }
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn no_child_shares_our_standard_error() {
+        let ours = std::fs::read_link("/proc/self/fd/2").unwrap();
+        let name_of_stderr = || {
+            let mut readlink = command("readlink");
+            readlink.arg("/proc/self/fd/2");
+            readlink
+        };
+        let (_, of_service) = Service::start(name_of_stderr(), "readlink").unwrap();
+        let of_filter = String::from_utf8(filter(name_of_stderr(), b"", "readlink").unwrap()).unwrap();
+        for theirs in [of_service.as_str(), of_filter.trim()] {
+            assert!(theirs.starts_with("pipe:"), "{theirs}");
+            assert_ne!(Some(theirs), ours.to_str());
+        }
     }
 
     #[test]

@@ -6,7 +6,7 @@ mod table;
 
 use std::env;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use crate::{browser, build, files, paths, proc};
 use table::Table;
@@ -124,8 +124,7 @@ fn porcupine(inputs: &Path, table: &mut Table) -> Result<(), String> {
 }
 
 /// A command's standard output; its progress and errors are shown as they come.
-fn output(mut command: Command, what: &str) -> Result<String, String> {
-    command.stderr(Stdio::inherit());
+fn output(command: Command, what: &str) -> Result<String, String> {
     Ok(String::from_utf8_lossy(&proc::filter(command, b"", what)?).into_owned())
 }
 
