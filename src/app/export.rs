@@ -3,10 +3,10 @@
 
 use formats::export::{self, FRAMES_MAX, Subject, TraceFormat};
 use lab::InputError;
-use lab::command::TIME_US_MAX;
-use lab::error::Quoted;
-use lab::json::{self, Fields};
-use render::reveal::Reveal;
+use lab::commands::TIME_US_MAX;
+use lab::input::error::Quoted;
+use lab::input::json::{self, Fields};
+use render::layout::reveal::Reveal;
 use serde_json::Value;
 use session::story_log::captions;
 use session::{LoadError, Run, Session, picture};

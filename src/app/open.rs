@@ -113,7 +113,7 @@ impl AppState {
     pub fn open_at(self, moment: RunAt) {
         let open = move |run: &Run| {
             let (playground, history) =
-                (self.switch_to(run, Some(moment.at_us)), LensKind::Pane(&lab::history::HISTORY));
+                (self.switch_to(run, Some(moment.at_us)), LensKind::Pane(&lab::definition::history_pane::HISTORY));
             playground.send(Event::SetSpeed(None));
             if run.entry.info.lenses.contains(&history) {
                 playground.send(Event::RequestLenses(vec![history, LensKind::Checks]));

@@ -38,7 +38,7 @@ impl AppState {
             }
         };
         self.restoring.set_value(Some(saved.clone()));
-        let json = match lab::json::parse(saved.as_bytes(), "it is damaged") {
+        let json = match lab::input::json::parse(saved.as_bytes(), "it is damaged") {
             Ok(json) => json,
             Err(error) => return finish(Err(error)),
         };

@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 use leptos::svg::G;
-use render::patch::splices;
-use render::{Figure, svg};
+use render::Figure;
+use render::output::patch::splices;
+use render::output::svg;
 
 use crate::platform::dom;
 use crate::reactive::Effect;

@@ -3,7 +3,8 @@
 use leptos::html;
 use leptos::prelude::*;
 use render::draw::NodeSign;
-use render::{Figure, draw, svg};
+use render::output::svg;
+use render::{Figure, draw};
 use view::Picture;
 use view::scene::Flow;
 

@@ -2,7 +2,8 @@
 
 use std::cell::RefCell;
 
-use lab::{InputError, json};
+use lab::InputError;
+use lab::input::json;
 use search::single_faults::SingleFaults;
 use serde_json::Value;
 use session::Run;

@@ -1,6 +1,7 @@
 //! The wasm half of *Make your own*.
 
-use lab::{InputError, json};
+use lab::InputError;
+use lab::input::json;
 use scenario::{Diagnostic, Severity, editor};
 use serde_json::{Value, json};
 use session::Run;

@@ -2,7 +2,8 @@
 
 use std::cell::RefCell;
 
-use lab::{InputError, json};
+use lab::InputError;
+use lab::input::json;
 use search::{Search, ShrunkHit, Totals};
 use serde_json::json;
 use session::Run;

@@ -1,8 +1,10 @@
 //! The wasm half of the add-on `statistics`: it lists a lab's experiments, measures seeds, and summarizes and draws the results.
 //! It keeps no state, so the worker can measure while the page draws.
 
-use lab::{InputError, json};
-use render::pane::{Draw, inline_svg};
+use lab::InputError;
+use lab::input::json;
+use render::diagrams::pane::Draw;
+use render::output::pane::inline_svg;
 use search::distribution::Distribution;
 use search::experiment::{self, SEEDS_MAX};
 use serde_json::Value;

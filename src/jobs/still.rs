@@ -2,7 +2,8 @@
 
 use catalog::address::{self, StartupOptions};
 use catalog::still::Still;
-use lab::{InputError, json};
+use lab::InputError;
+use lab::input::json;
 use serde_json::{Value, json};
 use session::LoadError;
 use tours::figure::{FigurePlan, FigureScene, FigureSpec, FigureSubject};

@@ -1,7 +1,9 @@
 //! The canvas backend: paints figures in the current theme's colors.
 
 use lab::Map;
-use render::{Arranger, Color, Layout, Rect, draw, svg, thumbnail};
+use render::output::svg;
+use render::output::thumbnail;
+use render::{Arranger, Color, Layout, Rect, draw};
 use view::zoom::Zoom;
 use view::{Stage, Theme};
 use wasm_bindgen::JsCast;

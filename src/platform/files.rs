@@ -1,6 +1,6 @@
 //! Reads and saves the user's files.
 
-use lab::text::{Decoded, decode};
+use lab::input::text::{Decoded, decode};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 

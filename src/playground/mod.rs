@@ -10,12 +10,12 @@ use std::marker::PhantomData;
 use std::panic::RefUnwindSafe;
 
 use lab::info::{LabInfo, VariantInfo};
-use lab::state::VerdictState;
+use lab::runtime::state::VerdictState;
 use lab::{InputError, Map, Violation};
 use leptos::prelude::expect_context;
 use player::ring::RingInput;
 use player::{Caption, GuideStep, HoveredMessage, Player, Side};
-use render::reveal::Reveal;
+use render::layout::reveal::Reveal;
 use session::explanation::Explanation;
 use session::{Contrast, Session};
 use view::lens::LensKind;

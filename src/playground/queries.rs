@@ -1,13 +1,13 @@
 //! Common questions about the run. Each tracks the views that its answer depends on, unless it says otherwise.
 
 use lab::InputError;
-use lab::command::NamedCommand;
-use lab::params::{ParamInfo, Setting};
-use lab::summary::SummaryLine;
+use lab::commands::NamedCommand;
+use lab::input::params::{ParamInfo, Setting};
+use lab::runtime::summary::SummaryLine;
 use player::gesture::Target;
 use player::ring::RingEvent;
 use player::{Player, Side};
-use render::distance::DistanceMarks;
+use render::draw::distance::DistanceMarks;
 use render::{Layout, Rect, Viewport};
 use view::geometry::Spot;
 use view::scene::Scene;

@@ -65,7 +65,7 @@ fn the_run_format_has_every_field() {
 
 #[test]
 fn the_run_format_has_every_command_with_its_fields() {
-    let (source, page) = (read("crates/lab/src/command/mod.rs"), read("docs/RUNS.md"));
+    let (source, page) = (read("crates/lab/src/commands/mod.rs"), read("docs/RUNS.md"));
     let mut names = quoted_names(between(&source, "fn read_stamped", "pub fn write_stamped"));
     // This one is the noun in an error, not a field.
     names.remove("command");

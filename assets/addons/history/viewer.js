@@ -63,7 +63,7 @@ export function viewer({ rows, lines }, draw) {
     const turn = ++drawings;
     const svg = await draw({ from, width, lines: lines.slice(from, from + size), lanes: processes.map((name) => bars.filter((row) => row.process === name)) });
     if (!svg || turn !== drawings) return;
-    // `render::pane` has escaped every text.
+    // `render::diagrams::pane` has escaped every text.
     lanes.replaceChildren(new DOMParser().parseFromString(svg, "image/svg+xml").documentElement);
     for (const row of shown) {
       const bar = lanes.querySelector(`[data-from="${row.from}"]`);

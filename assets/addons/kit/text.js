@@ -1,4 +1,4 @@
-// Decodes users' files by the rules of `crates/lab/src/text.rs`.
+// Decodes users' files by the rules of `crates/lab/src/input/text.rs`.
 
 const NOT_TEXT = "is not text in UTF-8 or UTF-16; unpack it, or save it as UTF-8";
 

@@ -11,9 +11,9 @@ use std::fs;
 use std::path::PathBuf;
 
 use catalog::Destination;
-use lab::entry::Entry;
-use lab::error::InputError;
-use lab::params::Shape;
+use lab::Entry;
+use lab::InputError;
+use lab::input::params::Shape;
 use serde_json::json;
 use session::{Run, picture};
 use view::Theme;

@@ -10,7 +10,7 @@ use std::fs;
 use std::path::Path;
 
 use catalog::address;
-use render::reveal::Reveal;
+use render::layout::reveal::Reveal;
 use serde_json::Value;
 use session::{Run, picture};
 use tours::{Plan, Tour};
@@ -90,7 +90,7 @@ fn draw(job: &Job, folder: &Path, plans: &mut BTreeMap<String, (Tour, Plan)>) ->
         let svg = picture::of(view, &session, at_us as f64, Theme::Light, Some(size));
         let path = folder.join(format!("{}{suffix}.svg", job.file));
         fs::create_dir_all(path.parent().unwrap_or(folder)).map_err(text)?;
-        fs::write(path, render::svg::with_both_themes(&svg)).map_err(text)?;
+        fs::write(path, render::output::svg::with_both_themes(&svg)).map_err(text)?;
     }
     Ok(())
 }

@@ -6,9 +6,10 @@
 //! Parsing has two stages: [`read`] parses the parameters and finds the lab, and [`StartupOptions::read_run`] builds the
 //! run once that lab's code has loaded.
 
-use lab::command::{TIME_US_MAX, parse_duration};
-use lab::error::Quoted;
-use lab::{InputError, json};
+use lab::InputError;
+use lab::commands::{TIME_US_MAX, parse_duration};
+use lab::input::error::Quoted;
+use lab::input::json;
 use session::run::check_seed;
 use session::{LabListing, Run, link};
 use view::Picture;

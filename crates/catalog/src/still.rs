@@ -1,9 +1,9 @@
 //! The still picture of a figure: one moment with its caption. The command line, the npm package and printed pages all draw it here.
 
 use lab::InputError;
-use render::export_footer;
-use render::reveal::Reveal;
-use render::svg::Canvas;
+use render::layout::reveal::Reveal;
+use render::output::export_footer;
+use render::output::svg::Canvas;
 use session::{Run, Session, picture};
 use tours::{Plan, Tour, words};
 use view::{Picture, Theme};

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use console::style;
 use histories::{Analysis, Anomaly};
-use lab::text::escape_controls;
+use lab::input::text::escape_controls;
 
 /// Prints the verdict, then a witness for each kind of anomaly.
 pub fn print(analysis: &Analysis, out: &mut impl Write) -> io::Result<()> {

@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::ops::Range;
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
-use lab::text::{escape_controls, normalize};
+use lab::input::text::{escape_controls, normalize};
 use scenario::{Diagnostic, Fix, Severity};
 use tours::TourError;
 

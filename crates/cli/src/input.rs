@@ -7,8 +7,9 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use catalog::address;
-use lab::error::closest;
-use lab::{InputError, text};
+use lab::InputError;
+use lab::input::error::closest;
+use lab::input::text;
 use scenario::Outcome;
 use session::{LabListing, Run, Session, link};
 use tours::{Plan, Tour};

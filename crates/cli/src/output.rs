@@ -3,8 +3,8 @@
 use std::io::{self, BufWriter, ErrorKind, StdoutLock, Write};
 
 use console::style;
-use lab::error::OneLine;
-use lab::text::escape_controls;
+use lab::input::error::OneLine;
+use lab::input::text::escape_controls;
 
 /// Buffered stdout that discards its input once the reader is gone, so that a closed pipe does not change the exit code.
 pub struct Output {

@@ -4,7 +4,7 @@
 use view::{PaneInfo, Picture};
 
 use crate::shiviz::{Export, Mermaid};
-use lab::error::InputError;
+use lab::InputError;
 use lab::info::LabInfo;
 use session::run::Run;
 

@@ -10,23 +10,23 @@ pub use view::lens::LensKind;
 pub use view::narration::Weight;
 pub use view::{MessageShape, Pane, PaneInfo, PaneQuery, Picture, Stage, layout, shapes};
 
-pub use crate::bands::RoleChange;
+pub use crate::clients::requests::{self, RequestOutcome, RequestStep};
 pub use crate::clients::{Cause, ClientFlow, ClientLedger, Health, Service, ServiceLimits, round_trip_us};
 pub use crate::cmd;
-pub use crate::definition::{ClientModel, Lab, LabContext, NoClients, RunConfig, Setup};
-pub use crate::entry::Entry;
-pub use crate::hints::{Action, Hint, action, hint};
-pub use crate::info::SiteInfo;
-pub use crate::info::{ExportInfo, LabInfo, Roles, Showcase, VariantInfo};
-pub use crate::kit::{
+pub use crate::commands::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};
+pub use crate::definition::RoleChange;
+pub use crate::definition::helpers::{
     DISK_SYNC, LATENCY, before_first, bug, correct, cost, hue, hues, latencies, live, range, servers, shortened,
     stage_index,
 };
-pub use crate::link::LinkContext;
-pub use crate::names::{CITIES, Names};
+pub use crate::definition::link::LinkContext;
+pub use crate::definition::{ClientModel, Lab, LabContext, NoClients, RunConfig, Setup};
+pub use crate::info::SiteInfo;
+pub use crate::info::hints::{Action, Hint, action, hint};
+pub use crate::info::predicate::Predicate;
+pub use crate::info::scenario::{Access, Phrase, ScenarioInfo, Values};
+pub use crate::info::{ExportInfo, LabInfo, Roles, Showcase, VariantInfo};
+pub use crate::input::names::{CITIES, Names};
+pub use crate::input::params::{self, DISTANCE, ParamInfo, Setting, choice, param, switch};
 pub use crate::narration::{Narration, OTHER, Topic, actor, event, from_notes, milestone, routine};
-pub use crate::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};
-pub use crate::params::{self, DISTANCE, ParamInfo, Setting, choice, param, switch};
-pub use crate::predicate::Predicate;
-pub use crate::requests::{self, RequestOutcome, RequestStep};
-pub use crate::scenario::{Access, Phrase, ScenarioInfo, Values};
+pub use crate::runtime::entry::Entry;

@@ -3,8 +3,8 @@
 pub use view::duration;
 pub use view::scene::*;
 
-pub use crate::cmd::Reaction;
+pub use crate::clients::recent::{Level, Samples, Window};
+pub use crate::commands::builders::Reaction;
 pub use crate::definition::{SceneModel, Selected, SelectionAction};
-pub use crate::pace::{LastSeen, Pace};
-pub use crate::recent::{Level, Samples, Window};
-pub use crate::scenario::{STARTING, States, state_tags};
+pub use crate::info::pace::{LastSeen, Pace};
+pub use crate::info::scenario::{STARTING, States, state_tags};

@@ -1,7 +1,7 @@
 //! Chooses the actions that a selected node offers first, from its lab's operations and the faults that its guide names.
 
 use lab::LabInfo;
-use lab::predicate::Predicate;
+use lab::info::predicate::Predicate;
 use view::Picture;
 
 pub use crate::display::node_name;

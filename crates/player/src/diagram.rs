@@ -1,6 +1,6 @@
 //! The space-time diagram that a page shows: its source, which is the run, a preview or a log, and the data derived from that.
 
-use render::space_time::{Axis, TimeScale};
+use render::diagrams::space_time::{Axis, TimeScale};
 use session::Session;
 use session::space_time::DiagramBuilder;
 use view::lens::space_time::{DotId, Folded, Index, Relation, SpaceTime};

@@ -3,9 +3,9 @@
 //! Cards are not drawn at their positions in the run, so lengths are measured as the user sees them, relative to the size of
 //! the picture. That happens only during a drag: the run records the resulting latencies, and no window changes them later.
 
-use lab::distance::Stretch;
+use lab::commands::distance::Stretch;
 use render::Spread;
-use render::distance::DistanceMarks;
+use render::draw::distance::DistanceMarks;
 use session::{Session, measured_peers};
 use view::Stage;
 

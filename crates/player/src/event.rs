@@ -1,13 +1,13 @@
 //! The inputs and outputs of a [`Player`](crate::Player).
 
 use lab::InputError;
-use lab::command::NamedCommand;
-use lab::given::GivenField;
-use lab::params::{ParamInfo, Setting};
-use lab::sites::SiteFault;
-use lab::state::NoteState;
+use lab::commands::NamedCommand;
+use lab::input::given::GivenField;
+use lab::input::params::{ParamInfo, Setting};
+use lab::input::sites::SiteFault;
+use lab::runtime::state::NoteState;
 use render::Viewport;
-use render::reveal::Reveal;
+use render::layout::reveal::Reveal;
 use serde_json::Value;
 use session::sites::SiteEdit;
 use session::{Contrast, Edit, Run};

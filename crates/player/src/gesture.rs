@@ -1,9 +1,9 @@
 //! Recognizes the gestures of one pointer on a stage: a click, a drag of a node, a stroke that cuts links, and a loop that
 //! partitions the network.
 
-use lab::command::{LinkRef, MessageAct, NamedCommand};
+use lab::commands::{LinkRef, MessageAct, NamedCommand};
 use render::Layout;
-use render::waiting::Waiting;
+use render::layout::waiting::Waiting;
 use view::Stage;
 use view::cut::CutPreview;
 use view::geometry::Spot;

@@ -1,6 +1,7 @@
 //! Finds the place for the menu of a selection: beside it, and clear of all nodes and their data. Lengths are in stage units.
 
-use render::{Figure, Layout, Rect, details};
+use render::draw::details;
+use render::{Figure, Layout, Rect};
 use view::geometry::Spot;
 use view::{Link, Stage, shapes};
 

@@ -1,6 +1,6 @@
 //! The playback clock: it turns real time into simulated time.
 
-use render::pace::Pacer;
+use render::interaction::pace::Pacer;
 use view::Stage;
 
 /// The most steps that one frame simulates. The rest wait for the next one.

@@ -2,7 +2,7 @@
 //! message. It allows for reaction time, and playback slows while it rests near one.
 
 use render::Rect;
-use render::hit::Messages;
+use render::interaction::hit::Messages;
 use view::geometry::Spot;
 use view::pointer::{self, MessageHit};
 use view::shapes::hits;

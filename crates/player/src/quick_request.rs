@@ -1,8 +1,8 @@
 //! The request that a selected node offers in one step: a button, with a field if the operation needs a value.
 
-use lab::command::{NamedCommand, NamedOp, OpArg};
-use lab::ops::{ArgInfo, ArgKind, OpFault, OpInfo, OpTarget};
-use lab::scenario::Store;
+use lab::commands::ops::{ArgInfo, ArgKind, OpFault, OpInfo, OpTarget};
+use lab::commands::{NamedCommand, NamedOp, OpArg};
+use lab::info::scenario::Store;
 use view::scene::NodeKind;
 use view::{Node, Stage};
 

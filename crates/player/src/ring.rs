@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use lab::command::{NamedCommand, NamedOp};
-use render::reveal::{Part, Reveal};
-use render::ring::Frame;
+use lab::commands::{NamedCommand, NamedOp};
+use render::diagrams::ring::Frame;
+use render::layout::reveal::{Part, Reveal};
 use view::geometry::Spot;
 use view::lens::ring::{Ring, Token, position_percent};
 use view::scene::overlay::Overlay;

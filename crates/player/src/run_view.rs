@@ -3,12 +3,13 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use lab::state::VerdictState;
+use lab::runtime::state::VerdictState;
 use lab::{InputError, Violation};
-use render::distance::DistanceMarks;
-use render::emphasis::Emphasis;
-use render::hit::Messages;
-use render::{Layout, Viewport, svg};
+use render::draw::distance::DistanceMarks;
+use render::interaction::emphasis::Emphasis;
+use render::interaction::hit::Messages;
+use render::output::svg;
+use render::{Layout, Viewport};
 use session::{Run, Session, picture};
 use view::scene::BoardPart;
 use view::stage::Change;
@@ -165,7 +166,7 @@ impl RunView {
         svg::picture(stage, viewport, picture::caption(&self.session), time_us, theme, &title)
     }
 
-    pub(crate) fn set_reveal(&mut self, reveal: render::reveal::Reveal) {
+    pub(crate) fn set_reveal(&mut self, reveal: render::layout::reveal::Reveal) {
         if reveal.wording != self.session.reveal().wording {
             self.story.invalidate();
         }
@@ -290,7 +291,7 @@ impl RunView {
     }
 
     /// The line of the checks' summary that the status shows.
-    pub fn status(&self) -> Option<lab::summary::SummaryLine> {
+    pub fn status(&self) -> Option<lab::runtime::summary::SummaryLine> {
         self.session.status(self.captions.answers.harm_age())
     }
 }

@@ -1,6 +1,6 @@
 //! Applies a command on a drawn link to all replicas that its cards stand for.
 
-use lab::command::{LinkRef, NamedCommand};
+use lab::commands::{LinkRef, NamedCommand};
 use view::Stage;
 
 /// Repeats a link's command for each pair of replicas. Any other command stays as it is.

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
-use render::distance::DistanceMarks;
-use render::emphasis::Emphasis;
-use render::ring::{self, RingArranger};
+use render::diagrams::ring::{self, RingArranger};
+use render::draw::distance::DistanceMarks;
+use render::interaction::emphasis::Emphasis;
 use render::{Arranger, Glide, Layout, Spread, Viewport};
 use session::Session;
 use view::Stage;

@@ -1,46 +1,33 @@
-//! Lays out a scene for a window and draws it.
+//! Lays out a stage for a window, draws it, and writes the result.
 //!
-//! An [`Arranger`] computes a [`Layout`] for a stage and a [`Viewport`]. The functions in [`draw`] then turn the stage into
-//! [`Figure`]s, which the page paints as SVG or on a canvas, and [`svg`] writes as a standalone picture. Nothing here needs a
-//! browser, so [`audit`] can check any scene at any size in a native test.
+//! An [`Arranger`] computes a [`Layout`] for a stage and a [`Viewport`]. The functions in [`draw`] turn both into [`Figure`]s, which
+//! the page paints and [`output::svg`] writes as a file. Nothing here needs a browser, so [`output::audit`] can check any scene at
+//! any size in a native test.
+//!
+//! Each folder uses only those above it:
+//!
+//! | Folder | Job |
+//! | --- | --- |
+//! | `shapes` | Figures, rectangles, colors, icons and text metrics |
+//! | [`board`] | Measures and draws the charts and tables inside a machine |
+//! | [`layout`] | Step 1: places nodes, links and the board |
+//! | [`draw`] | Step 2: turns a layout into figures |
+//! | [`diagrams`] | Both steps for the ring, space-time diagrams, architectures and panes |
+//! | [`output`] | Step 3: SVG files, patches for the page, and audits |
+//! | [`interaction`] | Hit testing, pacing and emphasis, for the player |
 
-pub mod architecture;
-mod arranger;
-pub mod audit;
 pub mod board;
-mod bounds;
-mod color;
-pub mod details;
-mod dial;
-pub mod distance;
+pub mod diagrams;
 pub mod draw;
-pub mod emphasis;
-pub mod export_footer;
-mod export_header;
-mod figure;
-pub mod gesture_hint;
-pub mod hit;
-mod icons;
-mod layout;
-mod marks;
-pub mod pace;
-pub mod pane;
-pub mod patch;
-mod rect;
-pub mod reveal;
-pub mod ring;
-pub mod sequence;
-pub mod space_time;
-pub mod svg;
-mod text;
-pub mod thumbnail;
-pub mod time_axis;
-pub mod waiting;
+pub mod interaction;
+pub mod layout;
+pub mod output;
+mod shapes;
 
-pub use arranger::Arranger;
-pub use color::Color;
-pub use figure::{Figure, StyleClass};
+pub use diagrams::arranger::Arranger;
 pub use layout::board_items::hotspots;
 pub use layout::custom::CustomPicture;
 pub use layout::{Glide, Layout, LinkSeat, Spread, Viewport};
-pub use rect::Rect;
+pub use shapes::color::Color;
+pub use shapes::figure::{Figure, StyleClass};
+pub use shapes::rect::Rect;

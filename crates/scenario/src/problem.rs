@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use lab::error::{InputError, alternatives, closest};
+use lab::input::error::{InputError, alternatives, closest};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {

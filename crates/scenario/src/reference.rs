@@ -1,6 +1,6 @@
 //! The roles, actions and claims of one lab, as example lines.
 
-use lab::params::Settings;
+use lab::input::params::Settings;
 use session::catalog::Catalog;
 use tours::TourError;
 

@@ -54,7 +54,7 @@ pub struct Diagnostic {
     pub severity: Severity,
     /// Counted from 1.
     pub line: u32,
-    /// The bytes that it is about, in that line of the [normalized](lab::text::normalize) text. It may be empty.
+    /// The bytes that it is about, in that line of the [normalized](lab::input::text::normalize) text. It may be empty.
     pub columns: Range<usize>,
     pub message: String,
     pub fix: Option<Fix>,

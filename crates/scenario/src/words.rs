@@ -1,6 +1,6 @@
 //! Small helpers for words. Keywords ignore case.
 
-use lab::command::parse_duration;
+use lab::commands::parse_duration;
 
 /// The text after a keyword, which may have several words.
 pub fn after<'a>(text: &'a str, keyword: &str) -> Option<&'a str> {

@@ -9,8 +9,8 @@ use sim::NodeId;
 use sim::hash::StableHasher;
 
 use crate::space::Space;
-use lab::erased::Core;
-use lab::names::Names;
+use lab::input::names::Names;
+use lab::runtime::erased::Core;
 
 /// The size of the hash table of situations.
 pub(crate) const SLOTS: usize = 1 << 16;

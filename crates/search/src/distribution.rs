@@ -3,9 +3,9 @@
 use check::Status;
 use serde_json::{Value, json};
 
-use lab::erased::{Core, Opened};
-use lab::error::InputError;
-use lab::names::Names;
+use lab::InputError;
+use lab::input::names::Names;
+use lab::runtime::erased::{Core, Opened};
 use session::run::Run;
 use view::lens::system::{self, Figures, System};
 

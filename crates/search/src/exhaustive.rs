@@ -3,9 +3,9 @@
 pub use check::exhaustive::{Bounds, Coverage, Cut, Fault, Limits, Network};
 
 use crate::sweep::{Hit, Sweep};
-pub use lab::erased::scopes::Scopes;
-use lab::erased::scopes::Searched;
-use lab::error::InputError;
+use lab::InputError;
+pub use lab::runtime::erased::scopes::Scopes;
+use lab::runtime::erased::scopes::Searched;
 use session::run::Run;
 
 /// Settings that the user cannot change, because the search itself decides when messages arrive and

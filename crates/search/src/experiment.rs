@@ -20,9 +20,9 @@ use sim::random::{Domain, in_range, keyed};
 
 use crate::distribution;
 use crate::distribution::{Probe, Sample};
-use lab::command::{TIME_US_MAX, parse_duration};
-use lab::error::InputError;
-use lab::json::{self, Fields};
+use lab::InputError;
+use lab::commands::{TIME_US_MAX, parse_duration};
+use lab::input::json::{self, Fields};
 use session::catalog::Catalog;
 use session::run::Run;
 

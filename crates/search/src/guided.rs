@@ -16,7 +16,7 @@ use crate::player::play;
 use crate::replay::{Hit, RunOutcome, replay};
 use crate::shrink::shrink;
 use crate::space::{Space, choose, vary};
-use lab::error::InputError;
+use lab::InputError;
 use session::run::{Run, SEED_MAX};
 
 /// A hit with at most this many commands ends the search.

@@ -4,8 +4,8 @@
 //! An operation that injects a fault is not drawn here, because only its lab knows whether it is tolerated, and how to
 //! repair it.
 
-use lab::names::Names;
-use lab::ops::{ArgInfo, ArgKind, OpFault, OpInfo};
+use lab::commands::ops::{ArgInfo, ArgKind, OpFault, OpInfo};
+use lab::input::names::Names;
 use serde_json::Value;
 use session::Run;
 use sim::random::{Domain, Stream};

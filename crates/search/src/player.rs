@@ -10,10 +10,10 @@ use crate::coverage::{Coverage, Event, Visit};
 use crate::plan::{Fault, Move, Plan, Target};
 use crate::replay::{RunOutcome, pick, result};
 use crate::space::{RequestSamples, Space, choose};
-use lab::command::ADDED_MAX;
-use lab::erased::{Core, Opened};
-use lab::error::InputError;
-use lab::names::Names;
+use lab::InputError;
+use lab::commands::ADDED_MAX;
+use lab::input::names::Names;
+use lab::runtime::erased::{Core, Opened};
 use session::run::Run;
 
 /// The number of requests in a probe.

@@ -5,11 +5,11 @@ use check::sweep::Picks;
 use serde_json::Value;
 use sim::{Command, MessageId};
 
-use lab::command::ADDED_MAX;
-use lab::erased::{Core, Opened};
-use lab::error::InputError;
-use lab::names::Names;
-use lab::state::{End, VerdictState, digest_text};
+use lab::InputError;
+use lab::commands::ADDED_MAX;
+use lab::input::names::Names;
+use lab::runtime::erased::{Core, Opened};
+use lab::runtime::state::{End, VerdictState, digest_text};
 use session::run::Run;
 
 /// A violation and the run that reproduces it.

@@ -1,7 +1,7 @@
 //! Expands a seed's fault plan into a run.
 
 use check::sweep_plan::{Cluster, SweepPlan};
-use lab::error::InputError;
+use lab::InputError;
 use serde_json::Value;
 use session::Run;
 use sim::Stamped;

@@ -5,8 +5,8 @@ use sim::random::{Domain, Stream};
 
 use crate::space::free_params;
 use lab::info::SiteInfo;
-use lab::params::{ParamInfo, Setting, Shape};
-use lab::sites::{LATENCY_US_MAX, SERVERS_MAX, SITES_MAX, Sites};
+use lab::input::params::{ParamInfo, Setting, Shape};
+use lab::input::sites::{LATENCY_US_MAX, SERVERS_MAX, SITES_MAX, Sites};
 use session::run::Run;
 
 /// The RNG stream id, distinct from those of fault plans and guided search.

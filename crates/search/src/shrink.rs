@@ -3,7 +3,7 @@
 
 use crate::replay::{Hit, horizon_us, replay};
 use crate::space::{SIZE_PARAMS, free_params};
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
 use session::run::Run;
 
 /// Removing pairs and closing gaps take quadratic time, so runs with more commands than this skip

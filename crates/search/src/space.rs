@@ -7,8 +7,8 @@ use serde_json::Value;
 use sim::random::Stream;
 use sim::{Command, NodeId};
 
-use lab::ops::OpTarget;
-use lab::params::{ParamInfo, Setting};
+use lab::commands::ops::OpTarget;
+use lab::input::params::{ParamInfo, Setting};
 use session::run::Run;
 
 /// Parameters that count nodes, each with the minimum to try.

@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 
 use crate::distribution;
 use crate::distribution::{Distribution, Probe};
-use lab::command::TIME_US_MAX;
-use lab::error::InputError;
-use lab::json::Fields;
+use lab::InputError;
+use lab::commands::TIME_US_MAX;
+use lab::input::json::Fields;
 use session::run::Run;
 
 /// One shard of a sweep: the seeds with (seed − start) mod `of` = `number` − 1.

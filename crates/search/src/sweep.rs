@@ -3,8 +3,8 @@
 pub use crate::Hit;
 use session::run::Run;
 
-pub use lab::erased::sweeps::Sweep;
-use lab::erased::sweeps::{SeedOptions, SweepOutcome};
+pub use lab::runtime::erased::sweeps::Sweep;
+use lab::runtime::erased::sweeps::{SeedOptions, SweepOutcome};
 
 /// The step limit of a seed with random settings. A combination such as 200 nodes that gossip every 10 ms would
 /// otherwise take as long as thousands of other seeds.

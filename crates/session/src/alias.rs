@@ -1,6 +1,6 @@
 //! Applies the settings that a lab's alias stands for: `chang-roberts` is the ring election, not the bully.
 
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
 
 use crate::run::Run;
 

@@ -9,11 +9,11 @@ use std::sync::OnceLock;
 
 use serde_json::{Value, json};
 
-use lab::entry::Entry;
-use lab::error::InputError;
+use lab::Entry;
+use lab::InputError;
+use lab::commands::ops::OpInfo;
 use lab::info::{Card, VariantInfo};
-use lab::ops::OpInfo;
-use lab::params::ParamInfo;
+use lab::input::params::ParamInfo;
 
 /// A pending load of a code chunk.
 pub type Loading<T> = Pin<Box<dyn Future<Output = Result<T, LoadError>>>>;
@@ -221,7 +221,7 @@ impl Catalog {
                 "choices": param.choices().iter().map(|(word, _)| *word).collect::<Vec<_>>(),
             })
         };
-        let mut opening = lab::params::Settings::default();
+        let mut opening = lab::input::params::Settings::default();
         for (key, value) in lab.opens_with {
             opening.set(lab.params, key, value).expect("a lab opens with valid settings");
         }

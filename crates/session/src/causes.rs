@@ -11,8 +11,8 @@ use view::timeline::MarkKind;
 
 use crate::session::Session;
 use lab::Violation;
-use lab::command_text::Words;
-use lab::plain::{PlainEvent, PlainRecord};
+use lab::narration::commands::Words;
+use lab::narration::record::{PlainEvent, PlainRecord};
 
 /// The maximum number of sentences, including the last one about the violating step.
 const CAUSES_MAX: usize = 4;

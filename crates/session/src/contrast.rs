@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use lab::error::Quoted;
-use lab::params::ParamInfo;
-use lab::summary::{Severity, SummaryLine};
+use lab::input::error::Quoted;
+use lab::input::params::ParamInfo;
+use lab::runtime::summary::{Severity, SummaryLine};
 use lab::{InputError, LabInfo};
 use serde_json::Value;
 use view::scene::Headline;

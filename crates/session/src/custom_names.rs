@@ -1,9 +1,9 @@
 //! Reads and validates a run's custom node names.
 
-use lab::command::ADDED_MAX;
-use lab::error::InputError;
-use lab::json::kind_of;
-use lab::names::Names;
+use lab::InputError;
+use lab::commands::ADDED_MAX;
+use lab::input::json::kind_of;
+use lab::input::names::Names;
 use serde_json::Value;
 
 /// The longest name, in characters.
@@ -29,7 +29,7 @@ impl CustomNames {
         let (name, length) = (name.trim(), name.trim().chars().count());
         let problem = if !(1..=NAME_CHARS_MAX).contains(&length) {
             format!("has {length} characters; expected 1 to {NAME_CHARS_MAX}")
-        } else if lab::text::has_controls(name) {
+        } else if lab::input::text::has_controls(name) {
             "has a line break or a control character".to_owned()
         } else if let Some((other, _)) = self.0.iter().find(|(other, known)| other != id && known == name) {
             format!("is already the name of {other}")

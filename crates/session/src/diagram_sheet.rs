@@ -1,9 +1,9 @@
 //! Draws a session's space-time diagram without a page, for exports, thumbnails and layout tests.
 
 use render::Rect;
-use render::reveal::Reveal;
-use render::space_time::panel::{Content, Panel};
-use render::space_time::{CutSum, ExplainerDiagram, Header, Highlight, Plot, Sheet, TimeScale, Viewport};
+use render::diagrams::space_time::panel::{Content, Panel};
+use render::diagrams::space_time::{CutSum, ExplainerDiagram, Header, Highlight, Plot, Sheet, TimeScale, Viewport};
+use render::layout::reveal::Reveal;
 use view::lens::comparison::Clock;
 use view::lens::sorting::CLOCKS;
 use view::scene::Conversation;

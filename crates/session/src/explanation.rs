@@ -13,7 +13,7 @@ use crate::causes::{base_rank, decision, is_fault};
 use crate::session::Session;
 use crate::space_time::STEPS_MAX;
 use lab::Violation;
-use lab::plain::{PlainEvent, PlainRecord};
+use lab::narration::record::{PlainEvent, PlainRecord};
 
 /// With the violation itself, a story has at most twelve sentences.
 const SENTENCES_MAX: usize = 11;

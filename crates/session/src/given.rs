@@ -1,9 +1,9 @@
-//! Sets and checks a run's [given state](lab::given).
+//! Sets and checks a run's [given state](lab::input::given).
 
-use lab::error::InputError;
-use lab::given::{Given, GivenField};
+use lab::InputError;
 use lab::info::GivenInfo;
-use lab::names::Names;
+use lab::input::given::{Given, GivenField};
+use lab::input::names::Names;
 use serde_json::Value;
 use sim::NodeId;
 

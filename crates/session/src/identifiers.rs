@@ -1,9 +1,9 @@
-//! Sets and checks a run's [identifiers](lab::identifiers), and takes them from the numbers in nodes' names.
+//! Sets and checks a run's [identifiers](lab::input::identifiers), and takes them from the numbers in nodes' names.
 
-use lab::error::InputError;
-use lab::identifiers::{self, IdentifierInfo, number_in};
-use lab::json::kind_of;
-use lab::params::{IDENTIFIERS_KEY, ParamInfo};
+use lab::InputError;
+use lab::input::identifiers::{self, IdentifierInfo, number_in};
+use lab::input::json::kind_of;
+use lab::input::params::{IDENTIFIERS_KEY, ParamInfo};
 use serde_json::Value;
 use sim::NodeId;
 

@@ -6,10 +6,10 @@ use serde_json::Value;
 use sim::DiskMode;
 use view::lens::inspector::{Field, Group, Part};
 
-use lab::command_text;
-use lab::erased::NodeSnapshot;
 use lab::narration::Topic;
-use lab::state::Figure;
+use lab::narration::commands;
+use lab::runtime::erased::NodeSnapshot;
+use lab::runtime::state::Figure;
 
 /// Counts topics, the most frequent first: `9 heartbeats, 1 disk sync`.
 pub(crate) fn tally(topics: impl Iterator<Item = Topic>) -> String {
@@ -142,9 +142,9 @@ fn quantity(name: &str, value: &Value) -> (String, String) {
         size.map_or_else(|| one_line(value), |size| format!("{sign}{}", unit(size)))
     };
     let (name, text) = if let Some(name) = name.strip_suffix("_us") {
-        (name, with_unit(command_text::milliseconds))
+        (name, with_unit(commands::milliseconds))
     } else if let Some(name) = name.strip_suffix("_ppm") {
-        (name, with_unit(|ppm| format!("{} %", command_text::percent(ppm))))
+        (name, with_unit(|ppm| format!("{} %", commands::percent(ppm))))
     } else {
         (name, one_line(value))
     };
@@ -160,7 +160,7 @@ pub(crate) fn figure(metric: &'static str, value: u64) -> Figure {
     let name = name.replace('-', " ");
     // Percentiles such as p99 stay lowercase.
     let is_short = name.as_bytes().get(1).is_some_and(u8::is_ascii_digit);
-    Figure { name: if is_short { name } else { command_text::capital(&name) }, text, value }
+    Figure { name: if is_short { name } else { commands::capital(&name) }, text, value }
 }
 
 /// Formats a value on one line: `term 2, x=1`.

@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 
 use crate::catalog::{Catalog, LabListing};
 use crate::run::Run;
-use lab::error::{InputError, Quoted};
-use lab::json::{self, parse};
-use lab::state::End;
-use lab::text::normalize;
+use lab::input::error::{InputError, Quoted};
+use lab::input::json::{self, parse};
+use lab::input::text::normalize;
+use lab::runtime::state::End;
 
 /// The maximum decompressed size of a link, in bytes.
 pub const INFLATED_MAX: usize = 256 * 1024;

@@ -13,12 +13,12 @@ use view::lens::annotation::Annotation;
 use view::lens::space_time::{Event, ProcessChange, Stamp};
 use view::narration::Weight;
 
-use lab::command::write_message_id;
-use lab::command_text::Words;
+use lab::commands::write_message_id;
 use lab::info::LabInfo;
-use lab::names::Names;
+use lab::input::names::Names;
+use lab::narration::commands::Words;
+use lab::narration::record::{PlainEvent, PlainOutcome, PlainRecord};
 use lab::narration::{Narration, Topic};
-use lab::plain::{PlainEvent, PlainOutcome, PlainRecord};
 
 /// A step, described in terms of processes and messages.
 #[derive(Clone, Debug, PartialEq, Eq)]

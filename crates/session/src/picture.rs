@@ -1,16 +1,17 @@
 //! Renders a run's stage and panes as standalone SVG.
 
-use render::ring::{Input, RingArranger};
-use render::svg::{self, Canvas, Caption};
-use render::{Arranger, Viewport, thumbnail};
+use render::diagrams::ring::{Input, RingArranger};
+use render::output::svg::{self, Canvas, Caption};
+use render::output::thumbnail;
+use render::{Arranger, Viewport};
 use view::lens::ring;
 use view::pane::Block;
 use view::{Pane, PaneInfo, Picture, Stage, Theme};
 
 use crate::run::Run;
 use crate::session::Session;
-use lab::entry::Entry;
-use lab::error::InputError;
+use lab::Entry;
+use lab::InputError;
 use lab::info::VariantKind;
 
 /// The size of a picture of a scene, in pixels.
@@ -63,7 +64,7 @@ fn draw(view: Picture, session: &Session, mut stage: Stage, time_us: f64, size: 
     let ring = match view {
         Picture::Network => None,
         Picture::Ring => session.ask(&ring::Query::default()),
-        Picture::SpaceTime => return crate::diagram_sheet::whole_run(session, time_us, size).into_canvas(),
+        Picture::SpaceTime => return crate::diagram_sheet::whole_run(session, time_us, size).into(),
     };
     let mut viewport = viewport(size).for_reveal(session.reveal());
     let Some(ring) = ring else { return Canvas::of_stage(stage, viewport, caption, time_us) };
@@ -147,7 +148,8 @@ pub fn diagram(session: &Session, time_us: f64, theme: Theme, size: Size) -> Str
 /// Renders the story so far as a sequence diagram.
 #[must_use]
 pub fn sequence(session: &Session, theme: Theme, size: Size) -> String {
-    render::sequence::draw(&session.sequence(), size).svg(theme, &title(session, session.time_us() as f64))
+    let sheet = render::diagrams::sequence::draw(&session.sequence(), size);
+    sheet.svg(theme, &title(session, session.time_us() as f64))
 }
 
 /// Renders one of the lab's panes at the current time.
@@ -161,7 +163,12 @@ pub fn pane(session: &Session, info: &PaneInfo, pane: &Pane, theme: Theme, size:
             *block = Block::Facts(editor.facts());
         }
     }
-    render::pane::picture(&session.pane_with_names(pane), size.map_or(PANE_WIDTH, |(width, _)| width), theme, &title)
+    render::output::pane::picture(
+        &session.pane_with_names(pane),
+        size.map_or(PANE_WIDTH, |(width, _)| width),
+        theme,
+        &title,
+    )
 }
 
 /// Returns the title of a picture of the run at `time_us`.

@@ -7,7 +7,7 @@
 use serde_json::{Value, json};
 
 use crate::session::Session;
-use lab::error::InputError;
+use lab::InputError;
 
 /// Moves the event at `step` to `at_us`, then seeks to the later of that time and the session's
 /// previous time.

@@ -8,16 +8,16 @@ use view::layout::Point;
 
 use crate::catalog::Catalog;
 use crate::custom_names::CustomNames;
+use lab::Entry;
 use lab::cmd::Resolver;
-use lab::command::{self, COMMANDS_MAX, FAR, TIME_US_MAX};
+use lab::commands::{self, COMMANDS_MAX, FAR, TIME_US_MAX};
 use lab::definition::RunConfig;
-use lab::entry::Entry;
-use lab::error::{InputError, Quoted};
 use lab::info::{VariantInfo, VariantKind};
-use lab::json::{Fields, check_depth, kind_of};
-use lab::names::Names;
-use lab::params::{ParamInfo, Setting, Settings};
-pub use lab::state::End;
+use lab::input::error::{InputError, Quoted};
+use lab::input::json::{Fields, check_depth, kind_of};
+use lab::input::names::Names;
+use lab::input::params::{ParamInfo, Setting, Settings};
+pub use lab::runtime::state::End;
 
 /// The version of the run JSON format.
 pub const FORMAT_VERSION: u64 = 1;
@@ -163,10 +163,10 @@ impl Run {
     pub(crate) fn restarted_with(self, commands: Vec<lab::cmd::TimedCommand>) -> Result<Self, InputError> {
         let (entry, mut run) = (self.entry, Self { commands: Vec::new(), end: None, ..self });
         for command in commands {
-            let names = run.initial_names().with_added(command::ADDED_MAX);
+            let names = run.initial_names().with_added(commands::ADDED_MAX);
             let stamped = command.resolve(&Resolver::new(entry.info.params, &names))?;
             if let Command::Set { key, value: (low, high) } = stamped.command
-                && let Some(param) = entry.info.param_set_by(key)
+                && let Some(param) = entry.info.schema().param_set_by(key)
                 && !param.live
                 && stamped.at_us == 0
             {
@@ -227,7 +227,7 @@ impl Run {
     #[must_use]
     pub fn names(&self) -> Names {
         let initial = self.initial_names();
-        initial.with_added(command::added(&self.commands, initial.len()))
+        initial.with_added(commands::added(&self.commands, initial.len()))
     }
 
     /// Returns the names of the nodes that exist from the start.
@@ -259,7 +259,7 @@ impl Run {
     pub fn set_commands(&mut self, value: &Value) -> Result<(), InputError> {
         let entry = self.entry;
         let roster = self.config().roster(&self.initial_names());
-        self.commands = command::read_commands(value, &roster, |op| {
+        self.commands = commands::read_commands(value, &roster, |op| {
             (entry.check_op)(op, roster.names(), entry.info.ops)?;
             Ok(op.clone())
         })?;
@@ -320,7 +320,7 @@ impl Run {
         }
         if let Some(sites) = fields.get("sites") {
             run.site_info()?;
-            run.set_sites(lab::sites::Sites::from_json(sites)?)?;
+            run.set_sites(lab::input::sites::Sites::from_json(sites)?)?;
         }
         if let Some(added_to) = fields.get("added_to") {
             run.read_added_to(added_to).map_err(|error| error.within("added_to"))?;
@@ -375,7 +375,9 @@ impl Run {
 
     fn commands_json(&self, names: &Names) -> impl Iterator<Item = Value> {
         debug_assert!(self.commands.len() <= COMMANDS_MAX, "a run has too many commands");
-        self.commands.iter().map(|stamped| command::write_stamped(stamped, names, self.entry.info, Value::clone))
+        self.commands
+            .iter()
+            .map(|stamped| commands::write_stamped(stamped, names, self.entry.info.schema(), Value::clone))
     }
 
     fn to_json_with(&self, commands: Value, names: &Names) -> Value {
@@ -432,7 +434,7 @@ impl Run {
 
 /// Normalizes a script or a system, and checks its size.
 pub(crate) fn checked_source(text: &str, place: &str) -> Result<Arc<str>, InputError> {
-    let text = lab::text::normalize(text);
+    let text = lab::input::text::normalize(text);
     if text.len() > SCRIPT_BYTES_MAX {
         let (size, limit) = (text.len().div_ceil(1024), SCRIPT_BYTES_MAX / 1024);
         return Err(InputError::new(place, format!("has {size} KiB; the limit is {limit} KiB")));

@@ -1,7 +1,7 @@
 //! The sequence diagram of a run's story.
 
-use lab::command::write_message_id;
-use lab::plain::PlainEvent;
+use lab::commands::write_message_id;
+use lab::narration::record::PlainEvent;
 use sim::{Command, Manual, Map, NodeId};
 use view::lens::sequence::{Look, Sequence};
 use view::lens::space_time::Message;

@@ -3,7 +3,7 @@
 //! The diagram is built from [moments](crate::moment), so happened-before follows the causes that
 //! the simulator recorded.
 
-use lab::names::Names;
+use lab::input::names::Names;
 use sim::{Map, NodeId};
 use view::lens::space_time::{self, Message, SpaceTime, Window};
 use view::narration::Weight;

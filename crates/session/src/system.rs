@@ -1,6 +1,6 @@
 //! Runs that carry a user's system.
 
-use lab::error::InputError;
+use lab::InputError;
 use sim::{Command, NodeId, Stamped};
 
 use crate::run::{Run, checked_source};

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use lab::Entry;
-use lab::command::parse_duration;
-use lab::state::VerdictState;
+use lab::commands::parse_duration;
+use lab::runtime::state::VerdictState;
 use serde::Deserialize;
 use serde_json::Value;
 

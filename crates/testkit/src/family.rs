@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use lab::cast::Cast;
 use lab::cmd::Resolver;
-use lab::command::{ADDED_MAX, write_stamped};
+use lab::commands::cast::Cast;
+use lab::commands::{ADDED_MAX, write_stamped};
 use lab::{Entry, InputError, VariantKind};
 use serde_json::Value;
 use session::{Run, Session};
@@ -99,7 +99,8 @@ pub fn command_problems(entry: &'static Entry) -> Vec<String> {
     let info = entry.info;
     let validate = |mut run: Run| {
         let names = run.names().with_added(ADDED_MAX);
-        let json = run.commands.iter().map(|stamped| write_stamped(stamped, &names, info, Value::clone)).collect();
+        let json =
+            run.commands.iter().map(|stamped| write_stamped(stamped, &names, info.schema(), Value::clone)).collect();
         run.set_commands(&json)
     };
     let initial = Run::of_entry(entry).names();

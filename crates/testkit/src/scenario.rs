@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use lab::Entry;
 use lab::cmd::{LabCommand, Resolver, TimedCommand};
-use lab::command::ADDED_MAX;
+use lab::commands::ADDED_MAX;
 use lab::definition::{Lab, Setup};
 use session::{Run, Session};
 use sim::{Record, World};

@@ -1,7 +1,7 @@
 //! Checks that a lab's summary tells the truth about its clients, whatever single fault stays in place.
 
 use lab::Entry;
-use lab::summary::Severity;
+use lab::runtime::summary::Severity;
 use serde_json::{Value, json};
 use session::{Run, Session};
 

@@ -4,13 +4,13 @@ use std::rc::Rc;
 
 use check::{Oracle, Property, Status, Verdict};
 use lab::Entry;
-use lab::checks::Checks;
 use lab::clients::ServiceReport;
 use lab::cmd::{LabCommand, Resolver};
-use lab::command::ADDED_MAX;
+use lab::commands::ADDED_MAX;
+use lab::commands::ops;
 use lab::definition::{Lab, LabContext, Setup};
-use lab::names::Names;
-use lab::ops;
+use lab::input::names::Names;
+use lab::runtime::checks::Checks;
 use serde_json::Value;
 use session::Run;
 use sim::{Command, Driver, NodeId, Observer, Protocol, Record, Stamped, World};

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use lab::error::InputError;
-use lab::json::{self, Fields, kind_of};
+use lab::InputError;
+use lab::input::json::{self, Fields, kind_of};
 
 /// The version of the file format.
 const FORMAT_VERSION: u64 = 1;

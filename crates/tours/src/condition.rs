@@ -1,7 +1,7 @@
 //! Evaluates a file's predicates on a session, for waits, goals, assertions and the answers of a prediction.
 
-use lab::predicate::{FactSource, Predicate};
-use lab::state::VerdictState;
+use lab::info::predicate::{FactSource, Predicate};
+use lab::runtime::state::VerdictState;
 use serde_json::Value;
 use session::Session;
 
@@ -12,7 +12,7 @@ const POLL_STEPS_MAX: u64 = 5_000;
 pub type Condition = Predicate<String>;
 
 /// A constraint that was read from a file.
-pub type Constraint = lab::predicate::Constraint<String>;
+pub type Constraint = lab::info::predicate::Constraint<String>;
 
 /// The present state of a session. Its notes are events, which a [`Watch`] looks for.
 pub(crate) struct Present<'a>(pub &'a Session);
@@ -76,7 +76,7 @@ pub(crate) fn assert(condition: &Condition, session: &Session, start: (u64, u64)
 }
 
 /// The notes of one step.
-struct StepNotes(Vec<lab::state::NoteState>);
+struct StepNotes(Vec<lab::runtime::state::NoteState>);
 
 impl FactSource for StepNotes {
     fn has_note(&self, note: &str, node: Option<&str>) -> bool {

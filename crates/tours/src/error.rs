@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use lab::error::{InputError, OneLine};
+use lab::input::error::{InputError, OneLine};
 
 /// An error in a tour's text.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -30,8 +30,8 @@ pub use moves::command_to_json;
 pub use plan::{Plan, ScenarioPlan, StepPlan};
 pub use player::{Player, Progress, Scene, StepKind, StepStatus};
 
-use render::gesture_hint::GestureHint;
-use render::reveal::Reveal;
+use render::layout::gesture_hint::GestureHint;
+use render::layout::reveal::Reveal;
 use serde_json::Value;
 use sim::Command;
 use view::lens::LensKind;

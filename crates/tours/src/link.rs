@@ -2,7 +2,7 @@
 //! deflate, such as the script of a fence, writes `#scenario=` and the percent-encoded text.
 
 use crate::{BYTES_MAX, TourError};
-use lab::error::{InputError, Quoted};
+use lab::input::error::{InputError, Quoted};
 use session::link::{deflate, fragment, inflate};
 
 const PREFIX: &str = "tour1.";

@@ -1,8 +1,8 @@
 //! Compares the reader's move in an explainer with the one that the step asks for.
 
-use lab::command;
-use lab::sites::Sites;
-use render::gesture_hint::GestureHint;
+use lab::commands;
+use lab::input::sites::Sites;
+use render::layout::gesture_hint::GestureHint;
 use serde_json::Value;
 use session::{Run, Session};
 use sim::Command;
@@ -12,7 +12,7 @@ use crate::Attempt;
 /// A command in the run format, without a time.
 #[must_use]
 pub fn command_to_json(command: &Command<Value>, run: &Run) -> Value {
-    command::write_command(command, &run.names(), run.entry.info, Value::clone)
+    commands::write_command(command, &run.names(), run.entry.info.schema(), Value::clone)
 }
 
 impl Attempt {

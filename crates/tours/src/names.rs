@@ -1,6 +1,6 @@
 //! Puts custom node names into a tour's runs and texts.
 
-use lab::error::InputError;
+use lab::InputError;
 use view::Renames;
 
 use crate::words::Span;

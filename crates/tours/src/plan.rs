@@ -83,7 +83,11 @@ impl Plan {
         let last = self.stops.last().expect("a tour has a step");
         let mut session = last.full().open()?;
         session.seek(last.end_us);
-        let end = lab::state::End { step: session.step_count(), time_us: session.time_us(), digest: session.digest() };
+        let end = lab::runtime::state::End {
+            step: session.step_count(),
+            time_us: session.time_us(),
+            digest: session.digest(),
+        };
         Ok(Run { end: Some(end), ..last.full().clone() })
     }
 

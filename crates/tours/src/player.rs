@@ -11,7 +11,7 @@ use sim::Stamped;
 use crate::condition::{Present, Watch};
 use crate::plan::{Plan, StepPlan, true_answers};
 use crate::{Step, Tour, TourError, Wait, moves};
-use render::reveal::Reveal;
+use render::layout::reveal::Reveal;
 use session::Session;
 use session::run::Run;
 use view::lens::space_time::Relation;

@@ -5,8 +5,8 @@ use toml::de::{DeTable, DeValue};
 use toml_parser::lexer::TokenKind;
 
 use crate::TourError;
-use lab::error::InputError;
-use lab::json::DEPTH_MAX;
+use lab::InputError;
+use lab::input::json::DEPTH_MAX;
 
 /// The line number of every value, keyed by a path such as `step[2].do[0].node`.
 #[derive(Clone, Debug, Default)]

@@ -1,6 +1,6 @@
 //! The markup of a step's text: only paragraphs, `*emphasis*` and `` `code` ``.
 
-use lab::error::InputError;
+use lab::InputError;
 
 /// A paragraph. Blank lines separate paragraphs.
 pub type Paragraph = Vec<Span>;

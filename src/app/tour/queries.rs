@@ -1,7 +1,7 @@
 //! Common questions about the running tour. Each tracks the signals that its answer depends on, unless it says otherwise.
 
 use leptos::prelude::untrack;
-use render::gesture_hint::GestureHint;
+use render::layout::gesture_hint::GestureHint;
 use tours::{StepKind, StepStatus};
 
 use super::{StepAction, Tours};

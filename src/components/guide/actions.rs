@@ -1,6 +1,6 @@
 //! The buttons beside the caption. Those of the guide's step stay while the caption shows an answer.
 
-use lab::command::NamedCommand;
+use lab::commands::NamedCommand;
 use lab::{Goal, VariantKind};
 use leptos::prelude::*;
 use session::Session;

@@ -2,7 +2,7 @@
 
 use catalog::{Destination, Page, SEQUELS, SUBJECTS, address};
 use leptos::prelude::*;
-use render::gesture_hint::GestureHint;
+use render::layout::gesture_hint::GestureHint;
 use tours::StepStatus;
 use tours::words::{Paragraph, Span};
 use view::Picture;

@@ -1,6 +1,6 @@
 //! How the properties stand.
 
-use lab::state::VerdictState;
+use lab::runtime::state::VerdictState;
 use leptos::prelude::*;
 use view::lens::LensKind;
 use view::seconds;

@@ -1,6 +1,6 @@
 //! What somebody has done to the run, as a list: each command can be muted, moved in time or removed, which makes a branch.
 
-use lab::json;
+use lab::input::json;
 use leptos::prelude::*;
 use session::{Edit, ListedCommand};
 

@@ -1,7 +1,7 @@
 //! The story of a violation, at the top of the panel. The space-time diagram shows its cone meanwhile.
 
 use leptos::prelude::*;
-use render::space_time::Axis;
+use render::diagrams::space_time::Axis;
 use session::explanation::Explanation;
 use view::narration::Statement;
 use view::{Sentence, seconds};

@@ -1,6 +1,6 @@
 //! What the lab counts and measures; where two runs stand side by side, of both.
 
-use lab::state::Figure;
+use lab::runtime::state::Figure;
 use leptos::prelude::*;
 use view::lens::LensKind;
 

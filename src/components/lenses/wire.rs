@@ -1,7 +1,8 @@
 //! Messages in flight: a list for those who cannot see them move, and a legend for those who can.
 
 use leptos::prelude::*;
-use render::{draw, svg};
+use render::draw;
+use render::output::svg;
 use view::Stage;
 use view::lens::LensKind;
 

@@ -4,8 +4,8 @@
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html::Div;
 use leptos::prelude::*;
-use render::pane::{BlockDrawing, Draw, Part, TimeAxis};
-use render::svg::markup;
+use render::diagrams::pane::{BlockDrawing, Draw, Part, TimeAxis};
+use render::output::svg::markup;
 use view::pane::{Block, Item, ItemButton, time};
 
 use crate::platform::{events, focus, measure};

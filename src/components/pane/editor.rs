@@ -1,7 +1,7 @@
 //! A line of text at a node, to type in: keystrokes become requests, several at a time, and what others write comes in
 //! around whoever types.
 
-use lab::command::{NamedCommand, NamedOp};
+use lab::commands::{NamedCommand, NamedOp};
 use leptos::html::Input;
 use leptos::prelude::*;
 use render::Color;

@@ -3,8 +3,8 @@
 
 use leptos::prelude::*;
 use render::Color;
-use render::pane::mark_figures;
-use render::svg::markup;
+use render::diagrams::pane::mark_figures;
+use render::output::svg::markup;
 use view::pane::{Id, Item, ItemButton, Mark, PaneAction};
 
 use crate::app::use_app;
@@ -33,7 +33,7 @@ pub fn perform(playground: Playground, pane: &'static str, action: &PaneAction) 
     match action {
         // Panes are public data, so their commands are JSON.
         PaneAction::Command(command) => {
-            if let Err(error) = lab::json::parse(command.as_bytes(), "command")
+            if let Err(error) = lab::input::json::parse(command.as_bytes(), "command")
                 .and_then(|json| playground.try_send(Event::ExecuteJson(json)))
             {
                 playground.report(error.to_string());

@@ -1,6 +1,6 @@
 //! The status chip: the checks in a few words. It opens the panel.
 
-use lab::summary::Severity;
+use lab::runtime::summary::Severity;
 use leptos::prelude::*;
 
 use super::summary::severity_look;

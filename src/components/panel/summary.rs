@@ -1,6 +1,6 @@
 //! The checks in two lines, at the foot of the panel: one for safety and one for service.
 
-use lab::summary::{Severity, Summary, SummaryLine};
+use lab::runtime::summary::{Severity, Summary, SummaryLine};
 use leptos::prelude::*;
 use session::Session;
 

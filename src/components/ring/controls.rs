@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use player::ring::RingEvent;
 use render::Rect;
-use render::reveal::Reveal;
-use render::ring::Frame;
+use render::diagrams::ring::Frame;
+use render::layout::reveal::Reveal;
 use view::lens::ring::position_percent;
 
 use super::use_ring;

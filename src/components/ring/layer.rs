@@ -1,10 +1,11 @@
-//! Shows the stage as a ring. `render::ring` draws it, and each of its layers replaces its markup only when that changes.
+//! Shows the stage as a ring. `render::diagrams::ring` draws it, and each of its layers replaces its markup only when that changes.
 
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use render::ring::{BASE_LAYER, LAYERS, WALK_LAYER};
-use render::{Figure, draw, svg};
+use render::diagrams::ring::{BASE_LAYER, LAYERS, WALK_LAYER};
+use render::output::svg;
+use render::{Figure, draw};
 use view::Stage;
 
 use super::{RingState, use_ring};

@@ -1,7 +1,7 @@
 //! The forms that edit a site, a link between sites, and a server.
 
 use lab::InputError;
-use lab::sites::LATENCY_US_MAX;
+use lab::input::sites::LATENCY_US_MAX;
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use session::sites::SiteEdit;

@@ -1,7 +1,7 @@
 //! The actions of a selected site, or of the link between two.
 
-use lab::command::LinkChange;
-use lab::sites::SiteFault;
+use lab::commands::LinkChange;
+use lab::input::sites::SiteFault;
 use leptos::prelude::*;
 use session::sites::SiteEdit;
 

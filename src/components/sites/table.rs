@@ -1,7 +1,7 @@
 //! The survival table beside the stage. A click on a row plays its worst case, and shows its reason.
 
 use lab::InputError;
-use lab::sites::{SITES_MAX, SiteFault};
+use lab::input::sites::{SITES_MAX, SiteFault};
 use leptos::prelude::*;
 use search::single_faults::sites::{Case, Fault, Loss, Row, SurvivalTable, Verdict, cluster_of};
 use session::sites::SiteEdit;
@@ -141,7 +141,9 @@ fn play(playground: Playground, case: Case) -> Result<(), InputError> {
     let run = case.prepare(&playground.read(cluster_of))?.run();
     let fault = match case.fault {
         Fault::None => None,
-        Fault::Server(server) => Some(Event::Execute(lab::command::NamedCommand::Crash(run.names().of(server).into()))),
+        Fault::Server(server) => {
+            Some(Event::Execute(lab::commands::NamedCommand::Crash(run.names().of(server).into())))
+        }
         Fault::Site(site) => Some(Event::ApplySiteFaults(vec![SiteFault::Crash(site)])),
         Fault::Link(a, b) => Some(Event::ApplySiteFaults(vec![SiteFault::Cut(a, b)])),
     };

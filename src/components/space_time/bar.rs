@@ -1,7 +1,7 @@
 //! What is done to the diagram as a whole: what its axis means, which processes and events are in it, search, logs.
 
 use leptos::prelude::*;
-use render::space_time::Axis;
+use render::diagrams::space_time::Axis;
 
 use super::log::{LogSource, open_log};
 use crate::app::use_app;

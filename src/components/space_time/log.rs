@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use formats::shiviz::{
     DELIMITER, Execution, Export, FORMATS, Imported, Log, LogFile, Malformed, format_of, import_files,
 };
-use lab::text::escape_controls;
+use lab::input::text::escape_controls;
 use leptos::prelude::*;
 use player::diagram::Recorded;
 

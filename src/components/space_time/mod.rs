@@ -11,7 +11,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::reactive::owner::WeakOwner;
 use player::diagram::{DiagramState, Followed, Options, Recorded};
-use render::space_time::{Axis, Plot, Viewport};
+use render::diagrams::space_time::{Axis, Plot, Viewport};
 use session::comparison::compare;
 use view::Picture;
 use view::global_state::Cut;

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use player::gesture::{Action, Gesture, LINK_REACH, Target, preview_stroke};
 use player::ring::RingEvent;
 use player::{Player, PressKind};
-use render::hit;
+use render::interaction::hit;
 use view::Stage;
 use view::cut::CutPreview;
 use view::geometry::Spot;

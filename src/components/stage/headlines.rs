@@ -1,7 +1,8 @@
 //! A scene's headline figures, each with its sparkline.
 
 use leptos::prelude::*;
-use render::{draw, svg};
+use render::draw;
+use render::output::svg;
 use view::scene::Headline;
 
 use crate::playground::use_playground;

@@ -2,7 +2,8 @@
 
 use leptos::prelude::*;
 use player::gesture::LINK_REACH;
-use render::{Rect, draw, svg};
+use render::output::svg;
+use render::{Rect, draw};
 use view::geometry::Spot;
 use view::shapes::route;
 

@@ -1,7 +1,7 @@
 //! The sliders, switches and menus for a scene's key settings.
 
-use lab::command_text::percent;
-use lab::params::{ParamInfo, Setting, Shape};
+use lab::input::params::{ParamInfo, Setting, Shape};
+use lab::narration::commands::percent;
 use leptos::prelude::*;
 use view::Picture;
 use view::scene::Control;

@@ -1,6 +1,6 @@
 //! The field that looks up a key in an overlay network.
 
-use lab::command::{NamedCommand, NamedOp};
+use lab::commands::{NamedCommand, NamedOp};
 use leptos::prelude::*;
 use view::Stage;
 

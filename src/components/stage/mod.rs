@@ -24,7 +24,7 @@ use std::fmt::Write as _;
 
 use leptos::prelude::*;
 use render::Rect;
-use render::reveal::Part;
+use render::layout::reveal::Part;
 use view::placement::Placement;
 use view::{Picture, Stage};
 

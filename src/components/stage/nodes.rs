@@ -1,7 +1,7 @@
 //! Nodes: a click or Enter picks one, a double click crashes or restarts it, a drag or the arrow keys move it.
 //! A double click opens a stack of replicas.
 
-use lab::command::NamedCommand;
+use lab::commands::NamedCommand;
 use leptos::prelude::*;
 use view::pane::Id;
 use view::placement::Outline;

@@ -1,8 +1,9 @@
 //! The SVG parts of a scene: groups and shelves, cards, gates and the halo. `render` draws them.
 
 use leptos::prelude::*;
-use render::reveal::Reveal;
-use render::{Figure, Layout, details, draw};
+use render::draw::details;
+use render::layout::reveal::Reveal;
+use render::{Figure, Layout, draw};
 use view::Stage;
 use view::scene::Scene;
 

@@ -2,7 +2,8 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
-use render::{sequence, svg};
+use render::diagrams::sequence;
+use render::output::svg;
 
 use crate::platform::{dom, events};
 use crate::playground::use_playground;

@@ -1,6 +1,6 @@
 //! The heading of one of two runs side by side.
 
-use lab::summary::Severity;
+use lab::runtime::summary::Severity;
 use leptos::prelude::*;
 
 use crate::app::use_router;

@@ -1,11 +1,11 @@
 //! The buttons over the messages and timers that wait during delivery by hand. The canvas draws them.
 
-use lab::command::{MessageAct, NamedCommand};
+use lab::commands::{MessageAct, NamedCommand};
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
 use render::Rect;
-use render::reveal::Reveal;
-use render::waiting::Waiting;
+use render::layout::reveal::Reveal;
+use render::layout::waiting::Waiting;
 use session::Session;
 use view::Stage;
 

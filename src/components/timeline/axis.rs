@@ -3,7 +3,7 @@
 use leptos::ev;
 use leptos::html::{Div, Input};
 use leptos::prelude::*;
-use render::time_axis::{self as drawing, Bands, Flag, Sizes};
+use render::layout::time_axis::{self as drawing, Bands, Flag, Sizes};
 use session::Edit;
 use view::seconds;
 use view::shapes::HUES;

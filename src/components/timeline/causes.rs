@@ -2,7 +2,7 @@
 //! for the keyboard and for screen readers too.
 
 use leptos::prelude::*;
-use render::time_axis::spread;
+use render::layout::time_axis::spread;
 use view::Sentence;
 
 use crate::app::{use_app, use_router};

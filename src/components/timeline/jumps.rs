@@ -1,7 +1,7 @@
 //! Jumps from one turning point to the next, also to those that nobody has simulated yet.
 
 use lab::Roles;
-use lab::command::TIME_US_MAX;
+use lab::commands::TIME_US_MAX;
 use leptos::prelude::*;
 use view::seconds;
 use view::timeline::{JumpKind, Strip, Target};

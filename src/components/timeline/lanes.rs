@@ -3,7 +3,7 @@
 use leptos::html::Div;
 use leptos::prelude::*;
 use player::Player;
-use render::time_axis::tenth;
+use render::layout::time_axis::tenth;
 use session::Contrast;
 use view::seconds;
 use view::timeline::Branch;

@@ -10,7 +10,7 @@ mod speed;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use render::time_axis::{Sizes, Window};
+use render::layout::time_axis::{Sizes, Window};
 use view::timeline::Strip;
 
 use crate::platform::keyboard;

@@ -1,8 +1,8 @@
 //! The playback speed and its menu.
 
 use catalog::address::SPEED_RANGE;
-use lab::command::NamedCommand;
-use lab::json;
+use lab::commands::NamedCommand;
+use lab::input::json;
 use leptos::prelude::*;
 use view::pointer::HOVER_SPEED_MAX;
 

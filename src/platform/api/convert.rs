@@ -2,8 +2,8 @@
 
 use js_sys::{Array, Object, Symbol};
 use lab::InputError;
-use lab::error::Quoted;
-use lab::json::DEPTH_MAX;
+use lab::input::error::Quoted;
+use lab::input::json::DEPTH_MAX;
 use serde::Serialize;
 use serde_json::Value;
 use serde_wasm_bindgen::Serializer;

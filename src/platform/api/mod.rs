@@ -129,7 +129,7 @@ pub fn install(api: impl Api, tours: impl TourApi) {
             api.step(if count.is_undefined() { 1 } else { whole(&count, "n", STEPS_MAX)? })
         })),
     );
-    method("seek", own!(api => act_on(move |time| api.seek(whole(&time, "us", lab::command::TIME_US_MAX)?))));
+    method("seek", own!(api => act_on(move |time| api.seek(whole(&time, "us", lab::commands::TIME_US_MAX)?))));
     method(
         "setSpeed",
         own!(api => act_on(move |speed| {

@@ -481,7 +481,7 @@ fn modules_in_a_circle_are_seen() {
 
 #[test]
 fn a_protocol_that_knows_its_audience_is_seen() {
-    let bad = "use lab::names::Names;\nlet x = view::Stage::default();\n";
+    let bad = "use lab::input::names::Names;\nlet x = view::Stage::default();\n";
     assert_eq!(engine_only("crates/families/time/src/clocks/oracle.rs", bad).len(), 2);
     none(engine_only("crates/families/time/src/clocks/lab.rs", bad));
     none(engine_only("crates/families/time/src/clocks/lab/words.rs", bad));

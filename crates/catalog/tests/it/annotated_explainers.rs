@@ -1,6 +1,6 @@
 //! The explainers with cuts, intervals and waits draw what their captions name.
 
-use render::reveal::Part;
+use render::layout::reveal::Part;
 use session::{Session, diagram_sheet};
 use tours::words::Span;
 

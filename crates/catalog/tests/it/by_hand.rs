@@ -1,7 +1,7 @@
 //! Random schedules by hand, in every lab with a network.
 
 use lab::Entry;
-use lab::command::{MessageAct, NamedCommand};
+use lab::commands::{MessageAct, NamedCommand};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;
@@ -65,7 +65,7 @@ impl Scheduler {
 
     fn request(&mut self, session: &mut Session) {
         let ops = session.run_as_opened().entry.info.ops;
-        let op = ops.iter().find(|op| !lab::ops::is_fault(&op.example(), ops));
+        let op = ops.iter().find(|op| !lab::commands::ops::is_fault(&op.example(), ops));
         let Some(op) = op else { return };
         let nodes: Vec<_> = session.processes().into_iter().filter(|node| op.can_be_sent_to(node)).collect();
         if let Some(node) = self.pick(&nodes) {
@@ -88,7 +88,7 @@ fn a_correct_lab_violates_nothing_and_its_link_replays() {
         for _ in 0..scheduler.0.config().cases {
             let mut session = scheduler.play(entry, entry.info.variants[0].id, 100);
             compute_views(&session);
-            let sheet = render::sequence::draw(&session.sequence(), Some((400.0, 440.0)));
+            let sheet = render::diagrams::sequence::draw(&session.sequence(), Some((400.0, 440.0)));
             assert!(sheet.size().1 >= 440.0);
 
             // No deadline may pass while the user thinks, and none may have passed when delivery resumes.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use catalog::challenges;
-use lab::params::Setting;
+use lab::input::params::Setting;
 use serde_json::json;
 use session::{Run, Session};
 use tours::challenge::{Challenge, ChallengeEntry, Judge, Score, Status};

@@ -6,7 +6,7 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use lab::Entry;
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;

@@ -1,7 +1,7 @@
 //! The pictures of the clocks explainer agree with its captions, and show only what a step has revealed.
 
-use render::reveal::Part;
-use render::space_time::Sheet;
+use render::diagrams::space_time::Sheet;
+use render::layout::reveal::Part;
 use serde_json::json;
 use session::{Session, diagram_sheet};
 use tours::words::Span;

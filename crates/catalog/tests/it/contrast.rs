@@ -1,7 +1,7 @@
 //! Deriving the second of two runs that are shown side by side.
 
 use lab::InputError;
-use lab::command::NamedCommand;
+use lab::commands::NamedCommand;
 use session::contrast::{Contender, describe_difference};
 use session::{Contrast, Run};
 

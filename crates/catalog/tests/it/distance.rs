@@ -1,6 +1,6 @@
 //! Distance as latency in the labs: a node that is dragged away hears later, and a run tells it all.
 
-use lab::params::DISTANCE_ON_US;
+use lab::input::params::DISTANCE_ON_US;
 use serde_json::{Value, json};
 use session::{Run, Session, link};
 use view::layout::Point;

@@ -1,6 +1,6 @@
 //! The rules that every built-in explainer keeps.
 
-use render::gesture_hint::GestureHint;
+use render::layout::gesture_hint::GestureHint;
 use render::{Arranger, Viewport};
 use session::picture;
 use tours::{Player, Step, words};

@@ -10,7 +10,7 @@ mod guide;
 
 use std::path::Path;
 
-use lab::json::one_line;
+use lab::input::json::one_line;
 use lab::{Entry, VariantKind};
 use serde_json::Value;
 use session::{End, Run, Session};

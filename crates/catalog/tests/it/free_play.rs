@@ -1,6 +1,6 @@
 //! The guide gives way to free play after any command that it did not ask for, and leads back.
 
-use lab::params::Setting;
+use lab::input::params::Setting;
 use serde_json::{Value, json};
 use session::{Run, Session};
 

@@ -1,7 +1,8 @@
 //! Drags, cuts and partitions at random in every cluster lab, and audits the scene after each gesture.
 
-use lab::command::{LinkRef, NamedCommand};
-use render::{Arranger, Viewport, audit, draw};
+use lab::commands::{LinkRef, NamedCommand};
+use render::output::audit;
+use render::{Arranger, Viewport, draw};
 use session::{Run, Session};
 use sim::random::{Domain, Stream};
 use view::layout::{HEIGHT, Point, WIDTH};

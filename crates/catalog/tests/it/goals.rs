@@ -1,7 +1,7 @@
 //! What each lab invites to comes true on its cluster, as it is said, and is taken back by going back in time.
 
-use lab::command::NamedCommand;
-use lab::predicate::Predicate;
+use lab::commands::NamedCommand;
+use lab::info::predicate::Predicate;
 use lab::{Goal, VariantKind};
 use serde_json::json;
 use session::{Run, Session};

@@ -4,8 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use render::ring::{Input, RingArranger};
-use render::{Arranger, Figure, Viewport, audit, draw};
+use render::diagrams::ring::{Input, RingArranger};
+use render::output::audit;
+use render::{Arranger, Figure, Viewport, draw};
 use serde_json::Value;
 use session::{Run, Session, diagram_sheet};
 use view::Picture;
@@ -79,8 +80,11 @@ fn ring_problems(session: &Session, viewport: Viewport) -> Vec<String> {
     let layout =
         RingArranger::default().arrange(&mut stage, ring.clone(), &Input::default(), session.reveal(), viewport);
     assert_has_halo(&stage, &layout);
-    [audit::problems(&stage, &layout), render::ring::missing(&stage, &ring, &layout, session.reveal(), viewport)]
-        .concat()
+    [
+        audit::problems(&stage, &layout),
+        render::diagrams::ring::missing(&stage, &ring, &layout, session.reveal(), viewport),
+    ]
+    .concat()
 }
 
 /// Audits the ring or the diagram in all windows, if the lab opens with one of them in place of its scene.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use lab::Entry;
 use lab::info::LabInfo;
-use lab::params::{ParamInfo, number};
+use lab::input::params::{ParamInfo, number};
 use serde_json::{Value, json};
 use session::{Run, Session};
 use sim::ParamKey;
@@ -19,7 +19,7 @@ fn leak<T>(value: T) -> &'static T {
 /// A setting of a live parameter that is not its default.
 fn another(param: &ParamInfo) -> Value {
     let low = if param.default.low < param.max { param.default.low + 1 } else { param.min };
-    param.to_json(lab::params::Setting { low, high: param.default.high.max(low) })
+    param.to_json(lab::input::params::Setting { low, high: param.default.high.max(low) })
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! A plain opening has real names, few words, and asks its question before the answer.
 
-use lab::summary::Severity;
+use lab::runtime::summary::Severity;
 use render::{Arranger, Viewport};
 use serde_json::json;
 use session::{Run, Session, picture};
@@ -93,10 +93,10 @@ fn the_clock_labs_open_with_at_most_85_words() {
                 let mut stage = session.stage();
                 let scene = stage.scene.as_mut().unwrap();
                 (scene.callout, scene.headlines) = (None, Vec::new());
-                render::svg::picture(
+                render::output::svg::picture(
                     stage,
                     Viewport::new(LAPTOP.0, LAPTOP.1),
-                    render::svg::Caption::Hidden,
+                    render::output::svg::Caption::Hidden,
                     time_us as f64,
                     Theme::Light,
                     "",

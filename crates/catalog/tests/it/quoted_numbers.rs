@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use lab::pace::Pace;
+use lab::info::pace::Pace;
 use regex_lite::Regex;
 use session::{Run, Session};
 use tours::words;
@@ -168,7 +168,7 @@ fn tour_steps_quote_the_stage() {
         for index in 0..player.tour().steps.len() {
             let (start, end) = (figures(&show(player.enter(index))), figures(&follow(&mut player, index)));
             let (step, place) = (&player.tour().steps[index], format!("{}, step {}", tour.id, index + 1));
-            if step.reveal.shows(render::reveal::Part::Figures) {
+            if step.reveal.shows(render::layout::reveal::Part::Figures) {
                 audit.check(&place, step.prediction.as_ref().map_or("", |asked| &asked.reveal), &end);
                 audit.check(&place, &words::plain(&step.words), &[start, end].concat());
             }

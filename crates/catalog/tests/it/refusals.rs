@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lab::Entry;
-use lab::ops::{ArgInfo, ArgKind, OpInfo};
-use lab::requests::{LatestRequests, RequestOutcome, RequestState};
+use lab::clients::requests::{LatestRequests, RequestOutcome, RequestState};
+use lab::commands::ops::{ArgInfo, ArgKind, OpInfo};
 use serde_json::{Value, json};
 use session::answer::{AnswerKind, Experiment};
 use session::{Run, Session};

@@ -1,6 +1,6 @@
 //! The status and the stage tell the truth in the labs on consensus, transactions, consistency and replication.
 
-use lab::summary::Severity;
+use lab::runtime::summary::Severity;
 use serde_json::{Value, json};
 use session::{Run, Session};
 use testkit::scene::{callout_title, card, headline_values, scene, step_until};

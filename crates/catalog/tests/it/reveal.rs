@@ -1,6 +1,6 @@
 //! Explainers that authors write: the picture in any lab, the reader's moves, and errors.
 
-use render::reveal::{Part, Reveal};
+use render::layout::reveal::{Part, Reveal};
 use render::{Arranger, Viewport, draw};
 use serde_json::{Value, json};
 use session::Run;

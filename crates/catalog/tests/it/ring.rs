@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lab::placements::circle;
+use lab::definition::placements::circle;
 use serde_json::{Value, json};
 use session::{Run, Session};
 use view::PaneQuery;

@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use render::reveal::{Part, Reveal};
-use render::ring::{Frame, Input, RingArranger};
+use render::diagrams::ring::{Frame, Input, RingArranger};
+use render::layout::reveal::{Part, Reveal};
 use render::{Color, Figure, Layout, Viewport, draw};
 use serde_json::json;
 use session::Session;

@@ -1,6 +1,6 @@
 //! Runs as data: what is written is read, and what is wrong is named.
 
-use lab::params::{ParamInfo, number};
+use lab::input::params::{ParamInfo, number};
 use std::pin::pin;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::task::{Context, Poll, Waker};

@@ -82,7 +82,7 @@ fn a_crash_that_dooms_new_work_shows_before_that_work_times_out() {
                 continue;
             }
             let line = session.checks_summary().service.unwrap();
-            assert_eq!(line.severity, lab::summary::Severity::Warning, "{lab}, {time_us} µs: {}", line.text);
+            assert_eq!(line.severity, lab::runtime::summary::Severity::Warning, "{lab}, {time_us} µs: {}", line.text);
         }
     }
 }

@@ -462,11 +462,11 @@ fn time_ends_after_a_day() {
         session.apply(&json!({"do": "crash", "node": format!("n{node}")})).unwrap();
     }
     session.seek(u64::MAX);
-    assert_eq!(session.time_us(), lab::command::TIME_US_MAX);
+    assert_eq!(session.time_us(), lab::commands::TIME_US_MAX);
     assert!(session.advance(u64::MAX, 10), "it got as far as one gets");
     assert!(!session.step());
     session.seek_step(u64::MAX);
-    assert_eq!(session.time_us(), lab::command::TIME_US_MAX);
+    assert_eq!(session.time_us(), lab::commands::TIME_US_MAX);
     let run = session.run();
     open(&link::decode(catalog::catalog(), &link::encode(&run).unwrap()).unwrap()).check_end().unwrap();
 }

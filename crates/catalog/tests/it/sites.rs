@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use algorithms::hashing::{self, HashKind, Ring};
-use lab::sites::SiteFault;
+use lab::input::sites::SiteFault;
 use search::single_faults::sites::{Loss, Row, SiteFaults, SurvivalTable, Verdict};
 use search::sweep::{Sweep, sweep_seed};
 use serde_json::{Value, json};

@@ -5,8 +5,8 @@
 
 use std::sync::Mutex;
 
-use lab::pace::Pace;
-use lab::summary::{Severity, SummaryLine};
+use lab::info::pace::Pace;
+use lab::runtime::summary::{Severity, SummaryLine};
 use serde_json::Value;
 use session::{Run, Session, link};
 use sim::Command;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lab::params::{ParamInfo, Setting, Shape};
+use lab::input::params::{ParamInfo, Setting, Shape};
 use session::Run;
 use sim::Command;
 

@@ -1,6 +1,6 @@
 //! The cost of the client ledger in a sweep: the same seeds and fault plans, with and without it.
 
-use lab::erased::sweeps::{Observed, SeedOptions};
+use lab::runtime::erased::sweeps::{Observed, SeedOptions};
 use session::Run;
 
 use crate::measure::{cpu_ms, row};

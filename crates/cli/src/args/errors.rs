@@ -4,7 +4,7 @@ use std::error::Error as _;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, Error};
-use lab::error::closest;
+use lab::input::error::closest;
 
 /// The npm package has a program of the same name.
 const NPM_HINT: &str = "with the npm package of docs/INSTALL.md, `npx netsplit` serves the page, and `npx netsplit copy DIR` copies it into a site";

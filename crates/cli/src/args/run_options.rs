@@ -122,7 +122,7 @@ impl RunOptions {
             run.set_seed(seed)?;
         }
         if let Some(path) = &self.commands {
-            let commands = lab::json::parse(input::read_file(path)?.as_bytes(), "not JSON");
+            let commands = lab::input::json::parse(input::read_file(path)?.as_bytes(), "not JSON");
             commands.and_then(|commands| run.set_commands(&commands)).map_err(|error| input::in_file(path, &error))?;
         }
         Ok((run, Origin::Other))

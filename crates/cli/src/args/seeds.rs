@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 use std::ops::Range;
 
-use lab::text::escape_controls;
+use lab::input::text::escape_controls;
 use search::statistics::Shard;
 use session::run::SEED_MAX;
 

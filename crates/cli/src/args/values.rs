@@ -1,7 +1,7 @@
 //! Parsers for the values of options. The caller puts the option's name before an error.
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use lab::command::{TIME_US_MAX, parse_duration};
+use lab::commands::{TIME_US_MAX, parse_duration};
 
 /// Any whole number.
 pub fn number(text: &str) -> Result<u64, String> {

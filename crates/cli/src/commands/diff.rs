@@ -4,7 +4,7 @@ use std::io::Write;
 
 use clap::{ArgMatches, ValueHint};
 use console::style;
-use lab::error::OneLine;
+use lab::input::error::OneLine;
 use serde_json::json;
 use session::diff::{Diff, DivergingStep, FieldDiff};
 

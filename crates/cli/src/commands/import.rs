@@ -6,8 +6,8 @@ use std::io::Write;
 
 use clap::ValueHint;
 use formats::shiviz::{self, Execution, Imported, Log, LogFile, Malformed};
-use lab::error::OneLine;
-use lab::text::escape_controls;
+use lab::input::error::OneLine;
+use lab::input::text::escape_controls;
 use serde_json::{Value, json};
 
 use crate::exit::{self, Failure};

@@ -5,9 +5,9 @@ use std::io::{self, Write};
 use console::style;
 use formats::export::Subject;
 use lab::Entry;
+use lab::info::scenario::Pairs;
 use lab::info::{LabInfo, VariantInfo};
-use lab::params::{IDENTIFIERS_KEY, ParamInfo};
-use lab::scenario::Pairs;
+use lab::input::params::{IDENTIFIERS_KEY, ParamInfo};
 use serde_json::Value;
 
 use crate::exit::{self, Failure};

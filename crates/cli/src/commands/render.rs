@@ -13,7 +13,7 @@ use std::path::Path;
 use catalog::still::Still;
 use clap::ValueHint;
 use formats::export::{FRAMES_MAX, Subject};
-use lab::command::{TIME_US_MAX, parse_duration};
+use lab::commands::{TIME_US_MAX, parse_duration};
 use lab::info::LabInfo;
 use session::{Session, picture};
 use tours::{Plan, Tour};

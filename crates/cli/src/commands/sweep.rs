@@ -8,7 +8,7 @@ use std::ops::ControlFlow;
 
 use clap::{ArgMatches, ValueHint};
 use console::style;
-use lab::error::OneLine;
+use lab::input::error::OneLine;
 use search::distribution;
 use search::distribution::Probe;
 use search::statistics::{Shard, Statistics};

@@ -4,8 +4,8 @@ mod outcomes;
 
 use std::io::Write;
 
-use lab::error::alternatives;
-use lab::params::ParamInfo;
+use lab::input::error::alternatives;
+use lab::input::params::ParamInfo;
 use session::Run;
 use tours::{Plan, Tour, TourError, Wait, link, words};
 

@@ -4,8 +4,8 @@ use histories::{Analysis, Checker, Malformed, Model, Op, Options, Parts};
 use serde_json::Value;
 
 use super::{Source, bad_init, malformed};
-use lab::error::InputError;
-use lab::text::escape_controls;
+use lab::InputError;
+use lab::input::text::escape_controls;
 
 /// A history for a [`Checker`].
 pub struct WorkloadHistory {

@@ -4,8 +4,8 @@
 use serde_json::{Map, Value};
 
 use super::{at_line, numbers};
-use lab::error::InputError;
-use lab::json;
+use lab::InputError;
+use lab::input::json;
 
 /// The maximum nesting depth.
 const DEPTH_MAX: u32 = 64;

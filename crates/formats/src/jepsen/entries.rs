@@ -4,8 +4,8 @@ use serde_json::{Value, json};
 
 use super::edn::Reader;
 use super::{Format, at_line, numbers};
-use lab::error::InputError;
-use lab::json;
+use lab::InputError;
+use lab::input::json;
 
 /// The names of the loggers that Jepsen uses to print operations as they happen.
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];

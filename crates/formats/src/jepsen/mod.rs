@@ -26,8 +26,8 @@ use serde_json::Value;
 
 pub use self::analyzed::{WorkloadHistory, WorkloadVerdict};
 pub use self::verdict::{History, Verdict};
-use lab::error::InputError;
-use lab::text::{escape_controls, normalize};
+use lab::InputError;
+use lab::input::text::{escape_controls, normalize};
 
 /// The file format of a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -123,7 +123,7 @@ pub fn check(text: &str, format: Format, object: Object, init: &Value, states_ma
 #[must_use]
 pub fn initial(text: &str) -> Value {
     let text = if text == "nil" { "null" } else { text };
-    let mut value = lab::json::parse(numbers::exact(text).as_bytes(), "").unwrap_or_else(|_| text.into());
+    let mut value = lab::input::json::parse(numbers::exact(text).as_bytes(), "").unwrap_or_else(|_| text.into());
     value.sort_all_objects();
     value
 }

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use serde_json::Value;
 
-use lab::json;
+use lab::input::json;
 
 /// The maximum number of zeros that an integer may end in. Every double is below 10³⁰⁹.
 const DIGITS_MAX: usize = 400;

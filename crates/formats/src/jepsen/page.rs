@@ -4,18 +4,18 @@
 use histories::linearizability::{Describer, STATES_MAX, with_list};
 use histories::{Isolation, Model, Options, items};
 use render::Figure;
-use render::pane::Draw;
+use render::diagrams::pane::Draw;
 use serde_json::Value;
 use view::pane::{Axis, Block, Item, Lane, Lanes, Mark, Pattern, Span};
 
 use super::{Format, History, Parsed, initial, parse};
-use lab::error::InputError;
-use lab::text::isolate;
+use lab::InputError;
+use lab::input::text::isolate;
 
 /// Handles a request. `{text, format, model, init, isolation, negative_balances}` checks a history,
 /// detecting an empty format or model. `{lanes, from, lines, width}` draws rows.
 pub fn answer(request: &str) -> Result<String, InputError> {
-    let request = lab::json::parse(request.as_bytes(), "not JSON")?;
+    let request = lab::input::json::parse(request.as_bytes(), "not JSON")?;
     match request["text"].as_str() {
         Some(text) => check(text, &request),
         None => Ok(draw(&request)),
@@ -81,7 +81,7 @@ fn draw(request: &Value) -> String {
             *text = line.map(Value::to_string).unwrap_or_default();
         }
         svg += &format!("<g data-from=\"{}\">", part.item.and_then(|item| item.full).unwrap_or_default());
-        svg += &render::svg::portable_markup(&figures);
+        svg += &render::output::svg::portable_markup(&figures);
         svg += "</g>";
     }
     svg + "</svg>"

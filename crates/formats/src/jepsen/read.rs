@@ -8,8 +8,8 @@ use serde_json::{Map, Value};
 use super::entries::{self, normalize_name, word};
 use super::times::Times;
 use super::{Format, at_line};
-use lab::error::InputError;
-use lab::json;
+use lab::InputError;
+use lab::input::json;
 
 /// The maximum number of operations pending at once.
 const PENDING_MAX: usize = 10_000;

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use super::at_line;
-use lab::error::InputError;
+use lab::InputError;
 
 #[derive(Default)]
 pub(super) struct Times {

@@ -7,8 +7,8 @@ use histories::{Malformed, Model, Object, Op};
 use serde_json::{Value, json};
 
 use super::{Source, bad_init};
-use lab::error::InputError;
-use lab::text::{escape_controls, isolate};
+use lab::InputError;
+use lab::input::text::{escape_controls, isolate};
 
 /// The maximum number of characters that a verdict quotes from a line.
 const EXCERPT_MAX: usize = 200;

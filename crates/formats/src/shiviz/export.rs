@@ -4,7 +4,7 @@ use algorithms::clocks::VectorClock;
 use serde_json::Value;
 use sim::{Map, NodeId};
 
-use lab::error::{InputError, OneLine};
+use lab::input::error::{InputError, OneLine};
 use session::moment::Moment;
 use view::lens::space_time::ProcessChange;
 

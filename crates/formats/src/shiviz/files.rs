@@ -7,8 +7,8 @@ use regex_lite::Regex;
 use super::formats::{DEFAULT_REGEX, DELIMITER, Detected, FORMATS, delimiter_of, detect};
 use super::import::{Execution, Imported, Malformed, Reader};
 use super::pattern::{Header, build, compile};
-use lab::error::InputError;
-use lab::text::{line_breaks, normalize};
+use lab::InputError;
+use lab::input::text::{line_breaks, normalize};
 
 /// The maximum number of warnings per log.
 const WARNINGS_MAX: usize = 10;

@@ -12,9 +12,9 @@ use view::narration::Weight;
 
 use super::Hosts;
 use super::formats::after_clock;
-use lab::error::InputError;
-use lab::json::parse;
-use lab::text::isolate;
+use lab::InputError;
+use lab::input::json::parse;
+use lab::input::text::isolate;
 
 /// The maximum number of events in an execution.
 const EVENTS_MAX: usize = 200_000;

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use view::Renames;
 use view::narration::Weight;
 
-use lab::text::escape_controls;
+use lab::input::text::escape_controls;
 use session::moment::{MessageRef, Moment};
 
 /// The maximum number of messages and notes, which keeps a diagram readable.

@@ -25,8 +25,8 @@ use algorithms::clocks::{Order, VectorClock};
 use serde_json::{Map, Value};
 use sim::NodeId;
 
-use lab::error::InputError;
-use lab::json::kind_of;
+use lab::InputError;
+use lab::input::json::kind_of;
 
 /// The maximum number of hosts in a log.
 pub const HOSTS_MAX: usize = 1_000;
@@ -39,7 +39,7 @@ pub fn compare(first: &str, second: &str) -> Result<Order, InputError> {
     let mut hosts = Hosts::default();
     let mut read = |text: &str, which: &str| -> Result<VectorClock, InputError> {
         let problem = "is not JSON; expected a clock like {\"A\":1}";
-        let value = lab::json::parse(text.as_bytes(), problem).map_err(|error| error.within(which))?;
+        let value = lab::input::json::parse(text.as_bytes(), problem).map_err(|error| error.within(which))?;
         let value = match value {
             Value::Array(counts) if are_lists => {
                 counts.into_iter().enumerate().map(|(index, count)| (index.to_string(), count)).collect()

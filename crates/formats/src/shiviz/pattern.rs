@@ -3,7 +3,7 @@
 
 use regex_lite::{Regex, RegexBuilder};
 
-use lab::error::InputError;
+use lab::InputError;
 
 /// The maximum length of a regex, in bytes.
 const REGEX_BYTES_MAX: usize = 2_000;

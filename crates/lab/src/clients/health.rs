@@ -6,7 +6,7 @@ use sim::{Net, NodeId};
 use super::cause::Cause;
 use super::limits::one_way_us;
 use super::reach::{is_open, stopped};
-use crate::distance::Distances;
+use crate::commands::distance::Distances;
 
 /// The faults of a cluster at one moment. Each method returns the first fault that it finds, so that `?` chains them.
 ///

@@ -1,7 +1,7 @@
 //! The ledger's recent results, from which both the headlines and the status are made.
 
 use super::work::{Completion, Service};
-use crate::recent::{Samples, Window};
+use crate::clients::recent::{Samples, Window};
 
 /// Bad results with more good ones than this between them are unrelated.
 const RELATED_GAP_MAX: u64 = 16;

@@ -7,8 +7,8 @@ use super::history::{History, RecentWork, Timing};
 use super::limits::ServiceLimits;
 use super::open::{Open, OpenWork};
 use super::work::{ClientFlow, Completion, Service, Totals};
-use crate::recent::Window;
-use crate::sites::ClientProgress;
+use crate::clients::recent::Window;
+use crate::input::sites::ClientProgress;
 
 /// The most unfinished work of one client. Work beyond it counts as failed.
 pub(super) const OPEN_MAX: usize = 16_384;

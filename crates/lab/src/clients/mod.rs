@@ -12,8 +12,10 @@ mod ledger;
 mod limits;
 mod open;
 pub mod reach;
+pub mod recent;
 mod report;
 pub mod request_queue;
+pub mod requests;
 mod sent;
 mod survey;
 #[cfg(test)]

@@ -7,7 +7,7 @@ use super::history::{Episode, Episodes};
 use super::judge::FindCause;
 use super::ledger::{Account, ClientLedger, OUTAGE_FAILURES};
 use super::work::{ClientFlow, Service};
-use crate::recent::Window;
+use crate::clients::recent::Window;
 
 /// A way in which clients are not served as usual.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,6 +1,12 @@
 //! The [`Lab`] trait, which each lab implements, and the types that it works with.
 
 mod client_model;
+pub mod delegates;
+pub mod helpers;
+pub mod history_pane;
+pub mod link;
+pub mod memo;
+pub mod placements;
 mod scene_model;
 
 pub use client_model::{ClientModel, NoClients};
@@ -16,17 +22,16 @@ use sim::{ClusterConfig, Flags, Operation, ParamSpec, Params, Protocol, Record, 
 use view::layout::{self, Point};
 use view::{MessageShape, Pane, PaneQuery};
 
-use crate::bands::RoleChange;
+use crate::clients::requests::{RequestOutcome, RequestStep};
 use crate::clients::{ClientLedger, ServiceLimits, across_sites};
-use crate::command::{ADDED_MAX, Roster};
+use crate::commands::{ADDED_MAX, Roster};
+use crate::definition::link::LinkContext;
 pub use crate::info::RunConfig;
+use crate::info::scenario::{Access, Values};
 use crate::info::{LabInfo, VariantInfo};
-use crate::link::LinkContext;
-use crate::names::Names;
+use crate::input::names::Names;
+use crate::input::params::{ParamInfo, Setting, Settings, param};
 use crate::narration::Narration;
-use crate::params::{ParamInfo, Setting, Settings, param};
-use crate::requests::{RequestOutcome, RequestStep};
-use crate::scenario::{Access, Values};
 
 /// A lab's cluster for one variant and one choice of parameters.
 pub struct Setup<L: Lab> {
@@ -66,9 +71,9 @@ impl<'a> RunConfig<'a> {
         (low, high)
     }
 
-    /// Returns the [sites](crate::sites) in which the servers stand.
+    /// Returns the [sites](crate::input::sites) in which the servers stand.
     #[must_use]
-    pub const fn sites(&self) -> &'a crate::sites::Sites {
+    pub const fn sites(&self) -> &'a crate::input::sites::Sites {
         &self.settings.sites
     }
 
@@ -78,15 +83,15 @@ impl<'a> RunConfig<'a> {
         self.settings.source.as_deref()
     }
 
-    /// Returns the run's [identifiers](crate::identifiers), or none if it keeps the lab's own.
+    /// Returns the run's [identifiers](crate::input::identifiers), or none if it keeps the lab's own.
     #[must_use]
     pub fn identifiers(&self) -> &'a [u32] {
         &self.settings.identifiers
     }
 
-    /// Returns the nodes' [given state](crate::given).
+    /// Returns the nodes' [given state](crate::input::given).
     #[must_use]
-    pub const fn given(&self) -> &'a crate::given::Given {
+    pub const fn given(&self) -> &'a crate::input::given::Given {
         &self.settings.state
     }
 
@@ -145,7 +150,8 @@ impl<'a> RunConfig<'a> {
     pub fn roster(&self, names: &Names) -> Roster {
         let args = || self.info.ops.iter().flat_map(|op| op.args);
         let limiting = self.info.params.iter().filter(|param| args().any(|arg| arg.at_most == Some(param.key)));
-        Roster::new(names, self.info).with_limits(limiting.map(|param| (param.key, self.range(param).1)).collect())
+        Roster::new(names, self.info.schema())
+            .with_limits(limiting.map(|param| (param.key, self.range(param).1)).collect())
     }
 
     /// Returns the bug flags, with only the flag named after the variant set, if there is one.
@@ -205,7 +211,7 @@ pub struct LabContext<'a, L: Lab> {
 impl<L: Lab> LabContext<'_, L> {
     /// The period that the lab's rates and averages cover at this time.
     #[must_use]
-    pub fn window(self) -> crate::recent::Window {
+    pub fn window(self) -> crate::clients::recent::Window {
         self.ledger.window(self.world.time_us())
     }
 }
@@ -217,6 +223,17 @@ impl<L: Lab> Clone for LabContext<'_, L> {
 }
 
 impl<L: Lab> Copy for LabContext<'_, L> {}
+
+/// A change in a node's role, for the timeline's bands. Each lab names its own roles.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RoleChange {
+    /// The node takes charge, with this term or other number.
+    Holds(u64),
+    /// The node becomes a candidate, with this number.
+    Seeks(u64),
+    /// The node is no longer in charge or a candidate.
+    Ends,
+}
 
 /// Presents an algorithm as a lab, or as several labs that differ in their [`LabInfo`]. Implementations are stateless:
 /// all state lives in the run.
@@ -324,8 +341,8 @@ mod tests {
     use sim::{Metrics, Param};
 
     use super::*;
-    use crate::kit::{correct, live, range};
-    use crate::params::{choice, number, switch};
+    use crate::definition::helpers::{correct, live, range};
+    use crate::input::params::{choice, number, switch};
 
     #[derive(Clone, Copy, Debug, Default, PartialEq, Param)]
     enum Mode {

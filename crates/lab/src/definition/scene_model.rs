@@ -4,10 +4,10 @@ use sim::{MessageId, NodeId, Protocol, Record};
 use view::scene::{Identity, MessageLabel, Scene};
 
 use super::{Lab, LabContext};
-use crate::cmd::{LabCommand, Reaction};
+use crate::commands::builders::{LabCommand, Reaction};
 use crate::facts::{Effect, Explanation, Finding, Move};
-use crate::names::Names;
-use crate::scenario::{States, Values};
+use crate::info::scenario::{States, Values};
+use crate::input::names::Names;
 
 /// Builds a lab's [`Scene`].
 ///

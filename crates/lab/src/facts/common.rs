@@ -6,11 +6,11 @@ use view::scene::{Card, Scene, StatusKind};
 
 use super::{Explanation, Finding, FollowedRequest, Harm, Rank, offer_repair};
 use crate::clients::reach::{is_running, stopped};
+use crate::clients::requests::{RequestOutcome, RequestState};
 use crate::clients::{ClientLedger, Service, ServiceReport, TroubleKind};
-use crate::command_text::capital;
 use crate::info::LabInfo;
-use crate::names::Names;
-use crate::requests::{RequestOutcome, RequestState};
+use crate::input::names::Names;
+use crate::narration::commands::capital;
 
 /// The id of the finding that acknowledged writes are lost.
 pub const LOST_WRITES: &str = "lost-writes";

@@ -3,8 +3,8 @@
 use sim::NodeId;
 use view::scene::Target;
 
-use crate::cmd::LabCommand;
-use crate::predicate::Predicate;
+use crate::commands::builders::LabCommand;
+use crate::info::predicate::Predicate;
 
 /// How much a finding matters. Of the findings that a move has caused, the caption shows the highest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -19,8 +19,8 @@ pub use repair::offer_repair;
 pub use request::{FollowedRequest, RequestResult};
 
 use crate::clients::Totals;
-use crate::predicate::{FactSource, Leaders};
-use crate::verdict::VerdictState;
+use crate::info::predicate::{FactSource, Leaders};
+use crate::info::verdict::VerdictState;
 
 /// The facts of a run at one moment.
 pub struct Facts {

@@ -2,7 +2,7 @@
 
 use sim::{Command, NodeId, Stamped};
 
-use crate::distance::{self, CommandRole};
+use crate::commands::distance::{self, CommandRole};
 
 /// The commands of one instant. A gesture or a button may give several.
 pub struct Move<'a, Op>(pub &'a [Stamped<Op>]);

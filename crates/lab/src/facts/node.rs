@@ -8,7 +8,7 @@ use super::Explanation;
 use super::common::sentence;
 use crate::clients::reach::{is_running, passes};
 use crate::clients::{Cause, ClientState};
-use crate::names::Names;
+use crate::input::names::Names;
 
 /// The state of one node.
 pub(crate) struct NodeSources<'a> {

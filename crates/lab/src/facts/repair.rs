@@ -32,9 +32,9 @@ mod tests {
     use sim::{Command, NodeId};
 
     use super::*;
-    use crate::cmd::Resolver;
+    use crate::commands::builders::Resolver;
     use crate::facts::NextAction;
-    use crate::names::Names;
+    use crate::input::names::Names;
 
     const N1: NodeId = NodeId(0);
     const N2: NodeId = NodeId(1);

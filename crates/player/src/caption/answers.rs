@@ -2,7 +2,7 @@
 
 use lab::VariantKind;
 use lab::facts::{Facts, Finding, Harm, Rank};
-use lab::summary::HarmAge;
+use lab::runtime::summary::HarmAge;
 use session::Session;
 use session::answer::{Answer, Effects, Experiment, LatestMove};
 use view::Stage;

@@ -20,7 +20,7 @@ mod step;
 
 use std::ops::Range;
 
-use lab::predicate::Predicate;
+use lab::info::predicate::Predicate;
 use session::answer::{Answer, NextStep};
 use view::Stage;
 use view::scene::Target;

@@ -1,7 +1,7 @@
 //! The answers to moves that give the run no command, and so have no twin: a stroke that misses, an undo and a restart.
 
-use lab::command_text::format_setting;
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
+use lab::narration::commands::format_setting;
 use lab::prelude::Command;
 use session::Run;
 

@@ -3,7 +3,7 @@
 
 use lab::Violation;
 use lab::facts::{Facts, TROUBLE};
-use lab::predicate::Predicate;
+use lab::info::predicate::Predicate;
 use session::Session;
 use session::answer::{Answer, AnswerKind, LatestMove};
 use view::lens::ring::Ring;

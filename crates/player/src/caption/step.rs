@@ -1,6 +1,6 @@
 //! The guide's step as the page shows it.
 
-use lab::predicate::Predicate;
+use lab::info::predicate::Predicate;
 use lab::{Goal, VariantKind};
 use session::Session;
 use view::Stage;
@@ -40,7 +40,7 @@ impl GuideStep {
         };
 
         if run.variant.kind != VariantKind::Correct {
-            let title = lab::command_text::capital(run.variant.title);
+            let title = lab::narration::commands::capital(run.variant.title);
             let is_pending = run.variant.kind == VariantKind::Bug && !session.can_undo();
             return Self { is_pending, ..words((&title, run.variant.summary)) };
         }

@@ -1,8 +1,8 @@
 //! Delivery by hand. After each move the run plays until it is at rest, and then pauses.
 
 use lab::InputError;
-use lab::command::NamedCommand;
-use lab::given::GivenField;
+use lab::commands::NamedCommand;
+use lab::input::given::GivenField;
 use view::Picture;
 
 use super::Player;

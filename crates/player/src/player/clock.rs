@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use render::emphasis::Emphasis;
+use render::interaction::emphasis::Emphasis;
 use session::Session;
 
 use super::Player;

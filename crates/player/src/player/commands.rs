@@ -1,8 +1,8 @@
 //! Changes the run: commands, edits of the past, undo and branches.
 
 use lab::InputError;
-use lab::command::{LinkRef, NamedCommand};
-use lab::params::{ParamInfo, Setting, distance_on_us};
+use lab::commands::{LinkRef, NamedCommand};
+use lab::input::params::{ParamInfo, Setting, distance_on_us};
 use serde_json::Value;
 use session::{BoardEffect, Contrast, Edit, Session};
 

@@ -14,7 +14,7 @@ mod sites;
 mod stage;
 mod views;
 
-use lab::command::NamedCommand;
+use lab::commands::NamedCommand;
 use lab::{InputError, LabInfo};
 use session::explanation::Explanation;
 use session::retime::retime;

@@ -1,7 +1,7 @@
 //! Replaces the open run: with another one, with a restart of it, or with one from the history.
 
 use lab::InputError;
-use render::reveal::Reveal;
+use render::layout::reveal::Reveal;
 use serde_json::Value;
 use session::{Run, Session};
 

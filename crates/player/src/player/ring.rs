@@ -1,8 +1,8 @@
 //! Adds servers to the hash ring, and keeps the user's ring when a setting restarts the run.
 
 use lab::InputError;
-use lab::command::{NamedCommand, NamedOp};
-use lab::params::{ParamInfo, Setting};
+use lab::commands::{NamedCommand, NamedOp};
+use lab::input::params::{ParamInfo, Setting};
 use lab::prelude::Command;
 use session::{Run, Session};
 use view::lens::ring::Query;

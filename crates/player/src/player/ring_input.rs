@@ -1,8 +1,8 @@
 //! Handles [`RingEvent`]s, and shows their preview on the stage and in the pane beside it.
 
 use lab::InputError;
-use lab::command::{NamedCommand, NamedOp};
-use render::ring::{Frame, HeldPeer, HeldToken, Input, Preview, overlay_frame};
+use lab::commands::{NamedCommand, NamedOp};
+use render::diagrams::ring::{Frame, HeldPeer, HeldToken, Input, Preview, overlay_frame};
 use view::Picture;
 use view::geometry::Spot;
 use view::lens::ring::{Query, Ring};
@@ -225,7 +225,7 @@ impl Player {
         let RingInput { key, held, trial_vnodes } = self.ring_input(side);
         let trial = |vnodes: u32| {
             let ring = self.surfaces[side as usize].shown_ring()?;
-            Some(lab::placements::circle(ring.planned().membership.with_vnodes(vnodes)))
+            Some(lab::definition::placements::circle(ring.planned().membership.with_vnodes(vnodes)))
         };
         Input {
             // An explainer has no lookup field.

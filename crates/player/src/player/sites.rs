@@ -1,8 +1,8 @@
 //! Changes a run's sites, and answers with the effect on its survival.
 
 use lab::InputError;
-use lab::command_text::capital;
-use lab::sites::SiteFault;
+use lab::input::sites::SiteFault;
+use lab::narration::commands::capital;
 use session::sites::SiteEdit;
 use view::geometry::Spot;
 

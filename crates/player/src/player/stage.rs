@@ -1,8 +1,8 @@
 //! Handles the events of one stage: its size, its selection and catching a message.
 
 use render::Viewport;
-use render::hit::Messages;
-use render::reveal::Reveal;
+use render::interaction::hit::Messages;
+use render::layout::reveal::Reveal;
 use view::geometry::Spot;
 
 use super::Player;

@@ -1,6 +1,6 @@
 //! The reader's moves in an explainer, which has no playback controls and no menus.
 
-use render::gesture_hint::GestureHint;
+use render::layout::gesture_hint::GestureHint;
 use tours::{StepKind, StepStatus};
 
 use super::Handler;

@@ -1,6 +1,6 @@
 //! Opens steps, follows their status, and moves between them.
 
-use render::reveal::Reveal;
+use render::layout::reveal::Reveal;
 use tours::{Scene, StepKind, StepStatus};
 
 use super::Handler;

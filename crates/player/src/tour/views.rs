@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use render::gesture_hint::GestureHint;
+use render::layout::gesture_hint::GestureHint;
 use session::{Catalog, TourEntry};
 use tours::words::Paragraph;
 use tours::{Prediction, StepKind, StepStatus, Tour};

@@ -1,6 +1,6 @@
 //! A user's system: stacks of replicas, moved cards, and the comparison with an earlier system.
 
-use lab::command::{LinkRef, NamedCommand};
+use lab::commands::{LinkRef, NamedCommand};
 use netsplit_player::actions::{NodeAction, NodeMenu, node_name};
 use netsplit_player::{Event, Side};
 use serde_json::json;

@@ -1,6 +1,6 @@
 //! Delivery by hand, as the page drives it.
 
-use lab::command::{MessageAct, NamedCommand};
+use lab::commands::{MessageAct, NamedCommand};
 use netsplit_player::{Event, Side};
 use serde_json::json;
 

@@ -1,7 +1,7 @@
 //! The nodes of a side glide together, and return on healing.
 
 use netsplit_player::Event;
-use render::reveal::{Part, Reveal};
+use render::layout::reveal::{Part, Reveal};
 use serde_json::json;
 use view::geometry::Spot;
 

@@ -1,6 +1,6 @@
 //! A stand-in for the page: it sends events, runs frames and timers, and records outputs.
 
-use lab::command::NamedCommand;
+use lab::commands::NamedCommand;
 use netsplit_player::ring::RingEvent;
 use netsplit_player::{Event, Host, Output, Player, Side, Timer, Update};
 use serde_json::{Value, json};

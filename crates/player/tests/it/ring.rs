@@ -1,6 +1,6 @@
 //! Changing the hash ring.
 
-use lab::params::Setting;
+use lab::input::params::Setting;
 use netsplit_player::Event;
 use serde_json::{Value, json};
 use view::lens::Ring;

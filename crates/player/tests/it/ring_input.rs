@@ -3,7 +3,7 @@
 use netsplit_player::gesture::{Action, Gesture, Target};
 use netsplit_player::ring::{Hold, RingEvent};
 use netsplit_player::{Event, Output, Side};
-use render::ring::{Frame, overlay_frame};
+use render::diagrams::ring::{Frame, overlay_frame};
 use serde_json::{Value, json};
 use view::Picture;
 use view::cut::CutPreview;

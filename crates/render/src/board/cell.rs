@@ -4,12 +4,12 @@ use view::geometry::Spot;
 use view::scene::{CallOutcome, Cell, CellState, Verdict};
 use view::shapes::Anchor;
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::icons;
-use crate::marks;
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::icons;
+use crate::shapes::marks;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// Draws the box of an item, and returns the color of its text.
 pub fn ground(out: &mut Drawing, rect: Rect, radius: f64, hue: Option<u32>, state: CellState) -> Color {

@@ -4,10 +4,10 @@ use view::geometry::Spot;
 use view::scene::{Button, Drag, Press};
 use view::shapes::Anchor;
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// The least width and height of a target, as WCAG 2.2 requires.
 pub(super) const TARGET_MIN: f64 = 24.0;

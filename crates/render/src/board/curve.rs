@@ -5,10 +5,10 @@ use view::scene::Curve;
 use view::shapes::Anchor;
 
 use super::{Hotspot, Picture, Size};
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 pub const SIZE: Size = Size { width: 330.0, width_min: 176.0, height: 230.0, height_min: 104.0 };
 /// The height of the legend, and of the labels below the plot.

@@ -5,10 +5,10 @@ use view::scene::{Arrangement, Arrow, Cell, CellState, Graph, Tile};
 use view::shapes::{self, Anchor};
 
 use super::{Hotspot, Picture, Size, cell, column_width, controls};
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 const TILE_HEIGHT: f64 = 44.0;
 const TILE_HEIGHT_MIN: f64 = 38.0;

@@ -4,10 +4,10 @@ use view::scene::{Column, Verdict};
 use view::shapes::Anchor;
 
 use super::{Hotspot, Picture, Size, cell};
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 pub const SIZE: Size = Size { width: 300.0, width_min: 240.0, height: 128.0, height_min: 84.0 };
 /// The height of the labels below the columns.

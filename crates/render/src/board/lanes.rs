@@ -4,10 +4,10 @@ use view::scene::{Lanes, Marker, Span, SpanState};
 use view::shapes::Anchor;
 
 use super::{Hotspot, Picture, Size, cell, controls};
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 const LANE_HEIGHT: f64 = 28.0;
 const LANE_HEIGHT_MIN: f64 = 19.0;

@@ -4,11 +4,11 @@ use view::scene::Listing;
 use view::shapes::Anchor;
 
 use super::{Hotspot, Picture, Size};
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::marks;
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::marks;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 const LINE_HEIGHT: f64 = 19.0;
 const VALUE_HEIGHT: f64 = 25.0;

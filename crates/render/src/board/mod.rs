@@ -19,10 +19,10 @@ use view::shapes::{self, Anchor};
 
 pub use controls::{Hotspot, HotspotKind, Track};
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// The height of a part's heading.
 const HEADING_HEIGHT: f64 = 26.0;

@@ -5,11 +5,11 @@ use view::scene::{Bar, BarRow, Cell, CellState, Ranges, Tie};
 use view::shapes::Anchor;
 
 use super::{Hotspot, Picture, Size, cell, column_width, controls};
-use crate::color::Color;
-use crate::figure::{Drawing, Figure, fill, stroke};
-use crate::icons;
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure, fill, stroke};
+use crate::shapes::icons;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 const ROW_HEIGHT: f64 = 33.0;
 const ROW_HEIGHT_MIN: f64 = 23.0;

@@ -4,11 +4,11 @@ use view::scene::{Ruler, RulerRow};
 use view::shapes::Anchor;
 
 use super::{Hotspot, Picture, Size};
-use crate::color::Color;
-use crate::dial::dial;
-use crate::figure::{Drawing, fill, stroke};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::dial::dial;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 const ROW_HEIGHT: f64 = 28.0;
 /// The lowest row in which a clock is large enough to drag.

@@ -5,10 +5,10 @@ use view::scene::{CellState, Strip, StripCursor, Strips, Tie};
 use view::shapes::Anchor;
 
 use super::{CHAR_WIDTH, Hotspot, Picture, Size, cell, column_width, controls};
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 const ROW_HEIGHT: f64 = 31.0;
 const ROW_HEIGHT_MIN: f64 = 24.0;

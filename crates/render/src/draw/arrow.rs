@@ -6,12 +6,12 @@ use view::scene::architecture::{Call, CallHealth};
 use view::shapes::Anchor;
 use view::{Link, Stage};
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::icons;
 use crate::layout::Layout;
 use crate::layout::diagram::{Arrow, CLOCK_WIDTH, LINE_HEIGHT, STACK_OFFSET, obstacle};
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::icons;
+use crate::shapes::text::Font;
 
 /// Draws the arrows on a link, and returns whether it has any.
 pub fn draw_on(out: &mut Drawing, stage: &Stage, layout: &Layout, link: &Link) -> bool {

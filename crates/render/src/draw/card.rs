@@ -5,14 +5,14 @@ use view::scene::{Card, Row, StatusKind};
 use view::shapes::Anchor;
 use view::{Node, Renames};
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
 use crate::layout::detail::{Detail, ROW_HEIGHT, ROW_PADDING, TITLE_HEIGHT};
 use crate::layout::diagram::STACK_OFFSET;
 use crate::layout::plan::Seat;
-use crate::marks::{self, TOKEN_RADIUS};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::marks::{self, TOKEN_RADIUS};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 pub const RADIUS: f64 = 9.0;
 /// The space between a card's edge and its content.

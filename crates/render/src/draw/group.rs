@@ -3,10 +3,10 @@
 use view::scene::Scene;
 use view::shapes::Anchor;
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill};
 use crate::layout::{Layout, groups};
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill};
+use crate::shapes::text::Font;
 
 pub fn draw(out: &mut Drawing, scene: &Scene, layout: &Layout) {
     let seats = groups::place(&layout.plan, scene);

@@ -8,13 +8,13 @@ use view::scene::{Scene, Target};
 use view::{Stage, shapes};
 
 use super::{card, round};
-use crate::color::Color;
-use crate::figure::{Drawing, Figure, stroke};
 use crate::layout::Layout;
 use crate::layout::detail::Detail;
 use crate::layout::diagram::STACK_OFFSET;
-use crate::marks::{TOKEN_RADIUS, token_label_width};
-use crate::rect::Rect;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure, stroke};
+use crate::shapes::marks::{TOKEN_RADIUS, token_label_width};
+use crate::shapes::rect::Rect;
 
 const LINE_WIDTH: f64 = 2.4;
 /// The distance between the points at which the halo is tested against text.

@@ -3,10 +3,10 @@
 use view::scene::Headline;
 use view::shapes::Anchor;
 
-use crate::color::Color;
-use crate::figure::{Drawing, Figure, fill, stroke};
-use crate::icons;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure, fill, stroke};
+use crate::shapes::icons;
+use crate::shapes::text::Font;
 
 /// The height of a headline, in pixels.
 pub const HEADLINE_HEIGHT: f64 = 50.0;

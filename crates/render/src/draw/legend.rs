@@ -5,12 +5,12 @@ use view::{Message, Node, Renames};
 
 use super::motion::{Kind, dot};
 use super::{peer, round};
-use crate::color::Color;
-use crate::figure::{Drawing, Figure, stroke};
 use crate::layout::detail::Detail;
 use crate::layout::plan::Seat;
-use crate::marks;
-use crate::rect::Rect;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure, stroke};
+use crate::shapes::marks;
+use crate::shapes::rect::Rect;
 
 /// A state of a round node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,12 +5,12 @@ use view::scene::{Gate, GateState, Scene, Wire};
 use view::shapes::{self, Anchor};
 use view::{Condition, Link, Stage};
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
 use crate::layout::Layout;
 use crate::layout::routes::{GATE_TEXT, GateSeat};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, link: &Link) {
     let wire = scene.wire(link.a, link.b);

@@ -2,6 +2,8 @@
 
 mod arrow;
 mod card;
+pub mod details;
+pub mod distance;
 mod group;
 mod halo;
 mod headline;
@@ -24,11 +26,11 @@ pub(crate) use link::cut_box;
 pub(crate) use motion::{label_boxes, message_places};
 
 use crate::board::Surroundings;
-use crate::figure::{Drawing, Figure};
 use crate::layout::Layout;
 use crate::layout::detail::Detail;
 use crate::layout::diagram::card_title;
-use crate::rect::Rect;
+use crate::shapes::figure::{Drawing, Figure};
+use crate::shapes::rect::Rect;
 
 /// The regions and border of a partition.
 #[must_use]

@@ -7,17 +7,17 @@ use view::stage::LossPhase;
 use view::{Message, MessageShape, Stage};
 
 use super::{card, link, round};
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::icons;
 use crate::layout::detail::Detail;
 use crate::layout::plan::ShelfStyle;
 use crate::layout::shelf_window::ShelfWindow;
+use crate::layout::waiting::{Label, Waiting};
 use crate::layout::{Layout, groups};
-use crate::marks::TOKEN_RADIUS;
-use crate::rect::Rect;
-use crate::text::Font;
-use crate::waiting::{Label, Waiting};
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::icons;
+use crate::shapes::marks::TOKEN_RADIUS;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// The most messages that show their labels at once. The others are dots.
 const LABELS_MAX: usize = 5;

@@ -6,12 +6,12 @@ use view::shapes::Anchor;
 use view::{Node, Renames};
 
 use super::round;
-use crate::color::Color;
-use crate::figure::{Drawing, fill};
 use crate::layout::plan::Seat;
-use crate::marks;
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill};
+use crate::shapes::marks;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// The distance between a tally's dots when they share one line with its subject.
 const COMPACT_PITCH: f64 = 13.0;

@@ -5,13 +5,13 @@ use view::scene::{Card, StatusKind, Token};
 use view::shapes::Anchor;
 use view::{Node, Renames};
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
 use crate::layout::detail::Detail;
 use crate::layout::plan::Seat;
-use crate::marks::{self, TOKEN_RADIUS};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::marks::{self, TOKEN_RADIUS};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// The distance from a node's rim to its timer.
 pub const TIMER_GAP: f64 = 5.5;

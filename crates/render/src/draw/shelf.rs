@@ -4,16 +4,16 @@ use view::Stage;
 use view::scene::{Cell, CellState, Cursor, Scene, Shelf};
 use view::shapes::Anchor;
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
-use crate::icons;
 use crate::layout::Layout;
 use crate::layout::log_table::FLAG_HEIGHT;
 use crate::layout::plan::{ShelfSeat, ShelfStyle};
 use crate::layout::shelf_window::ShelfWindow;
-use crate::marks;
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::icons;
+use crate::shapes::marks;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 pub fn draw_all(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout) {
     let mut heading = None;

@@ -6,11 +6,11 @@ use view::scene::CallOutcome;
 use view::shapes::Anchor;
 use view::side_summary::SideSummary;
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
 use crate::layout::Layout;
 use crate::layout::regions::headings::{Heading, ICON_WIDTH};
-use crate::marks;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::marks;
 
 /// The length of a tooth of the border, and its reach to either side.
 const TOOTH: Spot = (12.0, 3.0);

@@ -5,14 +5,14 @@ use view::shapes::Anchor;
 use view::sites::SiteLink;
 use view::{Stage, duration};
 
-use crate::color::Color;
-use crate::figure::{Drawing, fill, stroke};
 use crate::layout::plan::Seat;
 use crate::layout::sites::edge_toward;
 use crate::layout::{Layout, LinkSeat};
-use crate::marks;
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::marks;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// In a picture that is narrower than this, a mark has only the first few letters of its site.
 const NARROW_WIDTH: f64 = 560.0;

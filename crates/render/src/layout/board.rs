@@ -4,7 +4,7 @@ use view::scene::{Content, Lesson, Scene};
 
 use super::essentials::{DATA_WEIGHT, PENALTY, lesson_factor};
 use crate::board::Size;
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The least space between parts.
 const GAP: f64 = 12.0;

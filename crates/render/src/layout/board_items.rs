@@ -5,8 +5,8 @@ use view::scene::{Place, Scene};
 use super::Layout;
 use super::plan::Plan;
 use crate::board::{Hotspot, Surroundings};
-use crate::figure::Drawing;
-use crate::rect::Rect;
+use crate::shapes::figure::Drawing;
+use crate::shapes::rect::Rect;
 
 /// The controls of a laid-out scene, in reading order.
 #[must_use]

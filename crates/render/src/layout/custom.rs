@@ -12,8 +12,8 @@ use view::scene::Flow;
 use super::Layout;
 use super::detail::Detail;
 use super::plan::{Plan, Seat};
-use crate::figure::Figure;
-use crate::rect::Rect;
+use crate::shapes::figure::Figure;
+use crate::shapes::rect::Rect;
 
 /// The finished figures of such a picture.
 #[derive(Clone, Debug, PartialEq)]

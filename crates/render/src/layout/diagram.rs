@@ -11,7 +11,7 @@ use view::scene::architecture::Component;
 
 use super::plan::{Plan, Seat};
 use super::{Layout, Viewport};
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The distance by which the second card of a stack shows above and to the right of the first.
 pub const STACK_OFFSET: f64 = 5.0;

@@ -3,8 +3,8 @@
 use view::scene::Scene;
 
 use super::plan::{GROUP_LABEL_HEIGHT, Plan};
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// The place of a group that has members.
 pub struct GroupSeat {

@@ -5,7 +5,7 @@ use view::scene::Flow;
 use super::essentials::{DATA_WEIGHT, PENALTY};
 use super::plan::{Seat, ShelfSeat, ShelfStyle};
 use super::spec::Spec;
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The height of the heading and the line of positions.
 pub const HEAD_HEIGHT: f64 = 38.0;

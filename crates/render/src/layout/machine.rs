@@ -4,7 +4,7 @@ use super::board::{self, Rows};
 use super::detail::Detail;
 use super::plan::{Plan, Seat};
 use super::spec::Spec;
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The width or height of a strip with room for the machine alone.
 const HANDLE_ROOM: f64 = 36.0;

@@ -7,7 +7,7 @@ use view::shapes::NODE_RADIUS;
 use super::detail::Detail;
 use super::plan::{Plan, Seat};
 use super::spec::Spec;
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The radius of the circle on which labs put their peers, in run positions.
 pub const RING_RADIUS: f64 = 215.0;

@@ -10,6 +10,7 @@ pub(crate) mod custom;
 pub(crate) mod detail;
 pub(crate) mod diagram;
 pub(crate) mod essentials;
+pub mod gesture_hint;
 mod glide;
 pub(crate) mod groups;
 pub(crate) mod log_table;
@@ -20,6 +21,7 @@ pub(crate) mod nudge;
 mod peers;
 pub(crate) mod plan;
 pub(crate) mod regions;
+pub mod reveal;
 pub(crate) mod routes;
 mod search;
 pub(crate) mod shelf_window;
@@ -27,7 +29,9 @@ pub(crate) mod sites;
 pub(crate) mod spec;
 mod spread;
 mod tiers;
+pub mod time_axis;
 mod viewport;
+pub mod waiting;
 
 use std::sync::Arc;
 
@@ -37,7 +41,7 @@ use view::placement::{Outline, Placement};
 use view::scene::{Flow, Scene, Target};
 use view::{Stage, shapes};
 
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 pub use glide::Glide;
 use nudge::Wish;
 pub use plan::{LinkSeat, SiteSeat};

@@ -9,7 +9,7 @@ use view::scene::Flow;
 
 use super::detail::Detail;
 use super::plan::{Plan, Seat, ShelfStyle};
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The distance between the positions that are tried.
 const GRID: f64 = 6.0;

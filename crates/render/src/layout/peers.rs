@@ -10,7 +10,7 @@ use super::mesh::RING_RADIUS;
 use super::nudge::{footprint, move_to, nearest_free};
 use super::plan::{NOTE_LINE_WIDTH, Plan, Seat};
 use super::spec::{NodeSpec, Spec};
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The radii that are tried, each with the least length of a link between neighbors.
 pub const RADII: [(f64, f64); 7] =

@@ -7,7 +7,7 @@ use view::scene::Flow;
 
 use super::detail::Detail;
 use super::regions::Regions;
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The height of a line for a group's label.
 pub const GROUP_LABEL_HEIGHT: f64 = 19.0;

@@ -5,7 +5,7 @@ use view::scene::Flow;
 
 use super::mesh_routes;
 use super::plan::{Plan, Seat};
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The number of segments in a route.
 const SEGMENTS: usize = 24;

@@ -12,7 +12,7 @@ use super::plan::Plan;
 use super::spec::Spec;
 use super::tiers::Tiers;
 use super::{Viewport, essentials, mesh, peers, sites};
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// Below this width, in stage units, margins are slim.
 const NARROW_WIDTH: f64 = 560.0;

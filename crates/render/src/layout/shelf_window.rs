@@ -3,7 +3,7 @@
 use view::scene::{Scene, Shelf, ShelfKind};
 
 use super::plan::ShelfSeat;
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The visible part of a log.
 pub struct ShelfWindow {

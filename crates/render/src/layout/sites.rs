@@ -9,7 +9,7 @@ use super::essentials::{self, PENALTY};
 use super::nudge::move_to;
 use super::plan::{LinkSeat, Plan, SITE_BUTTON_SIZE, SITE_HEAD_HEIGHT, Seat, SiteSeat};
 use super::spec::{NodeSpec, Spec};
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The size of the label that has a link's latency.
 const LABEL_SIZE: Spot = (56.0, 22.0);

@@ -8,8 +8,8 @@ use super::detail::Detail;
 use super::plan::Seat;
 use super::regions::gather::SplitSpec;
 use crate::board::Size;
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// The most nodes in a tier that are told apart by name.
 const NAMED_MAX: usize = 8;

@@ -2,7 +2,7 @@
 
 use view::geometry::Spot;
 
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The places of a picture's nodes, and those that they would have if none had been moved. All are in stage units.
 #[derive(Clone, Debug, PartialEq)]

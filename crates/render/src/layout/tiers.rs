@@ -10,7 +10,7 @@ use super::essentials::{self, DATA_WEIGHT, LESSON_FACTOR, Missing, PENALTY, less
 use super::log_table::FLAG_HEIGHT;
 use super::plan::{FRAME_PADDING, GROUP_LABEL_HEIGHT, Plan, Seat, ShelfSeat, ShelfStyle};
 use super::spec::{NodeSpec, Spec};
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The least space between neighbors in a tier.
 const NEIGHBOR_GAP: f64 = 6.0;

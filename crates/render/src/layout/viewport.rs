@@ -1,6 +1,6 @@
 //! The room for a scene, and the scales at which it may be drawn there.
 
-use crate::reveal::Reveal;
+use crate::layout::reveal::Reveal;
 
 /// An explainer's picture is enlarged until the stage has about this many units.
 const EXPLAINER_MIN: (f64, f64) = (640.0, 320.0);

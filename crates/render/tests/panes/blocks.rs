@@ -1,6 +1,7 @@
 //! Panes: golden pictures and golden words of each block, and that whatever a lab says stays text.
 
-use netsplit_render::pane::{Draw, picture};
+use netsplit_render::diagrams::pane::Draw;
+use netsplit_render::output::pane::picture;
 use netsplit_render::{Figure, Rect, StyleClass};
 use view::Theme;
 use view::pane::{

@@ -85,7 +85,7 @@ fn plain(text: &str, outside: bool) -> Result<(), String> {
 
 #[test]
 fn escaped_text_is_well_formed() {
-    let text = netsplit_render::svg::Escaped("<script>\"&amp;]]>\u{0}\u{b}\u{ffff}\r\n'</script>");
+    let text = netsplit_render::output::svg::Escaped("<script>\"&amp;]]>\u{0}\u{b}\u{ffff}\r\n'</script>");
     assert_eq!(parse(&format!("<text>{text}</text>")).unwrap().len(), 1);
 }
 

@@ -1,7 +1,8 @@
 //! The board's layout, controls and motion.
 
 use netsplit_render::board::{Hotspot, HotspotKind};
-use netsplit_render::{Arranger, Figure, Viewport, audit, draw, hotspots};
+use netsplit_render::output::audit;
+use netsplit_render::{Arranger, Figure, Viewport, draw, hotspots};
 use view::Stage;
 use view::layout::Point;
 use view::scene::{Arrangement, BoardPart, Card, Content, Graph, Lesson, Move, NodeKind, Place, Scene};

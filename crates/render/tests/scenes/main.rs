@@ -4,7 +4,9 @@ mod board;
 mod board_examples;
 mod examples;
 
-use netsplit_render::{Arranger, Figure, Viewport, audit, draw, svg};
+use netsplit_render::output::audit;
+use netsplit_render::output::svg;
+use netsplit_render::{Arranger, Figure, Viewport, draw};
 use view::layout::Point;
 use view::scene::{Lesson, MessageLabel, Row, Slot, Target};
 use view::{MessageShape, Stage, Theme, shapes};

@@ -1,6 +1,6 @@
 //! Writes the lines for the reader's steps by hand.
 
-use lab::command::MessageAct;
+use lab::commands::MessageAct;
 use serde_json::Value;
 use session::Session;
 use sim::{Command, Manual, NodeId, Stamped};

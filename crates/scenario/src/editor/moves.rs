@@ -1,8 +1,8 @@
 //! Writes the lines for commands that the reader gave on the picture.
 
 use lab::InputError;
+use lab::commands::ops::{ArgInfo, ArgKind};
 use lab::info::LabInfo;
-use lab::ops::{ArgInfo, ArgKind};
 use serde_json::Value;
 use session::{Catalog, Run};
 use tours::command_to_json as to_json;

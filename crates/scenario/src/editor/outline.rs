@@ -1,7 +1,7 @@
 //! The run and the nodes of a scenario whose story may be unfinished or wrong.
 
-use lab::identifiers::number_in;
-use lab::params::ParamInfo;
+use lab::input::identifiers::number_in;
+use lab::input::params::ParamInfo;
 use session::{Catalog, Run};
 
 use crate::parse::{mermaid, read_lines};

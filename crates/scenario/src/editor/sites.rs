@@ -1,6 +1,6 @@
 //! Writes the lines for a run's sites, and for their faults.
 
-use lab::sites::{SiteFault, Sites, recognize};
+use lab::input::sites::{SiteFault, Sites, recognize};
 use serde_json::Value;
 use sim::{Command, LinkChange, Stamped};
 

@@ -1,6 +1,6 @@
 //! The scenario with which a lab opens in the editor.
 
-use lab::params::ParamInfo;
+use lab::input::params::ParamInfo;
 use session::{Catalog, Run};
 
 use super::outline::Outline;

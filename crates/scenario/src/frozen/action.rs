@@ -1,6 +1,6 @@
 //! Actions with other verbs and other word orders, and lines that hold several.
 
-use lab::params::Setting;
+use lab::input::params::Setting;
 
 use super::bound::trailing_duration;
 use super::claim::ClaimReader;

@@ -142,7 +142,7 @@ impl<'a> ClaimReader<'a> {
     }
 
     /// A word of the lab, or a loose one under the lab's word with the same meaning.
-    fn word(&self, own: lab::scenario::Pairs, loose: lab::scenario::Pairs, text: &str) -> Option<Word> {
+    fn word(&self, own: lab::info::scenario::Pairs, loose: lab::info::scenario::Pairs, text: &str) -> Option<Word> {
         let &(_, meaning) = self.look_up(own.iter().chain(loose), text)?;
         Some(own.iter().find(|entry| entry.1 == meaning).map_or(Word { text: meaning, meaning }, Word::of))
     }

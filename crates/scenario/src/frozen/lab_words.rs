@@ -1,8 +1,8 @@
 //! The labs' released words whose meaning is unclear or only a guess. Each keeps the meaning that it had.
 
-use lab::scenario::Pairs;
+use lab::info::scenario::Pairs;
 
-/// Tables like those of [`lab::scenario::ScenarioInfo`]. They are matched by stems, together with the lab's own.
+/// Tables like those of [`lab::info::scenario::ScenarioInfo`]. They are matched by stems, together with the lab's own.
 pub(super) struct LabWords {
     pub events: Pairs,
     pub states: Pairs,

@@ -1,7 +1,7 @@
 //! Requests with articles, currency signs, unquoted texts, and their words in any order.
 
-use lab::ops::{ArgKind, OpInfo};
-use lab::scenario::Phrase;
+use lab::commands::ops::{ArgKind, OpInfo};
+use lab::info::scenario::Phrase;
 
 use super::stems::is_noun;
 use crate::problem::{Problem, first_valid};

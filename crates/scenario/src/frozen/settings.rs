@@ -1,7 +1,7 @@
 //! Settings without `set` or without `=`.
 
 use lab::info::LabInfo;
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
 
 use crate::problem::Problem;
 use crate::resolve::settings::{find_param, param, value};

@@ -1,6 +1,6 @@
 //! Compares phrases by their stems, so that "the lease to expire" and "lease expired" are the same.
 
-use lab::scenario::ScenarioInfo;
+use lab::info::scenario::ScenarioInfo;
 
 use crate::resolve::scope::NOUNS;
 use crate::words::is_listed;

@@ -1,6 +1,6 @@
 //! Parses the lines that choose among messages and timers, and the claims of exercises.
 
-use lab::command::MessageAct;
+use lab::commands::MessageAct;
 use winnow::Parser;
 use winnow::combinator::{alt, eof, opt, preceded, repeat, separated, separated_pair, terminated};
 use winnow::error::EmptyError;

@@ -130,7 +130,7 @@ pub fn within_limits(text: &str, read: fn(&str) -> Result<Vec<Line>, TourError>)
         let problem = format!("has {} KiB; a scenario has at most {} KiB", text.len().div_ceil(1024), BYTES_MAX / 1024);
         return Err(TourError::whole(problem));
     }
-    let lines = read(&lab::text::normalize(text))?;
+    let lines = read(&lab::input::text::normalize(text))?;
     if let Some(line) = lines.iter().find(|line| line.statement.chars().count() > PARSED_CHARS_MAX) {
         line.check_length()?;
     }

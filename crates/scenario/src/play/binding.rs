@@ -1,6 +1,6 @@
 //! Finds the nodes that a line's roles and groups mean at the end of the story so far.
 
-use lab::scenario::OwnerOf;
+use lab::info::scenario::OwnerOf;
 use view::Condition;
 use view::lens::ring::{Key, Query, Ring};
 

@@ -1,7 +1,7 @@
 //! The sentences for lines that have no caption.
 
-use lab::command_text::capital;
-use lab::ops::ArgKind;
+use lab::commands::ops::ArgKind;
+use lab::narration::commands::capital;
 use serde_json::Value;
 use view::duration;
 
@@ -84,7 +84,7 @@ pub fn of_action(action: &Action, playhead: &Playhead) -> Result<Option<String>,
 }
 
 fn of_settings(settings: &Settings) -> String {
-    let clause = |&(param, value): &(&'static lab::params::ParamInfo, _)| {
+    let clause = |&(param, value): &(&'static lab::input::params::ParamInfo, _)| {
         let text = print::setting(param, value);
         let title = param
             .choices()

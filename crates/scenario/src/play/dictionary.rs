@@ -1,7 +1,7 @@
 //! Translates between an author's keys and values and a lab's, which may be numbers or mere versions.
 
-use lab::ops::{ArgKind, OpInfo};
-use lab::scenario::{Store, Values};
+use lab::commands::ops::{ArgKind, OpInfo};
+use lab::info::scenario::{Store, Values};
 use serde_json::Value;
 
 use crate::problem::Problem;
@@ -114,6 +114,8 @@ impl Dictionary {
         let unique =
             self.versions.iter().filter(|it| self.versions.iter().filter(|other| other.label == it.label).count() == 1);
         let pairs = keys.chain(self.codes()).chain(unique.map(|it| (it.label.clone(), it.datum.value.clone())));
-        pairs.map(|(old, new)| (old, lab::kit::shortened(&lab::text::escape_controls(&new)))).collect()
+        pairs
+            .map(|(old, new)| (old, lab::definition::helpers::shortened(&lab::input::text::escape_controls(&new))))
+            .collect()
     }
 }

@@ -1,8 +1,8 @@
 //! The facts about nodes that a claim can ask about, now or at any time so far.
 
-use lab::predicate::FactSource;
-use lab::scenario::{FactsOf, NodeFacts};
-use lab::state::VerdictState;
+use lab::info::predicate::FactSource;
+use lab::info::scenario::{FactsOf, NodeFacts};
+use lab::runtime::state::VerdictState;
 use session::Session;
 use sim::NodeId;
 use view::Condition;

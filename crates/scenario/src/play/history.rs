@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use lab::clients::Service;
-use lab::requests::{LatestRequests, RequestOutcome, RequestState};
-use lab::scenario::{Access, LatestStep, StoredAt};
+use lab::clients::requests::{LatestRequests, RequestOutcome, RequestState};
+use lab::info::scenario::{Access, LatestStep, StoredAt};
 use session::Session;
 use sim::NodeId;
 

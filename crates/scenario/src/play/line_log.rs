@@ -1,6 +1,6 @@
 //! The state of a story at the end of each line, so that a message can say where something happened.
 
-use lab::scenario::States;
+use lab::info::scenario::States;
 use view::narration::Weight;
 
 use super::history::Note;

@@ -21,9 +21,9 @@ pub mod selection;
 mod steps;
 mod trace;
 
-use lab::command::MessageAct;
-use lab::command_text::capital;
-use lab::scenario::STARTING;
+use lab::commands::MessageAct;
+use lab::info::scenario::STARTING;
+use lab::narration::commands::capital;
 use tours::Tour;
 use view::{Wording, duration};
 

@@ -1,6 +1,6 @@
 //! Decides which nodes and parts of the picture each step shows.
 
-use render::reveal::{Part, Reveal};
+use render::layout::reveal::{Part, Reveal};
 
 use super::playhead::Playhead;
 use crate::problem::Problem;

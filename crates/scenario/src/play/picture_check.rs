@@ -1,6 +1,6 @@
 //! Warns about a `show` or a `hide` that changes no picture.
 
-use render::reveal::Part;
+use render::layout::reveal::Part;
 
 use super::picture::Picture;
 use super::playhead::Playhead;

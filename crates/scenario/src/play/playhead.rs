@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lab::command::{MessageAct, NamedCommand};
+use lab::commands::{MessageAct, NamedCommand};
 use lab::info::LabInfo;
 use serde_json::{Value, json};
 use session::run::Run;

@@ -1,6 +1,6 @@
 //! Finds the messages that a line selects.
 
-use lab::command::MessageAct;
+use lab::commands::MessageAct;
 use session::WaitingMessage;
 use view::Wording;
 

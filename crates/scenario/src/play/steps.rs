@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use render::reveal::{Part, Reveal, Worksheet};
+use render::layout::reveal::{Part, Reveal, Worksheet};
 use session::run::Run;
 use tours::words::Span;
 use tours::{FreePlay, Plan, SPEED_RANGE, ScenarioPlan, Step, StepCommand, StepPlan, Tour, TourError, Wait};
@@ -102,11 +102,11 @@ fn step(setup: &Setup, performer: &Performer, draft: &Draft, stop: &StepPlan) ->
     let commands = stop.run.commands[draft.first_command..].iter().map(|it| StepCommand {
         at_us: Some(it.at_us),
         command: it.command.clone(),
-        word: lab::command::word(&it.command).to_owned(),
+        word: lab::commands::word(&it.command).to_owned(),
     });
 
     Step {
-        words: vec![vec![Span::Plain(lab::text::escape_controls(&draft.caption))]],
+        words: vec![vec![Span::Plain(lab::input::text::escape_controls(&draft.caption))]],
         base: performer.base.clone(),
         slide: Vec::new(),
         anew: false,

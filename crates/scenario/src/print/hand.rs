@@ -1,6 +1,6 @@
 //! Prints the lines that choose among messages and timers, and the claims of exercises.
 
-use lab::scenario::NumbersOf;
+use lab::info::scenario::NumbersOf;
 use sim::NodeId;
 
 use super::names::{name, node, nodes, word};

@@ -4,8 +4,8 @@ mod claim;
 mod hand;
 mod names;
 
-use lab::params::{ParamInfo, Setting};
-use render::reveal::Part;
+use lab::input::params::{ParamInfo, Setting};
+use render::layout::reveal::Part;
 use serde_json::Value;
 
 use crate::story::action::{Action, Keys, RingAction, Settings};

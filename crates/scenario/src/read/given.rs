@@ -1,7 +1,7 @@
 //! Reads the set-up lines that give nodes a state: `log A: 1 1 2`, `channels A - B`.
 
-use lab::given::GivenField;
 use lab::info::LabInfo;
+use lab::input::given::GivenField;
 
 use super::line::scope_of;
 use crate::parse::hand::links;

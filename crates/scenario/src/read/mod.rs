@@ -7,8 +7,8 @@ mod line;
 pub mod set_up;
 mod sites;
 
-use lab::command::MessageAct;
-use lab::params::Settings;
+use lab::commands::MessageAct;
+use lab::input::params::Settings;
 use session::catalog::Catalog;
 use session::run::Run;
 use tours::TourError;

@@ -1,7 +1,7 @@
 //! Reads the first line and the set-up lines, which together describe the run.
 
-use lab::given::GivenField;
 use lab::info::LabInfo;
+use lab::input::given::GivenField;
 use session::catalog::Catalog;
 
 use super::diagnose::diagnose;

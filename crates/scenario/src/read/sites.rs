@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use lab::info::LabInfo;
-use lab::params::Setting;
-use lab::sites::Sites;
+use lab::input::params::Setting;
+use lab::input::sites::Sites;
 use session::sites::LEARNERS_KEY;
 use sim::NodeId;
 

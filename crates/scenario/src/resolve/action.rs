@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use render::reveal::Part;
+use render::layout::reveal::Part;
 
 use super::naming::{new_names, unnamed};
 use super::scope::Scope;

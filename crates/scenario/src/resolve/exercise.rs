@@ -1,6 +1,6 @@
 //! Resolves the lines of a clock exercise, and pairs each receipt with its send.
 
-use render::reveal::Part;
+use render::layout::reveal::Part;
 
 use super::scope::Scope;
 use crate::parse::syntax::{Action, List, Step};

@@ -1,7 +1,7 @@
 //! Resolves the lines that choose among messages and timers, and the claims of exercises.
 
-use lab::command::MessageAct;
-use lab::scenario::NumbersOf;
+use lab::commands::MessageAct;
+use lab::info::scenario::NumbersOf;
 use sim::NodeId;
 
 use super::scope::Scope;

@@ -1,7 +1,7 @@
 //! The settings that a story's lines need.
 
-use lab::ops::OpFault;
-use lab::params::Setting;
+use lab::commands::ops::OpFault;
+use lab::input::params::Setting;
 
 use super::set_up::SetupBuilder;
 use crate::problem::Problem;

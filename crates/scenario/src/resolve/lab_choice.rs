@@ -1,6 +1,6 @@
 //! Chooses a scenario's lab from its text alone, because a page has to know which lab's code to load.
 
-use render::reveal::Part;
+use render::layout::reveal::Part;
 use session::catalog::{Catalog, LabListing};
 
 use super::exercise::clock_named;

@@ -1,6 +1,6 @@
 //! Gives a run as many nodes as a line lists, and their names.
 
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
 use session::custom_names::CustomNames;
 use session::run::Run;
 
@@ -289,7 +289,7 @@ fn is_index(word: &str) -> bool {
 
 /// New servers that go by their ids.
 pub fn unnamed(count: usize) -> Result<Vec<String>, Problem> {
-    let most = lab::command::ADDED_MAX as usize;
+    let most = lab::commands::ADDED_MAX as usize;
     if (1..=most).contains(&count) {
         Ok(vec![String::new(); count])
     } else {

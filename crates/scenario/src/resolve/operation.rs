@@ -1,7 +1,7 @@
 //! Resolves a request for one of the lab's operations: `write x=7 to Tokyo`, `Paris transfer Oslo`, `send 5 requests`.
 
-use lab::ops::{ArgInfo, ArgKind, OpInfo, OpTarget};
-use lab::scenario::Phrase;
+use lab::commands::ops::{ArgInfo, ArgKind, OpInfo, OpTarget};
+use lab::info::scenario::Phrase;
 
 use super::scope::Scope;
 use super::settings;

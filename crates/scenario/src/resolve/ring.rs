@@ -1,7 +1,7 @@
 //! Resolves the lines about a ring's servers and keys.
 
+use lab::commands::ops::ArgKind;
 use lab::info::LabInfo;
-use lab::ops::ArgKind;
 
 use super::scope::Scope;
 use crate::parse::syntax::{Action, NodeVerb, Step};

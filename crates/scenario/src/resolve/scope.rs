@@ -1,7 +1,7 @@
 //! Everything that a line can refer to: the lab's nodes, roles and facts, and the requests of earlier lines.
 
 use lab::info::LabInfo;
-use lab::scenario::{NoteNames, OwnerOf, StoredAt};
+use lab::info::scenario::{NoteNames, OwnerOf, StoredAt};
 use session::Session;
 use session::run::Run;
 use sim::NodeId;

@@ -1,7 +1,7 @@
 //! Builds a story's run from its set-up lines.
 
 use lab::info::LabInfo;
-use lab::params;
+use lab::input::params;
 use session::custom_names::CustomNames;
 use session::run::Run;
 
@@ -83,7 +83,7 @@ impl SetupBuilder {
     }
 
     pub fn set_title(&mut self, text: &str) -> Result<(), Problem> {
-        let title = lab::text::escape_controls(unquoted(text));
+        let title = lab::input::text::escape_controls(unquoted(text));
         if !(1..=TITLE_CHARS_MAX).contains(&title.chars().count()) {
             return Err(Problem::new(format!("a title has 1 to {TITLE_CHARS_MAX} characters")));
         }

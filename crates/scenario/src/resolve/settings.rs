@@ -1,7 +1,7 @@
 //! Finds a lab's settings, and reads their values.
 
 use lab::info::LabInfo;
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
 
 use crate::parse::syntax::Action;
 use crate::parse::token::{Words, locate, text};

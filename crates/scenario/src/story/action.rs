@@ -1,6 +1,6 @@
 //! The things that a line can do. Times are in µs.
 
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
 
 use super::cast::{Cast, MemberId};
 use super::claim::Claim;

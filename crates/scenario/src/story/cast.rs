@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use lab::command::ADDED_MAX;
-use lab::identifiers::number_in;
+use lab::commands::ADDED_MAX;
 use lab::info::LabInfo;
-use lab::names::Names;
+use lab::input::identifiers::number_in;
+use lab::input::names::Names;
 use session::custom_names::NAME_CHARS_MAX;
 use session::run::Run;
 use sim::NodeId;

@@ -1,6 +1,6 @@
 //! The lines that choose among messages and timers.
 
-use lab::command::MessageAct;
+use lab::commands::MessageAct;
 
 use super::nodes::{Node, Nodes};
 

@@ -12,7 +12,7 @@ pub mod numbers;
 pub mod request;
 
 use lab::info::LabInfo;
-use render::reveal::Part;
+use render::layout::reveal::Part;
 use session::run::Run;
 
 use action::Action;

@@ -1,6 +1,6 @@
 //! Claims about the numbers that an exercise asks for.
 
-use lab::scenario::NumbersOf;
+use lab::info::scenario::NumbersOf;
 use sim::NodeId;
 
 #[derive(Clone, Debug, PartialEq)]

@@ -1,8 +1,8 @@
 //! A request for one of the lab's operations.
 
+use lab::commands::ops::{OpFault, OpInfo, OpTarget};
 use lab::info::LabInfo;
-use lab::ops::{OpFault, OpInfo, OpTarget};
-use lab::scenario::Phrase;
+use lab::info::scenario::Phrase;
 use serde_json::Value;
 
 use super::cast::{Cast, Find, MemberId};

@@ -1,7 +1,7 @@
 //! Runs the system without a fault, to learn when to inject one and which figures are normal.
 
 use lab::InputError;
-use lab::probe::Objective;
+use lab::runtime::probe::Objective;
 use session::Run;
 
 use super::recording::{Recording, seconds};

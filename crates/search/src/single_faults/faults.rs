@@ -54,7 +54,7 @@ pub(super) fn list(system: &System, run: &Run) -> Result<Vec<Fault>, InputError>
             component.callees.iter().filter(|&&callee| callee != index).map(|&callee| cut(system, index, callee)),
         );
     }
-    let traffic = run.entry.info.live_param("traffic")?;
+    let traffic = run.entry.info.schema().live_param("traffic")?;
     let usual = run.config().range(traffic).0;
     let spike = (SPIKE * usual).min(traffic.max);
     let [inject, repair] =

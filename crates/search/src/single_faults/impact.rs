@@ -1,6 +1,6 @@
 //! The effect of a fault on one client. It knows nothing about any lab.
 
-use lab::probe::Requests;
+use lab::runtime::probe::Requests;
 use serde_json::{Value, json};
 use view::lens::ring::grouped;
 

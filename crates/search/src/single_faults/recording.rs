@@ -3,8 +3,8 @@
 use std::ops::Range;
 
 use lab::InputError;
-use lab::erased::Opened;
-use lab::probe::{Load, Objective, OpenProbe, Probe, Sample, Totals};
+use lab::runtime::erased::Opened;
+use lab::runtime::probe::{Load, Objective, OpenProbe, Probe, Sample, Totals};
 use session::Run;
 use view::lens::system::{Component, System};
 

@@ -1,7 +1,7 @@
 //! One fault under one seed: its run, and the questions that all phases ask about it.
 
 use lab::InputError;
-use lab::state::End;
+use lab::runtime::state::End;
 use serde_json::Value;
 use session::Run;
 

@@ -1,8 +1,8 @@
 //! Answers a step by hand. Nothing else happens meanwhile, so no twin is needed: the answer is the lab's narration.
 
-use lab::command_text::capital;
 use lab::facts::explain_request;
-use lab::plain::PlainEvent;
+use lab::narration::commands::capital;
+use lab::narration::record::PlainEvent;
 use sim::{Command, Manual};
 use view::Sentence;
 use view::scene::Target;

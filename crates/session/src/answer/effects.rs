@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use lab::clients::Totals;
 use lab::facts::{CALLOUT, DAMAGE, Effect, Facts, Finding, FindingKey, Harm, LOST_WRITES, Rank, SERVING, TROUBLE};
-use lab::predicate::{FactSource, Predicate};
+use lab::info::predicate::{FactSource, Predicate};
 use view::scene::Headline;
 
 /// The twin must lack a finding for this many seconds on screen, or the two runs differ only in timing.

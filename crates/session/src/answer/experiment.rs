@@ -1,7 +1,7 @@
 //! Plays a run with and without a move, and samples the facts of both.
 
-use lab::erased::{Fork, Vocabulary};
 use lab::facts::Facts;
+use lab::runtime::erased::{Fork, Vocabulary};
 
 use super::LatestMove;
 use super::effects::{Effects, Sample};

@@ -16,9 +16,9 @@ mod words;
 
 use std::ops::Range;
 
-use lab::command::NamedCommand;
-use lab::params::{ParamInfo, Setting};
-use lab::predicate::Predicate;
+use lab::commands::NamedCommand;
+use lab::info::predicate::Predicate;
+use lab::input::params::{ParamInfo, Setting};
 use view::scene::Target;
 
 pub use effects::Effects;

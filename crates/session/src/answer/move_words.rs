@@ -1,10 +1,10 @@
 //! Finds a session's latest move, and names it: "You cut Tokyo – Oslo."
 
-use lab::command::ADDED_MAX;
-use lab::command_text::Words;
+use lab::clients::requests::{LatestRequests, RequestState};
+use lab::commands::ADDED_MAX;
+use lab::commands::ops::OpInfo;
 use lab::facts::Move;
-use lab::ops::OpInfo;
-use lab::requests::{LatestRequests, RequestState};
+use lab::narration::commands::Words;
 use serde_json::Value;
 use sim::{Command, DiskMode, LinkChange, Manual, MessageAct, NodeId};
 use view::scene::NodeKind;
@@ -83,7 +83,8 @@ impl Session {
         }
 
         let mut clauses: Vec<Clause> = Vec::new();
-        let named = whole.commands().zip(lab::distance::roles(&commands)).filter(|(_, role)| !role.is_implied());
+        let named =
+            whole.commands().zip(lab::commands::distance::roles(&commands)).filter(|(_, role)| !role.is_implied());
         // In a site, a crash also drops the server's messages in flight.
         let crashed = |node| has_sites && whole.commands().any(|command| *command == Command::Crash(node));
         let named = named.filter(|(command, _)| !matches!(command, Command::Message { id, .. } if crashed(id.from)));
@@ -105,7 +106,7 @@ impl Session {
 
     /// The label of the guide's button that gave a request, or several commands. It says more than they do.
     fn button_of(&self, whole: Move<'_, Value>) -> Option<&'static str> {
-        let is_button = |button: &lab::bands::Button| button.commands.iter().eq(whole.commands());
+        let is_button = |button: &lab::runtime::bands::Button| button.commands.iter().eq(whole.commands());
         let label = self.goal().pressed;
         // Two steps may give the same commands under different labels.
         if let Some(button) = self.request_buttons().into_iter().filter(is_button).min_by_key(|it| it.label != label) {

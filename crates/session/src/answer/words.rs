@@ -2,8 +2,8 @@
 
 use lab::cmd::Resolver;
 use lab::facts::{self, Effect, Explanation, Facts, Finding, REQUEST, Rank, SERVING, TROUBLE};
-use lab::params::Setting;
-use lab::predicate::FactSource;
+use lab::info::predicate::FactSource;
+use lab::input::params::Setting;
 use sim::{Command, NodeId};
 use view::duration;
 use view::narration::Weight;

@@ -1,8 +1,8 @@
 //! Gestures on a scene's board, resolved into commands or a new run.
 
+use lab::InputError;
 use lab::cmd::{Reaction, Resolver};
-use lab::command::NamedCommand;
-use lab::error::InputError;
+use lab::commands::NamedCommand;
 
 use super::Session;
 use crate::run::Run;

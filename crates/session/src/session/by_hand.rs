@@ -4,8 +4,8 @@
 
 use std::cmp::Reverse;
 
-use lab::command::{MessageAct, NamedCommand, TIME_US_MAX, write_message_id};
-use lab::error::InputError;
+use lab::InputError;
+use lab::commands::{MessageAct, NamedCommand, TIME_US_MAX, write_message_id};
 use sim::{Command, Manual, MessageId, NodeId};
 use view::by_hand::{ByHand, WaitingTimer};
 use view::scene::MessageLabel;
@@ -44,7 +44,7 @@ impl Session {
     pub fn waiting_messages(&self) -> Vec<WaitingMessage> {
         let mut messages = self.core.in_flight(Some(&self.names));
         messages.sort_by_key(|it| (it.flight.sent_us, it.flight.cause));
-        let waiting = |it: lab::erased::InFlightMessage| WaitingMessage {
+        let waiting = |it: lab::runtime::erased::InFlightMessage| WaitingMessage {
             id: it.flight.id,
             kind: it.kind,
             is_held: it.flight.held(),

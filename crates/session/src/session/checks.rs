@@ -1,7 +1,7 @@
 //! The summary of a session's checks, and its violations.
 
 use lab::Violation;
-use lab::summary::{HarmAge, Severity, Summary, SummaryLine};
+use lab::runtime::summary::{HarmAge, Severity, Summary, SummaryLine};
 use view::Sentence;
 
 use super::Session;

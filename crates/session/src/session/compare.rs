@@ -12,9 +12,9 @@ use view::narration::Sentence;
 
 use super::Session;
 use crate::run::Run;
-use lab::error::InputError;
-use lab::plain::{PlainEvent, PlainRecord};
-use lab::trace;
+use lab::InputError;
+use lab::narration::record::{PlainEvent, PlainRecord};
+use lab::runtime::trace;
 
 /// The maximum number of steps searched per run, not counting the prefix that both share.
 const STEPS_MAX: usize = 50_000;

@@ -1,7 +1,7 @@
 //! The cut links and the sides at an earlier step, derived from the run's commands without a replay.
 
-use lab::command_text::list_sides;
-use lab::plain::{PlainEvent, PlainRecord};
+use lab::narration::commands::list_sides;
+use lab::narration::record::{PlainEvent, PlainRecord};
 use serde_json::Value;
 use sim::{Command, NodeId};
 use view::scene::NodeKind;

@@ -1,8 +1,8 @@
 //! The queries and edits behind the space-time diagram: people's names, cut links, and changes to the past.
 
-use lab::command::NamedCommand;
-use lab::error::InputError;
-use lab::names::Names;
+use lab::InputError;
+use lab::commands::NamedCommand;
+use lab::input::names::Names;
 use serde_json::Value;
 use sim::{Command, Stamped};
 use view::Picture;

@@ -16,7 +16,7 @@ use super::Session;
 pub use super::compare::{FieldDiff, NodeDiff};
 use super::compare::{fields, hashes, keys};
 use crate::run::Run;
-use lab::error::InputError;
+use lab::InputError;
 
 /// The maximum number of steps per run.
 const STEPS_MAX: u64 = 1_000_000;
@@ -62,7 +62,7 @@ pub struct DivergingStep {
     /// - `effects`: the other run takes it, but sends, writes or notes something else.
     /// - `state`: only the node's state differs.
     pub differs: &'static str,
-    /// The node's next step in A, in the format of [`lab::trace`] with its narration as `text`.
+    /// The node's next step in A, in the format of [`lab::runtime::trace`] with its narration as `text`.
     /// `None` if the node takes no more steps.
     pub a: Option<Value>,
     /// The same for B.

@@ -2,8 +2,8 @@
 //!
 //! A run's custom names then replace both, in the finished text, and a scenario's words replace the lab's keys and values.
 
-use lab::erased::Vocabulary;
-use lab::names::Names;
+use lab::input::names::Names;
+use lab::runtime::erased::Vocabulary;
 use sim::NodeId;
 use view::renames::{replace_words, word_length};
 use view::scene::Scene;
@@ -50,7 +50,7 @@ impl Session {
         };
         (0..self.initial).find_map(unique_name)?;
         // Nodes that are yet to be added have ids, which must not be counted on from the display names.
-        let all = self.names.first(self.initial).with_added(lab::command::ADDED_MAX);
+        let all = self.names.first(self.initial).with_added(lab::commands::ADDED_MAX);
         let shown = (0..all.len()).map(|index| unique_name(index).unwrap_or(all.of(NodeId(index as u32))).to_owned());
         Some(check::Names::new(shown).into())
     }

@@ -1,8 +1,8 @@
-//! Drags that change the latency of links. [`lab::distance`] composes their commands.
+//! Drags that change the latency of links. [`lab::commands::distance`] composes their commands.
 
-use lab::distance::{Drag, Stretch};
-use lab::error::InputError;
-use lab::plain::{PlainEvent, PlainRecord};
+use lab::InputError;
+use lab::commands::distance::{Drag, Stretch};
+use lab::narration::record::{PlainEvent, PlainRecord};
 use serde_json::Value;
 use sim::{Command, NodeId};
 use view::Stage;

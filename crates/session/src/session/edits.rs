@@ -8,12 +8,12 @@ use view::timeline::MarkKind;
 use super::Session;
 use crate::catalog::Catalog;
 use crate::run::Run;
-use lab::command::{self, ADDED_MAX, COMMANDS_MAX, TIME_US_MAX};
-use lab::distance::CommandRole;
-use lab::error::InputError;
-use lab::json::{Fields, kind_of};
-use lab::plain::{PlainEvent, PlainRecord};
-use lab::state::branch_name;
+use lab::InputError;
+use lab::commands::distance::CommandRole;
+use lab::commands::{self, ADDED_MAX, COMMANDS_MAX, TIME_US_MAX};
+use lab::input::json::{Fields, kind_of};
+use lab::narration::record::{PlainEvent, PlainRecord};
+use lab::runtime::state::branch_name;
 
 /// The maximum number of branches saved.
 const SAVED_BRANCHES_MAX: usize = 64;
@@ -216,7 +216,7 @@ impl Session {
         let differ = [here.get(common_prefix), run.commands.get(common_prefix)].into_iter().flatten();
         let fork_us = differ.map(|stamped| stamped.at_us).min().unwrap_or(fork_us);
         let more =
-            (self.initial + command::added(&run.commands, self.initial) as usize).saturating_sub(self.names.len());
+            (self.initial + commands::added(&run.commands, self.initial) as usize).saturating_sub(self.names.len());
         self.add_names(more);
         let info = self.run.entry.info;
         self.core.revise(&run.commands, fork_us, &self.names.with_added(ADDED_MAX), info)?;

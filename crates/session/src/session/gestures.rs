@@ -1,8 +1,8 @@
 //! Gestures that take several commands, and that one undo takes back.
 
-use lab::command::{LinkRef, NamedCommand};
-use lab::error::InputError;
-use lab::predicate::Predicate;
+use lab::InputError;
+use lab::commands::{LinkRef, NamedCommand};
+use lab::info::predicate::Predicate;
 use sim::{BranchId, NodeId};
 use view::layout::Point;
 

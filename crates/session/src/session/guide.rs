@@ -1,8 +1,8 @@
 //! The guide's current step, and free play.
 
-use lab::bands::Button;
 use lab::cmd::Resolver;
-use lab::hints::{Action, Progress};
+use lab::info::hints::{Action, Progress};
+use lab::runtime::bands::Button;
 use lab::{Goal, VariantKind, Violation};
 use sim::Command;
 

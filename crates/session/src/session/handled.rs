@@ -4,7 +4,7 @@ use serde_json::Value;
 use sim::{Command, Map, NodeId};
 
 use super::Session;
-use lab::plain::{PlainEvent, PlainOutcome, PlainRecord};
+use lab::narration::record::{PlainEvent, PlainOutcome, PlainRecord};
 
 /// A step in which a node ran a protocol handler.
 #[derive(Clone, Debug, PartialEq, Eq)]

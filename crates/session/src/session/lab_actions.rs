@@ -1,7 +1,7 @@
 //! A lab's own buttons for a selected node or message, resolved into commands.
 
 use lab::cmd::Resolver;
-use lab::command::{NamedCommand, write_message_id};
+use lab::commands::{NamedCommand, write_message_id};
 use lab::definition::{Selected, SelectionAction};
 
 use super::Session;

@@ -1,6 +1,6 @@
 //! An open run that supports stepping, seeking, editing and inspection.
 //!
-//! The page and the command line use [`Session`]. It wraps a type-erased [`Core`](lab::erased::Core), so it does not
+//! The page and the command line use [`Session`]. It wraps a type-erased [`Core`](lab::runtime::erased::Core), so it does not
 //! depend on any algorithm's types. [`queries`] has the read-only views, and [`edits`] has the editable command list.
 
 mod board;
@@ -32,7 +32,7 @@ pub use lab_actions::LabAction;
 
 use std::cell::RefCell;
 
-use render::reveal::Reveal;
+use render::layout::reveal::Reveal;
 use serde_json::Value;
 use sim::{Command, Map, MessageId, NodeId, Presence};
 use view::layout::{self, Point};
@@ -41,12 +41,12 @@ pub use edits::{Edit, ListedCommand};
 pub use sim::timeline::Facts as EngineStats;
 
 use crate::run::{End, Run};
-use lab::command::{self, ADDED_MAX, NamedCommand, Roster, TIME_US_MAX};
-use lab::erased::{Core, Opened};
-use lab::error::InputError;
-use lab::names::Names;
-use lab::params::{DISTANCE, ParamInfo, Setting};
-use lab::state::{branch_name, digest_text};
+use lab::InputError;
+use lab::commands::{self, ADDED_MAX, NamedCommand, Roster, TIME_US_MAX};
+use lab::input::names::Names;
+use lab::input::params::{DISTANCE, ParamInfo, Setting};
+use lab::runtime::erased::{Core, Opened};
+use lab::runtime::state::{branch_name, digest_text};
 
 /// The most steps that are skipped to reach a lab's opening time.
 const OPENING_STEPS_MAX: u32 = 30_000;
@@ -77,12 +77,12 @@ pub struct Session {
 }
 
 impl Run {
-    /// Plays the run that a pane needs and caches its history ([`lab::history::of`]).
+    /// Plays the run that a pane needs and caches its history ([`lab::definition::history_pane::of`]).
     pub fn play_for(&self, need: view::pane::RunAt) -> Result<(), InputError> {
         let mut session = self.open()?;
         session.seek(need.at_us);
         let transcript = session.transcript().ok_or_else(|| InputError::new("lab", "records no client history"))?;
-        lab::history::keep(need, transcript);
+        lab::definition::history_pane::keep(need, transcript);
         Ok(())
     }
 
@@ -101,7 +101,7 @@ impl Session {
         let Opened { core, names, layout: initial_layout, opening_us } =
             (run.entry.open)(run.config(), run.seed, &run.commands)?;
         let initial = names.len();
-        let names = names.with_added(command::added(&run.commands, initial));
+        let names = names.with_added(commands::added(&run.commands, initial));
         let (layout, kinds, edits) = (run.layout.clone(), Map::new(), Vec::new());
         let mut this = Self {
             run: run.clone(),
@@ -315,7 +315,7 @@ impl Session {
         let node = self.names.find(node)?;
         self.check_capacity(2)?;
         self.fork();
-        self.core.pause_for(node, length_us.min(command::TIME_US_MAX.saturating_sub(self.time_us())));
+        self.core.pause_for(node, length_us.min(commands::TIME_US_MAX.saturating_sub(self.time_us())));
         self.sync_spans();
         Ok(())
     }
@@ -515,7 +515,7 @@ impl Session {
 
     fn read_command(&self, value: &Value) -> Result<Command<Value>, InputError> {
         let roster = self.roster();
-        command::read_untimed(value, &roster, |op| self.check_op(op, &roster))
+        commands::read_untimed(value, &roster, |op| self.check_op(op, &roster))
     }
 
     fn resolve(&self, command: &NamedCommand) -> Result<Command<Value>, InputError> {
@@ -559,8 +559,8 @@ impl Session {
         if self.run.is_recording() {
             return Err(InputError::new("", "This is the recording of a test, so it cannot be changed"));
         }
-        if self.core.command_times_us().len() + more > command::COMMANDS_MAX {
-            return Err(InputError::new("", format!("a run takes at most {} commands", command::COMMANDS_MAX)));
+        if self.core.command_times_us().len() + more > commands::COMMANDS_MAX {
+            return Err(InputError::new("", format!("a run takes at most {} commands", commands::COMMANDS_MAX)));
         }
         Ok(())
     }

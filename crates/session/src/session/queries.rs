@@ -12,12 +12,12 @@ use super::Session;
 
 use crate::inspector;
 use crate::moment::{self, Moment};
-use lab::command::write_message_id;
-use lab::command_text::{self, Words};
-use lab::erased::{InFlightMessage, NodeSnapshot};
+use lab::commands::write_message_id;
 use lab::facts::Facts;
-use lab::plain::PlainRecord;
-use lab::state::{
+use lab::narration::commands::{self, Words};
+use lab::narration::record::PlainRecord;
+use lab::runtime::erased::{InFlightMessage, NodeSnapshot};
+use lab::runtime::state::{
     BranchState, Figure, LinkState, MessageState, NodeState, NoteState, State, VerdictState, branch_name,
 };
 
@@ -136,14 +136,14 @@ impl Session {
     #[must_use]
     pub fn first_fault(&self) -> Option<(u64, String)> {
         let commands = self.without_implied(self.run().commands);
-        let (at_us, text) = command_text::first_fault(&commands, |command| self.words(command))?;
+        let (at_us, text) = commands::first_fault(&commands, |command| self.words(command))?;
         Some((at_us, self.with_names(&text)))
     }
 
-    /// Returns a step in the [`lab::trace`] format, or `None` if this branch has not reached it.
+    /// Returns a step in the [`lab::runtime::trace`] format, or `None` if this branch has not reached it.
     #[must_use]
     pub fn event(&self, step: u64) -> Option<Value> {
-        Some(lab::trace::event(&self.look(step)?, &self.names, self.run.entry.info))
+        Some(lab::runtime::trace::event(&self.look(step)?, &self.names, self.run.entry.info))
     }
 
     /// Returns the process names in id order. Machines added in any branch come last.

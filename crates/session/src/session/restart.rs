@@ -1,8 +1,8 @@
 //! Starts a run over for a setting or given state that cannot change while it runs.
 
-use lab::error::InputError;
-use lab::given::GivenField;
-use lab::params::{DISTANCE, ParamInfo, Setting};
+use lab::InputError;
+use lab::input::given::GivenField;
+use lab::input::params::{DISTANCE, ParamInfo, Setting};
 use sim::{Command, Manual, Stamped};
 
 use super::Session;

@@ -1,8 +1,8 @@
 //! Builds the stage of a session's current moment.
 
-use lab::command::write_message_id;
-use lab::erased::InFlightMessage;
-use render::reveal::Reveal;
+use lab::commands::write_message_id;
+use lab::runtime::erased::InFlightMessage;
+use render::layout::reveal::Reveal;
 use sim::NodeId;
 use view::scene::{Flow, NodeKind, Scene, Status, StatusKind};
 use view::sides::Sides;

@@ -1,7 +1,7 @@
 //! Builds the timeline strip. The page asks for it ten times a second, so its marks are cached and shared.
 
 use lab::Violation;
-use lab::bands::{self, Course};
+use lab::runtime::bands::{self, Course};
 use view::Wording;
 use view::timeline::Strip;
 

@@ -1,8 +1,8 @@
 //! Changes a run's sites, and keeps its faults.
 
-use lab::error::InputError;
-use lab::params::Setting;
-use lab::sites::{Sites, recognize};
+use lab::InputError;
+use lab::input::params::Setting;
+use lab::input::sites::{Sites, recognize};
 use serde_json::Value;
 use sim::{Command, NodeId, Stamped};
 
@@ -105,7 +105,7 @@ impl Session {
             let repeated = faults.flat_map(|fault| fault.commands(&new_members)).chain(rest);
             run.commands.extend(repeated.map(|command| Stamped::at(instant[0].at_us, command)));
         }
-        if run.commands.len() > lab::command::COMMANDS_MAX {
+        if run.commands.len() > lab::commands::COMMANDS_MAX {
             run.commands.clear();
         }
         Ok(run)
@@ -184,7 +184,7 @@ impl Session {
             }
         }
         if !change.keeps_ids(old.sites()) {
-            run.settings.state = lab::given::Given::default();
+            run.settings.state = lab::input::given::Given::default();
         }
     }
 

@@ -1,13 +1,13 @@
-//! Runs with [sites](lab::sites): setting them up, showing them, and their faults.
+//! Runs with [sites](lab::input::sites): setting them up, showing them, and their faults.
 
 mod edit;
 mod words;
 
-use lab::command::ADDED_MAX;
-use lab::error::InputError;
+use lab::InputError;
+use lab::commands::ADDED_MAX;
 use lab::info::SiteInfo;
-use lab::json::kind_of;
-use lab::sites::{SiteFault, Sites, losses_of_crash};
+use lab::input::json::kind_of;
+use lab::input::sites::{SiteFault, Sites, losses_of_crash};
 use serde_json::Value;
 use sim::{Command, NodeId};
 use view::Stage;

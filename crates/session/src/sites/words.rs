@@ -1,6 +1,6 @@
 //! Names the moves on sites: "You crashed Frankfurt."
 
-use lab::sites::{SiteFault, Sites, recognize};
+use lab::input::sites::{SiteFault, Sites, recognize};
 use serde_json::Value;
 use sim::{Command, LinkChange};
 

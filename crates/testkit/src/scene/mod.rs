@@ -6,7 +6,9 @@ mod queries;
 pub use blank::BlankScene;
 pub use queries::*;
 
-use render::{Arranger, Rect, Viewport, audit, svg};
+use render::output::audit;
+use render::output::svg;
+use render::{Arranger, Rect, Viewport};
 use session::{Session, picture};
 use view::Theme;
 

@@ -8,7 +8,7 @@ use super::miss::Miss;
 use super::{Challenge, ChangedSetting, Goal, Outage};
 use crate::condition::Present;
 use crate::{Condition, Constraint};
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
 
 /// The state of an attempt.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,7 +1,7 @@
 //! Decides when a move in a *break it* challenge has missed, and says what happened in its place.
 
-use lab::command::write_message_id;
-use lab::summary::{Severity, Summary};
+use lab::commands::write_message_id;
+use lab::runtime::summary::{Severity, Summary};
 use session::{Run, Session};
 use sim::{Command, MessageAct};
 

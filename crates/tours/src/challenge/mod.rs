@@ -43,7 +43,7 @@ use view::scene::Control;
 
 use crate::Condition;
 use crate::words::Paragraph;
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
 
 pub use judge::{GoalState, Judge, Score, Status};
 pub use read::ChallengeEntry;
@@ -188,7 +188,7 @@ impl Challenge {
             Command::Link { change, .. } => !change.resets(),
             Command::Clock { offset_us, drift_ppm, .. } => (*offset_us, *drift_ppm) != (0, 0),
             Command::Disk { mode, sync_us, .. } => *mode != DiskMode::Normal || sync_us.is_some(),
-            Command::Request { op, .. } => lab::ops::is_fault(op, self.start.entry.info.ops),
+            Command::Request { op, .. } => lab::commands::ops::is_fault(op, self.start.entry.info.ops),
             _ => false,
         }
     }

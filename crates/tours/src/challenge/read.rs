@@ -11,9 +11,9 @@ use super::{Challenge, ChangedSetting, Goal, Outage, Solution};
 use crate::read::{Reader, identifier, line, list, read_run, read_speed, text, time};
 use crate::words::{self, Paragraph};
 use crate::{Condition, FORMAT_VERSION, TourError, source};
-use lab::error::InputError;
-use lab::json::{Fields, kind_of};
-use lab::params::{ParamInfo, Shape};
+use lab::InputError;
+use lab::input::json::{Fields, kind_of};
+use lab::input::params::{ParamInfo, Shape};
 
 const CHALLENGES_MAX: usize = 100;
 const TITLE_MAX: usize = 40;

@@ -1,7 +1,7 @@
 //! Adds a figure's commands to a run. They may call nodes by the names in the picture.
 
 use lab::InputError;
-use lab::ops::{ArgInfo, ArgKind, OpInfo};
+use lab::commands::ops::{ArgInfo, ArgKind, OpInfo};
 use serde_json::Value;
 use session::{Run, Session};
 

@@ -1,9 +1,9 @@
 //! Parses the fields of explainers: `show`, `hide`, gestures, answers to other moves, and `free_play`.
 
-use lab::error::{InputError, alternatives};
-use lab::json::Fields;
-use render::gesture_hint::GestureHint;
-use render::reveal::{Part, Reveal};
+use lab::input::error::{InputError, alternatives};
+use lab::input::json::Fields;
+use render::layout::gesture_hint::GestureHint;
+use render::layout::reveal::{Part, Reveal};
 use serde_json::Value;
 
 use super::{ANSWERS, REVEAL_MAX, Reader, condition_kind, line, list};

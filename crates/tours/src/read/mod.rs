@@ -2,7 +2,7 @@
 
 mod explainer;
 
-use render::reveal::Reveal;
+use render::layout::reveal::Reveal;
 use serde_json::{Map, Value};
 use sim::Command;
 
@@ -11,11 +11,11 @@ use crate::{
     Answer, Attempt, COMMANDS_MAX, CONTROLS, Condition, Constraint, FORMAT_VERSION, FreePlay, Goal, Prediction,
     SPEED_RANGE, STEPS_MAX, Step, StepCommand, TIME_US_MAX, Tour, TourError, Wait, link, source,
 };
-use lab::command::{self, Roster, parse_duration};
-use lab::error::{InputError, Quoted};
-use lab::json::{Fields, check_depth, kind_of};
-use lab::sites::Sites;
-use render::gesture_hint::GestureHint;
+use lab::commands::{self, Roster, parse_duration};
+use lab::input::error::{InputError, Quoted};
+use lab::input::json::{Fields, check_depth, kind_of};
+use lab::input::sites::Sites;
+use render::layout::gesture_hint::GestureHint;
 use session::catalog::{Catalog, LabListing};
 use session::custom_names::CustomNames;
 use session::run::{Run, SEED_MAX};
@@ -494,7 +494,7 @@ impl Reader {
             map.iter().filter(|(key, _)| *key != "at").map(|(key, value)| (key.clone(), value.clone())).collect();
         let entry = self.base.entry;
         let roster = &self.roster;
-        let command = command::read_untimed(&Value::Object(untimed), roster, |op| {
+        let command = commands::read_untimed(&Value::Object(untimed), roster, |op| {
             (entry.check_op)(op, roster.names(), entry.info.ops)?;
             Ok(op.clone())
         })?;

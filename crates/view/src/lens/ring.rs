@@ -1,4 +1,4 @@
-//! The hash ring as plain data: its servers, virtual nodes and keys. `render::ring` draws it.
+//! The hash ring as plain data: its servers, virtual nodes and keys. `render::diagrams::ring` draws it.
 
 mod circle;
 mod words;

@@ -1,6 +1,6 @@
 //! Panes: the tables, charts and text that a lab shows beside the stage, as plain data in a small closed vocabulary.
 //!
-//! A lab fills in blocks. [`Block::spoken`] turns a block into text for screen readers, and `render::pane` draws it.
+//! A lab fills in blocks. [`Block::spoken`] turns a block into text for screen readers, and `render::diagrams::pane` draws it.
 //! A new kind of block is added here, for all labs.
 
 mod cdf;

@@ -12,7 +12,7 @@ pub struct Architecture {
     pub components: Vec<Component>,
     /// At most one call from each component to each other one.
     pub calls: Vec<Call>,
-    /// Always `render::architecture::LAYOUT`.
+    /// Always `render::diagrams::architecture::LAYOUT`.
     pub layout: LayoutHandle,
 }
 

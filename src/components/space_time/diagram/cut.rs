@@ -2,7 +2,7 @@
 
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::prelude::*;
-use render::space_time::{Plot, Viewport};
+use render::diagrams::space_time::{Plot, Viewport};
 use view::geometry::Spot;
 use view::global_state::Cut;
 

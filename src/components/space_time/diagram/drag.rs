@@ -1,7 +1,7 @@
 //! The meaning of a drag on the diagram: pan, move an event, send a message, or cut between two lines.
 
-use lab::command::NamedCommand;
-use render::space_time::{Axis, Preview};
+use lab::commands::NamedCommand;
+use render::diagrams::space_time::{Axis, Preview};
 use view::geometry::Spot;
 use view::lens::space_time::DotId;
 use view::seconds;

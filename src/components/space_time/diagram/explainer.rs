@@ -2,7 +2,7 @@
 
 use leptos::ev::PointerEvent;
 use leptos::prelude::*;
-use render::space_time::{Axis, ExplainerDiagram, Preview};
+use render::diagrams::space_time::{Axis, ExplainerDiagram, Preview};
 use session::{Session, diagram_sheet};
 
 use super::super::use_space_time;

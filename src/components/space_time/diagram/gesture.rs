@@ -2,7 +2,7 @@
 
 use leptos::ev::{MouseEvent, PointerEvent, WheelEvent};
 use leptos::prelude::GetUntracked;
-use render::space_time::{SPAN_MIN, Viewport};
+use render::diagrams::space_time::{SPAN_MIN, Viewport};
 use view::lens::space_time::DotId;
 
 use crate::platform::{events, measure};

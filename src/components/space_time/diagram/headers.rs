@@ -1,12 +1,12 @@
 //! The headers of the diagram's lines: a button for each node, and a slider for each person's clock.
 
-use lab::command::NamedCommand;
+use lab::commands::NamedCommand;
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::prelude::*;
 use render::Rect;
-use render::reveal::Reveal;
-use render::space_time::{Header, Viewport, skew_text};
-use render::svg::markup;
+use render::diagrams::space_time::{Header, Viewport, skew_text};
+use render::layout::reveal::Reveal;
+use render::output::svg::markup;
 use view::Condition;
 
 use super::super::SpaceTimeState;

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use render::Figure;
-use render::space_time::panel::Panel;
-use render::space_time::{Class, Highlight, Layers, Sheet};
+use render::diagrams::space_time::panel::Panel;
+use render::diagrams::space_time::{Class, Highlight, Layers, Sheet};
 use view::Theme;
 
 use super::DiagramView;
@@ -66,7 +66,7 @@ pub(super) fn art(picture: DiagramView, now: Present) -> AnyView {
     };
     let drag_preview = move || {
         let figures = picture.preview(picture.drag.get()?)?.draw(&picture.viewport());
-        Some(view! { <g class="st-ghost" aria-hidden="true" inner_html=render::svg::markup(&figures)></g> })
+        Some(view! { <g class="st-ghost" aria-hidden="true" inner_html=render::output::svg::markup(&figures)></g> })
     };
     view! {
         <svg

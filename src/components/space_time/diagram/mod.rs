@@ -19,7 +19,7 @@ use std::rc::Rc;
 use leptos::html::Div;
 use leptos::prelude::*;
 
-use render::space_time::Header;
+use render::diagrams::space_time::Header;
 use view::Theme;
 
 use crate::reactive::{Memo, RwSignal, StoredValue};

@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 use render::Rect;
-use render::space_time::CutSum;
-use render::space_time::panel::{Content, Panel, clock_name};
-use render::svg::markup;
+use render::diagrams::space_time::CutSum;
+use render::diagrams::space_time::panel::{Content, Panel, clock_name};
+use render::output::svg::markup;
 use session::sorting::sortings;
 use view::lens::comparison::Clock;
 use view::lens::sorting::CLOCKS;

@@ -1,7 +1,7 @@
 //! An explanation on top of the diagram: its sentences' numbers, the violation, and the arrow that a click would drop.
 
 use leptos::prelude::*;
-use render::space_time::{SPAN_MIN, Viewport};
+use render::diagrams::space_time::{SPAN_MIN, Viewport};
 
 use crate::reactive::{Effect, Memo};
 

@@ -1,6 +1,6 @@
 //! The visible range of the diagram. It scrolls with the run until the user pans or zooms.
 
-use render::space_time::{Axis, SPAN_MIN, Viewport};
+use render::diagrams::space_time::{Axis, SPAN_MIN, Viewport};
 use view::lens::space_time::DotId;
 
 use super::DiagramView;

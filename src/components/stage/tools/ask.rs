@@ -1,7 +1,7 @@
 //! Asks something of a node, as a client would: the operations that a lab offers, with values to edit.
 
-use lab::command::{NamedCommand, NamedOp, OpArg};
-use lab::ops::{ArgInfo, ArgKind, OpInfo, OpTarget};
+use lab::commands::ops::{ArgInfo, ArgKind, OpInfo, OpTarget};
+use lab::commands::{NamedCommand, NamedOp, OpArg};
 use leptos::prelude::*;
 use player::{Player, actions};
 use view::{Condition, Node};

@@ -1,7 +1,7 @@
 //! A node's forms for exercises: all that waits for it during delivery by hand, and its given state.
 
-use lab::command::{MessageAct, NamedCommand};
-use lab::given::GivenField;
+use lab::commands::{MessageAct, NamedCommand};
+use lab::input::given::GivenField;
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 
@@ -82,7 +82,7 @@ pub fn GivenForm(id: String) -> impl IntoView {
         let texts = fields.iter().map(|(given, text)| (*given, text.get_untracked())).collect();
         match playground.try_send(Event::GiveState { node: id.clone(), texts }) {
             Ok(()) => closer.close(),
-            Err(refusal) => error.set(Some(format!("{}.", lab::command_text::capital(&refusal.problem)))),
+            Err(refusal) => error.set(Some(format!("{}.", lab::narration::commands::capital(&refusal.problem)))),
         }
     };
     view! {

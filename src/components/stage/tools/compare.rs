@@ -1,6 +1,6 @@
 //! A second run beside the first: the same seed and the same commands, with one difference.
 
-use lab::params::ParamInfo;
+use lab::input::params::ParamInfo;
 use leptos::prelude::*;
 use serde_json::Value;
 

@@ -1,6 +1,6 @@
 //! The switch that makes a link's latency grow with its length, in runs whose drags do not change latency by themselves.
 
-use lab::params::DISTANCE;
+use lab::input::params::DISTANCE;
 use leptos::prelude::*;
 use view::Picture;
 

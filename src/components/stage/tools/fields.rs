@@ -2,8 +2,8 @@
 
 use std::num::TryFromIntError;
 
-use lab::command::NamedCommand;
-use lab::json;
+use lab::commands::NamedCommand;
+use lab::input::json;
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 

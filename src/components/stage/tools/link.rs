@@ -1,6 +1,6 @@
 //! What can be done to one link.
 
-use lab::command::{LinkChange, LinkRef, NamedCommand};
+use lab::commands::{LinkChange, LinkRef, NamedCommand};
 use leptos::prelude::*;
 
 use crate::playground::{Event, use_playground};

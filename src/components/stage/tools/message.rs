@@ -1,6 +1,6 @@
 //! What can be done to one message on its way.
 
-use lab::command::{MessageAct, NamedCommand};
+use lab::commands::{MessageAct, NamedCommand};
 use leptos::prelude::*;
 use player::actions::node_name;
 

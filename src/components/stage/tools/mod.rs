@@ -17,7 +17,7 @@ pub mod settings;
 pub mod split;
 
 use catalog::address::Chrome;
-use lab::command::NamedCommand;
+use lab::commands::NamedCommand;
 use leptos::prelude::*;
 use player::Player;
 use tours::{StepKind, StepStatus};

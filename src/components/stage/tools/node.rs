@@ -1,6 +1,6 @@
 //! The actions of a node.
 
-use lab::command::{DiskMode, LinkRef, NamedCommand};
+use lab::commands::{DiskMode, LinkRef, NamedCommand};
 use leptos::prelude::*;
 use player::actions::{NodeAction, NodeMenu};
 use view::Condition;

@@ -1,6 +1,6 @@
 //! The menu of the selected node, link or message.
 
-use lab::command::NamedCommand;
+use lab::commands::NamedCommand;
 use leptos::html::Div;
 use leptos::prelude::*;
 use player::{Side, actions};

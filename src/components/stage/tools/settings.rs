@@ -1,8 +1,8 @@
 //! The form for a lab's parameters. Live ones change at once, and the others restart the run.
 
-use lab::command::NamedCommand;
-use lab::kit::LATENCY;
-use lab::params::{DISTANCE, IN_ORDER, ParamInfo, Setting};
+use lab::commands::NamedCommand;
+use lab::definition::helpers::LATENCY;
+use lab::input::params::{DISTANCE, IN_ORDER, ParamInfo, Setting};
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use serde_json::Value;

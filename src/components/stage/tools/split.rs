@@ -1,6 +1,6 @@
 //! Splits the network without drawing: tick who is on one side.
 
-use lab::command::NamedCommand;
+use lab::commands::NamedCommand;
 use leptos::prelude::*;
 
 use crate::playground::use_playground;

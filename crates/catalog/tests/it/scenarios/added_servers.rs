@@ -1,6 +1,6 @@
 //! Servers that a story adds to a cluster with sites.
 
-use lab::sites::SiteFault;
+use lab::input::sites::SiteFault;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;

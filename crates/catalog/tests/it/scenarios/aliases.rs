@@ -43,7 +43,7 @@ fn an_alias_that_spells_a_choice_or_a_switch_selects_it() {
     for lab in catalog::catalog().iter() {
         let info = lab.entry().unwrap().info;
         for alias in info.aliases.iter().filter(|alias| !TOPICS.contains(alias)) {
-            let spells = |param: &lab::params::ParamInfo| {
+            let spells = |param: &lab::input::params::ParamInfo| {
                 (param.key == *alias && param.kind() == "switch") || param.choices().iter().any(|(id, _)| id == alias)
             };
             let has_settings = info.alias_settings.iter().any(|(known, _)| known == alias);

@@ -122,7 +122,7 @@ fn pbft_has_the_arrows_of_its_figure() {
     let expected =
         [("request: Pay Bob", 1), ("pre-prepare: Pay Bob", 3), ("prepare", 6), ("commit", 9), ("reply: $10", 3)];
     assert_eq!(arrow_counts(&sequence), expected);
-    assert_eq!(render::sequence::draw(&sequence, None).problems(), [""; 0]);
+    assert_eq!(render::diagrams::sequence::draw(&sequence, None).problems(), [""; 0]);
 }
 
 #[test]

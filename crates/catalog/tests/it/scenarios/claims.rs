@@ -4,7 +4,7 @@
 //! `expect CLAIM so far`, which is judged at once and does not change the run.
 
 use lab::info::LabInfo;
-use lab::scenario::{NoteNames, Pairs};
+use lab::info::scenario::{NoteNames, Pairs};
 use scenario::{Report, Severity};
 use session::{Run, Session};
 use sim::NodeId;

@@ -1,7 +1,7 @@
 //! The texts that *Make your own* writes.
 
 use catalog::catalog;
-use lab::ops::{ArgKind, OpInfo, OpTarget};
+use lab::commands::ops::{ArgKind, OpInfo, OpTarget};
 use scenario::editor::{EXAMPLES, complete, fields, starter, with_field, with_moves};
 use serde_json::{Value, json};
 use session::Run;

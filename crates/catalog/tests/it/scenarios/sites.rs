@@ -93,7 +93,7 @@ fn the_editor_starts_with_the_pages_sites_and_writes_their_faults() {
         assert_eq!((tour.run().sites(), warnings(&text)), (run.sites(), Vec::new()), "{text}");
 
         let mut session = super::step_ends(&tour).pop().unwrap();
-        session.apply_site_faults(&[lab::sites::SiteFault::Cut(1, 2)]).unwrap();
+        session.apply_site_faults(&[lab::input::sites::SiteFault::Cut(1, 2)]).unwrap();
         let added = scenario::editor::with_moves(catalog::catalog(), &text, tour.steps.len() - 1, &session.run());
         assert_eq!(added.unwrap().unwrap().text, format!("{text}cut Dublin - Virginia\n"));
     }

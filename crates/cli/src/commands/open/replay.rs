@@ -109,7 +109,7 @@ fn calls(recording: &Recording) -> impl Iterator<Item = &Value> {
 
 fn clip(text: &str) -> String {
     let ellipsis = text.chars().nth(TEXT_CHARS_MAX).map(|_| '…');
-    lab::text::escape_controls(&text.chars().take(TEXT_CHARS_MAX).chain(ellipsis).collect::<String>())
+    lab::input::text::escape_controls(&text.chars().take(TEXT_CHARS_MAX).chain(ellipsis).collect::<String>())
 }
 
 /// Returns `None` if the test has more than [`NODES_MAX`] participants.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lab::text::escape_controls;
+use lab::input::text::escape_controls;
 use serde_json::Value;
 
 use super::recording::{LogLine, Message, Recording, micros};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::Write;
 
 use lab::hashing::{Bounded, Ketama, Maglev, Modulo, Node, Placement, Rendezvous, Ring, in_order, jump};
-use lab::text::escape_controls;
+use lab::input::text::escape_controls;
 use serde_json::{Map, Value as Json, json};
 
 use super::{Algorithm, Request};

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use console::style;
-use lab::summary::{Severity, SummaryLine};
+use lab::runtime::summary::{Severity, SummaryLine};
 use serde_json::{Map, Value, json};
 use session::Divergence;
 use session::{Run, Session, link};

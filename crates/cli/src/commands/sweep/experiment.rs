@@ -47,7 +47,7 @@ fn find(lab: &str, id: &str) -> Result<Vec<Curve>, Failure> {
         let known: Vec<&str> = files().map(|file| file.id).collect();
         return Err(InputError::unknown("--experiment", "experiment", id, &known).into());
     };
-    Ok(experiment::curves(catalog::catalog(), &lab::json::parse(file.text.as_bytes(), "not JSON")?)?)
+    Ok(experiment::curves(catalog::catalog(), &lab::input::json::parse(file.text.as_bytes(), "not JSON")?)?)
 }
 
 fn print(curve: &Curve, values: &Distribution, violations: u64, as_json: bool, out: &mut impl Write) -> io::Result<()> {

@@ -11,7 +11,7 @@ use std::sync::{Arc, mpsc};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use lab::text::escape_controls;
+use lab::input::text::escape_controls;
 use maelstrom::{Abort, Host, LoggedMessage, Output, Phase, Test};
 
 use super::options::Logging;

@@ -1,7 +1,7 @@
 //! The HTML report of a test: one file, without scripts or requests.
 
 use histories::{Analysis, Anomaly};
-use lab::text::escape_controls;
+use lab::input::text::escape_controls;
 use maelstrom::History;
 
 use super::next_steps;

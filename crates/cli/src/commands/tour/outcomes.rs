@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use console::style;
-use lab::text::escape_controls;
+use lab::input::text::escape_controls;
 use scenario::Severity;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 

@@ -1,7 +1,7 @@
 //! The bully and ring elections, as a lab.
 
-use lab::identifiers::{IDENTIFIER_MAX, IdentifierInfo, Numbering};
-use lab::params::Settings;
+use lab::input::identifiers::{IDENTIFIER_MAX, IdentifierInfo, Numbering};
+use lab::input::params::Settings;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
 

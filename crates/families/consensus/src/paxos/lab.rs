@@ -23,7 +23,7 @@ pub(super) use state::{AcceptorState, ProposerState, Step};
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry {
     #[cfg(not(target_family = "wasm"))]
-    scopes: Some(lab::erased::scopes::Scopes::of::<PaxosLab>()),
+    scopes: Some(lab::runtime::erased::scopes::Scopes::of::<PaxosLab>()),
     ..Entry::of::<PaxosLab>(&INFO)
 };
 

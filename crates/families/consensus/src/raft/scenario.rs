@@ -1,7 +1,7 @@
 //! The Raft labs' settings and vocabulary in scenarios.
 
+use lab::info::scenario::{Store, register};
 use lab::prelude::*;
-use lab::scenario::{Store, register};
 
 use super::kv::KvRet;
 use super::{Raft, Ret};

@@ -1,7 +1,7 @@
 //! The lab's set-up and words in scenarios.
 
+use lab::info::scenario::register;
 use lab::prelude::*;
-use lab::scenario::register;
 
 use super::Site;
 

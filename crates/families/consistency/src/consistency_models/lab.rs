@@ -1,6 +1,6 @@
 //! Defines the consistency models lab: its catalog entry, its setup, and how the page shows it.
 
-use lab::history::HISTORY;
+use lab::definition::history_pane::HISTORY;
 use lab::prelude::*;
 use lab::scene::Pace;
 use lab::scene::SceneModel;

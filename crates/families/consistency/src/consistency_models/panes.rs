@@ -7,7 +7,7 @@ use std::cmp::Ordering;
 use check::Property;
 use check::memory::Access;
 use check::transcript::{Call, Datum};
-use lab::history;
+use lab::definition::history_pane;
 use lab::prelude::*;
 use view::pane::{Block, Column, Fact, Facts, Group, Item, Mark, PaneAction, Pattern, Row, Table};
 
@@ -66,17 +66,17 @@ pub(super) fn guarantees(look: LabContext<'_, TalkLab>, query: &PaneQuery) -> Pa
     if let Some(property) = PROPERTIES.iter().find(|property| query.arg(WITNESS) == Some(property.id)) {
         let transcript = transcript(look, Some(property));
         if let Some(witness) = &transcript.witness {
-            history::show(&mut pane, &transcript, witness, "Go to that moment", PaneAction::Seek(witness.time_us));
+            history_pane::show(&mut pane, &transcript, witness, "Go to that moment", PaneAction::Seek(witness.time_us));
         }
     }
     pane
 }
 
-/// The pane [`history::HISTORY`], with a button for the witness against each guarantee that is broken.
+/// The pane [`history_pane::HISTORY`], with a button for the witness against each guarantee that is broken.
 pub(super) fn operations(look: LabContext<'_, TalkLab>, query: &PaneQuery) -> Pane {
     let broken = || PROPERTIES.iter().filter(|property| look.oracle.broken(property).is_some());
     let shown = broken().find(|property| query.arg(WITNESS) == Some(property.id)).or_else(|| broken().next());
-    let mut pane = history::pane(&transcript(look, shown), look.world.time_us());
+    let mut pane = history_pane::pane(&transcript(look, shown), look.world.time_us());
     if shown.is_some() {
         let offer = |property: &Property| {
             let pattern = if shown == Some(property) { Pattern::Strong } else { Pattern::Plain };

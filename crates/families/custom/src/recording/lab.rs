@@ -63,7 +63,7 @@ fn loaded(run: RunConfig<'_>) -> Loaded {
 ///
 /// Fails if the text is not such a recording.
 pub fn open(text: &str) -> Result<&'static Entry, InputError> {
-    let json = lab::json::parse(text.as_bytes(), "it is not the recording of a test")?;
+    let json = lab::input::json::parse(text.as_bytes(), "it is not the recording of a test")?;
     let recording = read::read(&json).map_err(|problem| InputError::new("", problem))?;
     let (heading, text) = words::prompt(&recording);
     let info: &LabInfo = Box::leak(Box::new(LabInfo {

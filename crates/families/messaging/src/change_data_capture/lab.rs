@@ -4,7 +4,7 @@
 mod tests;
 
 use check::works::Bounds;
-use lab::pace::Pace;
+use lab::info::pace::Pace;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 

@@ -188,7 +188,7 @@ impl Lab for CqrsLab {
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         match msg {
-            Msg::Store(msg) => lab::derived::message_look(msg),
+            Msg::Store(msg) => lab::definition::delegates::message_look(msg),
             Msg::Events { .. } => (MessageShape::Circle, None),
             Msg::Query { .. } => (MessageShape::Triangle, None),
             Msg::Answer { .. } => (MessageShape::Diamond, None),

@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::pace::Pace;
+use lab::info::pace::Pace;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 
@@ -174,7 +174,7 @@ impl Lab for BankLab {
 
     fn message_look(msg: &Msg) -> (MessageShape, Option<u32>) {
         match msg {
-            Msg::Store(msg) => lab::derived::message_look(msg),
+            Msg::Store(msg) => lab::definition::delegates::message_look(msg),
             Msg::Publish(_) => (MessageShape::Circle, None),
             Msg::Published(_) => (MessageShape::Ring, None),
         }

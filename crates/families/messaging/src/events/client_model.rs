@@ -1,6 +1,6 @@
 //! The command handlers' jobs in the client ledger.
 
-use lab::pace::LastSeen;
+use lab::info::pace::LastSeen;
 use lab::prelude::*;
 
 use super::handler::RESEND_US;

@@ -4,7 +4,7 @@
 mod tests;
 
 use lab::cmd::LabCommand;
-use lab::pace::Pace;
+use lab::info::pace::Pace;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 

@@ -4,7 +4,7 @@
 mod tests;
 
 use lab::info::ExportInfo;
-use lab::predicate::Constraint;
+use lab::info::predicate::Constraint;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
 

@@ -5,7 +5,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use lab::pace::Pace;
+use lab::info::pace::Pace;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 
@@ -20,7 +20,7 @@ use crate::threads::{Config, Note, PROCESS, Process, Unused};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry {
     #[cfg(not(target_family = "wasm"))]
-    scopes: Some(lab::erased::scopes::Scopes::of::<RaceLab>()),
+    scopes: Some(lab::runtime::erased::scopes::Scopes::of::<RaceLab>()),
     ..Entry::of::<RaceLab>(&INFO)
 };
 

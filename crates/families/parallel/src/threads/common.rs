@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use algorithms::threads::{Ending, Program, TooLarge, interleavings};
 use lab::cmd::{LabCommand, Reaction, TimedCommand};
-use lab::memo::Memo;
+use lab::definition::memo::Memo;
 use lab::prelude::*;
 use view::pane::{Block, Column, Item, Row, Table};
 use view::scene::{BoardPart, Content};

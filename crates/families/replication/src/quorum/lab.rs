@@ -1,10 +1,10 @@
 //! The lab's description, settings and operations.
 
-use lab::history::{self, HISTORY};
+use lab::definition::history_pane::{self, HISTORY};
+use lab::input::sites::KeyQuorum;
 use lab::prelude::*;
 use lab::scene::Pace;
 use lab::scene::SceneModel;
-use lab::sites::KeyQuorum;
 use view::lens::ring::count;
 
 use super::client_model::QuorumClients;
@@ -162,7 +162,7 @@ static SITES: SiteInfo = SiteInfo {
     probe_settings: &[("request-every-ms", "0")],
     probe_keys: |_| vec![0],
     quorums: |run, client, keys| vec![key_quorum(&config_of(run).for_client(client)); keys.len()],
-    open_probe: lab::erased::open_probe::<QuorumLab>,
+    open_probe: lab::runtime::erased::open_probe::<QuorumLab>,
     write: |_, value| json!({"write": [1, value]}),
     read: |_| json!({"read": 1}),
     has_leader: false,
@@ -335,7 +335,7 @@ impl Lab for QuorumLab {
         if id == panes::REPLICAS.id {
             panes::replicas(context)
         } else {
-            history::pane(&panes::transcript(context), context.world.time_us())
+            history_pane::pane(&panes::transcript(context), context.world.time_us())
         }
     }
 

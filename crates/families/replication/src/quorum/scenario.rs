@@ -1,7 +1,7 @@
 //! The lab's setup and vocabulary in scenarios.
 
+use lab::info::scenario::{Store, register};
 use lab::prelude::*;
-use lab::scenario::{Store, register};
 
 use super::{Node, Ret, words};
 

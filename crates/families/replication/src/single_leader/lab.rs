@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::history::{self, HISTORY};
+use lab::definition::history_pane::{self, HISTORY};
 use lab::info::VariantKind;
 use lab::prelude::*;
 use lab::scene::{Pace, SceneModel};
@@ -290,7 +290,7 @@ impl Lab for ReplicationLab {
 
     fn pane(id: &str, look: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
         if id == HISTORY.id {
-            history::pane(&panes::transcript(look), look.world.time_us())
+            history_pane::pane(&panes::transcript(look), look.world.time_us())
         } else if id == panes::LAG.id {
             panes::lag(look)
         } else {

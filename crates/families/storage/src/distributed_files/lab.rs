@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::pace::Pace;
+use lab::info::pace::Pace;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 

@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::pace::Pace;
+use lab::info::pace::Pace;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 
@@ -99,7 +99,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     opens_with: &[("compaction", "tiered"), ("disk-sync-ms", "2..2"), ("write-every-ms", "0")],
     scenario: ScenarioInfo {
         traffic: &["write-every-ms"],
-        store: Some(lab::scenario::Store::new("put", "get", &[])),
+        store: Some(lab::info::scenario::Store::new("put", "get", &[])),
         ..ScenarioInfo::DEFAULT
     },
     ops: &[
@@ -228,7 +228,7 @@ impl Lab for LsmLab {
 
     fn access(record: &Record<Store>, _: &World<Store>) -> Option<Access> {
         let super::Reply::Value(value) = record.reply()? else { return None };
-        Some(Access::Read(lab::scenario::register(*value)))
+        Some(Access::Read(lab::info::scenario::register(*value)))
     }
 
     fn detail(store: &Store, _: &Names) -> Value {

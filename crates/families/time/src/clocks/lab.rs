@@ -3,7 +3,7 @@
 mod scene;
 mod words;
 
-use lab::pace::Pace;
+use lab::info::pace::Pace;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 

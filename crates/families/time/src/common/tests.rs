@@ -1,6 +1,6 @@
 //! Tests of the conversation view: the sorted lists, the gestures and the layout.
 
-use lab::command::NamedCommand;
+use lab::commands::NamedCommand;
 use lab::prelude::*;
 use session::diagram_sheet::on_stage;
 use session::retime::retime;

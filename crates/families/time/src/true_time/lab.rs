@@ -3,8 +3,8 @@
 #[cfg(test)]
 mod tests;
 
-use lab::given::GivenField;
 use lab::info::GivenInfo;
+use lab::input::given::GivenField;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 

@@ -5,7 +5,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use lab::pace::Pace;
+use lab::info::pace::Pace;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 

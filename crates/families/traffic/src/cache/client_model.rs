@@ -150,7 +150,7 @@ mod tests {
         for time_ms in (6_000..12_000).step_by(170) {
             session.seek(time_ms * 1_000);
             let line = session.checks_summary().service.unwrap();
-            assert!(line.severity == lab::summary::Severity::Warning, "{time_ms} ms: {}", line.text);
+            assert!(line.severity == lab::runtime::summary::Severity::Warning, "{time_ms} ms: {}", line.text);
         }
     }
 }

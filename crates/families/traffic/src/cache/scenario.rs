@@ -1,7 +1,7 @@
 //! The lab's set-up and words in scenarios.
 
+use lab::info::scenario::Store;
 use lab::prelude::*;
-use lab::scenario::Store;
 
 use super::{Node, Note, Op};
 

@@ -4,8 +4,8 @@
 mod tests;
 
 use algorithms::traffic::Outcome;
-use lab::pace::Pace;
-use lab::predicate::Constraint;
+use lab::info::pace::Pace;
+use lab::info::predicate::Constraint;
 use lab::prelude::*;
 use lab::scene::SceneModel;
 

@@ -1,7 +1,7 @@
 //! The lab's set-up and words in scenarios.
 
+use lab::info::scenario::{States, state_tags};
 use lab::prelude::*;
-use lab::scenario::{States, state_tags};
 
 use super::{Node, REGISTRY};
 

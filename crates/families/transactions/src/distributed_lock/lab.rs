@@ -15,7 +15,7 @@ use super::{Bugs, Config, Msg, Node, Note, Op, PRIMARY, REPLICA, Topology, panes
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry {
     #[cfg(not(target_family = "wasm"))]
-    scopes: Some(lab::erased::scopes::Scopes::of::<LockLab>()),
+    scopes: Some(lab::runtime::erased::scopes::Scopes::of::<LockLab>()),
     ..Entry::of::<LockLab>(&INFO)
 };
 

@@ -14,7 +14,7 @@ use crate::commitment::{Transfer, Tx};
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry {
     #[cfg(not(target_family = "wasm"))]
-    scopes: Some(lab::erased::scopes::Scopes::of::<CommitLab<Node>>()),
+    scopes: Some(lab::runtime::erased::scopes::Scopes::of::<CommitLab<Node>>()),
     ..Entry::of::<CommitLab<Node>>(&INFO)
 };
 

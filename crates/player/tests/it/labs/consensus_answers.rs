@@ -1,6 +1,6 @@
 //! The answers of `paxos`, `pbft` and `classic-election` to the moves that readers try first.
 
-use lab::summary::Severity;
+use lab::runtime::summary::Severity;
 use netsplit_player::{Event, Selection};
 use serde_json::{Value, json};
 

@@ -3,7 +3,8 @@
 use netsplit_player::menu_placement::Surroundings;
 use netsplit_player::ring::RingEvent;
 use netsplit_player::{CaptionSource, Event, PressKind, QuickRequest, Selection};
-use render::{Rect, hit};
+use render::Rect;
+use render::interaction::hit;
 use serde_json::{Value, json};
 use view::geometry::Spot;
 use view::lens::inspector::Field;

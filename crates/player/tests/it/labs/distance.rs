@@ -1,11 +1,11 @@
 //! In a plain opening, dragging a node changes the latency of its links.
 
 use lab::clients::CLIENTS_SERVED;
-use lab::command::{LinkChange, LinkRef, NamedCommand};
-use lab::distance::Stretch;
+use lab::commands::distance::Stretch;
+use lab::commands::{LinkChange, LinkRef, NamedCommand};
 use lab::facts::SERVING;
-use lab::predicate::FactSource;
-use lab::summary::Severity;
+use lab::info::predicate::FactSource;
+use lab::runtime::summary::Severity;
 use netsplit_player::{Event, Output, Selection};
 use render::{Figure, Rect, Viewport};
 use serde_json::{Value, json};
@@ -193,7 +193,7 @@ fn restarts_keep_drag_latency_and_other_runs_lack_it() {
     let mut page = Page::paused_at("raft-election", 1_000_000);
     let stretch = page.drag_to_edge("n3").stretch("n3", "n4");
     let param = entry("raft-election").info.params.iter().find(|param| param.key == "pre-vote").unwrap();
-    let mut restarted = page.session().restarted_with(param, lab::params::Setting::number(1)).open().unwrap();
+    let mut restarted = page.session().restarted_with(param, lab::input::params::Setting::number(1)).open().unwrap();
     restarted.seek(2_000_000);
     assert_eq!(restarted.stretch("n3", "n4"), Some(Stretch(stretch)));
 

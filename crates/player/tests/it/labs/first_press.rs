@@ -127,5 +127,5 @@ fn raft_opens_before_the_vote_and_soon_offers_its_button() {
 fn the_status_is_amber_while_the_database_behind_a_dead_cache_is_overloaded() {
     let mut page = press_after("cache", 0);
     page.wait(8_000);
-    assert_eq!(page.run().status().unwrap().severity, lab::summary::Severity::Warning);
+    assert_eq!(page.run().status().unwrap().severity, lab::runtime::summary::Severity::Warning);
 }

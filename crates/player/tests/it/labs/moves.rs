@@ -1,6 +1,6 @@
 //! Draws the moves that a reader might make.
 
-use lab::ops::OpInfo;
+use lab::commands::ops::OpInfo;
 use netsplit_player::{Event, actions};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -43,7 +43,7 @@ impl Moves {
     pub fn kinds(page: &Page) -> Vec<&'static str> {
         let info = page.session().run_as_opened().entry.info;
         let controls = page.stage().scene.iter().flat_map(|scene| &scene.controls);
-        let settings = controls.filter_map(|control| info.live_param(control.key).ok()).map(|param| param.key);
+        let settings = controls.filter_map(|control| info.schema().live_param(control.key).ok()).map(|param| param.key);
         COMMON_KINDS.into_iter().chain(info.ops.iter().map(|op| op.id)).chain(settings).collect()
     }
 
@@ -122,7 +122,7 @@ impl Moves {
 
     fn setting(&mut self, page: &Page, key: &str) -> Option<Value> {
         let control = page.stage().scene.as_ref()?.controls.iter().find(|control| control.key == key)?;
-        let param = page.session().run_as_opened().entry.info.live_param(key).ok()?;
+        let param = page.session().run_as_opened().entry.info.schema().live_param(key).ok()?;
         let value = match param.choices() {
             [] => [control.min, control.max][self.below(2)],
             choices => self.below(choices.len()) as u64,

@@ -1,7 +1,8 @@
 //! Free play on a phone's stage.
 
 use netsplit_player::Event;
-use render::{Viewport, audit};
+use render::Viewport;
+use render::output::audit;
 
 use super::entry;
 use crate::page::Page;

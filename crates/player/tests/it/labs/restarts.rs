@@ -1,6 +1,6 @@
 //! A setting that restarts the run is answered, although it gives no command.
 
-use lab::params::Setting;
+use lab::input::params::Setting;
 use netsplit_player::{CaptionSource, Event};
 
 use super::entry;

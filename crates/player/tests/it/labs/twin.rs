@@ -1,6 +1,6 @@
 //! The experiment behind an answer: it leaves the run alone, depends on the run alone, and ends.
 
-use lab::summary::Severity;
+use lab::runtime::summary::Severity;
 use netsplit_player::{CaptionMode, CaptionSource, Event, Selection};
 use serde_json::{Value, json};
 use session::answer::{Answer, AnswerKind, Experiment};

@@ -11,7 +11,7 @@ use crate::layout::detail::Detail;
 use crate::layout::plan::{Plan, Seat};
 use crate::layout::spec::Spec;
 use crate::layout::tiers::Tiers;
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The space between a box's edge and its nodes.
 const PADDING: f64 = 4.0;

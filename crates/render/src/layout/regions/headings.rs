@@ -4,8 +4,8 @@ use view::Stage;
 use view::side_summary::SideSummary;
 
 use super::Regions;
-use crate::rect::Rect;
-use crate::text::Font;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
 
 /// The room for a heading at the top of a box.
 pub const ROOM_HEIGHT: f64 = 24.0;

@@ -12,7 +12,7 @@ use crate::layout::nudge::{footprint, move_to};
 use crate::layout::peers::{CARD_WIDTH_MIN, RADII};
 use crate::layout::plan::{Plan, Seat};
 use crate::layout::spec::{NodeSpec, Spec};
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The radii that are tried for nodes without roles, each with the least space between neighbors.
 const PLAIN_RADII: [(f64, f64); 8] =

@@ -19,7 +19,7 @@ use view::sides::Sides;
 
 use super::nudge::footprint;
 use super::plan::Plan;
-use crate::rect::Rect;
+use crate::shapes::rect::Rect;
 
 /// The space between two boxes.
 const GAP: f64 = 14.0;

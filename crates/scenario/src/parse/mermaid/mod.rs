@@ -50,7 +50,7 @@ const BLOCKS: [(&str, &str, &str); 9] = [
 ];
 
 pub fn is_diagram(text: &str) -> bool {
-    Source::read(&lab::text::normalize(text))
+    Source::read(&lab::input::text::normalize(text))
         .statements
         .first()
         .is_some_and(|(_, first)| after(first, HEADER).is_some())

@@ -11,8 +11,8 @@ mod ring;
 use std::ops::RangeInclusive;
 
 use lab::clients::Service;
-use lab::predicate::{Constraint, Predicate};
-use lab::state::VerdictState;
+use lab::info::predicate::{Constraint, Predicate};
+use lab::runtime::state::VerdictState;
 
 use super::fact::Fact;
 use super::history::Attempt;

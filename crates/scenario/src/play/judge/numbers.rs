@@ -1,6 +1,6 @@
 //! Judges the claims about an exercise's numbers.
 
-use lab::scenario::NumbersOf;
+use lab::info::scenario::NumbersOf;
 use sim::NodeId;
 
 use crate::play::playhead::Playhead;

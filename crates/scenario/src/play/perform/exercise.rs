@@ -105,5 +105,5 @@ impl Performer {
 }
 
 fn label(text: &str) -> String {
-    shortened(&lab::text::escape_controls(text), LABEL_CHARS_MAX)
+    shortened(&lab::input::text::escape_controls(text), LABEL_CHARS_MAX)
 }

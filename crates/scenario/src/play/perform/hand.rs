@@ -1,6 +1,6 @@
 //! Delivers, drops and holds messages, and fires timers.
 
-use lab::command::{MessageAct, NamedCommand};
+use lab::commands::{MessageAct, NamedCommand};
 use session::WaitingMessage;
 use sim::NodeId;
 

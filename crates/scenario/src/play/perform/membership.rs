@@ -1,7 +1,7 @@
 //! Elects, adds and removes servers.
 
-use lab::command::ADDED_MAX;
-use lab::scenario::Phrase;
+use lab::commands::ADDED_MAX;
+use lab::info::scenario::Phrase;
 use serde_json::json;
 use sim::NodeId;
 

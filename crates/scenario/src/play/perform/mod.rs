@@ -12,7 +12,7 @@ mod wait;
 
 use std::collections::BTreeMap;
 
-use lab::params::{ParamInfo, Setting};
+use lab::input::params::{ParamInfo, Setting};
 use serde_json::json;
 use session::run::Run;
 

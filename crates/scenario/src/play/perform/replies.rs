@@ -1,6 +1,6 @@
 //! Rewrites the description of a line whose requests were not accepted.
 
-use lab::requests::{RequestOutcome, RequestState};
+use lab::clients::requests::{RequestOutcome, RequestState};
 
 use super::Performer;
 

@@ -1,8 +1,8 @@
 //! Sends a line's request, and plays it.
 
 use lab::clients::Service;
-use lab::ops::{ArgInfo, ArgKind};
-use lab::scenario::NumbersOf;
+use lab::commands::ops::{ArgInfo, ArgKind};
+use lab::info::scenario::NumbersOf;
 use serde_json::json;
 use sim::NodeId;
 

@@ -1,9 +1,9 @@
 //! One combination of a seed, a leader and a fault, and the run that shows it.
 
 use lab::InputError;
-use lab::command::{NamedCommand, NamedOp};
-use lab::scenario::FactsOf;
-use lab::sites::{ProgressOf, SiteFault, Sites};
+use lab::commands::{NamedCommand, NamedOp};
+use lab::info::scenario::FactsOf;
+use lab::input::sites::{ProgressOf, SiteFault, Sites};
 use session::{Run, Session};
 use sim::NodeId;
 

@@ -12,7 +12,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use lab::InputError;
-use lab::sites::Sites;
+use lab::input::sites::Sites;
 use serde_json::{Value, json};
 use session::{Run, Session};
 use sim::NodeId;

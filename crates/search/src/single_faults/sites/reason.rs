@@ -1,6 +1,6 @@
 //! The reason for a row's results. It compares the worst trial with the lab's quorums, and never decides a result.
 
-use lab::sites::{KeyQuorum, Sites};
+use lab::input::sites::{KeyQuorum, Sites};
 
 use super::trial::{Access, Cluster};
 use super::{Case, Fault, Loss, Row, Verdict};

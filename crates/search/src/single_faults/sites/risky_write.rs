@@ -3,7 +3,7 @@
 //! The survivors are cut off, because on a short link a copy could outrun the acknowledgment and hide the risk.
 
 use lab::InputError;
-use lab::sites::{SiteProbe, Sites};
+use lab::input::sites::{SiteProbe, Sites};
 use serde_json::Value;
 use sim::{Command, NodeId};
 

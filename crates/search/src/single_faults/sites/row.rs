@@ -1,6 +1,6 @@
 //! A row of the survival table: the worst of its trials, and the words for it.
 
-use lab::sites::Sites;
+use lab::input::sites::Sites;
 use serde_json::{Value, json};
 use sim::Set;
 

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use lab::InputError;
 use lab::info::SiteInfo;
-use lab::sites::{KeyQuorum, SiteFault, SiteProbe, Sites, losses_of_crash};
+use lab::input::sites::{KeyQuorum, SiteFault, SiteProbe, Sites, losses_of_crash};
 use session::Run;
 use sim::{Command, NodeId};
 

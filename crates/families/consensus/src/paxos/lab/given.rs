@@ -1,9 +1,9 @@
 //! Given promises and accepted values, with which a run of single-decree Paxos can start, and the numbers that an exercise asks for.
 
-use lab::given::GivenField;
 use lab::info::GivenInfo;
+use lab::info::scenario::NumbersOf;
+use lab::input::given::GivenField;
 use lab::prelude::*;
-use lab::scenario::NumbersOf;
 
 use super::PaxosLab;
 use crate::paxos::{Acceptor, Ballot, Config, Decree, Log, Proposal};

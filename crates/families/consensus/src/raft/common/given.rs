@@ -1,9 +1,9 @@
 //! Given logs and terms, with which a run can start, and the logs that an exercise asks for.
 
-use lab::given::GivenField;
 use lab::info::GivenInfo;
+use lab::info::scenario::NumbersOf;
+use lab::input::given::GivenField;
 use lab::prelude::*;
-use lab::scenario::NumbersOf;
 use lab::scene::Shelf;
 
 use super::RaftLab;

@@ -1,7 +1,7 @@
 //! The Raft labs' part in runs with sites.
 
+use lab::input::sites::KeyQuorum;
 use lab::prelude::*;
-use lab::sites::KeyQuorum;
 
 use crate::raft::Config;
 
@@ -17,7 +17,7 @@ pub static SITES: SiteInfo = SiteInfo {
     probe_settings: &[("write-every-ms", "0"), ("manual-retry", "off")],
     probe_keys: |_| vec![0],
     quorums: |run, _, keys| vec![majority(&run.config()); keys.len()],
-    open_probe: lab::erased::open_probe::<super::RaftLab>,
+    open_probe: lab::runtime::erased::open_probe::<super::RaftLab>,
     write: |_, value| json!({"put": ["x", value]}),
     read: |_| json!({"get": "x"}),
     has_leader: true,

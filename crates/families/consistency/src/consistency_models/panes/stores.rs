@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 
 use check::judge::{GUARANTEES, Ruling, judge};
-use lab::history;
+use lab::definition::history_pane;
 use lab::prelude::*;
 use view::pane::{Block, Cell, Column, Fact, Grid, Item, Line, Mark, PaneAction, Pattern, Row, RunAt, Table};
 
@@ -120,7 +120,7 @@ pub(in super::super) fn stores(query: &PaneQuery) -> Pane {
     let mut rows = Vec::new();
     for (place, store) in STORES.iter().enumerate().filter(|(_, store)| picked.contains(&store.id)) {
         let (need, explained) = (store.at(store.until_us), picked.last() == Some(&store.id));
-        let Some(transcript) = history::of(&need) else {
+        let Some(transcript) = history_pane::of(&need) else {
             pane.needs = Some(need);
             continue;
         };
@@ -142,7 +142,7 @@ pub(in super::super) fn stores(query: &PaneQuery) -> Pane {
         }));
         if let Some(Ruling::Broken(witness)) = shown.map(|place| &rulings[place]) {
             let open = PaneAction::Open(store.at(witness.time_us));
-            history::show(&mut pane, &transcript, witness, "Open this moment in its lab", open);
+            history_pane::show(&mut pane, &transcript, witness, "Open this moment in its lab", open);
         } else {
             let remark = Item::new("No anomaly was found.");
             pane.blocks.push(Block::text([remark.act("Open this run in its lab", PaneAction::Open(need))]));

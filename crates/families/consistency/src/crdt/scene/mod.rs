@@ -7,7 +7,7 @@ mod tests;
 
 use algorithms::clocks::{Order, VectorClock};
 use algorithms::crdt::Edit;
-use lab::kit::{hues, shortened};
+use lab::definition::helpers::{hues, shortened};
 use lab::prelude::{LabContext, Names};
 use lab::scene::*;
 use sim::{Event, Map, NodeId, Record, World, cell};

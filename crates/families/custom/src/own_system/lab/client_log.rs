@@ -5,7 +5,7 @@
 use std::ops::Range;
 
 use check::Property;
-use lab::probe::Requests;
+use lab::runtime::probe::Requests;
 use sim::NodeId;
 
 use crate::common::intern;

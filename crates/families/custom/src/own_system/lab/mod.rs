@@ -11,9 +11,9 @@ mod tests;
 use std::any::Any;
 
 use lab::info::VariantKind;
-use lab::pace::Pace;
+use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::probe::{OpenProbe, Probe};
+use lab::runtime::probe::{OpenProbe, Probe};
 use lab::scene::SceneModel;
 use view::lens::system;
 

@@ -2,10 +2,11 @@
 
 use std::ops::Range;
 
+use lab::InputError;
+use lab::commands::ops;
 use lab::prelude::*;
-use lab::probe::{self, Load, Objective, Probe, Requests, Sample};
-use lab::state::{End, digest_text};
-use lab::{InputError, ops};
+use lab::runtime::probe::{self, Load, Objective, Probe, Requests, Sample};
+use lab::runtime::state::{End, digest_text};
 use sim::{Driver, Observer, Stamped};
 use view::lens::system;
 

@@ -287,7 +287,7 @@ impl SceneModel<SystemLab> for SystemScene {
         }
         Scene {
             cards,
-            architecture: Some(Architecture { components, calls, layout: render::architecture::LAYOUT }),
+            architecture: Some(Architecture { components, calls, layout: render::diagrams::architecture::LAYOUT }),
             wires: self.wires(context),
             callout: callout::bottleneck(&views, world),
             headlines: self.headlines(context),

@@ -80,7 +80,7 @@ fn a_recording_cannot_be_changed() {
     session.seek(15_000);
     let error = session.apply(&json!({"do": "crash", "node": "n0"})).unwrap_err();
     assert!(error.to_string().contains("recording"), "{error}");
-    assert!(!session.undo() && !session.has_effect(&lab::command::NamedCommand::HealAll));
+    assert!(!session.undo() && !session.has_effect(&lab::commands::NamedCommand::HealAll));
     assert!(session.edit(session::Edit::Remove(0)).is_err());
 }
 

@@ -2,7 +2,7 @@
 
 use algorithms::streams::Conflict;
 use lab::cmd;
-use lab::predicate::Predicate;
+use lab::info::predicate::Predicate;
 use lab::scene::Content;
 use serde_json::json;
 use session::{BoardEffect, Run};

@@ -11,10 +11,10 @@ mod words;
 
 use std::any::Any;
 
-use lab::identifiers::{IdentifierInfo, Numbering};
-use lab::params::Settings;
+use lab::info::scenario::{NumbersOf, OwnerOf};
+use lab::input::identifiers::{IdentifierInfo, Numbering};
+use lab::input::params::Settings;
 use lab::prelude::*;
-use lab::scenario::{NumbersOf, OwnerOf};
 use lab::scene::SceneModel;
 
 use super::client_model::ChordClients;

@@ -36,7 +36,7 @@ fn it_opens_with_the_papers_ring_fingers_and_lookup() {
 #[test]
 fn an_added_node_goes_by_its_identifier() {
     let mut session = ring().session_at_ms(10).with_display_names();
-    session.execute(&lab::command::NamedCommand::AddNode("n11".into())).unwrap();
+    session.execute(&lab::commands::NamedCommand::AddNode("n11".into())).unwrap();
     assert_eq!(session.subjects()[10], "Node 26");
     assert_eq!(session.with_names("n11 is down"), "Node 26 is down");
 }

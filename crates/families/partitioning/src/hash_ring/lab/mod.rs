@@ -17,10 +17,10 @@ use crate::hash_ring::placement::Table;
 use crate::hash_ring::{
     Bugs, Change, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Op, Server, Timer, VNODES_MAX, WEIGHT_MAX,
 };
-use lab::pace::Pace;
+use lab::info::pace::Pace;
+use lab::input::sites::KeyQuorum;
 use lab::prelude::*;
 use lab::scene::SceneModel;
-use lab::sites::KeyQuorum;
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<HashRingLab>(&INFO);
@@ -179,7 +179,7 @@ static SITES: SiteInfo = SiteInfo {
     probe_settings: &[("write-every-ms", "0"), ("give-up", "on")],
     probe_keys,
     quorums: |run, _, keys| key_quorums(&config_of(run), keys),
-    open_probe: lab::erased::open_probe::<HashRingLab>,
+    open_probe: lab::runtime::erased::open_probe::<HashRingLab>,
     write: |key, value| json!({"put": [Config::key(key as u32 + 1), value]}),
     read: |key| json!({"get": Config::key(key as u32 + 1)}),
     has_leader: false,

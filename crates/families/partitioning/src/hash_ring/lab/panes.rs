@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use lab::memo::Memo;
-use lab::placements::{KEYS, PlacementScheme, Placements, Row as SchemeRow, ideal};
+use lab::definition::memo::Memo;
+use lab::definition::placements::{KEYS, PlacementScheme, Placements, Row as SchemeRow, ideal};
 use lab::prelude::*;
 use view::lens::ring::{Circle, Membership, grouped, percent};
 use view::pane::{Block, Column, Item, Mark, PaneAction, Pattern, Row, Table};
@@ -94,11 +94,16 @@ fn preview(current: &Circle, query: &PaneQuery) -> Option<Arc<Circle>> {
     if let Some(token) = query.arg("token") {
         let (token, position) = token.split_once('@')?;
         let (name, index) = token.split_once('#')?;
-        return lab::placements::moved(current, current.member(name)?, index.parse().ok()?, position.parse().ok()?);
+        return lab::definition::placements::moved(
+            current,
+            current.member(name)?,
+            index.parse().ok()?,
+            position.parse().ok()?,
+        );
     }
 
     let vnodes = query.arg("virtual-nodes")?.parse().ok().filter(|vnodes| (1..=VNODES_MAX).contains(vnodes))?;
-    Some(lab::placements::circle(current.membership.with_vnodes(vnodes)))
+    Some(lab::definition::placements::circle(current.membership.with_vnodes(vnodes)))
 }
 
 thread_local! {

@@ -16,8 +16,8 @@ use view::Condition;
 use view::lens::ring::{Change, Circle, Key, Membership, Query, Ring, Scheme, Server};
 
 use super::words;
-use lab::memo::Memo;
-use lab::names::Names;
+use lab::definition::memo::Memo;
+use lab::input::names::Names;
 
 /// The maximum number of keys that are shown.
 const KEYS_MAX: usize = 12_000;
@@ -246,7 +246,7 @@ pub(super) fn circle(config: &Config, members: &Members) -> Arc<Circle> {
     let scheme = scheme(config);
     let membership = membership(config, members);
     match scheme {
-        Scheme::Clockwise | Scheme::Unsorted => lab::placements::circle(membership),
+        Scheme::Clockwise | Scheme::Unsorted => lab::definition::placements::circle(membership),
         Scheme::Rendezvous | Scheme::Modulo => SAMPLED_SHARES.with_borrow_mut(|cache| {
             cache
                 .of((scheme, membership), |(_, membership)| {

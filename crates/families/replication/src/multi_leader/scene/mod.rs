@@ -5,7 +5,7 @@ mod callout;
 mod tests;
 
 use algorithms::clocks::VectorClock;
-use lab::kit::{hues, shortened, stage_index};
+use lab::definition::helpers::{hues, shortened, stage_index};
 use lab::prelude::{LabContext, Names, Record};
 use lab::scene::*;
 use sim::{NodeId, World, cell};

@@ -136,7 +136,7 @@ fn a_correct_read_is_never_marked_wrong() {
 
 #[test]
 fn the_layout_holds_for_every_cluster() {
-    let huge = cmd::request("c1", Op::Write(16, -lab::ops::NUMBER_MAX));
+    let huge = cmd::request("c1", Op::Write(16, -lab::commands::ops::NUMBER_MAX));
     for (name, scenario) in [
         ("small-quorums", shrunk_at_ms(399).at_ms(700, cmd::crash("n3"))),
         ("defaults", Scenario::new(&ENTRY)),

@@ -1,9 +1,9 @@
 //! Given balances and channels, with which a run can start, and the recorded state that an exercise asks for.
 
-use lab::given::GivenField;
 use lab::info::GivenInfo;
+use lab::info::scenario::NumbersOf;
+use lab::input::given::GivenField;
 use lab::prelude::*;
-use lab::scenario::NumbersOf;
 
 use super::super::{Config, OPENING_BALANCE};
 use super::SnapshotLab;

@@ -9,7 +9,7 @@ use view::pane::{
 use view::seconds;
 
 use crate::raft::{KvOp, KvRet, Raft, RaftOracle};
-use lab::names::Names;
+use lab::input::names::Names;
 
 use super::op_text;
 

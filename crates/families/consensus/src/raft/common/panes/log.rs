@@ -4,8 +4,8 @@ use crate::raft::{Entry, Payload, Progress, Raft, Server};
 use sim::{NodeId, World};
 use view::pane::{self, Block, Grid, Item, Line, Mark, Page, Pane, PaneInfo, PaneQuery, Pattern, Sign};
 
-use lab::kit::hue;
-use lab::names::Names;
+use lab::definition::helpers::hue;
+use lab::input::names::Names;
 
 use super::super::log_source::{LogSource, conflict_view_end};
 use super::super::role_name;

@@ -8,8 +8,8 @@ use view::pane::{
     Block, Column, Fact, Facts, Group, Item, Mark, Pane, PaneAction, PaneInfo, PaneQuery, Pattern, Row, Table,
 };
 
-use lab::kit::hue;
-use lab::names::Names;
+use lab::definition::helpers::hue;
+use lab::input::names::Names;
 
 /// Each follower's progress as a leader knows it, and the resulting commit index.
 pub const PROGRESS: PaneInfo = PaneInfo { id: "progress", title: "Progress", heading: "What the leader knows" };

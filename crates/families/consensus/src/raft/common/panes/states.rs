@@ -4,8 +4,8 @@ use crate::raft::{Raft, RaftOracle, ServerState};
 use sim::World;
 use view::pane::{Block, Edge, Graph, Item, Layout, Node, Pane, PaneInfo, Pattern};
 
-use lab::kit::hue;
-use lab::names::Names;
+use lab::definition::helpers::hue;
+use lab::input::names::Names;
 
 /// Figure 4 of the paper, with crashes.
 pub const STATES: PaneInfo = PaneInfo { id: "states", title: "States", heading: "States" };

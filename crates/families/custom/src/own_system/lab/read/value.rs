@@ -1,7 +1,7 @@
 //! TOML values with their place in the file, and the units that a system uses.
 
 use lab::InputError;
-use lab::error::closest;
+use lab::input::error::closest;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 

@@ -4,7 +4,8 @@ use std::fmt::Write as _;
 use std::rc::Rc;
 
 use lab::cmd;
-use render::{Arranger, Color, Figure, Layout, Viewport, audit, draw};
+use render::output::audit;
+use render::{Arranger, Color, Figure, Layout, Viewport, draw};
 use session::{Session, picture};
 use sim::random::{Domain, Stream};
 use view::layout::{HEIGHT, Point, WIDTH};

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use lab::definition::Setup;
-use lab::names::Names;
+use lab::input::names::Names;
 use sim::{Command, Driver, Event, NodeId, Observer, Record, Stamped, World};
 
 use super::*;
@@ -89,7 +89,8 @@ impl CountedRun {
     /// Adds commands at the present time, whatever their own times are.
     pub fn apply(&mut self, commands: &[Stamped<serde_json::Value>]) {
         for stamped in commands {
-            let command = stamped.command.clone().try_map_op(|op| lab::ops::read(&op, &self.names, ENTRY.info.ops));
+            let command =
+                stamped.command.clone().try_map_op(|op| lab::commands::ops::read(&op, &self.names, ENTRY.info.ops));
             self.commands.push(Stamped::at(self.now_s() * SECOND_US, command.unwrap()));
         }
     }

@@ -102,7 +102,7 @@ fn bad_settings_and_operations_are_refused_and_change_nothing() {
         assert_eq!(session.digest(), digest);
     }
     for (key, value) in [("shards", "0"), ("lease-ms", "0"), ("crash-every", "0"), ("guarantee", "twice")] {
-        assert!(lab::params::Settings::default().set(ENTRY.info.params, key, value).is_err(), "{key}");
+        assert!(lab::input::params::Settings::default().set(ENTRY.info.params, key, value).is_err(), "{key}");
     }
 }
 

@@ -1,7 +1,7 @@
 //! The lab's figures, its behavior under faults, and its refusals.
 
 use lab::cmd;
-use lab::params::Settings;
+use lab::input::params::Settings;
 use serde_json::json;
 use sim::LinkChange;
 use testkit::Scenario;

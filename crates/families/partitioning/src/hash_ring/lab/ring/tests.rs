@@ -6,9 +6,10 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use lab::prelude::*;
-use render::reveal::Reveal;
-use render::ring::{BASE_LAYER, Frame, HeldToken, Input, RingArranger};
-use render::{Color, Figure, Layout, Viewport, audit, draw};
+use render::diagrams::ring::{BASE_LAYER, Frame, HeldToken, Input, RingArranger};
+use render::layout::reveal::Reveal;
+use render::output::audit;
+use render::{Color, Figure, Layout, Viewport, draw};
 use session::{Run, Session};
 use view::lens::ring::Query;
 

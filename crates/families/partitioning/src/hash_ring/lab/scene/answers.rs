@@ -195,7 +195,7 @@ impl RingScene {
                 format!("{} already has that weight.", names.of(server))
             }
             (RefusalReason::Unreachable, _) => "The new server never answered, so it could take no keys.".to_owned(),
-            _ => format!("{}.", lab::command_text::capital(words::refusal(reason))),
+            _ => format!("{}.", lab::narration::commands::capital(words::refusal(reason))),
         };
         Finding::new("change-refused", Rank::Role, Explanation::new("The ring does not change.", text))
     }

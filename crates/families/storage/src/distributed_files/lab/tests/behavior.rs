@@ -32,7 +32,7 @@ fn surplus_replicas_are_deleted_safely_even_by_two_active_name_nodes() {
 
 #[test]
 fn time_advances_while_two_name_nodes_undo_each_others_work() {
-    assert!(lab::params::Settings::default().set(ENTRY.info.params, "copy-ms", "0").is_err());
+    assert!(lab::input::params::Settings::default().set(ENTRY.info.params, "copy-ms", "0").is_err());
     let cuts = [cmd::cut("n1", "n2").at_ms(1_000), cmd::cut("d1", "n1").at_ms(1_000)];
     let run = quiet("copy-ms=1 latency-ms=0..0 disk-sync-ms=0..0").commands(cuts).run_until_ms(2_700);
     assert!(run.assert_no_violation().metric("re-replicated") > 48);
@@ -124,7 +124,7 @@ fn bad_input_is_refused_and_leaves_the_run_unchanged() {
         assert_eq!(session.digest(), digest);
     }
     for (key, value) in [("replicas", "0"), ("data-nodes", "19"), ("chunk-bytes", "0"), ("placement", "nearest")] {
-        assert!(lab::params::Settings::default().set(ENTRY.info.params, key, value).is_err(), "{key}");
+        assert!(lab::input::params::Settings::default().set(ENTRY.info.params, key, value).is_err(), "{key}");
     }
 }
 

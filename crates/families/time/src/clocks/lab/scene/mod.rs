@@ -188,7 +188,7 @@ impl SceneModel<ClocksLab> for ClocksScene {
     fn observe(&mut self, record: &Record<Process>, context: LabContext<'_, ClocksLab>) {
         if let Event::Command(command) = &record.event
             && let Some(Hint { when: Predicate::Given(name), .. }) = INFO.hints.get(self.guide_step)
-            && lab::command::is_called(command, name)
+            && lab::commands::is_called(command, name)
         {
             self.guide_step += 1;
         }

@@ -1,8 +1,8 @@
 //! Follows the user's requests to their end, with the reason for each wait and refusal.
 
 use lab::clients::reach::passes;
-use lab::command_text::capital;
 use lab::facts::{Explanation, Finding, REQUEST, Rank};
+use lab::narration::commands::capital;
 use lab::prelude::*;
 use view::duration;
 

@@ -1,0 +1,138 @@
+//! Helpers for variants, parameters and cards that several labs share.
+
+use algorithms::traffic::Histogram;
+use sim::{Flag, NodeId, Protocol, World};
+use view::pane::{self, Item, Limit};
+use view::shapes;
+
+use crate::info::{VariantInfo, VariantKind};
+use crate::input::params::{ParamInfo, Setting, Shape, number};
+
+/// Declares the correct variant. `summary` explains why it is correct.
+#[must_use]
+pub const fn correct(summary: &'static str) -> VariantInfo {
+    VariantInfo { id: "correct", title: "Correct", summary, kind: VariantKind::Correct, overrides: &[] }
+}
+
+/// Declares a variant with a bug that an oracle detects.
+#[must_use]
+pub const fn bug(flag: Flag) -> VariantInfo {
+    VariantInfo { id: flag.name, title: flag.title, summary: flag.summary, kind: VariantKind::Bug, overrides: &[] }
+}
+
+/// Declares a variant that is correct but less efficient.
+#[must_use]
+pub const fn cost(flag: Flag) -> VariantInfo {
+    VariantInfo { kind: VariantKind::Cost, ..bug(flag) }
+}
+
+/// Declares a parameter that is an inclusive range of integers.
+#[must_use]
+pub const fn range(
+    key: &'static str,
+    title: &'static str,
+    (low, high): (u64, u64),
+    (min, max): (u64, u64),
+    unit: &'static str,
+) -> ParamInfo {
+    ParamInfo { key, title, shape: Shape::Range, default: Setting { low, high }, min, max, unit, live: false }
+}
+
+/// Makes a parameter changeable while the cluster runs.
+#[must_use]
+pub const fn live(param: ParamInfo) -> ParamInfo {
+    ParamInfo { live: true, ..param }
+}
+
+/// The default one-way message latency.
+pub const LATENCY: ParamInfo = live(range("latency-ms", "One-way latency", (5, 15), (0, 10_000), "ms"));
+
+/// How long a disk takes to sync one write.
+pub const DISK_SYNC: ParamInfo = range("disk-sync-ms", "Disk sync", (1, 1), (0, 10_000), "ms");
+
+/// The number of servers.
+#[must_use]
+pub const fn servers(default: u64, limits: (u64, u64)) -> ParamInfo {
+    number("nodes", "Servers", default, limits, "")
+}
+
+/// Maps a term or transaction number to a hue, cycling through the palette. Zero, the initial value, is gray.
+#[must_use]
+pub fn hue(number: u64) -> Option<u32> {
+    number.checked_sub(1).map(|index| (index % u64::from(shapes::HUES)) as u32)
+}
+
+/// Converts latencies measured in µs to a pane histogram in ms, with p50, p95 and p99 marked.
+#[must_use]
+pub fn latencies(caption: &str, measured: &Histogram) -> pane::Histogram {
+    let whole = |us: u64| i64::try_from(us).unwrap_or(i64::MAX);
+    let mark = |(text, ppm)| Some(Limit { item: Item::new(text), value: whole(measured.quantile(ppm)?) });
+    pane::Histogram {
+        caption: caption.to_owned(),
+        unit: "ms".to_owned(),
+        decimals: 3,
+        buckets: measured.buckets().map(|(from, until, count)| (whole(from), whole(until), count)).collect(),
+        marks: [("p50", 500_000), ("p95", 950_000), ("p99", 990_000)].into_iter().filter_map(mark).collect(),
+        ..pane::Histogram::default()
+    }
+}
+
+/// Returns the time `lead_us` before the first timer that matches `counts` fires, in µs. Use it for
+/// [`Lab::opening_us`](crate::Lab::opening_us).
+pub fn before_first<P: Protocol>(world: &World<P>, lead_us: u64, counts: impl Fn(NodeId, P::Timer) -> bool) -> u64 {
+    let running = world.node_ids().flat_map(|id| world.timers(id).map(move |running| (id, running)));
+    let due_us = running.filter(|(id, running)| counts(*id, running.timer)).map(|(_, running)| running.due_us);
+    due_us.min().unwrap_or(0).saturating_sub(lead_us)
+}
+
+/// Returns a node's index among the present nodes, in linear time. It differs from the id once a machine is removed.
+pub fn stage_index<P: Protocol>(world: &World<P>, node: NodeId) -> usize {
+    world.node_ids().take_while(|&id| id < node).count()
+}
+
+/// Truncates a value to twenty characters, so that it fits beside a node.
+#[must_use]
+pub fn shortened(value: &str) -> String {
+    let value = value.trim_end();
+    match value.char_indices().nth(19) {
+        _ if value.is_empty() => "empty".to_owned(),
+        Some((end, last)) if end + last.len_utf8() < value.len() => format!("{}…", &value[..end]),
+        _ => value.to_owned(),
+    }
+}
+
+/// Assigns equal hues to equal values and, while hues last, different hues to different values. A value's hue comes
+/// from its hash, unless an earlier value has taken that hue.
+#[must_use]
+pub fn hues(values: &[Option<String>]) -> Vec<Option<u32>> {
+    let mut taken: Vec<(&str, u32)> = Vec::new();
+    for value in values.iter().flatten().filter(|value| !value.is_empty()) {
+        let number = value.bytes().fold(0_u32, |number, byte| number.wrapping_mul(31).wrapping_add(byte.into()));
+        let mut all = (0..shapes::HUES).map(|more| (number % shapes::HUES + more) % shapes::HUES);
+        let free = all.find(|hue| taken.iter().all(|(_, other)| other != hue)).unwrap_or(number % shapes::HUES);
+        if taken.iter().all(|(known, _)| known != value) {
+            taken.push((value, free));
+        }
+    }
+    let hue = |value: &Option<String>| taken.iter().find(|(known, _)| Some(*known) == value.as_deref());
+    values.iter().map(|value| hue(value).map(|(_, hue)| *hue)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_are_shown_in_twenty_letters() {
+        let values = ["", "tea ", "milk eggs rice salad", "milk eggs rice salads"];
+        assert_eq!(values.map(shortened), ["empty", "tea", "milk eggs rice salad", "milk eggs rice sala…"]);
+    }
+
+    #[test]
+    fn equal_values_have_equal_hues_and_others_have_others() {
+        let of = |values: &[&str]| hues(&values.iter().map(|value| Some((*value).to_owned())).collect::<Vec<_>>());
+        let all = of(&["tea", "rice", "tea", "", "salt"]);
+        assert!(all[0] == all[2] && all[3].is_none() && all[0] != all[1] && all[1] != all[4] && all[0] != all[4]);
+        assert_eq!(of(&["rice", "tea"])[1], all[0], "a value keeps its hue");
+    }
+}

@@ -1,0 +1,317 @@
+//! Compares placement schemes on the same keys: how evenly each spreads them, and how many a
+//! membership change moves.
+//!
+//! The work is incremental, so that the page can spread it over frames.
+
+use std::cell::RefCell;
+use std::sync::Arc;
+
+use hashing::{Bounded, HashKind, Ketama, Maglev, Modulo, Node, Placement, Rendezvous, Ring, Spot, jump};
+use sim::hash::mix;
+use view::lens::ring::{Circle, Membership, Token};
+
+use crate::definition::memo::Memo;
+use crate::hashing;
+
+/// The number of keys placed.
+pub const KEYS: usize = 10_000;
+/// The maximum number of keys placed and of scores computed per batch, so that a batch takes about
+/// as long with a few servers as with a hundred.
+const BATCH_KEYS_MAX: usize = 500;
+const BATCH_SCORES_MAX: usize = 2_000;
+
+/// A placement scheme.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PlacementScheme {
+    /// Consistent hashing on a ring, including any virtual nodes that the user has moved.
+    Ring,
+    /// Rendezvous hashing, also known as highest random weight.
+    Rendezvous,
+    /// Jump consistent hash: numbered buckets.
+    Jump,
+    /// Consistent hashing with bounded loads: no server takes more than 1.25 times the mean.
+    Bounded,
+    /// Maglev's lookup table.
+    Maglev,
+    /// memcached's ring.
+    Ketama,
+    /// The hash modulo the number of servers.
+    Modulo,
+}
+
+impl PlacementScheme {
+    /// All schemes, in display order.
+    pub const ALL: [Self; 7] =
+        [Self::Ring, Self::Rendezvous, Self::Jump, Self::Bounded, Self::Maglev, Self::Ketama, Self::Modulo];
+
+    /// Returns the display name.
+    #[must_use]
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Ring => "Ring",
+            Self::Rendezvous => "Rendezvous",
+            Self::Jump => "Jump",
+            Self::Bounded => "Bounded loads",
+            Self::Maglev => "Maglev",
+            Self::Ketama => "Ketama",
+            Self::Modulo => "Modulo",
+        }
+    }
+}
+
+/// The result for one scheme.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// The scheme.
+    pub way: PlacementScheme,
+    /// The highest ratio of a server's load to its weighted fair share after the change, in parts
+    /// per million.
+    pub max_ppm: u32,
+    /// The number of keys that changed owner.
+    pub moved: u32,
+}
+
+/// Returns how many of the [`KEYS`] keys a perfectly balanced placement moves: the total gain of
+/// the servers whose share grows. An unbalanced placement may move fewer.
+#[must_use]
+pub fn ideal(before: &Membership, after: &Membership) -> u32 {
+    let all = |of: &Membership| of.servers.iter().map(|(_, weight)| u64::from(*weight)).sum::<u64>().max(1);
+    let (before_all, after_all) = (all(before), all(after));
+    let had = |name: &str| before.servers.iter().find(|(known, _)| known == name).map_or(0, |(_, weight)| *weight);
+    // Compare shares over a common denominator to avoid rounding errors.
+    let gained: u64 = after
+        .servers
+        .iter()
+        .map(|(name, weight)| (u64::from(*weight) * before_all).saturating_sub(u64::from(had(name)) * after_all))
+        .sum();
+    let numerator = gained as u128 * KEYS as u128;
+    let denominator = u128::from(before_all) * u128::from(after_all);
+    ((numerator + denominator / 2) / denominator) as u32
+}
+
+/// A comparison in progress.
+pub struct Placements {
+    keys: Vec<String>,
+    sides: [Membership; 2],
+    /// The results so far.
+    rows: Vec<Row>,
+    /// Each key's owner under the current scheme, before and after the change.
+    owners: [Vec<u32>; 2],
+    table: Option<Table>,
+}
+
+enum Table {
+    Keyed(Box<dyn Placement>),
+    /// Places all keys at once, because each key's owner depends on the keys before it.
+    Bounded(Bounded),
+    /// The number of buckets.
+    Jump(u32),
+}
+
+impl Placements {
+    /// Starts a comparison for a membership change.
+    #[must_use]
+    pub fn new(before: Membership, after: Membership) -> Self {
+        let keys = (0..KEYS).map(|number| format!("key-{number}")).collect();
+        let owners = [Vec::new(), Vec::new()];
+        Self { keys, sides: [before, after], rows: Vec::new(), owners, table: None }
+    }
+
+    /// Returns the results so far, in the order of [`PlacementScheme::ALL`].
+    #[must_use]
+    pub fn rows(&self) -> &[Row] {
+        &self.rows
+    }
+
+    /// Does one batch of work. Returns `false` once there is none left.
+    pub fn work(&mut self) -> bool {
+        let Some(&way) = PlacementScheme::ALL.get(self.rows.len()) else {
+            self.keys = Vec::new();
+            return false;
+        };
+        let side = usize::from(self.owners[0].len() == self.keys.len());
+        match self.table.take() {
+            None => self.table = Some(table(way, &self.sides[side])),
+            Some(table) => {
+                let done = self.owners[side].len();
+                // Only rendezvous hashing scores every server for every key.
+                let chunk = match way {
+                    PlacementScheme::Rendezvous => {
+                        (BATCH_SCORES_MAX / self.sides[side].servers.len().max(1)).clamp(20, BATCH_KEYS_MAX)
+                    }
+                    _ => BATCH_KEYS_MAX,
+                };
+                let end = (done + chunk).min(self.keys.len());
+                let none = u32::MAX;
+                match &table {
+                    Table::Bounded(bounded) => {
+                        let keys: Vec<&[u8]> = self.keys.iter().map(String::as_bytes).collect();
+                        let placed = bounded.place(&keys, 1);
+                        self.owners[side] =
+                            placed.iter().map(|owners| owners.first().copied().unwrap_or(none)).collect();
+                    }
+                    Table::Keyed(table) => {
+                        let owner = |key: &String| table.owners(key.as_bytes(), 1).first().copied().unwrap_or(none);
+                        self.owners[side].extend(self.keys[done..end].iter().map(owner));
+                    }
+                    Table::Jump(buckets) => {
+                        let hash = hash_of(&self.sides[side]);
+                        let bucket = |key: &String| jump::bucket(mix(u64::from(hash.of(key.as_bytes()))), *buckets);
+                        self.owners[side].extend(self.keys[done..end].iter().map(bucket));
+                    }
+                }
+                if self.owners[side].len() < self.keys.len() {
+                    self.table = Some(table);
+                } else if side == 1 {
+                    self.rows.push(self.row(way));
+                    self.owners = [Vec::new(), Vec::new()];
+                }
+            }
+        }
+        true
+    }
+
+    fn row(&self, way: PlacementScheme) -> Row {
+        let [before, after] = &self.owners;
+        let name = |side: usize, owner: u32| self.sides[side].servers.get(owner as usize).map(|(name, _)| name);
+        let same = |(&was, &is): (&u32, &u32)| match way {
+            // Jump hash identifies buckets by number, not by name.
+            PlacementScheme::Jump => was == is,
+            _ => name(0, was) == name(1, is),
+        };
+        let moved = before.iter().zip(after).filter(|pair| !same(*pair)).count() as u32;
+        let servers = &self.sides[1].servers;
+        let mut counts = vec![0u64; servers.len()];
+        for &owner in after {
+            if let Some(count) = counts.get_mut(owner as usize) {
+                *count += 1;
+            }
+        }
+        let all: u64 = servers.iter().map(|(_, weight)| u64::from(*weight)).sum();
+        let load_ppm = |(count, (_, weight)): (&u64, &(String, u32))| {
+            // Modulo and jump hash ignore weights, but every scheme is measured against the same
+            // weighted share.
+            count * 1_000_000 * all / (KEYS as u64 * u64::from((*weight).max(1)))
+        };
+        let max_ppm = counts.iter().zip(servers).map(load_ppm).max().unwrap_or(0);
+        Row { way, max_ppm: max_ppm.min(u64::from(u32::MAX)) as u32, moved }
+    }
+}
+
+/// A cache key: a membership, the [`Token::member`] and [`Token::index`] of a virtual node, and its
+/// new position.
+type MovedToken = (Membership, usize, u32, u32);
+
+thread_local! {
+    static CIRCLES: RefCell<Memo<Membership, Arc<Circle>>> = const { RefCell::new(Memo::new()) };
+    static MOVED: RefCell<Memo<MovedToken, Option<Arc<Circle>>>> = const { RefCell::new(Memo::new()) };
+}
+
+/// Returns the consistent hashing ring of a membership.
+#[must_use]
+pub fn circle(of: Membership) -> Arc<Circle> {
+    CIRCLES.with_borrow_mut(|circles| circles.of(of, |of| Arc::new(make_circle(of.clone()))).clone())
+}
+
+/// Returns the ring with one virtual node moved, or `None` if there is no such node. The result is
+/// cached, because both the stage and the pane ask for it during a drag.
+#[must_use]
+pub fn moved(circle: &Circle, member: usize, index: u32, position: u32) -> Option<Arc<Circle>> {
+    let of = (circle.membership.clone(), member, index, position);
+    let make = |_: &MovedToken| circle.with_token(member, index, position).map(Arc::new);
+    MOVED.with_borrow_mut(|moved| moved.of(of, make).clone())
+}
+
+fn make_circle(of: Membership) -> Circle {
+    let hash = hash_of(&of);
+    let mut tokens = Vec::new();
+    for (member, (id, weight)) in of.servers.iter().enumerate() {
+        let name = of.hashed_name(id);
+        for index in 0..weight.saturating_mul(of.vnodes) {
+            let moved = of.moved.iter().find(|(place, number, _)| (*place, *number) == (member, index));
+            let position = moved.map_or_else(|| hash.of(format!("{name}#{index}").as_bytes()), |(.., token)| *token);
+            tokens.push(Token { position, member, index });
+        }
+    }
+    Circle::new(of, tokens)
+}
+
+fn hash_of(of: &Membership) -> HashKind {
+    HashKind::ALL.into_iter().find(|kind| kind.name() == of.hash).unwrap_or(HashKind::Sha1)
+}
+
+fn table(way: PlacementScheme, of: &Membership) -> Table {
+    let (hash, nodes) =
+        (hash_of(of), || of.servers.iter().map(|(id, weight)| Node::new(of.hashed_name(id), *weight)).collect());
+    let weighted = of.servers.iter().any(|(_, weight)| *weight != 1);
+    let spot = |&(place, index, token): &(usize, u32, u32)| {
+        of.servers.get(place).map(|(id, _)| Spot { name: of.hashed_name(id).to_owned(), index, token })
+    };
+    match way {
+        PlacementScheme::Ring => {
+            let spots: Vec<Spot> = of.moved.iter().filter_map(spot).collect();
+            Table::Keyed(Box::new(Ring::with_spots(nodes(), hash, of.vnodes, &spots)))
+        }
+        // With equal weights both forms agree, and the unweighted one needs no logarithms.
+        PlacementScheme::Rendezvous if !weighted => Table::Keyed(Box::new(Rendezvous::new(nodes(), hash))),
+        PlacementScheme::Rendezvous => Table::Keyed(Box::new(Rendezvous::weighted(nodes(), hash))),
+        PlacementScheme::Jump => Table::Jump(of.servers.len() as u32),
+        PlacementScheme::Bounded => Table::Bounded(Bounded::new(nodes(), hash, of.vnodes, Bounded::PERCENT)),
+        PlacementScheme::Maglev => Table::Keyed(Box::new(Maglev::new(nodes(), hash))),
+        PlacementScheme::Ketama => Table::Keyed(Box::new(Ketama::new(nodes()))),
+        PlacementScheme::Modulo => Table::Keyed(Box::new(Modulo::new(nodes(), hash))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn membership(servers: u32, vnodes: u32) -> Membership {
+        let servers =
+            crate::hashing::in_order((1..=servers).map(|number| Node::new(format!("n{number}"), 1)).collect());
+        let servers = servers.into_iter().map(|node| (node.name, node.weight)).collect();
+        Membership { hash: "sha1", vnodes, servers, moved: Vec::new(), hashed_names: Vec::new() }
+    }
+
+    fn compare(before: &Membership, after: &Membership) -> Vec<Row> {
+        let mut placements = Placements::new(before.clone(), after.clone());
+        assert!((0..100_000).any(|_| !placements.work()), "the work has an end");
+        placements.rows().to_vec()
+    }
+
+    #[test]
+    fn adding_a_server_moves_few_keys_except_under_modulo() {
+        let (before, after) = (membership(10, 100), membership(11, 100));
+        let ideal_moved = ideal(&before, &after);
+        assert_eq!(ideal_moved, 909);
+        for row in compare(&before, &after) {
+            match row.way {
+                PlacementScheme::Modulo => assert!((8_800..=9_300).contains(&row.moved), "{row:?}"),
+                PlacementScheme::Bounded | PlacementScheme::Maglev => {
+                    assert!(row.moved >= ideal_moved / 2 && row.moved <= 4 * ideal_moved, "{row:?}")
+                }
+                _ => assert!(row.moved.abs_diff(ideal_moved) * 10 <= ideal_moved * 3, "{row:?}, due {ideal_moved}"),
+            }
+            let most = if row.way == PlacementScheme::Bounded { 1_251_000 } else { 1_450_000 };
+            assert!((1_000_000..=most).contains(&row.max_ppm), "{row:?}");
+        }
+    }
+
+    #[test]
+    fn unchanged_membership_moves_no_keys() {
+        let same = membership(5, 8);
+        assert_eq!(ideal(&same, &same), 0);
+        assert!(compare(&same, &same).iter().all(|row| row.moved == 0));
+    }
+
+    #[test]
+    fn ideal_movement_follows_the_change_in_shares() {
+        let (before, after) = (membership(5, 8), membership(4, 8));
+        assert_eq!(ideal(&before, &after), 2_000);
+        let mut heavy = before.clone();
+        heavy.servers[0].1 = 2;
+        // The server's share grows from a fifth to a third.
+        assert_eq!(ideal(&before, &heavy), 1_333);
+    }
+}

@@ -1,0 +1,407 @@
+//! Lab metadata, as printed by `list` and shown on the page. It does not depend on any algorithm's types.
+
+pub mod hints;
+pub mod pace;
+pub mod predicate;
+pub mod scenario;
+pub(crate) mod verdict;
+
+use serde_json::Value;
+use sim::{NodeId, Stamped};
+use view::lens::LensKind;
+use view::{PaneInfo, Picture};
+
+use crate::commands::Schema;
+use crate::commands::builders::TimedCommand;
+use crate::commands::ops::OpInfo;
+use crate::info::hints::{Action, Hint};
+use crate::info::scenario::{Pairs, ScenarioInfo};
+use crate::input::error::InputError;
+use crate::input::given::GivenField;
+use crate::input::identifiers::IdentifierInfo;
+use crate::input::names::Names;
+use crate::input::params::Settings;
+use crate::input::params::{ParamInfo, Setting};
+use crate::input::sites::SiteProbe;
+
+/// The static description of a lab.
+#[derive(Clone, Copy, Debug)]
+pub struct LabInfo {
+    /// Stable kebab-case identifier.
+    pub id: &'static str,
+    /// Incremented when a change to the protocol, setup or random draws changes the lab's runs. Each run stores the
+    /// revision that recorded it.
+    pub revision: u64,
+    /// The display name.
+    pub title: &'static str,
+    /// Alternative kebab-case names, accepted wherever the id is.
+    pub aliases: &'static [&'static str],
+    /// The aliases that name one of the lab's algorithms, each with the settings that select it, as key and value text.
+    pub alias_settings: &'static [(&'static str, Pairs)],
+    /// The title of the lab's family.
+    pub family: &'static str,
+    /// A one-sentence description.
+    pub summary: &'static str,
+    /// Search keywords: related concepts and products.
+    pub topics: &'static [&'static str],
+    /// The opening prompt for a new user: a heading and a sentence or two.
+    pub prompt: (&'static str, &'static str),
+    /// The prompt's buttons: at most two.
+    pub actions: &'static [Action],
+    /// The hints shown after the user follows the prompt.
+    pub hints: &'static [Hint],
+    /// The commands that keep the opening prompt true, besides those of its buttons: see [`Hint::allows`].
+    pub prompt_allows: &'static [&'static str],
+    /// The variants: `correct` first, then the classic bugs.
+    pub variants: &'static [VariantInfo],
+    /// The configurable parameters.
+    pub params: &'static [ParamInfo],
+    /// The setting `identifiers`, if the algorithm tells its nodes apart by numbers.
+    pub identifiers: Option<&'static IdentifierInfo>,
+    /// Settings, as key and value text, that the page applies when it opens the lab without a requested variant. They
+    /// give a better first scene than the defaults. The run stores them explicitly, so existing links and recordings
+    /// keep their meaning.
+    pub opens_with: &'static [(&'static str, &'static str)],
+    /// Further settings for a *plain opening*: the full page, with an address that describes no run of its own. They hold back
+    /// what the guide is about to show. Embeds, links and tours do not get them, because their authors' prose relies on the run.
+    pub plain_settings: &'static [(&'static str, &'static str)],
+    /// The custom names of n1, n2 and so on in a plain opening, including servers that are added later.
+    pub plain_names: &'static [&'static str],
+    /// The lab's set-up in scenarios.
+    pub scenario: ScenarioInfo,
+    /// The state that a run can give its nodes, if any.
+    pub given: Option<&'static GivenInfo>,
+    /// The lab's part in runs with sites, if it takes any.
+    pub sites: Option<&'static SiteInfo>,
+    /// Former parameters. Recorded runs may still name them, but they have no effect.
+    pub retired: &'static [ParamInfo],
+    /// The operations that clients can request.
+    pub ops: &'static [OpInfo],
+    /// The names of the metrics that a run reports.
+    pub metrics: &'static [&'static str],
+    /// A liveness property of work outside the client ledger, such as a subscriber's, and the summary's warning while it is suspended.
+    pub background_work: Option<(check::Property, &'static str)>,
+    /// The wall clocks' reading at the start of a run, in µs. Readings are unsigned, so this limits how far back a clock can be set.
+    pub wall_at_start_us: u64,
+    /// The default playback speed, in simulated seconds per real second.
+    pub speed: f64,
+    /// The names of the leadership roles, or `None` if the lab has none.
+    pub roles: Option<&'static Roles>,
+    /// The initial stage view.
+    pub picture: Picture,
+    /// The animation on the lab's card.
+    pub showcase: Showcase,
+    /// The available lenses, in display order.
+    pub lenses: &'static [LensKind],
+    /// The lenses that are open initially.
+    pub opening_lenses: &'static [LensKind],
+    /// The file that [`Lab::export`](crate::Lab::export) writes, if the lab has one.
+    pub export: Option<ExportInfo>,
+}
+
+/// A file of a lab's data, in a format that other tools read.
+#[derive(Clone, Copy, Debug)]
+pub struct ExportInfo {
+    /// The format's name in `netsplit trace --format`: `otlp`.
+    pub format: &'static str,
+    /// The contents and format: `Traces (OTLP JSON)`.
+    pub title: &'static str,
+    /// The suggested file name: `traces.otlp.json`.
+    pub file_name: &'static str,
+}
+
+/// The part of a lab's metadata that is available before its code is loaded.
+#[derive(Clone, Copy, Debug)]
+pub struct Card {
+    /// The lab's id.
+    pub id: &'static str,
+    /// The display name.
+    pub title: &'static str,
+    /// Alternative names.
+    pub aliases: &'static [&'static str],
+    /// The title of the lab's family.
+    pub family: &'static str,
+    /// A one-sentence description.
+    pub summary: &'static str,
+    /// Search keywords: related concepts and products.
+    pub topics: &'static [&'static str],
+    /// The titles of all variants except the first, which is the correct one.
+    pub mistakes: &'static [&'static str],
+    /// How many of those variants are bugs. The rest are only less efficient.
+    pub bugs: usize,
+}
+
+impl Card {
+    /// Whether `name` is the lab's id or one of its aliases.
+    #[must_use]
+    pub fn is_called(&self, name: &str) -> bool {
+        self.id == name || self.aliases.contains(&name)
+    }
+}
+
+/// A lab's terms for leadership, used in timeline bands, jump targets and the action that isolates the leader.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Roles {
+    /// The role of the node in charge: `leader`. The stage identifies that node ([`view::Node::in_charge`]).
+    pub holder: &'static str,
+    /// The band label for a node that holds the role: empty, or `in doubt`.
+    pub holds: &'static str,
+    /// The role of a node that competes for leadership or waits to hear from the leader: `candidate`. The stage draws
+    /// its ring dashed ([`view::Node::contends`]).
+    pub seeker: &'static str,
+    /// The band label for a node that seeks the role: `stands`.
+    pub seeks: &'static str,
+    /// The name of the counter that numbers the bands: `term`.
+    pub number: &'static str,
+    /// The name of the jump target at the start of a band: `Election`.
+    pub turning: &'static str,
+}
+
+/// A short, looping excerpt of a run that shows the lab's main idea.
+#[derive(Clone, Copy, Debug)]
+pub struct Showcase {
+    /// Builds the run's commands, in time order. The run uses the `correct` variant and seed 1. Without commands, it is the
+    /// run that the lab opens with.
+    pub commands: fn() -> Vec<TimedCommand>,
+    /// The start of the excerpt, in simulated µs.
+    pub from_us: u64,
+    /// The end of the excerpt, in simulated µs.
+    pub until_us: u64,
+    /// The time of the still frame shown when there is no animation, in simulated µs.
+    pub still_us: u64,
+    /// Simulated seconds per real second.
+    pub speed: f64,
+}
+
+impl LabInfo {
+    /// Whether the lab's nodes send messages, which is so if a setting or a system gives their latency.
+    #[must_use]
+    pub fn has_network(&self) -> bool {
+        self.takes_system() || self.params.iter().any(|param| param.id() == sim::ParamKey::LATENCY_MS)
+    }
+
+    /// Whether the lab's nodes run a script that the user can replace.
+    #[must_use]
+    pub fn takes_script(&self) -> bool {
+        self.lenses.iter().any(|lens| matches!(lens, LensKind::Script))
+    }
+
+    /// Whether the lab simulates a system that the user can replace.
+    #[must_use]
+    pub fn takes_system(&self) -> bool {
+        self.lenses.iter().any(|lens| matches!(lens, LensKind::System))
+    }
+
+    /// Defaults for the fields that a lab leaves out: `..LabInfo::BASE`.
+    pub const BASE: Self = Self {
+        id: "",
+        revision: 1,
+        title: "",
+        aliases: &[],
+        alias_settings: &[],
+        family: "",
+        summary: "",
+        topics: &[],
+        prompt: ("", ""),
+        actions: &[],
+        hints: &[],
+        prompt_allows: &[],
+        variants: &[],
+        params: &[],
+        identifiers: None,
+        given: None,
+        sites: None,
+        opens_with: &[],
+        plain_settings: &[],
+        plain_names: &[],
+        scenario: ScenarioInfo::DEFAULT,
+        retired: &[],
+        ops: &[],
+        metrics: &[],
+        speed: 1.0,
+        roles: None,
+        picture: Picture::Network,
+        showcase: Showcase { commands: Vec::new, from_us: 0, until_us: 1_000_000, still_us: 0, speed: 1.0 },
+        lenses: &[],
+        opening_lenses: &[],
+        export: None,
+        background_work: None,
+        wall_at_start_us: 0,
+    };
+
+    /// Returns the lab's card, with [`Card::mistakes`] left empty.
+    #[must_use]
+    pub const fn card(&self) -> Card {
+        let Self { id, title, aliases, family, summary, topics, variants, .. } = *self;
+        let (mut bugs, mut at) = (0, 0);
+        while at < variants.len() {
+            bugs += matches!(variants[at].kind, VariantKind::Bug) as usize;
+            at += 1;
+        }
+        Card { id, title, aliases, family, summary, topics, mistakes: &[], bugs }
+    }
+
+    /// Returns the titles of all variants except the first, which is the correct one.
+    #[must_use]
+    pub const fn mistakes<const COUNT: usize>(&self) -> [&'static str; COUNT] {
+        let mut titles = [""; COUNT];
+        let mut at = 0;
+        while at < COUNT {
+            titles[at] = self.variants[at + 1].title;
+            at += 1;
+        }
+        titles
+    }
+
+    /// Returns this lab's declaration of a parameter, which may have a different default, or `param` itself if the lab
+    /// does not offer it.
+    #[must_use]
+    pub fn param<'a>(&'a self, param: &'a ParamInfo) -> &'a ParamInfo {
+        self.params.iter().find(|known| known.key == param.key).unwrap_or(param)
+    }
+
+    /// The declarations against which the lab's commands are read and written.
+    #[must_use]
+    pub fn schema(&self) -> Schema {
+        Schema { params: self.params, retired: self.retired, ops: self.ops, has_network: self.has_network() }
+    }
+
+    /// Returns the panes among the lab's lenses.
+    pub fn panes(&self) -> impl Iterator<Item = &'static PaneInfo> {
+        self.lenses.iter().filter_map(|kind| match kind {
+            LensKind::Pane(info) => Some(*info),
+            _ => None,
+        })
+    }
+
+    /// Finds a lens by id, among the lab's own and all built-in lenses.
+    #[must_use]
+    pub fn lens(&self, id: &str) -> Option<LensKind> {
+        self.lenses.iter().copied().find(|kind| kind.id() == id).or_else(|| LensKind::parse(id))
+    }
+
+    /// Finds a variant by id.
+    pub fn variant(&'static self, id: &str) -> Result<&'static VariantInfo, InputError> {
+        self.variants.iter().find(|variant| variant.id == id).ok_or_else(|| {
+            let known: Vec<_> = self.variants.iter().map(|variant| variant.id).collect();
+            InputError::unknown("variant", "variant", id, &known)
+        })
+    }
+}
+
+/// A variant of a lab's algorithm.
+#[derive(Debug)]
+pub struct VariantInfo {
+    /// Stable kebab-case identifier.
+    pub id: &'static str,
+    /// The display name.
+    pub title: &'static str,
+    /// A one-sentence description of how the variant behaves.
+    pub summary: &'static str,
+    /// Whether it is correct, a bug or only less efficient.
+    pub kind: VariantKind,
+    /// Parameter defaults that this variant overrides.
+    pub overrides: &'static [(&'static str, Setting)],
+}
+
+impl VariantInfo {
+    /// Sets the parameter defaults that the variant overrides.
+    #[must_use]
+    pub const fn with(self, overrides: &'static [(&'static str, Setting)]) -> Self {
+        Self { overrides, ..self }
+    }
+}
+
+/// The classification of a variant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum VariantKind {
+    /// The correct algorithm.
+    Correct,
+    /// A bug that an oracle detects.
+    Bug,
+    /// Correct, but less efficient.
+    Cost,
+    /// Another system to start from, in a lab that takes one.
+    Example,
+}
+
+impl VariantKind {
+    /// The serialized name.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Correct => "correct",
+            Self::Bug => "bug",
+            Self::Cost => "cost",
+            Self::Example => "example",
+        }
+    }
+}
+
+/// Builds a lab's lens list: its own lenses, followed by those that every lab offers.
+#[macro_export]
+macro_rules! lenses {
+    ($($own:expr),* $(,)?) => {{
+        use ::view::lens::LensKind;
+        &[
+            $($own,)*
+            LensKind::Checks,
+            LensKind::Metrics,
+            LensKind::Inspector,
+            LensKind::SpaceTime,
+            LensKind::Wire,
+            LensKind::Code,
+            LensKind::Story,
+        ]
+    }};
+}
+
+/// A run's lab, variant and settings.
+#[derive(Clone, Copy, Debug)]
+pub struct RunConfig<'a> {
+    /// The lab.
+    pub info: &'static LabInfo,
+    /// The selected variant.
+    pub variant: &'static VariantInfo,
+    pub(crate) settings: &'a Settings,
+}
+
+/// Opens a probe for some settings, a seed and commands.
+type OpenProbe = fn(RunConfig<'_>, u64, &[Stamped<Value>]) -> Result<Box<dyn SiteProbe>, InputError>;
+
+/// A lab's part in runs with sites.
+#[derive(Clone, Copy, Debug)]
+pub struct SiteInfo {
+    /// The settings that sites open with, as key and value text.
+    pub settings: &'static [(&'static str, &'static str)],
+    /// The settings that the survival table's runs have in addition.
+    pub probe_settings: &'static [(&'static str, &'static str)],
+    /// The keys on which the table tries each operation, by their indices. Together they must meet every fault.
+    pub probe_keys: fn(RunConfig<'_>) -> Vec<usize>,
+    /// The quorum that a client needs for each of those keys. The table's results come from runs; this only explains them.
+    pub quorums: fn(RunConfig<'_>, client: NodeId, keys: &[usize]) -> Vec<crate::input::sites::KeyQuorum>,
+    /// The lab's [`open_probe`](crate::runtime::erased::open_probe).
+    pub open_probe: OpenProbe,
+    /// The operation that writes a value to the key with an index.
+    pub write: fn(key: usize, value: i64) -> Value,
+    /// The operation that reads that key.
+    pub read: fn(key: usize) -> Value,
+    /// Whether the lab has a leader, which the operation `transfer` moves. A site can then be preferred for it.
+    pub has_leader: bool,
+    /// The setting, in ms, that must be longer than a round trip between sites.
+    pub timeout_key: &'static str,
+    /// The things that the model leaves out, as a sentence.
+    pub limits: &'static str,
+}
+
+/// The given state that a lab takes.
+#[derive(Clone, Copy, Debug)]
+pub struct GivenInfo {
+    pub fields: &'static [GivenField],
+    /// The settings that an exercise with given state opens with, as key and value text. A lab may lack some of them.
+    pub settings: &'static [(&'static str, &'static str)],
+    /// Whether a node can have given state.
+    pub is_for: fn(RunConfig<'_>, NodeId) -> bool,
+    /// Refuses a state that breaks a rule of the algorithm, and names the rule.
+    pub check: fn(RunConfig<'_>, &Names) -> Result<(), String>,
+}

@@ -1,0 +1,406 @@
+//! Lab parameters: their declarations, bounds, units and values.
+
+use std::sync::Arc;
+
+use serde_json::Value;
+pub use sim::params::ParamKind as Shape;
+use sim::{Map, ParamKey, ParamSpec};
+
+use crate::input::error::{InputError, Quoted, alternatives};
+use crate::input::given::Given;
+use crate::input::sites::Sites;
+
+/// The value of a parameter: `low == high` for a number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Setting {
+    /// The lower bound.
+    pub low: u64,
+    /// The upper bound, inclusive.
+    pub high: u64,
+}
+
+impl Setting {
+    /// Creates a single-number setting.
+    #[must_use]
+    pub const fn number(value: u64) -> Self {
+        Self { low: value, high: value }
+    }
+}
+
+/// One parameter of a lab.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ParamInfo {
+    /// Stable kebab-case key; ends in its unit where it has one.
+    pub key: &'static str,
+    /// The display name.
+    pub title: &'static str,
+    /// The kind of value that it accepts.
+    pub shape: Shape,
+    /// The default value.
+    pub default: Setting,
+    /// Smallest number accepted.
+    pub min: u64,
+    /// Largest number accepted.
+    pub max: u64,
+    /// Its unit, such as `ms`; empty for counts.
+    pub unit: &'static str,
+    /// Whether it can be changed during a run.
+    pub live: bool,
+}
+
+/// Converts a parameter declared on a configuration field: `param(Config::TIMEOUT_MS)`.
+#[must_use]
+pub const fn param(spec: ParamSpec) -> ParamInfo {
+    let ParamSpec { key, title, kind, default: (low, high), bounds: (min, max), unit, live } = spec;
+    ParamInfo { key, title, shape: kind, default: Setting { low, high }, min, max, unit, live }
+}
+
+impl From<ParamInfo> for ParamKey {
+    fn from(param: ParamInfo) -> Self {
+        param.id()
+    }
+}
+
+/// Declares a numeric parameter that is fixed for the whole run.
+pub const fn number(
+    key: &'static str,
+    title: &'static str,
+    default: u64,
+    (min, max): (u64, u64),
+    unit: &'static str,
+) -> ParamInfo {
+    ParamInfo { key, title, shape: Shape::Number, default: Setting::number(default), min, max, unit, live: false }
+}
+
+/// Declares an on/off parameter.
+#[must_use]
+pub const fn switch(key: &'static str, title: &'static str, on: bool) -> ParamInfo {
+    let default = Setting::number(on as u64);
+    ParamInfo { key, title, shape: Shape::Switch, default, min: 0, max: 1, unit: "", live: false }
+}
+
+/// Declares a choice among `(id, title)` pairs. The first is the default.
+#[must_use]
+pub const fn choice(
+    key: &'static str,
+    title: &'static str,
+    words: &'static [(&'static str, &'static str)],
+) -> ParamInfo {
+    let max = words.len() as u64 - 1;
+    let default = Setting::number(0);
+    ParamInfo { key, title, shape: Shape::Choice(words), default, min: 0, max, unit: "", live: false }
+}
+
+impl ParamInfo {
+    /// Returns the title without its remark in parentheses: `Window` for `Window (0 is unlimited)`.
+    #[must_use]
+    pub fn short_title(&self) -> &'static str {
+        self.title.split_once(" (").map_or(self.title, |(name, _)| name)
+    }
+
+    /// Whether the value is a share of a whole in parts per million, which is shown as a percentage.
+    #[must_use]
+    pub fn is_share(&self) -> bool {
+        self.shape == Shape::Number && self.unit == "ppm" && self.max == 1_000_000
+    }
+
+    /// Sets the default value.
+    #[must_use]
+    pub const fn by_default(self, value: u64) -> Self {
+        self.by_default_range(value, value)
+    }
+
+    /// Sets the default range.
+    #[must_use]
+    pub const fn by_default_range(self, low: u64, high: u64) -> Self {
+        Self { default: Setting { low, high }, ..self }
+    }
+
+    /// Sets the bounds.
+    #[must_use]
+    pub const fn within(self, min: u64, max: u64) -> Self {
+        Self { min, max, ..self }
+    }
+
+    /// The key used in commands and records.
+    #[must_use]
+    pub const fn id(&self) -> ParamKey {
+        ParamKey::of(self.key)
+    }
+
+    /// The serialized name of the parameter's kind.
+    #[must_use]
+    pub const fn kind(&self) -> &'static str {
+        match self.shape {
+            Shape::Number => "number",
+            Shape::Range => "range",
+            Shape::Switch => "switch",
+            Shape::Choice(_) => "choice",
+        }
+    }
+
+    /// Serializes a setting as a number, a range `a..b`, `on` or `off`, or the id of a choice.
+    #[must_use]
+    pub fn to_json(&self, setting: Setting) -> Value {
+        match self.shape {
+            Shape::Number => Value::from(setting.low),
+            Shape::Range => Value::from(format!("{}..{}", setting.low, setting.high)),
+            Shape::Switch => if setting.low == 0 { "off" } else { "on" }.into(),
+            Shape::Choice(words) => words[setting.low as usize].0.into(),
+        }
+    }
+
+    /// Returns the options as `(id, title)` pairs. Numbers and ranges have none.
+    #[must_use]
+    pub const fn choices(&self) -> &'static [(&'static str, &'static str)] {
+        match self.shape {
+            Shape::Number | Shape::Range => &[],
+            Shape::Switch => &[("on", "on"), ("off", "off")],
+            Shape::Choice(words) => words,
+        }
+    }
+
+    /// Parses a setting from text, as in `--set key=value` or a page address.
+    pub fn parse(&self, text: &str) -> Result<Setting, InputError> {
+        let number = |text: &str| text.trim().parse::<u64>().ok();
+        let word = |words: &[(&str, &str)]| {
+            let index = words.iter().position(|(word, _)| *word == text.trim());
+            index.map(|index| Setting::number(index as u64)).or_else(|| number(text).map(Setting::number))
+        };
+        let setting = match (self.shape, text.split_once("..")) {
+            (Shape::Switch, _) => word(&[("off", ""), ("on", "")]),
+            (Shape::Choice(words), _) => word(words),
+            (_, None) => number(text).map(Setting::number),
+            (Shape::Range, Some((low, high))) => number(low).zip(number(high)).map(|(low, high)| Setting { low, high }),
+            (Shape::Number, Some(_)) => None,
+        };
+        // Choices and switches also accept an index, but error messages do not mention that.
+        let fits = |setting: &Setting| setting.high <= self.max || self.choices().is_empty();
+        let setting = setting.filter(fits).ok_or_else(|| {
+            let expected = match self.shape {
+                Shape::Number => "a whole number".to_owned(),
+                Shape::Range => "a whole number or a range like 5..15".to_owned(),
+                Shape::Switch => "on or off".to_owned(),
+                Shape::Choice(words) => {
+                    format!("one of {}", words.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(", "))
+                }
+            };
+            self.expected(&expected, Quoted(text))
+        })?;
+        self.check(setting)
+    }
+
+    /// Reads a setting from JSON.
+    pub fn from_json(&self, value: &Value) -> Result<Setting, InputError> {
+        match value {
+            Value::String(text) => self.parse(text),
+            Value::Number(number) => self.parse(&number.to_string()),
+            other => Err(self.expected("a number or a string", crate::input::json::kind_of(other))),
+        }
+    }
+
+    /// Fails for a setting that is empty or out of bounds.
+    pub(crate) fn check(&self, setting: Setting) -> Result<Setting, InputError> {
+        let Self { min, max, unit, .. } = self;
+        if setting.low > setting.high {
+            return Err(
+                self.error(&format!("{}..{} is empty; the smaller number comes first", setting.low, setting.high))
+            );
+        }
+        if setting.low < *min || setting.high > *max {
+            let given = if setting.low == setting.high {
+                setting.low.to_string()
+            } else {
+                format!("{}..{}", setting.low, setting.high)
+            };
+            let unit = if unit.is_empty() { String::new() } else { format!(" {unit}") };
+            return Err(self.error(&format!("{given} is out of range; it takes {min} to {max}{unit}")));
+        }
+        Ok(setting)
+    }
+
+    fn expected(&self, expected: &str, found: impl std::fmt::Display) -> InputError {
+        InputError::expected(format!("set.{}", self.key), expected, found)
+    }
+
+    fn error(&self, problem: &str) -> InputError {
+        InputError::new(format!("set.{}", self.key), problem)
+    }
+}
+
+/// The message latency per unit of distance on the stage. Any lab can offer it: the simulator applies it, and the
+/// algorithm never sees it.
+pub const DISTANCE: ParamInfo = ParamInfo {
+    key: "distance-us",
+    title: "Latency per unit of distance (0 = off)",
+    shape: Shape::Number,
+    default: Setting::number(0),
+    min: 0,
+    max: 1_000,
+    unit: "µs",
+    live: true,
+};
+
+/// The value that the page's switch gives [`DISTANCE`] unless the lab has its own. With the default layout, it gives
+/// roughly the default latency.
+pub const DISTANCE_ON_US: u64 = 40;
+
+/// Returns the latency per unit of distance once that is switched on, in µs: the lab's default if it is nonzero, or
+/// else [`DISTANCE_ON_US`].
+#[must_use]
+pub fn distance_on_us(params: &[ParamInfo]) -> u64 {
+    let own = params.iter().find(|param| param.key == DISTANCE.key).map(|param| param.default.low);
+    own.filter(|&us| us > 0).unwrap_or(DISTANCE_ON_US)
+}
+
+/// Whether links deliver messages in FIFO order. Any lab can offer it, and the simulator applies it.
+pub const IN_ORDER: ParamInfo =
+    ParamInfo { live: true, ..switch("in-order", "Links keep the order of messages", false) };
+
+/// The key of the setting that lists the nodes' [identifiers](crate::input::identifiers). It is no parameter, because its value is a list.
+pub const IDENTIFIERS_KEY: &str = "identifiers";
+
+/// The explicitly set parameters. All others have their defaults.
+#[derive(Clone, Debug, PartialEq, Eq, Default)]
+pub struct Settings {
+    given: Map<&'static str, Setting>,
+    /// The user's [script](crate::LabInfo::takes_script) or [system](crate::LabInfo::takes_system). `session::Run` validates it.
+    pub source: Option<Arc<str>>,
+    /// The nodes' [identifiers](crate::input::identifiers), or none for the lab's own. `session::Run` validates them.
+    pub identifiers: Vec<u32>,
+    /// The nodes' [given state](crate::input::given). `session::Run` validates it.
+    pub state: Given,
+    /// The [sites](crate::input::sites) in which the servers stand. `session::Run` validates them.
+    pub sites: Sites,
+}
+
+impl Settings {
+    /// Sets one parameter of `params` from text.
+    pub fn set(&mut self, params: &[ParamInfo], key: &str, text: &str) -> Result<(), InputError> {
+        let param = find(params, key)?;
+        self.given.insert(param.key, param.parse(text)?);
+        Ok(())
+    }
+
+    /// Sets one parameter of `params` from JSON.
+    pub fn set_json(&mut self, params: &[ParamInfo], key: &str, value: &Value) -> Result<(), InputError> {
+        let param = find(params, key)?;
+        self.given.insert(param.key, param.from_json(value)?);
+        Ok(())
+    }
+
+    /// Sets a parameter, clamped to its bounds.
+    pub fn put(&mut self, param: &ParamInfo, Setting { low, high }: Setting) {
+        let clamp = |value: u64| value.max(param.min).min(param.max);
+        self.given.insert(param.key, Setting { low: clamp(low), high: clamp(high) });
+    }
+
+    /// Resets a parameter to its default.
+    pub fn reset(&mut self, param: &ParamInfo) {
+        self.given.remove(param.key);
+    }
+
+    /// Whether a parameter was set explicitly.
+    #[must_use]
+    pub fn has(&self, param: &ParamInfo) -> bool {
+        self.given.contains_key(param.key)
+    }
+
+    /// Returns a parameter's explicit setting, or else its entry in `overrides`, or else its default.
+    #[must_use]
+    pub fn get(&self, overrides: &[(&'static str, Setting)], param: &ParamInfo) -> Setting {
+        let overridden = overrides.iter().find(|(key, _)| *key == param.key).map(|(_, setting)| *setting);
+        self.given.get(param.key).copied().or(overridden).unwrap_or(param.default)
+    }
+
+    /// Serializes the explicit settings, in the order of `params`.
+    #[must_use]
+    pub fn to_json(&self, params: &[ParamInfo]) -> Value {
+        let given = params.iter().filter_map(|param| {
+            self.given.get(param.key).map(|&setting| (param.key.to_owned(), param.to_json(setting)))
+        });
+        let mut settings: serde_json::Map<String, Value> = given.collect();
+
+        if !self.identifiers.is_empty() {
+            let numbers: Vec<String> = self.identifiers.iter().map(u32::to_string).collect();
+            settings.insert(IDENTIFIERS_KEY.to_owned(), numbers.join(",").into());
+        }
+        Value::Object(settings)
+    }
+}
+
+/// Finds a parameter by key. The error lists the valid keys.
+pub(crate) fn find<'a>(params: &'a [ParamInfo], key: &str) -> Result<&'a ParamInfo, InputError> {
+    params.iter().find(|param| param.key == key).ok_or_else(|| {
+        let known: Vec<_> = params.iter().map(|param| param.key).collect();
+        InputError::new(
+            format!("set.{key}"),
+            format!("unknown parameter; expected one of {}", alternatives(key, &known)),
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LATENCY: ParamInfo = ParamInfo {
+        key: "latency-ms",
+        title: "One-way latency",
+        shape: Shape::Range,
+        default: Setting { low: 5, high: 15 },
+        min: 0,
+        max: 1_000,
+        unit: "ms",
+        live: false,
+    };
+    const NODES: ParamInfo = ParamInfo {
+        key: "nodes",
+        title: "Servers",
+        shape: Shape::Number,
+        default: Setting::number(5),
+        min: 3,
+        max: 9,
+        unit: "",
+        live: false,
+    };
+
+    #[test]
+    fn ranges_and_numbers_are_read() {
+        assert_eq!(LATENCY.parse("5..15").unwrap(), Setting { low: 5, high: 15 });
+        assert_eq!(LATENCY.parse("7").unwrap(), Setting::number(7));
+        assert_eq!(NODES.from_json(&Value::from(7)).unwrap(), Setting::number(7));
+        assert_eq!(LATENCY.to_json(Setting { low: 5, high: 15 }), Value::from("5..15"));
+    }
+
+    #[test]
+    fn switches_and_choices_are_words_and_their_numbers_are_still_read() {
+        let on = switch("pre-vote", "Pre-vote", false);
+        assert_eq!((on.parse("on"), on.parse("1")), (Ok(Setting::number(1)), Ok(Setting::number(1))));
+        assert_eq!((on.to_json(Setting::number(0)), on.kind()), (Value::from("off"), "switch"));
+        assert_eq!(on.parse("2").unwrap_err().to_string(), "set.pre-vote: expected on or off, found \"2\"");
+        let way = choice("way", "Way", &[("this", "This"), ("that", "That one")]).by_default(1);
+        assert_eq!((way.parse("this"), way.parse("1")), (Ok(Setting::number(0)), Ok(Setting::number(1))));
+        assert_eq!(way.from_json(&Value::from(0)), Ok(Setting::number(0)));
+        assert_eq!((way.to_json(way.default), way.kind()), (Value::from("that"), "choice"));
+        for text in ["2", "0..1", "This", ""] {
+            let problem = way.parse(text).unwrap_err().to_string();
+            assert_eq!(problem, format!("set.way: expected one of this, that, found \"{text}\""));
+        }
+    }
+
+    #[test]
+    fn what_is_wrong_is_named() {
+        let error = |param: ParamInfo, text: &str| param.parse(text).unwrap_err().to_string();
+        assert_eq!(error(NODES, "12"), "set.nodes: 12 is out of range; it takes 3 to 9");
+        assert_eq!(error(NODES, "3..5"), "set.nodes: expected a whole number, found \"3..5\"");
+        assert_eq!(error(LATENCY, "15..5"), "set.latency-ms: 15..5 is empty; the smaller number comes first");
+        assert_eq!(error(LATENCY, "0..2000"), "set.latency-ms: 0..2000 is out of range; it takes 0 to 1000 ms");
+        assert_eq!(error(LATENCY, "-5"), "set.latency-ms: expected a whole number or a range like 5..15, found \"-5\"");
+        let mut settings = Settings::default();
+        assert_eq!(
+            settings.set(&[NODES, LATENCY], "loss", "1").unwrap_err().to_string(),
+            "set.loss: unknown parameter; expected one of nodes, latency-ms"
+        );
+    }
+}

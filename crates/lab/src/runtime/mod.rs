@@ -1,0 +1,13 @@
+//! Plays a lab. [`entry`] and [`erased`] hide its types behind one interface, so that sessions and searches are compiled once for all labs.
+
+pub(crate) mod adherence;
+pub mod bands;
+pub mod checks;
+pub mod entry;
+pub mod erased;
+pub mod goal;
+pub mod probe;
+pub mod state;
+pub mod summary;
+pub mod trace;
+pub mod violation;

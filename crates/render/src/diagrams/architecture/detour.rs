@@ -1,0 +1,112 @@
+//! Routes an edge that cannot use the layers, usually because a card has been moved.
+
+use view::geometry::{Spot, evenly_spaced, segments_cross, stroke_length};
+use view::scene::Flow;
+use view::shapes::along;
+
+use crate::layout::diagram::obstacle;
+use crate::layout::plan::Plan;
+use crate::shapes::rect::Rect;
+
+const CURVE_STEPS: u32 = 16;
+/// The least gap between two cards that a curve fits into.
+const CURVE_GAP_MIN: f64 = 20.0;
+const CORNER_RADIUS: f64 = 18.0;
+
+fn shares() -> impl Iterator<Item = f64> {
+    (0..=CURVE_STEPS).map(|step| f64::from(step) / f64::from(CURVE_STEPS))
+}
+
+/// A cubic curve that starts and ends parallel to the first axis.
+pub fn s_curve(from: Spot, to: Spot) -> impl Iterator<Item = Spot> {
+    shares().map(move |t| {
+        let (ahead, aside) = (1.5 * t * (1.0 - t) + t * t * t, t * t * (3.0 - 2.0 * t));
+        (from.0 + (to.0 - from.0) * ahead, from.1 + (to.1 - from.1) * aside)
+    })
+}
+
+/// Whether a line touches any of the rectangles.
+pub fn is_blocked(points: &[Spot], obstacles: &[Rect]) -> bool {
+    points.windows(2).any(|pair| {
+        let (line, bounds) =
+            ([pair[0], pair[1]], Rect::around(pair[0], 0.1, 0.1).union(&Rect::around(pair[1], 0.1, 0.1)));
+        obstacles.iter().filter(|rect| rect.intersects(&bounds)).any(|rect| {
+            let [a, b, c, d] = rect.corners();
+            line.iter().any(|&end| rect.contains(end)) || segments_cross(line, [a, c]) || segments_cross(line, [b, d])
+        })
+    })
+}
+
+/// A curve between the facing sides of two cards, or else the shortest way around the others.
+pub fn route(plan: &Plan, (from, to): (usize, usize), edge: usize) -> Vec<Spot> {
+    let (start, end) = (plan.seats[from].body, plan.seats[to].body);
+    let others = (0..plan.seats.len()).filter(|&card| card != from && card != to);
+    let obstacles: Vec<Rect> = others.map(|card| obstacle(&plan.seats[card]).grown(2.0)).collect();
+    let flip = |rect: Rect| Rect::new(rect.y, rect.x, rect.height, rect.width);
+    let upright = level_curve(flip(start), flip(end)).map(|points| points.into_iter().map(|(y, x)| (x, y)).collect());
+    let curves =
+        if plan.flow == Flow::Down { [upright, level_curve(start, end)] } else { [level_curve(start, end), upright] };
+    if let Some(curve) = curves.into_iter().flatten().find(|curve| !is_blocked(curve, &obstacles)) {
+        return curve;
+    }
+    // Edges that go around the same card keep different distances from it.
+    let ends = [start.center(), end.center()];
+    let distances = [8.0 + 5.0 * (edge % 3) as f64, 1.0];
+    let path = distances.into_iter().find_map(|distance| shortest_path(ends, &obstacles, distance, plan.bounds));
+    let path = rounded(path.as_deref().unwrap_or(&ends), &obstacles);
+    let mut points = evenly_spaced(&path, stroke_length(&path) as usize / 2 + 1);
+    points.retain(|&point| !start.contains(point) && !end.contains(point));
+    if points.len() < 2 { ends.to_vec() } else { points }
+}
+
+/// A curve between two cards that stand side by side. Each end leans toward the other, which keeps a card's edges apart.
+fn level_curve(start: Rect, end: Rect) -> Option<Vec<Spot>> {
+    let port = |own: Rect, other: Rect| {
+        let rise = other.center().1 - own.center().1;
+        (
+            if own.x < other.x { own.right() } else { own.x },
+            own.center().1 + 0.45 * own.height * rise / (rise.abs() + 100.0),
+        )
+    };
+    let (from, to) = (port(start, end), port(end, start));
+    let before_tip = (to.0 - 8.0_f64.copysign(to.0 - from.0), to.1);
+    (start.gaps(&end).0 >= CURVE_GAP_MIN).then(|| s_curve(from, before_tip).chain([to]).collect())
+}
+
+/// A* over the points at a distance from the obstacles' corners.
+fn shortest_path([start, end]: [Spot; 2], obstacles: &[Rect], distance: f64, bounds: Rect) -> Option<Vec<Spot>> {
+    let corners = obstacles.iter().flat_map(|rect| rect.grown(distance).corners()).filter(|&it| bounds.contains(it));
+    // It searches from the end, so that following `next` gives the path in order.
+    let points: Vec<Spot> = [start, end].into_iter().chain(corners).collect();
+    let length = |a: usize, b: usize| stroke_length(&[points[a], points[b]]);
+    let (mut cost, mut next) = (vec![f64::INFINITY; points.len()], vec![None; points.len()]);
+    let mut open: Vec<usize> = (0..points.len()).collect();
+    cost[1] = 0.0;
+    loop {
+        let reached = open.iter().copied().filter(|&point| cost[point].is_finite());
+        let current = reached.min_by_key(|&point| (cost[point] + length(point, 0)) as u32)?;
+        if current == 0 {
+            return Some(std::iter::successors(Some(0), |&point| next[point]).map(|point| points[point]).collect());
+        }
+        open.retain(|&point| point != current);
+        for &point in &open {
+            let total = cost[current] + length(current, point);
+            if total < cost[point] && !is_blocked(&[points[current], points[point]], obstacles) {
+                (cost[point], next[point]) = (total, Some(current));
+            }
+        }
+    }
+}
+
+/// Rounds a path's corners where there is room.
+fn rounded(path: &[Spot], obstacles: &[Rect]) -> Vec<Spot> {
+    let mut points = vec![path[0]];
+    for corner in path.windows(3) {
+        let toward = |end: Spot| along(&[corner[1], end], (CORNER_RADIUS / stroke_length(&[corner[1], end])).min(0.5));
+        let legs = [[toward(corner[0]), corner[1]], [corner[1], toward(corner[2])]];
+        let arc: Vec<Spot> = shares().map(|t| along(&legs.map(|leg| along(&leg, t)), t)).collect();
+        points.extend(if is_blocked(&arc, obstacles) { vec![corner[1]] } else { arc });
+    }
+    points.extend(path.last());
+    points
+}

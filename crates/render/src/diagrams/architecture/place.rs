@@ -1,0 +1,314 @@
+//! Turns ordered layers into seats and routes.
+//!
+//! The *main* axis is the direction of the calls, and the *cross* axis runs along a layer. Edges are straight within a layer and
+//! bend only in the gaps between layers, so none can pass behind a card.
+
+use view::geometry::Spot;
+use view::scene::Flow;
+
+use super::detour::s_curve;
+use super::graph::Graph;
+use super::labels::{self, LabelSize};
+use super::layers::Layers;
+use crate::layout::detail::Detail;
+use crate::layout::diagram::STACK_OFFSET;
+use crate::layout::plan::{Plan, Seat};
+use crate::layout::spec::NodeSpec;
+use crate::shapes::rect::Rect;
+
+const MARGIN: f64 = 8.0;
+/// The width of a lane without a label.
+const LANE: f64 = 8.0;
+/// The straight end of an edge, for its arrowhead.
+const TIP: f64 = 8.0;
+/// The most that edges are apart where they meet a card.
+const PORT_PITCH: f64 = 14.0;
+/// The most spare room that goes into each gap, and around each card.
+const GAP_SLACK_MAX: f64 = 110.0;
+const CARD_SLACK_MAX: f64 = 64.0;
+const ALIGNMENT_SWEEPS: usize = 12;
+
+#[derive(Clone, Copy)]
+pub struct Style {
+    pub detail: Detail,
+    pub labels: LabelSize,
+    pub flow: Flow,
+}
+
+impl Style {
+    /// Converts between (x, y) and (main, cross).
+    fn turn(self, (a, b): Spot) -> Spot {
+        if self.flow == Flow::Down { (b, a) } else { (a, b) }
+    }
+
+    fn card_size(self, card: &NodeSpec) -> Spot {
+        let (width, height) = self.detail.size(card);
+        match self.detail {
+            Detail::Compact(0) => ((card.label_width + 12.0).max(60.0), height + 4.0),
+            Detail::Compact(_) => ((card.label_width + 12.0).max(86.0), height),
+            _ => (width, height),
+        }
+    }
+}
+
+/// The line of an edge, and the center of the room for its label.
+#[derive(Clone, Default)]
+pub struct Route {
+    pub points: Vec<Spot>,
+    pub label: Option<Spot>,
+}
+
+/// The room that something takes on the cross axis, on either side of its center line.
+#[derive(Clone, Copy)]
+struct Span {
+    before: f64,
+    after: f64,
+}
+
+impl Span {
+    fn centered(width: f64) -> Self {
+        Self { before: width / 2.0, after: width / 2.0 }
+    }
+
+    fn width(self) -> f64 {
+        self.before + self.after
+    }
+}
+
+/// The part of an edge between two adjacent layers.
+#[derive(Clone, Copy)]
+struct Segment {
+    edge: usize,
+    ends: [usize; 2],
+    /// The size of the label that it carries.
+    label: Option<Spot>,
+}
+
+impl Segment {
+    fn span(&self) -> Span {
+        Span::centered(self.label.map_or(LANE, |(_, cross)| cross + 5.0))
+    }
+}
+
+/// The room between two layers.
+#[derive(Clone, Default)]
+struct Gap {
+    segments: Vec<Segment>,
+    /// The length over which all segments are straight, for their labels.
+    straight: f64,
+    least: f64,
+}
+
+/// The sizes of a graph's parts in one style, as (main, cross).
+pub struct Sizes<'a> {
+    pub style: Style,
+    graph: &'a Graph,
+    layers: &'a Layers,
+    bodies: Vec<Spot>,
+    /// By vertex.
+    spans: Vec<Span>,
+    /// The length of each layer on the main axis.
+    depths: Vec<f64>,
+    gaps: Vec<Gap>,
+}
+
+impl<'a> Sizes<'a> {
+    pub fn new(graph: &'a Graph, layers: &'a Layers, style: Style) -> Self {
+        let mut sizes = Self {
+            style,
+            graph,
+            layers,
+            bodies: graph.cards.iter().map(|card| style.turn(style.card_size(card))).collect(),
+            spans: vec![Span::centered(LANE); layers.layer_of.len()],
+            depths: vec![0.0; layers.rows.len()],
+            gaps: vec![Gap::default(); layers.rows.len() - 1],
+        };
+        sizes.measure_cards();
+        sizes.measure_edges();
+        sizes
+    }
+
+    fn measure_cards(&mut self) {
+        let (status_main, status_cross) = self.style.turn((0.0, self.style.detail.status_height()));
+        for (card, &(main, cross)) in self.bodies.iter().enumerate() {
+            let after = cross / 2.0 + status_cross.max(STACK_OFFSET + 2.0);
+            self.spans[card] = Span { before: cross / 2.0 + STACK_OFFSET, after };
+            let depth = &mut self.depths[self.layers.layer_of[card]];
+            *depth = depth.max(main + status_main);
+        }
+        if self.style.flow == Flow::Right {
+            for (body, &layer) in self.bodies.iter_mut().zip(&self.layers.layer_of) {
+                body.0 = self.depths[layer];
+            }
+        }
+    }
+
+    fn measure_edges(&mut self) {
+        for (index, (edge, chain)) in self.graph.edges.iter().zip(&self.layers.chains).enumerate() {
+            let mut label = labels::room(edge, self.style.labels, self.style.flow).map(|size| self.style.turn(size));
+            // A long edge has its label in its first lane.
+            if let Some((main, cross)) = label.take_if(|_| chain.len() > 2) {
+                self.spans[chain[1]] = Span::centered(cross + 5.0);
+                let depth = &mut self.depths[self.layers.layer_of[chain[1]]];
+                *depth = depth.max(main);
+            }
+            for pair in chain.windows(2) {
+                self.gaps[self.layers.layer_of[pair[0]]].segments.push(Segment {
+                    edge: index,
+                    ends: [pair[0], pair[1]],
+                    label,
+                });
+            }
+        }
+        for gap in &mut self.gaps {
+            let longest = gap.segments.iter().filter_map(|it| it.label).map(|(main, _)| main).fold(0.0, f64::max);
+            let bend = (14.0 + 3.0 * gap.segments.len() as f64).min(90.0);
+            (gap.straight, gap.least) = match self.style.labels {
+                LabelSize::Tiny => (0.0, bend.max(longest + 8.0) + TIP),
+                _ => (longest, longest + bend + 2.0 * TIP),
+            };
+        }
+    }
+
+    fn row_width(&self, row: &[usize]) -> f64 {
+        row.iter().map(|&vertex| self.spans[vertex].width()).sum()
+    }
+
+    /// The least width and height of the picture.
+    pub fn least(&self) -> Spot {
+        let main = self.depths.iter().sum::<f64>() + self.gaps.iter().map(|gap| gap.least).sum::<f64>();
+        let labeled = self.gaps.iter().filter(|gap| gap.straight > 0.0);
+        let gaps = labeled.map(|gap| gap.segments.iter().map(|segment| segment.span().width()).sum());
+        let cross = self.layers.rows.iter().map(|row| self.row_width(row)).chain(gaps).fold(0.0, f64::max);
+        self.style.turn((main + 2.0 * MARGIN, cross + 2.0 * MARGIN))
+    }
+
+    /// Fills a picture of this size, which is at least [`Self::least`].
+    pub fn place(&self, size: Spot) -> (Plan, Vec<Route>) {
+        let (main, cross) = self.style.turn(size);
+        let (starts, centers) = (self.layer_starts(main), self.centers(cross));
+        let seat = |(card, &body): (usize, &Spot)| {
+            let layer = self.layers.layer_of[card];
+            let (center, (width, height)) = ((starts[layer] + body.0 / 2.0, centers[card]), self.style.turn(body));
+            Seat::new(layer, self.style.detail, Rect::around(self.style.turn(center), width, height))
+        };
+        let mut routes = vec![Route::default(); self.graph.edges.len()];
+        for layer in 0..self.gaps.len() {
+            self.route_gap(layer, &starts, &centers, cross, &mut routes);
+        }
+        for ((route, edge), chain) in routes.iter_mut().zip(&self.graph.edges).zip(&self.layers.chains) {
+            if let [_, lane, _, ..] = chain[..] {
+                let layer = self.layers.layer_of[lane];
+                route.label = Some((starts[layer] + self.depths[layer] / 2.0, centers[lane]));
+            }
+            for point in route.points.iter_mut().chain(&mut route.label) {
+                *point = self.style.turn(*point);
+            }
+            if chain.first() == Some(&edge.to) {
+                route.points.reverse();
+            }
+        }
+        let (bounds, seats) = (Rect::new(0.0, 0.0, size.0, size.1), self.bodies.iter().enumerate().map(seat).collect());
+        let nodes_area = bounds.grown(-STACK_OFFSET - 1.0);
+        (Plan { bounds, map: bounds, nodes_area, flow: self.style.flow, seats, ..Plan::default() }, routes)
+    }
+
+    /// The start of each layer on the main axis. A short gap with many edges gets more of the spare room.
+    fn layer_starts(&self, length: f64) -> Vec<f64> {
+        let spare = (length - self.style.turn(self.least()).0).max(0.0);
+        let slack = (spare - (spare / 3.0).min(24.0)).min(GAP_SLACK_MAX * self.gaps.len() as f64);
+        let weight = |gap: &Gap| gap.segments.len() as f64 / gap.least.sqrt();
+        let total: f64 = self.gaps.iter().map(weight).sum();
+        let mut starts = vec![MARGIN + (spare - slack) / 2.0];
+        for (layer, gap) in self.gaps.iter().enumerate() {
+            starts.push(starts[layer] + self.depths[layer] + gap.least + slack * weight(gap) / total);
+        }
+        starts
+    }
+
+    /// The center of each vertex on the cross axis: as near to its neighbors as its layer allows.
+    fn centers(&self, length: f64) -> Vec<f64> {
+        let Layers { rows, neighbors, .. } = self.layers;
+        let mut centers = vec![length / 2.0; self.spans.len()];
+        for row in (0..ALIGNMENT_SWEEPS).flat_map(|_| rows.iter().rev().chain(rows)) {
+            let slack = (0.7 * (length - 2.0 * MARGIN - self.row_width(row)) / row.len() as f64).min(CARD_SLACK_MAX);
+            let wish = |&vertex: &usize| {
+                let others = || neighbors[vertex].iter().flatten().map(|&other| centers[other]);
+                let count = others().count();
+                let center = if count == 0 { centers[vertex] } else { others().sum::<f64>() / count as f64 };
+                let (span, extra) = (self.spans[vertex], slack / if vertex < self.bodies.len() { 2.0 } else { 8.0 });
+                (center, Span { before: span.before + extra, after: span.after + extra })
+            };
+            let mut wishes: Vec<(f64, Span)> = row.iter().map(wish).collect();
+            // Slack toward the picture's edges would only bend arrows.
+            if let Some((&first, &last)) = row.first().zip(row.last()) {
+                wishes[0].1.before = self.spans[first].before;
+                wishes[row.len() - 1].1.after = self.spans[last].after;
+            }
+            for (&vertex, center) in row.iter().zip(spread(&wishes, length)) {
+                centers[vertex] = center;
+            }
+        }
+        let first = centers.iter().zip(&self.spans).map(|(center, span)| center - span.before).fold(length, f64::min);
+        let last = centers.iter().zip(&self.spans).map(|(center, span)| center + span.after).fold(0.0, f64::max);
+        centers.iter().map(|center| (center + (length - first - last) / 2.0).round()).collect()
+    }
+
+    /// The place where a segment meets one of its ends. The edges of a card are in the order of their other ends.
+    fn port(&self, segment: &Segment, end: usize, centers: &[f64]) -> f64 {
+        let (vertex, other) = (segment.ends[end], segment.ends[1 - end]);
+        let Some((_, width)) = self.bodies.get(vertex) else { return centers[vertex] };
+        let siblings = &self.layers.neighbors[vertex][1 - end];
+        let (rank, count) =
+            (siblings.iter().filter(|&&it| centers[it] < centers[other]).count(), siblings.len() as f64);
+        centers[vertex] + (rank as f64 - (count - 1.0) / 2.0) * ((width - 4.0) / count).min(PORT_PITCH)
+    }
+
+    /// Extends the routes through the gap after a layer.
+    fn route_gap(&self, layer: usize, starts: &[f64], centers: &[f64], length: f64, routes: &mut [Route]) {
+        let gap = &self.gaps[layer];
+        let ports = |segment| [0, 1].map(|end| self.port(segment, end, centers));
+        let mut segments: Vec<(&Segment, [f64; 2])> = gap.segments.iter().map(|it| (it, ports(it))).collect();
+        // Labels line up at the side of the gap where fewer edges share a card.
+        let labeled = || gap.segments.iter().filter(|it| it.label.is_some());
+        let crowding =
+            |end: usize| labeled().map(|it| self.layers.neighbors[it.ends[end]][1 - end].len()).sum::<usize>();
+        let side = usize::from(crowding(1) <= crowding(0));
+        segments.sort_by(|a, b| a.1[side].total_cmp(&b.1[side]));
+        let lanes = spread(&segments.iter().map(|(it, ports)| (ports[side], it.span())).collect::<Vec<_>>(), length);
+        let travel = |end: usize| {
+            segments.iter().zip(&lanes).map(|(it, lane)| (it.1[end] - lane).abs()).fold(4.0, f64::max).sqrt()
+        };
+        let (start, end) = (starts[layer] + self.depths[layer], starts[layer + 1] - TIP);
+        let straight_from = start + (end - start - gap.straight) * travel(0) / (travel(0) + travel(1));
+        for (&(segment, [from, to]), &lane) in segments.iter().zip(&lanes) {
+            let route = &mut routes[segment.edge];
+            route.points.extend(self.bodies.get(segment.ends[0]).map(|body| (starts[layer] + body.0, from)));
+            if gap.straight > 0.0 {
+                route.points.extend(s_curve((start, from), (straight_from, lane)));
+                route.points.extend(s_curve((straight_from + gap.straight, lane), (end, to)));
+                route.label = Some((straight_from + gap.straight / 2.0, lane));
+            } else {
+                route.points.extend(s_curve((start, from), (end, to)));
+            }
+            route.points.push((end + TIP, to));
+        }
+    }
+}
+
+/// Places items in order and without overlap, with the least squared distance from their wishes (pool adjacent violators).
+fn spread(wishes: &[(f64, Span)], length: f64) -> Vec<f64> {
+    // Each block of touching items has the sum of the shifts that they want from a tight packing, and their number.
+    let (mut blocks, mut packed, mut used) = (Vec::<(f64, usize)>::new(), Vec::new(), 0.0);
+    for &(wish, span) in wishes {
+        packed.push(used + span.before);
+        let (mut sum, mut count) = (wish - used - span.before, 1);
+        used += span.width();
+        while let Some(last) = blocks.pop_if(|last| last.0 / last.1 as f64 > sum / count as f64) {
+            (sum, count) = (sum + last.0, count + last.1);
+        }
+        blocks.push((sum, count));
+    }
+    let shifts = blocks.into_iter().flat_map(|(sum, count)| std::iter::repeat_n(sum / count as f64, count));
+    shifts.zip(packed).map(|(shift, center)| center + shift.min(length - MARGIN - used).max(MARGIN)).collect()
+}

@@ -1,0 +1,57 @@
+//! Draws dashed lines, arrows, and the lines and markers of series.
+
+use view::geometry::Spot;
+
+use crate::shapes::figure::{Drawing, StyleClass, fill, stroke};
+use crate::{Color, Rect};
+
+/// The dash patterns that tell series apart without color.
+const SERIES_DASHES: [&[f64]; 7] =
+    [&[], &[12.0, 3.0], &[5.0, 3.0], &[2.0, 3.0], &[10.0, 3.0, 2.0, 3.0], &[7.0, 3.0, 2.0, 3.0, 2.0, 3.0], &[2.0, 6.0]];
+
+/// Draws the line of the series with this index, with an ink outline for contrast.
+pub(super) fn series_line(out: &mut Drawing, points: &[Spot], color: Color, index: usize, width: f64) {
+    if color != Color::Ink {
+        out.line(points, stroke(Color::Ink, width * 1.6 + 0.4).class(StyleClass::Line));
+    }
+    out.line(points, stroke(color, width).dashed(SERIES_DASHES[index % SERIES_DASHES.len()]).class(StyleClass::Line));
+}
+
+pub(super) fn diamond(out: &mut Drawing, (x, y): Spot, color: Color) {
+    out.polygons(&[vec![(x, y - 6.0), (x + 6.0, y), (x, y + 6.0), (x - 6.0, y)]], fill(color).stroke(Color::Ink, 1.5));
+}
+
+/// Divides a line into a whole number of dashes, at most a hundred.
+pub(super) fn dashes(from: Spot, to: Spot) -> Vec<[Spot; 2]> {
+    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+    let count = ((dx.hypot(dy) / 7.0) as usize).clamp(1, 100);
+    let at = |share: f64| (from.0 + dx * share, from.1 + dy * share);
+    (0..count).map(|dash| [at(dash as f64 / count as f64), at((dash as f64 + 0.6) / count as f64)]).collect()
+}
+
+/// Draws a filled rectangle with a dashed outline.
+pub(super) fn dashed_box(out: &mut Drawing, area: Rect, color: Color) {
+    let corners = area.corners();
+    let outline: Vec<_> = (0..4).flat_map(|side| dashes(corners[side], corners[(side + 1) % 4])).collect();
+    out.polygons(&[corners.into()], fill(color));
+    out.segments(&outline, stroke(Color::Ink, 1.5));
+}
+
+/// Draws a line through the points, with a head at the last one.
+pub(super) fn arrow(out: &mut Drawing, points: &[Spot], color: Color, width: f64, dashed: bool) {
+    let [.., before, tip] = points else { return };
+    let angle = (tip.1 - before.1).atan2(tip.0 - before.0);
+    let back =
+        |turn: f64, distance: f64| (tip.0 - distance * (angle + turn).cos(), tip.1 - distance * (angle + turn).sin());
+    let head = vec![*tip, back(0.45, 10.0), back(-0.45, 10.0)];
+    let mut lines: Vec<[Spot; 2]> = points.windows(2).map(|pair| [pair[0], pair[1]]).collect();
+    if let Some(last) = lines.last_mut() {
+        // The line ends within the head, which would be blunt otherwise.
+        last[1] = back(0.0, 6.0);
+    }
+    if dashed {
+        lines = lines.into_iter().flat_map(|[from, to]| dashes(from, to)).collect();
+    }
+    out.segments(&lines, stroke(color, width));
+    out.polygons(&[head], fill(color));
+}

@@ -1,0 +1,206 @@
+//! Divides a viewport between the ring and its cards, and converts between ring positions and stage points.
+
+use std::f64::consts::TAU;
+
+use view::geometry::Spot;
+
+use crate::layout::Viewport;
+use crate::layout::reveal::Reveal;
+use crate::shapes::rect::Rect;
+
+/// The number of positions on the ring.
+pub const POSITIONS: f64 = 4_294_967_296.0;
+/// A larger viewport than this enlarges the picture.
+const FULL_SIZE: Spot = (972.0, 600.0);
+/// The space between cards.
+const GAP: f64 = 8.0;
+/// The smallest ring that has room for the lookup field.
+const FIELD_RADIUS_MIN: f64 = 66.0;
+
+/// The places of the picture's parts, in stage units. They depend only on the viewport, so nothing shifts during a run,
+/// or as an explainer shows more parts.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Frame {
+    /// The whole stage.
+    pub bounds: Rect,
+    /// The center of the ring.
+    pub center: Spot,
+    /// The radius of the middle of the band.
+    pub radius: f64,
+    /// The width of the band.
+    pub band: f64,
+    /// The lookup field, if there is room for it.
+    pub field: Option<Rect>,
+    pub(super) scale: f64,
+    /// The room for the ring, its labels and the nodes beside it.
+    pub(super) area: Rect,
+    pub(super) loads: Option<Rect>,
+    pub(super) moves: Option<Rect>,
+}
+
+impl Frame {
+    /// Divides a viewport.
+    #[must_use]
+    pub fn new(viewport: Viewport, reveal: &Reveal) -> Self {
+        let viewport = viewport.for_reveal(reveal);
+        let scale = (viewport.width / FULL_SIZE.0)
+            .min(viewport.height / FULL_SIZE.1)
+            .clamp(viewport.scale_wanted, viewport.scale_max);
+        let bounds = Rect::new(0.0, 0.0, viewport.width / scale, viewport.height / scale);
+        let mut frame = Self { bounds, scale, area: bounds, ..Self::default() };
+        if reveal.is_partial() {
+            return frame.for_explainer();
+        }
+        if bounds.width >= 520.0 && bounds.width >= 1.25 * bounds.height && bounds.height >= 200.0 {
+            frame.put_cards_beside();
+        } else if bounds.height >= 360.0 {
+            frame.put_cards_below();
+        } else if bounds.height >= 190.0 && bounds.width >= 340.0 {
+            frame.put_cards_in_margin();
+        }
+        let Rect { width, height, .. } = frame.area;
+        frame.center = frame.area.center();
+        // The margins are for the keys' names.
+        frame.radius = (0.44 * width - 25.0).min(0.47 * height - 18.0).max(24.0).floor();
+        frame.band = (0.1 * frame.radius).clamp(12.0, 22.0).round();
+        if frame.radius >= FIELD_RADIUS_MIN {
+            let center = (frame.center.0, frame.center.1 - (0.1 * frame.radius).max(16.0));
+            let height = (0.17 * frame.radius).clamp(28.0, 38.0);
+            frame.field = Some(Rect::around(center, (0.72 * frame.radius).clamp(76.0, 160.0), height));
+        }
+        frame
+    }
+
+    /// Makes the ring as large and as central as the bars allow. Everything else is written inside it.
+    fn for_explainer(mut self) -> Self {
+        let Rect { width, height, .. } = self.bounds;
+        if width >= height + 120.0 {
+            let side = (width - height - GAP).min(190.0);
+            let room = width - side - GAP;
+            let ring_width = room.min(height + 60.0);
+            self.area = Rect::new(((width - ring_width) / 2.0).min(room - ring_width), 0.0, ring_width, height);
+            self.loads = Some(Rect::around((self.area.right() + side / 2.0, height / 2.0), side, height.min(190.0)));
+        } else {
+            self.area.height -= 2.0;
+            let strip = take_bottom(&mut self.area, (height - width).clamp(94.0, 190.0).min(0.3 * height));
+            self.loads = Some(Rect::around(strip.center(), width.min(300.0), strip.height));
+        }
+        self.center = self.area.center();
+        self.radius = (self.area.width / 2.0 - 36.0).min(self.area.height / 2.0 - 26.0).max(24.0).floor();
+        self.band = (0.135 * self.radius).clamp(12.0, 24.0).round();
+        self
+    }
+
+    /// Puts the cards in a column on the right. A low and wide stage gets a column on each side.
+    fn put_cards_beside(&mut self) {
+        let Rect { width, height, .. } = self.bounds;
+        let columns = if height < 440.0 && width >= height + 600.0 { 2.0 } else { 1.0 };
+        let side = ((width - height - 110.0) / columns).clamp(230.0, 312.0);
+        let used = (width - 24.0).min(height + 190.0 + columns * side);
+        let mut rest = Rect::around(self.bounds.center(), used, height);
+        let column_height = (height - 12.0).min(if columns > 1.0 { 320.0 } else { 580.0 });
+        let column = |x: f64| Rect::around((x + side / 2.0, height / 2.0), side, column_height);
+        let mut right = column(rest.right() - side);
+        rest.width -= side + GAP;
+        if columns > 1.0 {
+            let left = column(rest.x);
+            (rest.x, rest.width) = (rest.x + side + GAP, rest.width - side - GAP);
+            self.moves = Some(left);
+        } else {
+            let moves_height = (0.47 * right.height).floor();
+            self.moves = Some(take_bottom(&mut right, moves_height));
+        }
+        (self.loads, self.area) = (Some(right), rest);
+    }
+
+    /// Puts the cards in a narrow column on the right, for a small phone.
+    fn put_cards_in_margin(&mut self) {
+        const WIDTH: f64 = 104.0;
+        let rest = Rect::new(4.0, 0.0, self.bounds.width - 8.0, self.bounds.height - 2.0);
+        let mut column = Rect::new(rest.right() - WIDTH, 4.0, WIDTH, rest.height - 4.0);
+        let moves_height = (0.45 * column.height).floor();
+        self.moves = Some(take_bottom(&mut column, moves_height));
+        (self.loads, self.area) = (Some(column), Rect { width: rest.width - WIDTH, ..rest });
+    }
+
+    /// Puts the cards side by side below the ring.
+    fn put_cards_below(&mut self) {
+        let Rect { width, height, .. } = self.bounds;
+        let mut rest = Rect::new(GAP, 0.0, width - 2.0 * GAP, height - 2.0);
+        let row = take_bottom(&mut rest, if height < 580.0 { 62.0 } else { 140.0 });
+        let half = Rect { width: (row.width - GAP) / 2.0, ..row };
+        (self.loads, self.moves) = (Some(half), Some(half.moved((half.width + GAP, 0.0))));
+        self.area = Rect { height: row.y - 2.0, ..rest };
+    }
+
+    /// The stage point of a position, `offset` outside the middle of the band. Positions run clockwise from the top.
+    #[must_use]
+    pub fn point(&self, position: u32, offset: f64) -> Spot {
+        let ((dx, dy), radius) = (outward(position), self.radius + offset);
+        (self.center.0 + radius * dx, self.center.1 + radius * dy)
+    }
+
+    /// The position and offset of a stage point: the inverse of [`Frame::point`].
+    #[must_use]
+    pub fn locate(&self, (x, y): Spot) -> (u32, f64) {
+        let (dx, dy) = (x - self.center.0, y - self.center.1);
+        ((dx.atan2(-dy) / TAU * POSITIONS) as i64 as u32, dx.hypot(dy) - self.radius)
+    }
+
+    /// The position that lies a distance further clockwise along the band.
+    pub(super) fn advance(&self, position: u32, distance: f64) -> u32 {
+        position.wrapping_add((distance / (TAU * self.radius) * POSITIONS) as i64 as u32)
+    }
+
+    /// Whether a rectangle is within the ring's area and clear of everything in `taken`.
+    pub(super) fn is_free(&self, rect: Rect, taken: &[Rect]) -> bool {
+        self.area.encloses(&rect) && !taken.iter().any(|other| other.intersects(&rect))
+    }
+
+    /// The font size of the keys' names.
+    pub(super) fn label_size(&self) -> f64 {
+        if self.radius < 160.0 { 12.0 } else { 13.0 }
+    }
+
+    /// Finds room for a label of this width beside something of size `reach` at a stage point: outside the ring, or else inside.
+    pub(super) fn place_label(&self, at: Spot, reach: f64, width: f64, taken: &[Rect]) -> Option<Rect> {
+        let height = self.label_size() + 2.0;
+        let (position, offset) = self.locate(at);
+        let (dx, dy) = outward(position);
+        let extent = (dx.abs() * width + dy.abs() * height) / 2.0 + 3.0;
+        let sides = if offset < -self.band { [-1.0, 1.0] } else { [1.0, -1.0] };
+        let mut places = sides.into_iter().flat_map(|side: f64| {
+            let distance = side * ((side * offset + reach).max(self.band / 2.0) + extent);
+            [0.0, 5.0, -5.0, 10.0, -10.0].map(|slide| self.point(self.advance(position, slide), distance))
+        });
+        let rect = |center: Spot| Rect::around(center, width + 4.0, height);
+        places.find(|center| self.is_free(rect(*center), taken)).map(rect)
+    }
+}
+
+/// The unit vector from the center toward a position.
+fn outward(position: u32) -> Spot {
+    let (sin, cos) = (f64::from(position) / POSITIONS * TAU).sin_cos();
+    (sin, -cos)
+}
+
+/// Cuts a strip and a gap off the bottom of a rectangle, and returns the strip.
+fn take_bottom(rect: &mut Rect, height: f64) -> Rect {
+    let strip = Rect { y: rect.bottom() - height, height, ..*rect };
+    rect.height -= height + GAP;
+    strip
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn locate_is_the_inverse_of_point() {
+        let frame = Frame::new(Viewport::new(972.0, 560.0), &Reveal::default());
+        for position in (0..64).map(|turn| turn << 26) {
+            let (back, offset) = frame.locate(frame.point(position, 9.0));
+            assert!((back.wrapping_sub(position) as i32).abs() < 4 && (offset - 9.0).abs() < 1e-6, "{position}");
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! Draws the keys in their owners' colors: a few as dots on the band, many as specks inside it.
+
+use view::geometry::Spot;
+use view::lens::ring::{Key, Ring};
+use view::shapes::Anchor;
+
+use super::Model;
+use super::frame::Frame;
+use super::paths::merged;
+use crate::layout::reveal::Part;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+/// The most keys that are drawn as dots.
+pub const DOTS_MAX: usize = 72;
+/// The most moving keys that are named.
+const NAMED_MAX: usize = 6;
+/// The most keys that are all named, if that is asked for.
+const ALL_NAMED_MAX: usize = 16;
+
+pub fn has_dots(ring: &Ring) -> bool {
+    ring.keys.len() <= DOTS_MAX
+}
+
+/// The color of a key with this owner.
+pub fn color(ring: &Ring, owner: Option<usize>) -> Color {
+    owner.map_or(Color::Fault, |server| Color::Hue(ring.servers[server].hue))
+}
+
+pub fn dot_radius(frame: &Frame) -> f64 {
+    (0.3 * frame.band).max(4.0)
+}
+
+/// Places the dots. One that a server or another dot would hide keeps its angle and steps off the band.
+pub fn place(Model { frame, ring, .. }: &Model<'_>, taken: &mut Vec<Rect>) -> Vec<Spot> {
+    if !has_dots(ring) {
+        return Vec::new();
+    }
+    let size = 2.0 * dot_radius(frame);
+    let mut dots = Vec::new();
+    for key in ring.keys.iter() {
+        let offsets = (0..40).flat_map(|step| [3.0, -3.0].map(|pitch| pitch * f64::from(step)));
+        let mut places = offsets.map(|offset| frame.point(key.position, offset));
+        let free = places.find(|at| frame.is_free(Rect::around(*at, size, size), taken));
+        let dot = free.unwrap_or(frame.point(key.position, 0.0));
+        taken.push(Rect::around(dot, size, size));
+        dots.push(dot);
+    }
+    dots
+}
+
+/// Whether a key is out of reach, because none of its replicas can answer. During a handoff, that goes for either ring.
+pub fn is_unreachable(model: &Model<'_>, key: &Key) -> bool {
+    if model.reveal.is_partial() {
+        return key.replicas.iter().all(|&server| model.shows_owner(server) && model.is_unavailable(server));
+    }
+    let is_silent = |&server: &usize| model.silent_servers[server];
+    [&key.replicas, &key.next].into_iter().any(|servers| !servers.is_empty() && servers.iter().all(is_silent))
+}
+
+/// Whether a key's value was lost and has not been written again. Such a key is listed in [`Ring::held`] without a holder.
+pub fn is_lost(ring: &Ring, key: &Key) -> bool {
+    ring.held.get(&key.name).is_some_and(Vec::is_empty)
+}
+
+/// Draws the dots. Those of keys that move have a heavy outline, keys that are out of reach are crosses, and lost keys are hollow.
+pub fn draw_dots(model: &Model<'_>, dots: &[Spot]) -> Drawing {
+    let Model { frame, ring, tally, input, reveal, .. } = model;
+    let mut out = Drawing::default();
+    for ((dot, owner), key) in dots.iter().zip(&tally.keys).zip(ring.keys.iter()) {
+        if !model.shows_key(key) {
+            continue;
+        }
+        if is_unreachable(model, key) {
+            let arm = 0.8 * dot_radius(frame);
+            let strokes = [arm, -arm].map(|rise| [(dot.0 - arm, dot.1 - rise), (dot.0 + arm, dot.1 + rise)]);
+            out.segments(&strokes, stroke(Color::Fault, 2.6));
+            continue;
+        }
+        if is_lost(ring, key) {
+            out.circle(*dot, dot_radius(frame), fill(Color::Panel).stroke(Color::Fault, 2.0));
+            continue;
+        }
+        let style = fill(model.key_color(owner.now)).stroke(Color::Ink, if owner.moves() { 2.6 } else { 1.0 });
+        out.circle(*dot, dot_radius(frame), style);
+    }
+    if !has_dots(ring) && input.held.is_some() && reveal.shows(Part::Keys) {
+        let moving = tally.keys.iter().enumerate().filter(|(_, owner)| owner.moves());
+        let specks = moving.map(|(index, owner)| (index, (ring.keys[index].position, model.key_color(owner.now))));
+        draw_specks(&mut out, frame, ring.keys.len(), specks);
+    }
+    Drawing(merged(out))
+}
+
+/// Draws some of `total` keys as specks, each given by its index, position and color. Neighbors are in different lanes.
+pub fn draw_specks(out: &mut Drawing, frame: &Frame, total: usize, keys: impl Iterator<Item = (usize, (u32, Color))>) {
+    let side = (0.35 * frame.radius / (total as f64).sqrt()).clamp(1.0, 5.0).ceil();
+    let lanes = ((0.12 * frame.radius / side) as usize).max(1);
+    let mut by_color: Vec<(Color, Vec<Spot>)> = Vec::new();
+    for (index, (position, color)) in keys {
+        let center = frame.point(position, -frame.band / 2.0 - 5.0 - side * (index % lanes) as f64);
+        match by_color.iter_mut().find(|(known, _)| *known == color) {
+            Some((_, centers)) => centers.push(center),
+            None => by_color.push((color, vec![center])),
+        }
+    }
+    for (color, centers) in by_color {
+        out.squares(&centers, side, color);
+    }
+}
+
+/// Names the key that is looked up, and the keys that move if they are few.
+pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Spot], taken: &mut Vec<Rect>) {
+    let Model { frame, ring, tally, .. } = model;
+    let size = frame.label_size();
+    let mut label = |name: &str, dot: Spot, bold: bool| {
+        let font = Font { size, bold };
+        if let Some(rect) = frame.place_label(dot, 1.5 * dot_radius(frame), font.width(name), taken) {
+            if frame.locate(rect.center()).1 < 0.0 {
+                // Arrows pass behind a name inside the ring.
+                out.rect(rect, 6.0, fill(Color::Ground));
+            }
+            out.text(rect.center(), name, font, Anchor::Middle, if bold { Color::Ink } else { Color::Mute });
+            taken.push(rect);
+        }
+    };
+    let asked = ring.looked_up();
+    let own_dot = ring.keys.iter().zip(dots).find(|(key, _)| key.name == asked.name);
+    if model.shows_example() {
+        label(&asked.name, own_dot.map_or(frame.point(asked.position, 0.0), |(_, dot)| *dot), true);
+    }
+    let names_all = model.reveal.names_keys && ring.keys.len() <= ALL_NAMED_MAX;
+    let named = || ring.keys.iter().zip(dots).zip(&tally.keys).filter(|(_, owner)| names_all || owner.moves());
+    if (names_all || named().count() <= NAMED_MAX) && model.reveal.shows(Part::Keys) {
+        for ((key, dot), _) in named().filter(|((key, _), _)| !model.is_example(key)) {
+            label(&key.name, *dot, false);
+        }
+    }
+}

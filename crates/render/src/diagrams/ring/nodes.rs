@@ -1,0 +1,134 @@
+//! Draws the nodes as tiles, with their faults.
+
+use view::scene::StatusKind;
+use view::shapes::Anchor;
+use view::{Condition, Node};
+
+use super::Model;
+use super::seats::Seat;
+use crate::layout::regions::ISLAND_MARGIN;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::marks;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+/// The most virtual nodes that an explainer names.
+const NAMED_TOKENS_MAX: usize = 24;
+
+pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) -> Drawing {
+    let (mut out, node) = (Drawing::default(), &model.stage.nodes[index]);
+    let corner = 0.22 * body.height;
+    let (style, ink) = match (node.condition, node.hue, model.circle.member(&node.id)) {
+        (Condition::Crashed, ..) => (fill(Color::FaultGround).stroke(Color::Fault, 1.6).dashed_if(true), Color::Fault),
+        (_, Some(hue), Some(_)) => (fill(Color::Hue(hue)).stroke(Color::Ink, 1.6), Color::OnHue),
+        (_, Some(hue), None) => (fill(Color::Ground).stroke(Color::Hue(hue), 2.0).dashed_if(true), Color::Ink),
+        (_, None, _) => (fill(Color::Panel).stroke(Color::Frame, 1.2), Color::Ink),
+    };
+    out.rect(body, corner, style);
+    let name = model.stage.name(index);
+    if position.is_none() && body.height >= 36.0 && !node.small && !model.reveal.is_partial() {
+        let (x, y) = body.center();
+        draw_name(&mut out, model, node, name, Rect::around((x, y - 8.0), body.width, 28.0), ink);
+        out.text((x, y + 8.0), "Spare", Font::SMALL, Anchor::Middle, ink);
+    } else {
+        draw_name(&mut out, model, node, name, body, ink);
+    }
+    if node.condition != Condition::Up {
+        let kind = if node.condition == Condition::Crashed { StatusKind::Crashed } else { StatusKind::Paused };
+        let ((ground, ink), center) = (marks::status_colors(kind), (body.right() - 2.0, body.y + 2.0));
+        let radius = (0.28 * body.height).min(8.0);
+        out.circle(center, radius, fill(ground).stroke(Color::Frame, 1.0));
+        marks::status_icon(&mut out, kind, center, 1.4 * radius, ink);
+    }
+    out
+}
+
+/// Writes a node's name, or only its number if it goes by an id that does not fit.
+fn draw_name(out: &mut Drawing, model: &Model<'_>, node: &Node, name: &str, room: Rect, ink: Color) {
+    let font = Font { size: (0.42 * room.height).round().max(12.0), bold: true };
+    if name != node.id && !node.is_renamed && Font::SMALL_BOLD.width(name) > room.width - 2.0 {
+        return out.icon(node.identity.kind.icon(), room.center(), 17.0, ink);
+    }
+    if name != node.id {
+        let font = if font.width(name) <= room.width - 8.0 { font } else { Font::SMALL_BOLD };
+        let name = font.shorten_name(name, &model.stage.renames, room.width - 2.0);
+        return out.text(room.center(), &name, font, Anchor::Middle, ink);
+    }
+    let number = node.id.trim_start_matches(|letter: char| letter.is_ascii_alphabetic());
+    let fits = |text: &&str| font.width(text) <= room.width - 2.0 && room.height >= 15.0;
+    if let Some(text) = [&*node.id, number].into_iter().find(fits) {
+        out.text(room.center(), text, font, Anchor::Middle, ink);
+    }
+}
+
+/// In an explainer with few virtual nodes, tags each with its server's name. The first one has the server's own tile.
+pub fn name_virtual_nodes(out: &mut Drawing, model: &Model<'_>, taken: &mut Vec<Rect>) {
+    let Model { frame, ring, circle, reveal, .. } = model;
+    if !reveal.is_partial() || circle.tokens.len() > NAMED_TOKENS_MAX {
+        return;
+    }
+    let (servers, mut tags) = (ring.servers_of(circle), Drawing::default());
+    for token in circle.tokens.iter().filter(|token| token.index > 0) {
+        let Some(server) = servers[token.member].filter(|&server| !model.is_hidden(server)) else { continue };
+        let (name, at) = (model.name(server), frame.point(token.position, 0.0));
+        let width = Font::SMALL_BOLD.width(name) + 3.0;
+        let reaches = [0.0, frame.band, 1.5 * frame.band];
+        if let Some(tag) = reaches.into_iter().find_map(|reach| frame.place_label(at, reach, width, taken)) {
+            let color = Color::Hue(ring.servers[server].hue);
+            out.line(
+                &[frame.point(token.position, (frame.band / 2.0).copysign(frame.locate(tag.center()).1)), tag.center()],
+                stroke(color, 3.0),
+            );
+            tags.rect(tag, 3.0, fill(color).stroke(Color::Ink, 1.0));
+            tags.text(tag.center(), name, Font::SMALL_BOLD, Anchor::Middle, Color::OnHue);
+            taken.push(tag);
+        }
+    }
+    out.0.extend(tags.0);
+}
+
+/// Ties each displaced server to its position, and names each node's fault beside it where there is room.
+pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -> Drawing {
+    let mut out = Drawing::default();
+    for (node, Seat { body, position }) in model.stage.nodes.iter().zip(seats) {
+        if let Some(position) = *position
+            && !node.is_hidden
+            && model.circle.member(&node.id).is_some()
+            && !body.contains(model.frame.point(position, 0.0))
+        {
+            let edge = (model.frame.band / 2.0).copysign(model.frame.locate(body.center()).1);
+            out.line(&[body.center(), model.frame.point(position, edge)], stroke(Color::Frame, 1.5));
+        }
+    }
+    let has_many_sides = model.sides.iter().any(|side| *side > 1);
+    for ((node, Seat { body, position }), side) in model.stage.nodes.iter().zip(seats).zip(&model.sides) {
+        let (text, color) = match node.condition {
+            _ if node.is_hidden => continue,
+            // An explainer leaves it to the tile's mark.
+            Condition::Crashed if model.reveal.is_partial() => continue,
+            Condition::Crashed => ("Crashed".to_owned(), Color::Fault),
+            _ if *side > 0 && has_many_sides => (format!("Side {}", side + 1), Color::Fault),
+            _ if *side > 0 => ("Cut off".to_owned(), Color::Fault),
+            Condition::Paused => ("Paused".to_owned(), Color::Ink),
+            _ if position.is_some() && model.circle.member(&node.id).is_none() => {
+                (if model.ring.next.is_some() { "Leaving" } else { "Removed" }.to_owned(), Color::Ink)
+            }
+            Condition::Up => continue,
+        };
+        let (width, (x, y)) = (Font::SMALL_BOLD.width(&text), body.center());
+        let margin = if *side > 0 { ISLAND_MARGIN + 5.0 } else { 0.2 * body.height };
+        let room = if position.is_some() {
+            model.frame.place_label((x, y), body.width / 2.0 + margin, width, taken)
+        } else {
+            let places =
+                [1.0, -1.0].map(|side| Rect::around((x, y + side * (body.width / 2.0 + margin + 7.0)), width, 14.0));
+            places.into_iter().find(|rect| model.frame.is_free(*rect, taken))
+        };
+        if let Some(rect) = room {
+            out.text(rect.center(), &text, Font::SMALL_BOLD, Anchor::Middle, color);
+            taken.push(rect);
+        }
+    }
+    out
+}

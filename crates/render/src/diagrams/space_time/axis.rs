@@ -1,0 +1,127 @@
+//! Draws the long axis: ticks, shortened pauses and the present moment.
+
+use view::shapes::Anchor;
+
+use super::{Plot, Viewport};
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure, stroke};
+use crate::shapes::text::Font;
+
+/// The least distance between ticks, in pixels.
+const TICKS_APART: f64 = 84.0;
+/// The same in a conversation, whose events have timestamps of their own.
+const CONVERSATION_TICKS_APART: f64 = 220.0;
+const TICKS_MAX: u32 = 64;
+
+impl Plot<'_> {
+    pub(super) fn draw_axis(&self, viewport: &Viewport) -> Vec<Figure> {
+        let mut out = Drawing::default();
+        let edge = if viewport.upright { 46.0 } else { viewport.across - 20.0 };
+        let has_ruler = self.is_conversation && !viewport.upright;
+        let (far, color) = match (has_ruler, viewport.upright) {
+            (true, _) => (edge + 4.0, Color::Cut),
+            (false, true) => (viewport.across, Color::Line),
+            (false, false) => (0.0, Color::Line),
+        };
+        let mut end = viewport.along - 24.0;
+        if has_ruler {
+            out.line(&[(viewport.head(), edge), (viewport.along - 12.0, edge)], stroke(Color::Line, 1.0));
+            end -= 84.0;
+        }
+        for (at, text) in self.ticks(viewport, end) {
+            out.line(&[viewport.spot(at, edge), viewport.spot(at, far)], stroke(color, 0.8));
+            let (spot, anchor) =
+                if viewport.upright { ((4.0, at), Anchor::Start) } else { ((at, edge + 12.0), Anchor::Middle) };
+            out.text(spot, &text, Font::SMALL, anchor, Color::Mute);
+        }
+        if !self.columns.is_empty() {
+            return out.0;
+        }
+        if has_ruler {
+            out.text((viewport.along - 12.0, edge + 12.0), "real time →", Font::SMALL, Anchor::End, Color::Mute);
+        }
+        for moment in self.scale.breaks_within(viewport.from, viewport.until).take(TICKS_MAX as usize) {
+            for at in [viewport.place(moment) - 2.5, viewport.place(moment) + 2.5] {
+                out.line(
+                    &[viewport.spot(at - 2.0, edge + 4.0), viewport.spot(at + 2.0, edge - 5.0)],
+                    stroke(Color::Mute, 1.3),
+                );
+            }
+        }
+        out.0
+    }
+
+    /// Draws a line at the present moment. A log has none.
+    pub(super) fn draw_now(&self, viewport: &Viewport) -> Vec<Figure> {
+        let (mut out, at) = (Drawing::default(), viewport.place(self.now.0));
+        if self.now.1 != u64::MAX && (viewport.head()..viewport.along).contains(&at) {
+            // It must not look like a second cut.
+            let style = stroke(if self.cut.is_some() { Color::Cut } else { Color::Accent }, 1.2)
+                .dashed_if(self.is_conversation);
+            out.line(&[viewport.spot(at, 4.0), viewport.spot(at, viewport.across - 20.0)], style);
+        }
+        out.0
+    }
+
+    /// The position and text of each tick up to `end`.
+    fn ticks(&self, viewport: &Viewport, end: f64) -> Vec<(f64, String)> {
+        let apart = if self.is_conversation {
+            (viewport.room() / 3.0).clamp(TICKS_APART, CONVERSATION_TICKS_APART)
+        } else {
+            TICKS_APART
+        };
+        let least = (viewport.until - viewport.from) * apart / viewport.room();
+        let mut step = 1.0;
+        // 1, 2, 5, 10 and so on.
+        for factor in [2.0, 2.5, 2.0].into_iter().cycle().take(60) {
+            if step >= least {
+                break;
+            }
+            step *= factor;
+        }
+        let (mut ticks, mut from) = (Vec::new(), viewport.from.max(0.0));
+        for _ in 0..TICKS_MAX {
+            let value = (self.scale.time_us(from) / step).ceil() * step;
+            let moment = self.scale.moment(value);
+            if viewport.place(moment) > end {
+                break;
+            }
+            match self.scale.end_of_pause(value) {
+                Some(end) => from = end,
+                None => {
+                    let text = if self.columns.is_empty() { time_text(value, step) } else { format!("{value:.0}") };
+                    ticks.push((viewport.place(moment), text));
+                    from = moment + least * 0.9;
+                }
+            }
+        }
+        ticks
+    }
+}
+
+/// Formats a time with the precision that the tick spacing needs.
+fn time_text(time_us: f64, step_us: f64) -> String {
+    let (unit_us, unit) = if step_us >= 100_000.0 {
+        (1_000_000.0, "s")
+    } else if step_us >= 100.0 {
+        (1_000.0, "ms")
+    } else {
+        (1.0, "µs")
+    };
+    let digits = [1.0, 0.1, 0.01].iter().position(|&digit| step_us >= unit_us * digit).unwrap_or(3);
+    format!("{:.digits$} {unit}", time_us / unit_us)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_are_as_exact_as_their_distance() {
+        assert_eq!(time_text(1_500_000.0, 500_000.0), "1.5 s");
+        assert_eq!(time_text(2_000_000.0, 1_000_000.0), "2 s");
+        assert_eq!(time_text(12_340.0, 20.0), "12340 µs");
+        assert_eq!(time_text(12_300.0, 100.0), "12.3 ms");
+        assert_eq!(time_text(5_000.0, 5_000.0), "5 ms");
+    }
+}

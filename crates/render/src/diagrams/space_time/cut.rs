@@ -1,0 +1,123 @@
+//! Draws a cut across the lines of a conversation, and moves it.
+
+use view::geometry::Spot;
+use view::global_state::{Cut, CutPoint};
+
+use super::labels::Labeler;
+use super::{CutSum, Plot, Route, Viewport};
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::rect::Rect;
+
+/// The side of a handle, in pixels.
+const HANDLE: f64 = 16.0;
+
+impl Plot<'_> {
+    /// The place where the cut meets each line, which may be out of view.
+    fn cut_spots(&self, viewport: &Viewport) -> Vec<Option<Spot>> {
+        let Some(cut) = self.cut else { return Vec::new() };
+        if !self.is_annotated(viewport) {
+            return Vec::new();
+        }
+        let moment = |point: CutPoint| match self.diagram.events_of(point.step).next() {
+            Some(event) => self.moment(event),
+            None => self.scale.moment(point.time_us as f64),
+        };
+        cut.points
+            .iter()
+            .zip(self.lanes)
+            .map(|(point, &lane)| Some((viewport.place(moment((*point)?)), lane)))
+            .collect()
+    }
+
+    /// The handle on each line, once the cut crosses all of them. One that has scrolled out of view waits at the edge.
+    #[must_use]
+    pub fn cut_handles(&self, viewport: &Viewport) -> Vec<Spot> {
+        let handles = self.cut_spots(viewport).into_iter().map(|spot| Some(in_view(viewport, spot?)));
+        handles.collect::<Option<_>>().unwrap_or_default()
+    }
+
+    /// The cut with one handle, or all of them, moved by so many pixels.
+    #[must_use]
+    pub fn dragged_cut(&self, viewport: &Viewport, process: Option<usize>, pixels: f64) -> Option<Cut> {
+        let mut cut = Cut { recorded: None, ..self.cut?.clone() };
+        for (index, spot) in self.cut_spots(viewport).into_iter().enumerate() {
+            let ((x, y), is_dragged) = (in_view(viewport, spot?), process.is_none_or(|process| process == index));
+            if is_dragged || Some((x, y)) != spot {
+                let (x, _) = in_view(viewport, (if is_dragged { x + pixels } else { x }, y));
+                cut.points[index] =
+                    Some(CutPoint::after(self.scale.time_us(viewport.moment(x).min(self.now.0)) as u64));
+            }
+        }
+        Some(cut)
+    }
+
+    /// The cut with one handle moved past the next or previous booking of its process, if there is one.
+    #[must_use]
+    pub fn stepped_cut(&self, viewport: &Viewport, process: usize, is_forward: bool) -> Option<Cut> {
+        let mut cut = self.dragged_cut(viewport, Some(process), 0.0)?;
+        let at_us = (*cut.points.get(process)?)?.time_us;
+        let events = self.index.lines.get(process)?.iter().map(|&event| self.event(event));
+        let bookings = events.filter(|event| event.annotation.as_ref().is_some_and(|it| it.booking.is_some()));
+        let mut times_us: Vec<u64> = [0].into_iter().chain(bookings.map(|event| event.time_us)).collect();
+        times_us.dedup();
+        let gap = times_us.partition_point(|&time_us| time_us <= at_us) - 1;
+        let gap = if is_forward { gap + 1 } else { gap.checked_sub(1)? };
+        let from = self.scale.moment(*times_us.get(gap)? as f64);
+        let until = times_us.get(gap + 1).map_or(self.now.0, |&time_us| self.scale.moment(time_us as f64));
+        cut.points[process] = Some(CutPoint::after(self.scale.time_us(f64::midpoint(from, until)) as u64));
+        Some(cut)
+    }
+
+    pub(super) fn draw_cut(
+        &self,
+        out: &mut Drawing,
+        viewport: &Viewport,
+        routes: &[(u32, Route)],
+        labeler: &mut Labeler<'_>,
+    ) {
+        let (Some(cut), spots) = (self.cut, self.cut_spots(viewport)) else { return };
+        let mut line: Vec<Spot> =
+            spots.iter().flatten().map(|&(x, y)| (x.clamp(-viewport.along, 2.0 * viewport.along), y)).collect();
+        let (Some(&(top_x, top)), Some(&(bottom_x, bottom))) = (line.first(), line.last()) else { return };
+        let sum = CutSum::new(self.diagram, cut);
+        self.draw_crossings(out, &sum, routes, labeler);
+        let overhang = (self.gap(viewport) * 0.35).min(30.0);
+        line.insert(0, (top_x, top - overhang));
+        line.push((bottom_x, bottom + overhang));
+        out.line(&line, stroke(Color::Accent, 2.5).dashed_if(true));
+        for (spot, balance) in spots.into_iter().zip(sum.state.balances) {
+            let Some(spot) = spot else { continue };
+            let (x, y) = in_view(viewport, spot);
+            let is_in_view = (x, y) == spot;
+            out.rect(
+                Rect::around((x, y), HANDLE, HANDLE),
+                3.0,
+                fill(if is_in_view { Color::Accent } else { Color::Panel }).stroke(Color::Accent, 2.0),
+            );
+            if is_in_view && let Some(balance) = balance {
+                let places = [(24.0, -18.0), (-24.0, -18.0), (24.0, 18.0), (-24.0, 18.0)];
+                labeler.note(&format!("${balance}"), Color::Accent, places.map(|(dx, dy)| (x + dx, y + dy)).to_vec());
+            }
+        }
+    }
+
+    fn draw_crossings(&self, out: &mut Drawing, sum: &CutSum, routes: &[(u32, Route)], labeler: &mut Labeler<'_>) {
+        for (message, Route { from, until, .. }) in routes {
+            let send = self.diagram.messages[*message as usize].from;
+            let Some(crossing) = sum.crossings.iter().find(|it| Some(it.send) == send) else { continue };
+            let (text, color) =
+                if crossing.is_from_future { ("from the future", Color::Fault) } else { ("in flight", Color::Ok) };
+            let along = |share: f64| (from.0 + (until.0 - from.0) * share, from.1 + (until.1 - from.1) * share);
+            let length = (until.0 - from.0).hypot(until.1 - from.1);
+            if length > 2.0 * HANDLE {
+                out.line(&[along(10.0 / length), along(1.0 - HANDLE / length)], stroke(color, 3.5));
+                labeler.note(text, color, [0.35, 0.65, 0.5].map(along).to_vec());
+            }
+        }
+    }
+}
+
+fn in_view(viewport: &Viewport, (x, y): Spot) -> Spot {
+    (x.max(viewport.head()).min(viewport.along - HANDLE), y)
+}

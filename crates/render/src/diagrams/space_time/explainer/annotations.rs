@@ -1,0 +1,101 @@
+//! Adds a lab's annotations to an explainer: intervals, waits, outcomes, and a snapshot's cut with its sum.
+
+use view::global_state::Cut;
+use view::lens::annotation::{Dot, Interval};
+use view::shapes::Anchor;
+
+use super::Painter;
+use crate::diagrams::space_time::CutSum;
+use crate::diagrams::space_time::labels::{Labeler, Note};
+use crate::diagrams::space_time::panel::{SUM_HEIGHT, sum};
+use crate::layout::reveal::Part;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, fill};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+/// The least and the most pauses in view.
+const PAUSES_MIN: f64 = 2.5;
+const PAUSES_MAX: f64 = 6.0;
+/// The most pauses in view after the present.
+const PAUSES_AHEAD: f64 = 4.0;
+
+impl<'a> Painter<'a> {
+    pub(super) fn interval(&self, event: u32) -> Option<Interval> {
+        self.plot.event(event).annotation.as_ref()?.interval
+    }
+
+    /// Whether an event has a label that says how something ended, such as a delivery or a commit.
+    pub(super) fn has_outcome(&self, event: u32) -> bool {
+        self.reveal.shows(Part::Labels) && matches!(self.plot.event(event).dot(), Dot::From(_) | Dot::Done | Dot::Wrong)
+    }
+
+    /// The start and length of a window that grows to hold whole spans and arrows, or `None` without annotations.
+    pub(super) fn annotated_window(&self, events: &[u32], pause: f64) -> Option<(f64, f64)> {
+        let (plot, now) = (&self.plot, self.plot.now.0);
+        let start = plot.moment(*events.iter().find(|&&event| plot.event(event).annotation.is_some())?);
+        let bounds = events.iter().filter_map(|&event| self.interval(event)).flat_map(|it| [it.from_us, it.until_us]);
+        let arrivals = plot.diagram.messages.iter().filter_map(|message| message.due_us);
+        let moments = bounds.chain(arrivals).map(|time_us| plot.scale.moment(time_us as f64));
+        let (first, last) = moments.fold((start, now), |(first, last), it| (first.min(it), last.max(it)));
+        let last = last.min(now + PAUSES_AHEAD * pause);
+        let span = (last - first).clamp(PAUSES_MIN * pause, PAUSES_MAX * pause);
+        Some((first.max(last - span), span))
+    }
+
+    /// The cut that a snapshot has recorded. It would give a hidden node away.
+    fn shown_cut(&self) -> Option<&'a Cut> {
+        let is_shown = self.reveal.shows(Part::Values) && self.headers.iter().all(|header| !header.is_hidden);
+        self.plot.cut.filter(|cut| is_shown && cut.recorded.is_some())
+    }
+
+    /// Draws the spans and the cut, and returns their texts, which get the room that the bubbles leave.
+    pub(super) fn draw_annotations(&mut self) -> Vec<Note> {
+        let (plot, viewport, routes) = (self.plot, self.viewport, self.routes());
+        let (mut labeler, mut top) = (Labeler::new(&plot, &viewport, &routes), Drawing::default());
+        if self.reveal.shows(Part::Timers) {
+            let waits = plot.draw_spans(&mut top, &viewport, &mut labeler, &|process| self.is_shown(process));
+            self.out.0.splice(..0, waits);
+        }
+        if self.shown_cut().is_some() {
+            plot.draw_cut(&mut top, &viewport, &routes, &mut labeler);
+        }
+        self.out.0.extend(top.0);
+        let (taken, notes) = labeler.into_unplaced();
+        self.taken.extend(taken);
+        notes
+    }
+
+    fn note_font(&self) -> Font {
+        Font { size: (0.75 * self.em).round().max(Font::SMALL.size), bold: true }
+    }
+
+    /// An outcome prefers the outer side of its line, which has no arrows.
+    pub(super) fn outcome_note(&self, index: u32) -> Note {
+        let (event, (x, y)) = (self.plot.event(index), self.plot.spot(&self.viewport, index));
+        let dy = 1.3 * if event.process == 0 { -self.em } else { self.em };
+        let dx = self.note_font().width(&event.label) / 2.0;
+        Note {
+            text: event.label.clone(),
+            ink: if event.dot() == Dot::Wrong { Color::Fault } else { Color::Ink },
+            places: vec![(x, y + dy), (x + dx, y + dy), (x, y - dy), (x + dx, y - dy), (x, y + 2.0 * dy)],
+        }
+    }
+
+    pub(super) fn place_note(&mut self, Note { text, ink, places }: Note) {
+        let font = self.note_font();
+        let mut boxes = places.into_iter().map(|center| Rect::around(center, font.width(&text) + 6.0, font.size + 2.0));
+        let left = self.viewport.line_start();
+        if let Some(rect) = boxes.find_map(|rect| if rect.right() > left { self.reserve(rect) } else { None }) {
+            self.out.rect(rect, 3.0, fill(Color::Ground));
+            self.out.text(rect.center(), &text, font, Anchor::Middle, ink);
+        }
+    }
+
+    /// Draws the sum of the cut, if one is shown, and returns it in words.
+    pub(super) fn draw_sum(&mut self, area: Rect) -> Option<String> {
+        let total = CutSum::new(self.plot.diagram, self.shown_cut()?);
+        sum::draw(&mut self.out, Rect { height: SUM_HEIGHT - 4.0, ..area }, self.plot.diagram, &total);
+        Some(sum::spoken(self.plot.diagram, &total))
+    }
+}

@@ -1,0 +1,197 @@
+//! Draws the events on their lines, and the messages between them.
+
+use view::lens::comparison::Clock;
+use view::lens::space_time::{Message, ProcessChange};
+use view::narration::Weight;
+use view::shapes::Anchor;
+
+use super::Painter;
+use super::marks::HEIGHT_EM;
+use crate::diagrams::space_time::draw::draw_marked_dot;
+use crate::diagrams::space_time::labels::Note;
+use crate::diagrams::space_time::spans::BAR;
+use crate::diagrams::space_time::strokes::{arrow, cross};
+use crate::diagrams::space_time::{Class, Route};
+use crate::layout::reveal::Part;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Figure, fill};
+use crate::shapes::rect::Rect;
+
+/// The distance from a line to the center of a bubble, in ems.
+const BUBBLE_OFFSET_EM: f64 = 2.0;
+/// The radius of an event without a timestamp, in ems.
+const DOT_EM: f64 = 0.42;
+const AXIS_LABEL: &str = "time →";
+
+impl Painter<'_> {
+    pub(super) fn is_authored(&self, event: u32) -> bool {
+        self.plot.index.is_authored(self.plot.diagram, event)
+    }
+
+    /// The events of the shown processes so far, without routine and setup. A crash shows on its line.
+    pub(super) fn shown_events(&self) -> Vec<u32> {
+        let is_shown = |&index: &u32| {
+            let event = self.plot.event(index);
+            event.step <= self.plot.now.1
+                && self.is_shown(event.process)
+                && event.weight != Weight::Routine
+                && event.process_change == ProcessChange::Same
+                && (event.time_us > 0 || self.is_authored(index))
+        };
+        (0..self.plot.diagram.events.len() as u32).filter(is_shown).collect()
+    }
+
+    /// The messages in view between shown processes, by index.
+    pub(super) fn routes(&self) -> Vec<(u32, Route)> {
+        let is_shown =
+            |it: &Message| self.reveal.shows(Part::Messages) && self.is_shown(it.sender) && self.is_shown(it.receiver);
+        let messages = (0..).zip(&self.plot.diagram.messages).filter(|(_, message)| is_shown(message));
+        messages.filter_map(|(index, message)| Some((index, self.plot.route(&self.viewport, message)?))).collect()
+    }
+
+    pub(super) fn draw_arrows(&mut self) {
+        for (index, Route { from, mut until, expected }) in self.routes() {
+            let message = &self.plot.diagram.messages[index as usize];
+            let is_faint = self.plot.diagram.faint_kinds.contains(&message.kind.as_str());
+            let width = if is_faint { 0.8 } else { self.em / 8.0 };
+            if let Some(receipt) = message.to {
+                // The head must stay clear of the receipt's mark.
+                let radius_em = if self.stamp(receipt).is_empty() { DOT_EM } else { HEIGHT_EM / 2.0 };
+                let share = ((radius_em * self.em - 3.0) / (until.1 - from.1).abs()).min(0.5);
+                until = (until.0 + (from.0 - until.0) * share, until.1 + (from.1 - until.1) * share);
+            }
+            let mut d = String::new();
+            arrow(&mut d, from, until, message.to.is_some());
+            if message.lost {
+                cross(&mut d, until, DOT_EM * self.em);
+            }
+            let ink = if message.lost { Color::Fault } else { Color::Frame };
+            self.out.0.push(Figure::Path { d, fill: ink, stroke: ink, width, dash: &[], class: None });
+            if let Some(goal) = expected {
+                let mut d = String::new();
+                arrow(&mut d, until, goal, false);
+                self.out.0.push(Class::Expected.figure(d));
+            }
+        }
+    }
+
+    /// Draws the events that are in view, and returns the picture in words. Where room is short, the latest keep their texts.
+    pub(super) fn draw_events(&mut self, events: &[u32], notes: Vec<Note>) -> String {
+        let left = self.viewport.line_start() + DOT_EM * self.em;
+        let events = &events[events.partition_point(|&event| self.plot.spot(&self.viewport, event).0 < left)..];
+        for &event in events {
+            let ground =
+                if self.is_authored(event) { Color::Hue(self.plot.event(event).process) } else { Color::Panel };
+            let spot = self.plot.spot(&self.viewport, event);
+            if !draw_marked_dot(&mut self.out, self.plot.event(event).dot(), spot) {
+                self.out.circle(spot, DOT_EM * self.em, fill(ground).stroke(Color::Ink, 1.6));
+            }
+        }
+        for &event in events.iter().rev() {
+            self.place_stamp(event);
+            if self.has_bubble(event) {
+                self.place_bubble(event);
+            }
+        }
+        for note in notes {
+            self.place_note(note);
+        }
+        for &event in events {
+            if self.has_outcome(event) {
+                self.place_note(self.outcome_note(event));
+            }
+        }
+        self.draw_carried_stamps();
+        self.draw_axis_label();
+        self.describe(events)
+    }
+
+    fn has_bubble(&self, event: u32) -> bool {
+        self.reveal.shows(Part::Labels) && self.is_authored(event)
+    }
+
+    /// Moves a box between the headers and the right edge, and reserves it if it is free there.
+    pub(super) fn reserve(&mut self, rect: Rect) -> Option<Rect> {
+        let left = self.viewport.line_start() + 4.0;
+        let rect = Rect { x: rect.x.min(self.viewport.along - 4.0 - rect.width).max(left), ..rect };
+        if self.taken.iter().any(|other| other.intersects(&rect)) {
+            return None;
+        }
+        self.taken.push(rect);
+        Some(rect)
+    }
+
+    fn place_stamp(&mut self, event: u32) {
+        let cells = self.stamp(event);
+        if cells.is_empty() {
+            return;
+        }
+        match self.reserve(self.stamp_box(&cells, self.plot.spot(&self.viewport, event))) {
+            Some(rect) => self.draw_stamp(&cells, rect, false),
+            None => self.missing.push(format!("the timestamp of \"{}\" is missing", self.plot.event(event).label)),
+        }
+    }
+
+    /// A bubble prefers the side of the line that its arrow does not take, or the room above its interval.
+    fn place_bubble(&mut self, event: u32) {
+        let goes_up = self.plot.diagram.messages.iter().any(|it| it.from == Some(event) && it.receiver < it.sender);
+        let offset = BUBBLE_OFFSET_EM * if goes_up { self.em } else { -self.em };
+        let rect = Rect::around(self.plot.spot(&self.viewport, event), self.bubble_width(event), HEIGHT_EM * self.em);
+        let above = self.interval(event).map(|_| -(self.plot.interval_rise(&self.viewport) + BAR / 2.0 + self.em));
+        match above.into_iter().chain([offset, -offset]).find_map(|offset| self.reserve(rect.moved((0.0, offset)))) {
+            Some(rect) => self.draw_bubble(event, rect),
+            None => self.missing.push(format!("the bubble \"{}\" is missing", self.plot.event(event).label)),
+        }
+    }
+
+    /// A message in flight shows the logical timestamp that its receiver will merge.
+    fn draw_carried_stamps(&mut self) {
+        if matches!(self.reveal.clock(), None | Some(Clock::Wall)) {
+            return;
+        }
+        for (message, route) in self.routes().into_iter().filter(|(_, route)| route.expected.is_some()) {
+            let cells =
+                self.plot.diagram.messages[message as usize].from.map(|send| self.stamp(send)).unwrap_or_default();
+            if !cells.is_empty()
+                && let Some(rect) = self.reserve(self.stamp_box(&cells, route.until))
+            {
+                self.draw_stamp(&cells, rect, true);
+            }
+        }
+    }
+
+    fn draw_axis_label(&mut self) {
+        let Some(&top) = self.shown_processes().first() else { return };
+        let font = self.small_font();
+        let width = font.width(AXIS_LABEL);
+        let center = (self.viewport.along - 12.0 - width / 2.0, self.plot.lane(top) - self.em);
+        if let Some(rect) = self.reserve(Rect::around(center, width, font.size)) {
+            self.out.text(rect.center(), AXIS_LABEL, font, Anchor::Middle, Color::Mute);
+        }
+    }
+
+    fn describe(&self, events: &[u32]) -> String {
+        let shown = self.headers.iter().filter(|header| !header.is_hidden);
+        let names: Vec<String> = shown
+            .map(|it| self.status(it).map_or_else(|| it.name.clone(), |status| format!("{} ({status})", it.name)))
+            .collect();
+        let mut sentences = vec![format!("Timelines of {}.", names.join(", "))];
+        for &index in events {
+            let event = self.plot.event(index);
+            let action = if self.has_bubble(index) {
+                format!("says “{}”", event.label)
+            } else if self.has_outcome(index) {
+                format!("shows “{}”", event.label)
+            } else if let Some(wait) = event.annotation.as_ref().and_then(|it| it.starts) {
+                format!("starts to wait ({})", wait.label)
+            } else if self.plot.index.only_receives[index as usize] {
+                "receives a message".to_owned()
+            } else {
+                "has an event".to_owned()
+            };
+            let name = &self.plot.diagram.processes[event.process as usize];
+            sentences.push(format!("{name} {action}{}.", self.spoken_stamp(index)));
+        }
+        sentences.join(" ")
+    }
+}

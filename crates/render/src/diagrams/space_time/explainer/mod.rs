@@ -1,0 +1,261 @@
+//! The diagram of an explainer: a few large events, each with its timestamp in place of its dot.
+//!
+//! The layout depends on the size and the number of processes, and not on what is shown. So nothing moves between steps.
+//!
+//! The window starts at the first event, holds about five pauses and then scrolls. A hidden node has no events,
+//! messages or vector entries. The lab's callouts are left out, because they quote clocks that may be hidden.
+
+mod annotations;
+mod events;
+mod marks;
+mod summary;
+mod worksheet;
+
+use view::Condition;
+use view::geometry::Spot;
+use view::lens::comparison::Clock;
+use view::lens::sorting::Sorting;
+use view::lens::space_time::Relation;
+use view::shapes::Anchor;
+
+use super::labels::{Labeler, shorten};
+use super::{Header, Plot, Sheet, Viewport, skew_text};
+use crate::layout::gesture_hint::GestureHint;
+use crate::layout::reveal::{Part, Reveal};
+use crate::shapes::color::Color;
+use crate::shapes::dial::dial;
+use crate::shapes::figure::{Drawing, Figure, fill};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+/// The least width of the picture, and the least distance between its lines, in ems. They decide the font size.
+const WIDTH_MIN_EM: f64 = 26.0;
+const GAP_MIN_EM: f64 = 5.35;
+/// The height that is kept for the order or the comparison, in ems.
+const SUMMARY_EM: f64 = 5.0;
+/// The room for bubbles above the first line and below the last, in ems.
+const MARGIN_EM: f64 = 3.4;
+/// The least room before the first event and after the last, in ems.
+const INSET_EM: f64 = 2.0;
+/// The least width of a pause, in ems. It holds a vector of three entries.
+const PAUSE_EM: f64 = 3.6;
+/// The most pauses in view.
+const PAUSES_MAX: f64 = 5.0;
+/// The length of a pause in a diagram that shortens none.
+const DEFAULT_PAUSE_US: f64 = 25_000.0;
+
+/// The line of a node that is shown.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Lane {
+    /// The process's index in the diagram.
+    pub process: u32,
+    /// The node's id.
+    pub id: Option<String>,
+    /// The box with its name, which is centered on the line.
+    pub badge: Rect,
+}
+
+/// A drawn diagram, with the geometry that gestures need.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ExplainerDiagram {
+    /// The picture.
+    pub sheet: Sheet,
+    /// The lines that are shown, from the top.
+    pub lanes: Vec<Lane>,
+    /// The sum, the order or the comparison in words, if one is shown.
+    pub summary: String,
+    /// The relation of the two messages in the comparison, if one is shown.
+    pub relation: Option<Relation>,
+    /// One sentence for each bubble or timestamp that had no room.
+    pub missing: Vec<String>,
+    /// The place to keep in view, if the sheet is larger than the size that was asked for.
+    pub focus: Option<Spot>,
+    /// The sheet's lines and names alone, to pin above it while it scrolls.
+    pub pinned: Vec<Figure>,
+    /// The approximate x at which a new message would start, and end.
+    next_message: [f64; 2],
+}
+
+impl ExplainerDiagram {
+    /// Draws the revealed parts of a plot at a size in pixels. `sort` orders events, which are given latest first, by a clock.
+    #[must_use]
+    pub fn new(
+        plot: &Plot<'_>,
+        headers: &[Header],
+        reveal: &Reveal,
+        (width, height): (f64, f64),
+        command_times_us: &[u64],
+        sort: &dyn Fn(&[u32], Clock) -> Sorting,
+    ) -> Self {
+        if let Some(worksheet) = &reveal.worksheet {
+            return worksheet::draw(plot, headers, reveal, worksheet, (width, height));
+        }
+        let count = plot.diagram.processes.len();
+        let height_em = SUMMARY_EM + 2.0 * MARGIN_EM + GAP_MIN_EM * (count.max(3) - 1) as f64;
+        let em = (width / WIDTH_MIN_EM).min(height / height_em).floor().max(Font::SMALL.size);
+        let top = (SUMMARY_EM + MARGIN_EM) * em;
+        let gap = (height - top - MARGIN_EM * em) / (count.max(2) - 1) as f64;
+        let lanes: Vec<f64> = (0..count).map(|process| top + gap * process as f64).collect();
+        let mut painter = Painter::new(Plot { lanes: &lanes, ..*plot }, headers, reveal, (width, height), em);
+        let events = painter.shown_events();
+        painter.choose_window(&events);
+        painter.draw_lines();
+        painter.draw_arrows();
+        let notes = painter.draw_annotations();
+        let lanes = painter.draw_headers();
+        let description = painter.draw_events(&events, notes);
+        let compared = painter.compared_events(command_times_us);
+        let summary = painter.draw_summary(Rect::new(0.0, 0.0, width, SUMMARY_EM * em), compared, sort);
+
+        let slant = painter.viewport.room() / 10.0;
+        let start = painter.viewport.place(plot.now.0).min(width - em - slant);
+        let sheet = Sheet {
+            figures: painter.out.0,
+            bounds: Rect::new(0.0, 0.0, width, height),
+            description: format!("{description} {summary}").trim_end().to_owned(),
+        };
+        Self {
+            sheet,
+            lanes,
+            summary,
+            relation: compared.map(|[first, second]| plot.diagram.relation(first, second)),
+            missing: painter.missing,
+            focus: None,
+            pinned: Vec::new(),
+            next_message: [start, start + slant],
+        }
+    }
+
+    /// The line that is nearest to a point.
+    #[must_use]
+    pub fn nearest_lane(&self, point: Spot) -> Option<&Lane> {
+        let distance = |lane: &Lane| lane.badge.distance(point);
+        self.lanes.iter().min_by(|a, b| distance(a).total_cmp(&distance(b)))
+    }
+
+    /// The points that the ghost finger passes. There are none for a hidden node, or for a cut.
+    #[must_use]
+    pub fn gesture_path(&self, gesture: &GestureHint) -> Vec<Spot> {
+        let badge = |id: &String| Some(self.lanes.iter().find(|lane| lane.id.as_ref() == Some(id))?.badge);
+        let [start, end] = self.next_message;
+        match gesture {
+            GestureHint::Tap(id) => badge(id).map(|it| vec![(it.center().0, it.bottom() + 4.0)]),
+            GestureHint::Drag(from, to) => {
+                badge(from).zip(badge(to)).map(|(from, to)| vec![(start, from.center().1), (end, to.center().1)])
+            }
+            GestureHint::Cut(_) | GestureHint::Message(_) | GestureHint::Timer(_) | GestureHint::Place(..) => None,
+        }
+        .unwrap_or_default()
+    }
+}
+
+/// The state while a diagram is drawn.
+struct Painter<'a> {
+    plot: Plot<'a>,
+    viewport: Viewport,
+    headers: &'a [Header],
+    reveal: &'a Reveal,
+    /// The font size in pixels, which is the unit of the layout.
+    em: f64,
+    out: Drawing,
+    /// The boxes that have text in them.
+    taken: Vec<Rect>,
+    missing: Vec<String>,
+}
+
+impl<'a> Painter<'a> {
+    fn new(plot: Plot<'a>, headers: &'a [Header], reveal: &'a Reveal, size: (f64, f64), em: f64) -> Self {
+        let viewport = Viewport::new(size, false, &[], false);
+        Self { plot, viewport, headers, reveal, em, out: Drawing::default(), taken: Vec::new(), missing: Vec::new() }
+    }
+
+    const fn font(&self) -> Font {
+        Font { size: self.em, bold: true }
+    }
+
+    fn small_font(&self) -> Font {
+        Font { size: (0.85 * self.em).round().max(Font::SMALL.size), bold: false }
+    }
+
+    fn is_shown(&self, process: u32) -> bool {
+        self.headers.get(process as usize).is_some_and(|header| !header.is_hidden)
+    }
+
+    fn shown_processes(&self) -> Vec<u32> {
+        (0..self.plot.diagram.processes.len() as u32).filter(|&process| self.is_shown(process)).collect()
+    }
+
+    /// Starts the window at the first event. Without annotations it has a fixed length, and scrolls only once it is full.
+    fn choose_window(&mut self, events: &[u32]) {
+        let widest = self.headers.iter().map(|header| self.font().width(&header.name)).fold(0.0, f64::max);
+        self.viewport.badge.width = widest.min(self.viewport.along / 5.0) + self.em;
+        let (start, inset) = (self.viewport.line_start(), INSET_EM * self.em);
+        // A wide picture starts nearer to its middle.
+        let lead = inset + (self.viewport.along - WIDTH_MIN_EM * self.em).max(0.0) / 4.0;
+        let room = (self.viewport.along - start - lead - inset).max(1.0);
+        let (pause, now) = (self.plot.scale.pause().unwrap_or(DEFAULT_PAUSE_US), self.plot.now.0);
+        let (first, span) = self.annotated_window(events, pause).unwrap_or_else(|| {
+            let span = pause * (room / (PAUSE_EM * self.em)).min(PAUSES_MAX);
+            (events.first().map_or(now, |&event| self.plot.moment(event)).max(now - span), span)
+        });
+        self.viewport.from = first - (start + lead - self.viewport.head()) * span / room;
+        self.viewport.until = self.viewport.from + self.viewport.room() * span / room;
+    }
+
+    fn draw_lines(&mut self) {
+        let (plot, viewport) = (&self.plot, &self.viewport);
+        // The caption names a cut, so its label is dropped.
+        self.out.0.extend(plot.draw_cuts(viewport, &mut Labeler::new(plot, viewport, &[])));
+        for process in self.shown_processes() {
+            plot.draw_line(&mut self.out, viewport, process);
+        }
+    }
+
+    fn draw_headers(&mut self) -> Vec<Lane> {
+        let (start, width) = (self.viewport.line_start(), self.viewport.badge.width);
+        // Arrows scroll out of sight behind the headers.
+        self.out.rect(Rect::new(0.0, 0.0, start, self.viewport.across), 0.0, fill(Color::Ground));
+        let mut lanes = Vec::new();
+        for process in self.shown_processes() {
+            let header = &self.headers[process as usize];
+            let badge = Rect::around((start - width / 2.0, self.plot.lane(process)), width, 2.2 * self.em);
+            self.draw_badge(process, badge);
+            let name = shorten(self.font(), &header.name, width - 4.0);
+            self.out.text(badge.center(), &name, self.font(), Anchor::Middle, Color::Ink);
+            self.taken.push(badge);
+            self.draw_status(header, (badge.x, badge.bottom() + self.em));
+            lanes.push(Lane { process, id: header.id.clone(), badge });
+        }
+        lanes
+    }
+
+    fn draw_badge(&mut self, process: u32, badge: Rect) {
+        let is_down = self.headers[process as usize].condition == Condition::Crashed;
+        let edge = if is_down { Color::Fault } else { Color::Hue(process) };
+        self.out.rect(badge, 0.5 * self.em, fill(Color::Panel).stroke(edge, 3.0).dashed_if(is_down));
+    }
+
+    /// A node's fault, or else its clock's skew if that is shown.
+    fn status(&self, header: &Header) -> Option<String> {
+        match header.condition {
+            Condition::Crashed => Some("crashed".to_owned()),
+            Condition::Paused => Some("paused".to_owned()),
+            Condition::Up if self.reveal.shows(Part::Skews) => header.skew_ms.map(skew_text),
+            Condition::Up => None,
+        }
+    }
+
+    fn draw_status(&mut self, header: &Header, (mut x, y): Spot) {
+        let Some(text) = self.status(header) else { return };
+        let (skew_ms, is_up) = (header.skew_ms.unwrap_or(0), header.condition == Condition::Up);
+        let ink = if is_up && skew_ms == 0 { Color::Mute } else { Color::Fault };
+        if is_up {
+            let radius = 0.6 * self.em;
+            dial(&mut self.out, (x + radius, y), radius, skew_ms as f64 / header.skew_max_ms as f64, Color::Panel, ink);
+            x += 2.5 * radius;
+        }
+        let font = Font { bold: true, ..self.small_font() };
+        self.out.text((x, y), &text, font, Anchor::Start, ink);
+        self.taken.push(Rect::new(x, y - font.size / 2.0, font.width(&text), font.size));
+    }
+}

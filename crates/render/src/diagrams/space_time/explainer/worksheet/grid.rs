@@ -1,0 +1,118 @@
+//! Places a worksheet's names and events.
+
+use std::collections::BTreeMap;
+
+use view::geometry::Spot;
+use view::lens::space_time::ProcessChange;
+
+use super::super::Painter;
+use super::card::{LINE_EM, wrap};
+use crate::layout::reveal::Part;
+use crate::shapes::rect::Rect;
+
+/// The free space around the picture, in pixels.
+pub const MARGIN: f64 = 6.0;
+/// The widest card or name while time runs to the right, and the least room for one while it runs down, in ems.
+const CARD_MAX_EM: f64 = 9.0;
+const CARD_MIN_EM: f64 = 6.5;
+/// The least space between cards along a line, and the space for arrows between horizontal lines, in ems.
+const GAP_EM: f64 = 0.8;
+const ARROW_EM: f64 = 2.0;
+
+/// The layout at one font size.
+pub struct Grid {
+    pub em: f64,
+    /// Whether time runs down.
+    pub is_upright: bool,
+    pub size: (f64, f64),
+    /// The width at which names wrap.
+    pub card_room: f64,
+    /// The box with each shown process's name.
+    pub badges: BTreeMap<u32, Rect>,
+    /// The center of each event that has a card.
+    pub spots: BTreeMap<u32, Spot>,
+}
+
+impl Painter<'_> {
+    /// Groups the events into ranks, in order. Concurrent events that follow each other share a rank.
+    fn ranks(&self) -> Vec<Vec<u32>> {
+        let mut ranks: Vec<Vec<u32>> = Vec::new();
+        for (index, event) in (0u32..).zip(&self.plot.diagram.events) {
+            let is_crash_or_restart = event.process_change != ProcessChange::Same && event.time_us > 0;
+            if !self.is_shown(event.process) || event.stamp.lamport.is_none() && !is_crash_or_restart {
+                continue;
+            }
+            let precedes = |other: &u32| {
+                self.plot.event(*other).process == event.process || self.plot.index.causes(index).contains(other)
+            };
+            match ranks.last_mut() {
+                Some(rank) if !rank.iter().any(precedes) => rank.push(index),
+                _ => ranks.push(vec![index]),
+            }
+        }
+        ranks
+    }
+
+    /// The size that holds each of these events' cards.
+    fn card_size(&self, events: &[u32], room: f64) -> (f64, f64) {
+        let cards = events.iter().map(|&event| self.card(event, room));
+        cards.fold((0.0, 0.0), |(width, height), card| (card.width.max(width), card.height.max(height)))
+    }
+
+    pub(super) fn name_lines(&self, process: u32, room: f64) -> Vec<String> {
+        wrap(self.font(), &self.headers[process as usize].name, room - 0.6 * self.em)
+    }
+
+    /// The size that holds each process's name, and its clock's skew if that is shown.
+    fn badge_size(&self, room: f64) -> (f64, f64) {
+        let names: Vec<_> = self.shown_processes().into_iter().map(|process| self.name_lines(process, room)).collect();
+        let (least_em, extra_lines) = if self.reveal.shows(Part::Skews) { (4.5, 1) } else { (2.0, 0) };
+        let width = names.iter().flatten().map(|line| self.font().width(line)).fold(least_em * self.em, f64::max);
+        let lines = names.iter().map(Vec::len).max().unwrap_or(1) + extra_lines;
+        (width + 0.6 * self.em, (lines as f64 * LINE_EM + 0.8) * self.em)
+    }
+
+    /// Lets time run to the right below `top`, if everything fits.
+    pub(super) fn level_grid(&self, size: (f64, f64), top: f64) -> Option<Grid> {
+        let (ranks, processes, card_room) = (self.ranks(), self.shown_processes(), CARD_MAX_EM * self.em);
+        let (card, badge) = (self.card_size(&ranks.concat(), card_room), self.badge_size(card_room));
+        let (left, tallest) = (2.0 * MARGIN + badge.0, card.1.max(badge.1));
+        let pitch = (size.0 - left - 3.0 * MARGIN) / ranks.len().max(1) as f64;
+        let gaps = (processes.len().max(2) - 1) as f64;
+        let gap = ((size.1 - top - MARGIN - tallest) / gaps).min(tallest + 2.5 * ARROW_EM * self.em);
+        if pitch < card.0 + GAP_EM * self.em || gap < tallest + ARROW_EM * self.em {
+            return None;
+        }
+        let first = (top + size.1 - MARGIN - gaps * gap) / 2.0;
+        let place = |lane: u32| Rect::around((MARGIN + badge.0 / 2.0, first + f64::from(lane) * gap), badge.0, badge.1);
+        let badges: BTreeMap<u32, Rect> = processes.into_iter().zip((0..).map(place)).collect();
+        let mut spots = BTreeMap::new();
+        for (column, rank) in ranks.iter().enumerate() {
+            let x = left + (column as f64 + 0.5) * pitch;
+            spots.extend(rank.iter().map(|&event| (event, (x, badges[&self.plot.event(event).process].center().1))));
+        }
+        Some(Grid { em: self.em, is_upright: false, size, card_room, badges, spots })
+    }
+
+    /// Lets time run down from `top`. The picture grows as far as it must.
+    pub(super) fn upright_grid(&self, size: (f64, f64), top: f64) -> Grid {
+        let (ranks, processes, least_room) = (self.ranks(), self.shown_processes(), CARD_MIN_EM * self.em);
+        let (count, space) = (processes.len().max(1) as f64, ARROW_EM * self.em);
+        let narrowest = self.card_size(&ranks.concat(), least_room).0.max(self.badge_size(least_room).0);
+        let width = size.0.max((count * (narrowest + space) - space + 2.0 * MARGIN).ceil());
+        let gap = (width - 2.0 * MARGIN + space) / count;
+        let card_room = (gap - space).clamp(least_room, 2.0 * CARD_MAX_EM * self.em);
+        let (badge, first) = (self.badge_size(card_room), MARGIN + (gap - space) / 2.0);
+        let place = |lane: u32| Rect::around((first + f64::from(lane) * gap, top + badge.1 / 2.0), badge.0, badge.1);
+        let badges: BTreeMap<u32, Rect> = processes.into_iter().zip((0..).map(place)).collect();
+        let (mut spots, mut bottom) = (BTreeMap::new(), top + badge.1);
+        for rank in &ranks {
+            let height = self.card_size(rank, card_room).1;
+            bottom += GAP_EM * self.em + height;
+            let y = bottom - height / 2.0;
+            spots.extend(rank.iter().map(|&event| (event, (badges[&self.plot.event(event).process].center().0, y))));
+        }
+        let size = (width, size.1.max((bottom + space).ceil()));
+        Grid { em: self.em, is_upright: true, size, card_room, badges, spots }
+    }
+}

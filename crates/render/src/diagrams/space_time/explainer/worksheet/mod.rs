@@ -1,0 +1,181 @@
+//! The diagram of a clock exercise: every event with its name and timestamp, evenly spaced.
+//!
+//! Time runs to the right if everything fits, and otherwise down, as in a sequence diagram. The picture then grows.
+
+mod card;
+mod grid;
+
+use std::collections::BTreeMap;
+
+use view::geometry::Spot;
+use view::lens::space_time::{Message, SpaceTime};
+use view::shapes::{Anchor, along};
+
+use super::{ExplainerDiagram, Lane, Painter};
+use crate::diagrams::space_time::strokes::{arrow, cross};
+use crate::diagrams::space_time::{Header, Plot, Sheet};
+use crate::layout::reveal::{Part, Reveal, Worksheet};
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+use card::LINE_EM;
+use grid::{Grid, MARGIN};
+
+/// The font sizes to try, in pixels.
+const LEVEL_SIZES: [f64; 5] = [20.0, 17.0, 15.0, 13.0, 12.0];
+const UPRIGHT_SIZE: f64 = 13.0;
+/// The distance by which [`arrow`] stops short of its goal, less a small gap.
+const TIP: f64 = 5.0;
+/// The distances along the time axis that a message without a receipt may cover, best first, in ems.
+const SLANTS_EM: [f64; 7] = [3.0, 5.0, 7.0, 9.0, 12.0, 15.0, 1.0];
+/// The number of points at which such a message is tested against the cards.
+const SAMPLES: u32 = 32;
+/// The least share of its way that a held or lost message covers.
+const STOPPING_SHARE_MIN: f64 = 0.45;
+
+pub(super) fn draw(
+    plot: &Plot<'_>,
+    headers: &[Header],
+    reveal: &Reveal,
+    worksheet: &Worksheet,
+    size: (f64, f64),
+) -> ExplainerDiagram {
+    // Once the reader takes over, the run leaves the story.
+    let complete =
+        if worksheet.complete.events.starts_with(&plot.diagram.events) { &worksheet.complete } else { plot.diagram };
+    let index = complete.index();
+    let remark = Font::SMALL.wrap(&worksheet.remark, size.0 - 2.0 * MARGIN);
+    let line_height = LINE_EM * Font::SMALL.size;
+    let top = 2.0 * MARGIN + remark.len() as f64 * line_height;
+    let ruler = |em| Painter::new(Plot { diagram: complete, index: &index, ..*plot }, headers, reveal, size, em);
+    let level = LEVEL_SIZES.into_iter().find_map(|em| ruler(em).level_grid(size, top));
+    let grid = level.unwrap_or_else(|| ruler(UPRIGHT_SIZE).upright_grid(size, top));
+
+    let mut painter = Painter::new(*plot, headers, reveal, size, grid.em);
+    for (row, line) in remark.iter().enumerate() {
+        painter.out.text((MARGIN, (row as f64 + 0.7) * line_height), line, Font::SMALL, Anchor::Start, Color::Mute);
+    }
+    let lanes: Vec<Lane> = grid.badges.keys().map(|&process| painter.draw_lane(process, &grid)).collect();
+    let bounds = Rect::new(0.0, 0.0, grid.size.0, grid.size.1);
+    let mut pinned = Drawing::default();
+    pinned.rect(bounds, 0.0, fill(Color::Ground));
+    pinned.0.extend_from_slice(&painter.out.0[remark.len()..]);
+    let (mut cards, mut boxes) = (Vec::new(), BTreeMap::new());
+    for (&event, &spot) in &grid.spots {
+        if plot.diagram.events.get(event as usize).is_some_and(|it| it.step <= plot.now.1) {
+            let card = painter.card(event, grid.card_room);
+            boxes.insert(event, Rect::around(spot, card.width, card.height));
+            cards.push(card);
+        }
+    }
+    if reveal.shows(Part::Messages) {
+        for message in &plot.diagram.messages {
+            painter.draw_message(message, complete, &grid, &boxes);
+        }
+    }
+    let names: Vec<&str> = lanes.iter().map(|lane| headers[lane.process as usize].name.as_str()).collect();
+    let mut sentences = vec![format!("Timelines of {}.", names.join(", "))];
+    sentences.extend(boxes.iter().zip(&cards).map(|((&event, &rect), card)| painter.draw_card(event, card, rect)));
+    sentences.extend(remark);
+    let latest = boxes.values().next_back().map(Rect::center).unwrap_or_default();
+    ExplainerDiagram {
+        sheet: Sheet { figures: painter.out.0, bounds, description: sentences.join(" ") },
+        lanes,
+        summary: String::new(),
+        relation: None,
+        missing: Vec::new(),
+        focus: (bounds.width > size.0 || bounds.height > size.1).then_some(latest),
+        pinned: pinned.0,
+        next_message: [latest.0; 2],
+    }
+}
+
+/// The middle of the side of a card that faces another line. An arrow from there passes the card's neighbors.
+fn port(card: Rect, goal: Spot, grid: &Grid) -> Spot {
+    let (x, y) = card.center();
+    card.nearest(if grid.is_upright { (goal.0, y) } else { (x, goal.1) })
+}
+
+/// The point on its receiver's line for which a message without a receipt heads. If it can, it passes no other card.
+fn free_goal(source: Rect, lane: Spot, grid: &Grid) -> Spot {
+    let (x, y) = source.center();
+    let goal_at = |slant_em: f64| {
+        let slant = slant_em * grid.em;
+        if grid.is_upright { (lane.0, y + slant) } else { (x + slant, lane.1) }
+    };
+
+    // Later cards count too, so that the arrow stays in place as the story goes on.
+    let others = grid.spots.values().filter(|&&spot| !source.contains(spot));
+    let cards: Vec<Rect> = others.map(|&spot| Rect::around(spot, source.width, source.height)).collect();
+    let bounds = Rect::new(0.0, 0.0, grid.size.0, grid.size.1);
+    for goal in SLANTS_EM.map(goal_at) {
+        let start = port(source, goal, grid);
+        let step = stopping_share(source, start, goal, grid) / f64::from(SAMPLES);
+        let mut points = (1..=SAMPLES).map(|index| along(&[start, goal], step * f64::from(index)));
+        if points.all(|point| bounds.contains(point) && cards.iter().all(|card| !card.contains(point))) {
+            return goal;
+        }
+    }
+    goal_at(SLANTS_EM[0])
+}
+
+/// The share of its way at which a held or lost message stops: past all other lines, and short of the cards on its receiver's.
+fn stopping_share(source: Rect, start: Spot, goal: Spot, grid: &Grid) -> f64 {
+    let (distance, card_size) =
+        if grid.is_upright { (goal.0 - start.0, source.width) } else { (goal.1 - start.1, source.height) };
+    let gap = card_size / 2.0 + 0.8 * grid.em;
+    (1.0 - gap / distance.abs().max(1.0)).max(STOPPING_SHARE_MIN)
+}
+
+impl Painter<'_> {
+    fn draw_lane(&mut self, process: u32, grid: &Grid) -> Lane {
+        let (header, badge) = (&self.headers[process as usize], grid.badges[&process]);
+        let (x, y) = badge.center();
+        let end = if grid.is_upright { (x, grid.size.1 - MARGIN) } else { (grid.size.0 - MARGIN, y) };
+        self.out.line(&[(x, y), end], stroke(Color::Hue(process), 3.0));
+        self.draw_badge(process, badge);
+        let mut lines: Vec<_> =
+            self.name_lines(process, grid.card_room).into_iter().map(|line| (line, self.font())).collect();
+        if self.reveal.shows(Part::Skews) {
+            lines.extend(self.status(header).map(|status| (status, self.small_font())));
+        }
+        for (row, (line, font)) in lines.iter().enumerate() {
+            let offset = (row as f64 + 0.5 - lines.len() as f64 / 2.0) * LINE_EM * self.em;
+            self.out.text((x, y + offset), line, *font, Anchor::Middle, Color::Ink);
+        }
+        Lane { process, id: header.id.clone(), badge }
+    }
+
+    /// Draws a message as far as it has come. `boxes` has the cards of the events so far.
+    fn draw_message(&mut self, message: &Message, complete: &SpaceTime, grid: &Grid, boxes: &BTreeMap<u32, Rect>) {
+        let Some((&send, &source)) = message.from.and_then(|send| boxes.get_key_value(&send)) else { return };
+        let Some(lane) = grid.badges.get(&message.receiver).map(Rect::center) else { return };
+        let receipt = message.to.or_else(|| complete.messages.iter().find(|it| it.id == message.id)?.to);
+        let receipt = receipt.and_then(|event| grid.spots.get(&event).copied());
+        let goal = receipt.unwrap_or_else(|| free_goal(source, lane, grid));
+        let (start, mut d) = (port(source, goal, grid), String::new());
+        if let Some(target) = message.to.and_then(|event| boxes.get(&event)) {
+            let edge = port(*target, start, grid);
+            let beyond = TIP / (edge.0 - start.0).hypot(edge.1 - start.1).max(1.0);
+            arrow(&mut d, start, (edge.0 + (edge.0 - start.0) * beyond, edge.1 + (edge.1 - start.1) * beyond), true);
+        } else {
+            let share = self.progress(message, send).unwrap_or_else(|| stopping_share(source, start, goal, grid));
+            let end = along(&[start, goal], share);
+            arrow(&mut d, start, end, !message.lost);
+            if message.lost {
+                cross(&mut d, end, 0.4 * self.em);
+            }
+        }
+        let ink = if message.lost { Color::Fault } else { Color::Frame };
+        self.out.0.push(Figure::Path { d, fill: ink, stroke: ink, width: self.em / 8.0, dash: &[], class: None });
+    }
+
+    /// The share of its way that a message has covered, unless it is held or lost.
+    fn progress(&self, message: &Message, send: u32) -> Option<f64> {
+        let sent = self.plot.moment(send);
+        message.due_us.map(|due_us| {
+            ((self.plot.now.0 - sent) / (self.plot.scale.moment(due_us as f64) - sent).max(1.0)).clamp(0.0, 1.0)
+        })
+    }
+}

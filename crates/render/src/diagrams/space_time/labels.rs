@@ -1,0 +1,368 @@
+//! Places labels, speech bubbles and timestamps beside events, as far as there is room.
+
+use view::geometry::{Spot, distance_to_segment};
+use view::lens::comparison::Clock;
+use view::lens::space_time::SpaceTime;
+use view::shapes::Anchor;
+
+use super::{Highlight, Plot, Route, Viewport};
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure, fill};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+/// The least distance between lines that have labels, in pixels.
+const LABELED_GAP: f64 = 36.0;
+/// The same for the labels of ordinary receipts in a conversation.
+const MINOR_GAP: f64 = 64.0;
+/// The same for a second row of texts, and the distance between the rows.
+const SECOND_ROW_GAP: f64 = 74.0;
+const ROW_PITCH: f64 = 19.0;
+/// The most events that get labels.
+pub(super) const LABELS_MAX: usize = 90;
+/// With more events or arrows in view, a label tries only one place.
+const SPARSE_MAX: usize = 48;
+/// In a crowded diagram, one event in this many pixels of a line may get a label.
+const CROWDED_PITCH: f64 = 36.0;
+const TEXT_WIDTH_MAX: f64 = 170.0;
+const TEXT_HEIGHT: f64 = 14.0;
+/// The distance from a line to its labels.
+const CLEARANCE: f64 = 11.0;
+/// The width that a bubble adds to its text.
+pub(super) const BUBBLE_PADDING: f64 = 16.0;
+
+/// An event that should get a label.
+pub(super) struct LabelRequest {
+    /// Lower ranks are placed first.
+    pub rank: u8,
+    pub event: u32,
+    /// The position along the axis, in pixels.
+    pub at: f64,
+    /// The text for a group of collapsed events.
+    pub summary: Option<String>,
+}
+
+/// The text of a span or a cut, with the centers that it may have.
+pub(super) struct Note {
+    pub text: String,
+    pub ink: Color,
+    pub places: Vec<Spot>,
+}
+
+/// Places texts so that none overlaps another.
+pub(super) struct Labeler<'a> {
+    plot: &'a Plot<'a>,
+    viewport: &'a Viewport,
+    routes: &'a [(u32, Route)],
+    bounds: Rect,
+    gap: f64,
+    is_crowded: bool,
+    taken: Vec<Rect>,
+    notes: Vec<Note>,
+    /// The normal and the dim labels.
+    layers: [Drawing; 2],
+}
+
+impl<'a> Labeler<'a> {
+    pub fn new(plot: &'a Plot<'a>, viewport: &'a Viewport, routes: &'a [(u32, Route)]) -> Self {
+        let head = viewport.head() - 14.0;
+        let (x, y) = viewport.spot(head, 0.0);
+        let (width, height) =
+            viewport.spot(viewport.along - head, viewport.across - if viewport.upright { 0.0 } else { 15.0 });
+        Self {
+            plot,
+            viewport,
+            routes,
+            bounds: Rect::new(x, y, width, height),
+            gap: plot.gap(viewport),
+            is_crowded: routes.len() > SPARSE_MAX,
+            taken: Vec::new(),
+            notes: Vec::new(),
+            layers: Default::default(),
+        }
+    }
+
+    /// Names a cut, just before its barrier starts, or beside the barrier if that covers fewer arrows.
+    pub fn label_cut(&mut self, text: &str, from: f64, across: f64) {
+        let size = (Font::SMALL_BOLD.width(text) + 12.0, 18.0);
+        let (length, thickness) = self.viewport.along_across(size);
+        let places =
+            [(from - length / 2.0, across), (from + length / 2.0, across + thickness)].map(|(along, across)| {
+                Rect::around(self.viewport.spot(along, across), size.0, size.1).within(&self.bounds)
+            });
+        if let Some(rect) =
+            places.into_iter().filter(|rect| self.is_free(rect)).min_by_key(|rect| self.arrows_under(rect))
+        {
+            self.taken.push(rect);
+            self.layers[0].rect(rect, 5.0, fill(Color::FaultGround).stroke(Color::Fault, 1.0));
+            self.layers[0].text(rect.center(), text, Font::SMALL_BOLD, Anchor::Middle, Color::Fault);
+        }
+    }
+
+    /// Keeps texts out of an area, and returns whether it was free.
+    pub fn reserve(&mut self, rect: Rect) -> bool {
+        let is_free = !self.taken.iter().any(|other| other.intersects(&rect));
+        self.taken.push(rect);
+        is_free
+    }
+
+    /// Adds a text at one of these places, if the bubbles leave room.
+    pub fn note(&mut self, text: &str, ink: Color, places: Vec<Spot>) {
+        self.notes.push(Note { text: text.to_owned(), ink, places });
+    }
+
+    /// The reserved areas and the notes, for a picture that places its own texts.
+    pub fn into_unplaced(self) -> (Vec<Rect>, Vec<Note>) {
+        (self.taken, self.notes)
+    }
+
+    fn place_notes(&mut self) {
+        for Note { text, ink, places } in std::mem::take(&mut self.notes) {
+            let boxes =
+                places.into_iter().map(|center| Rect::around(center, Font::SMALL_BOLD.width(&text) + 4.0, TEXT_HEIGHT));
+            if let Some(rect) = boxes.filter(|rect| self.is_free(rect)).min_by_key(|rect| self.arrows_under(rect)) {
+                self.taken.push(rect);
+                self.layers[0].rect(rect, 3.0, fill(Color::Ground));
+                self.layers[0].text(rect.center(), &text, Font::SMALL_BOLD, Anchor::Middle, ink);
+            }
+        }
+    }
+
+    /// Labels the events, and returns the normal and the dim layer.
+    pub fn finish(mut self, highlight: &Highlight<'_>, mut requests: Vec<LabelRequest>) -> [Vec<Figure>; 2] {
+        let has_room = self.gap >= LABELED_GAP || self.viewport.upright;
+        requests.retain(|it| has_room && (self.viewport.head() - 12.0..self.viewport.along).contains(&it.at));
+        if highlight.all_timestamps {
+            requests.iter().for_each(|request| self.required_timestamp(request));
+        }
+        self.is_crowded |= requests.len() > SPARSE_MAX;
+        if self.is_crowded {
+            let process = |it: &LabelRequest| self.plot.event(it.event).process;
+            requests.dedup_by(|next, kept| {
+                process(next) == process(kept) && next.rank >= kept.rank && next.at - kept.at < CROWDED_PITCH
+            });
+        }
+        requests.sort_by(|a, b| a.rank.cmp(&b.rank).then(a.at.total_cmp(&b.at)));
+
+        // In a conversation, the bubbles and their timestamps get their room before any other text.
+        let bubbles = requests.iter().take_while(|it| self.has_bubble(it)).count();
+        let mut labeled = Vec::new();
+        for group in [&requests[..bubbles], &requests[bubbles..]] {
+            let first = labeled.len();
+            for request in group {
+                if labeled.len() == LABELS_MAX {
+                    break;
+                }
+                let is_dim = self.is_dim(highlight, request.event);
+                if self.is_minor(request) || self.label(request, is_dim) || !self.is_crowded {
+                    labeled.push((request, is_dim));
+                }
+            }
+            if !highlight.all_timestamps {
+                for &(request, is_dim) in &labeled[first..] {
+                    self.timestamp(request, is_dim);
+                }
+            }
+            self.place_notes();
+        }
+        // Of the ordinary receipts with the same label, only the latest shows it.
+        let (plot, mut shown) = (self.plot, Vec::new());
+        for (request, is_dim) in labeled.into_iter().rev() {
+            let text = &plot.event(request.event).label;
+            if self.is_minor(request) && self.gap >= MINOR_GAP && !shown.contains(&text) && self.label(request, is_dim)
+            {
+                shown.push(text);
+            }
+        }
+        self.layers.map(|layer| layer.0)
+    }
+
+    /// Draws a timestamp in the nearest free row beside its event, preferably below the line.
+    fn required_timestamp(&mut self, request: &LabelRequest) {
+        let text = timestamp(self.plot.diagram, request.event, self.plot.clock);
+        if text.is_empty() {
+            return;
+        }
+        let (font, lane) = (Font::SMALL_BOLD, self.plot.lane(self.plot.event(request.event).process));
+        let (near, width) = (CLEARANCE + TEXT_HEIGHT / 2.0, font.width(&text) + 4.0);
+        let place = |row: f64| Rect::around((request.at, lane + row), width, TEXT_HEIGHT).within(&self.bounds);
+        // A bubble needs the room above its dot. A receipt's timestamp must not hide the head of its arrow.
+        let side = if !self.has_bubble(request) && self.arrows_under(&place(near)) > 0 { -1.0 } else { 1.0 };
+        let places = [near, near + ROW_PITCH, -near, -near - ROW_PITCH].map(|row| place(side * row));
+        if let Some(rect) = places.into_iter().find(|rect| self.is_free(rect)) {
+            self.taken.push(rect);
+            self.layers[0].rect(rect, 0.0, fill(Color::Ground));
+            self.layers[0].text(rect.center(), &text, font, Anchor::Middle, Color::Ink);
+        }
+    }
+
+    fn timestamp(&mut self, request: &LabelRequest, is_dim: bool) {
+        if request.summary.is_none() && !self.viewport.upright {
+            let text = timestamp(self.plot.diagram, request.event, self.plot.clock);
+            let is_bold = self.has_bubble(request) && !is_dim;
+            let style = if is_bold { (Font::SMALL_BOLD, Color::Ink) } else { (Font::SMALL, Color::Mute) };
+            self.text(request, &text, style, 1.0, is_dim);
+        }
+    }
+
+    /// Whether it is an ordinary receipt in a conversation. Its texts get only the room that is left, and never cover an arrow.
+    fn is_minor(&self, request: &LabelRequest) -> bool {
+        self.plot.is_conversation && request.rank > 1 && self.plot.index.only_receives[request.event as usize]
+    }
+
+    fn is_dim(&self, highlight: &Highlight<'_>, event: u32) -> bool {
+        let is_unrelated = highlight
+            .focus
+            .is_some_and(|(focus, past, future)| event != focus && !past[event as usize] && !future[event as usize]);
+        is_unrelated && !highlight.picked.contains(&Some(event)) || self.plot.event(event).step > self.plot.now.1
+    }
+
+    fn has_bubble(&self, request: &LabelRequest) -> bool {
+        self.plot.is_conversation
+            && !self.viewport.upright
+            && self.plot.index.is_authored(self.plot.diagram, request.event)
+    }
+
+    /// Draws an event's label, and returns whether there was room.
+    fn label(&mut self, request: &LabelRequest, is_dim: bool) -> bool {
+        let event = self.plot.event(request.event);
+        if !self.has_bubble(request) {
+            let ink = if is_dim || self.plot.is_conversation && request.rank > 1 { Color::Mute } else { Color::Ink };
+            return self.text(
+                request,
+                request.summary.as_ref().unwrap_or(&event.label),
+                (Font::SMALL, ink),
+                -1.0,
+                is_dim,
+            );
+        }
+        let (font, height) = if self.gap >= 76.0 && self.viewport.along >= 560.0 {
+            (Font::NAME, 26.0)
+        } else {
+            (Font::SMALL_BOLD, 18.0)
+        };
+        let text = shorten(font, &event.label, TEXT_WIDTH_MAX);
+        let side = if event.annotation.as_ref().is_some_and(|it| it.interval.is_some()) { 1.0 } else { -1.0 };
+        let Some(rect) = self.place(request, (font.width(&text) + BUBBLE_PADDING, height), side) else { return false };
+        bubble(&mut self.layers[usize::from(is_dim)], rect, &text, font, event.process);
+        true
+    }
+
+    fn text(
+        &mut self,
+        request: &LabelRequest,
+        text: &str,
+        (font, ink): (Font, Color),
+        side: f64,
+        is_dim: bool,
+    ) -> bool {
+        let room = match (self.viewport.upright, &request.summary) {
+            (true, _) => {
+                self.gap.min(self.viewport.across - self.plot.lane(self.plot.event(request.event).process)) - 16.0
+            }
+            (false, Some(_)) => self.viewport.along,
+            (false, None) => TEXT_WIDTH_MAX,
+        };
+        if text.is_empty() || room < 40.0 && font.width(text) > room {
+            return false;
+        }
+        let text = shorten(font, text, room);
+        let Some(rect) = self.place(request, (font.width(&text) + 4.0, TEXT_HEIGHT), side) else { return false };
+        let out = &mut self.layers[usize::from(is_dim)];
+        out.path(
+            &[('M', &[rect.x, rect.y]), ('h', &[rect.width]), ('v', &[rect.height]), ('H', &[rect.x])],
+            fill(Color::Ground),
+        );
+        out.text(rect.center(), &text, font, Anchor::Middle, ink);
+        true
+    }
+
+    /// Reserves a free box beside an event, off the arrows if possible. `side` is −1 to prefer one above the line, and 1 below.
+    fn place(&mut self, request: &LabelRequest, (width, height): Spot, side: f64) -> Option<Rect> {
+        let lane = self.plot.lane(self.plot.event(request.event).process);
+        let stacked = self.plot.stacked(self.viewport, request.event);
+        let clearance = CLEARANCE + stacked.reach;
+        let side = if stacked.reach > 0.0 { stacked.offset.signum() } else { side };
+        let candidate = |&(shift, side): &(f64, f64)| {
+            let center = if self.viewport.upright {
+                (lane + clearance + width / 2.0, request.at)
+            } else {
+                (request.at + shift * (width / 2.0 + 2.0), lane + side * (clearance + height / 2.0))
+            };
+            let rect = Rect::around(center, width, height);
+            Rect { y: rect.y, ..rect.within(&self.bounds) }
+        };
+        let places = [(0.0, side), (0.0, -side), (-1.0, side), (1.0, side), (-1.0, -side), (1.0, -side)];
+        let count = if self.is_crowded { 1 } else { places.len() };
+        let mut free = places[..count].iter().map(candidate).filter(|rect| self.is_free(rect));
+        let nearest = if self.is_crowded { free.next() } else { free.min_by_key(|rect| self.arrows_under(rect)) };
+        // A bubble's texts may go into a second row, if that is still on their own side of the gap.
+        let has_second_row = !self.is_crowded && self.has_bubble(request) && self.gap >= SECOND_ROW_GAP;
+        let outer = |place: &(f64, f64)| candidate(place).moved((0.0, place.1 * ROW_PITCH));
+        let mut second_row = places.iter().filter(|_| has_second_row).map(outer);
+        let rect = nearest.or_else(|| second_row.find(|rect| self.is_free(rect)))?;
+        if self.is_minor(request) && (self.is_crowded || self.arrows_under(&rect) > 0) {
+            return None;
+        }
+        self.taken.push(rect);
+        Some(rect)
+    }
+
+    fn is_free(&self, rect: &Rect) -> bool {
+        let padded = Rect::around(rect.center(), rect.width + 8.0, rect.height);
+        self.bounds.grown(0.5).encloses(rect) && !self.taken.iter().any(|other| other.intersects(&padded))
+    }
+
+    fn arrows_under(&self, rect: &Rect) -> usize {
+        let is_under = |route: &Route| {
+            let ends = [route.from, route.expected.unwrap_or(route.until)];
+            let mut samples = (0..6).map(|step| (rect.x + rect.width * (f64::from(step) + 0.5) / 6.0, rect.center().1));
+            let reach = Rect::around(ends[0], 8.0, 8.0).union(&Rect::around(ends[1], 8.0, 8.0));
+            reach.intersects(rect) && samples.any(|spot| distance_to_segment(spot, ends) < rect.height / 2.0 + 1.0)
+        };
+        self.routes.iter().filter(|(_, route)| is_under(route)).count()
+    }
+}
+
+/// Shortens a text of any length. A line of a log can be far longer than any label.
+pub(super) fn shorten(font: Font, text: &str, room: f64) -> String {
+    let (mut width, mut kept) = (0.0, 0);
+    for (start, letter) in text.char_indices() {
+        if width + font.size <= room {
+            kept = start;
+        }
+        width += font.width(letter.encode_utf8(&mut [0; 4]));
+        if width > room + 0.01 {
+            return format!("{}…", text[..kept].trim_end());
+        }
+    }
+    text.to_owned()
+}
+
+/// Draws a speech bubble in a process's color.
+pub(super) fn bubble(out: &mut Drawing, rect: Rect, text: &str, font: Font, process: u32) {
+    out.rect(rect, rect.height, fill(Color::Panel));
+    out.rect(rect, rect.height, fill(Color::Tint(process)).stroke(Color::Frame, 1.0));
+    out.text(rect.center(), text, font, Anchor::Middle, Color::Ink);
+}
+
+/// An event's timestamp by one clock, or nothing if its process keeps no clocks.
+pub(super) fn timestamp(diagram: &SpaceTime, event: u32, clock: Clock) -> String {
+    let (stamp, names) = (&diagram.events[event as usize].stamp, &diagram.processes);
+    let text = match clock {
+        _ if stamp.vector.is_empty() => None,
+        Clock::Wall => stamp.wall_us.map(|wall_us| format!("{} ms", wall_us.div_euclid(1_000))),
+        Clock::Lamport => stamp.lamport.map(|count| count.to_string()),
+        Clock::Hybrid => stamp.hybrid.map(|(wall_us, count)| format!("{}+{count}", wall_us.div_euclid(1_000))),
+        Clock::Vector => {
+            // Entries without a line of their own, such as a restarted process's, follow by name.
+            let names = if names.len() > 8 { &[] } else { &names[..] };
+            let count = |name: &String| stamp.vector.iter().find(|it| it.0 == *name).map_or(0, |it| it.1).to_string();
+            let others =
+                stamp.vector.iter().filter(|it| !names.contains(&it.0)).map(|(name, count)| format!("{name}:{count}"));
+            // One space is too narrow to tell the entries apart.
+            Some(format!("[{}]", names.iter().map(count).chain(others).collect::<Vec<_>>().join(" \u{a0}")))
+        }
+    };
+    text.unwrap_or_default()
+}

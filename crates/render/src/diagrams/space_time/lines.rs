@@ -1,0 +1,121 @@
+//! Draws the lines of the processes, their downtime, and the cuts between them.
+
+use view::lens::space_time::{Message, Outage, ProcessChange};
+
+use super::labels::Labeler;
+use super::{Plot, Viewport};
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure, fill, stroke};
+use crate::shapes::rect::Rect;
+
+impl Plot<'_> {
+    pub(super) fn draw_lines(&self, viewport: &Viewport) -> Vec<Figure> {
+        let mut out = Drawing::default();
+        for process in 0..self.index.transitions.len() as u32 {
+            self.draw_line(&mut out, viewport, process);
+        }
+        out.0
+    }
+
+    /// Draws the line of a process, dotted while it is down.
+    pub(super) fn draw_line(&self, out: &mut Drawing, viewport: &Viewport, process: u32) {
+        let (begin, end) = (viewport.line_start(), viewport.along - 12.0);
+        let place = |moment: f64| viewport.place(moment).max(begin).min(end);
+        let last = if self.is_conversation { end } else { place(self.now.0) };
+        let lane = self.lane(process);
+        let up = if self.is_conversation { stroke(Color::Hue(process), 3.0) } else { stroke(Color::Cut, 1.8) };
+        let mut segment = |from: f64, until: f64, is_down: bool| {
+            if until > from {
+                let style = if is_down { stroke(Color::Fault, 1.8).dotted() } else { up };
+                out.line(&[viewport.spot(from, lane), viewport.spot(until, lane)], style);
+            }
+        };
+        let (mut from, mut is_down) = (begin, false);
+        for &event in &self.index.transitions[process as usize] {
+            if is_down != (self.event(event).process_change == ProcessChange::Down) {
+                let at = place(self.moment(event));
+                segment(from, at, is_down);
+                (from, is_down) = (at, !is_down);
+            }
+        }
+        segment(from, last, is_down);
+    }
+
+    /// Draws each outage as a barrier between the lines that it separates. Logical steps have no place for one.
+    pub(super) fn draw_cuts(&self, viewport: &Viewport, labeler: &mut Labeler<'_>) -> Vec<Figure> {
+        let mut out = Drawing::default();
+        if !self.columns.is_empty() {
+            return out.0;
+        }
+        let end = viewport.along - 12.0;
+        let place =
+            |time_us: u64| viewport.place(self.scale.moment(time_us as f64)).max(viewport.line_start()).min(end);
+        for outage in self.diagram.outages.iter().rev() {
+            let (from, until) = (place(outage.from_us), outage.until_us.map_or(end, place));
+            if until <= from {
+                continue;
+            }
+            let barriers = self.barriers(outage);
+            for &across in &barriers {
+                let (width, height) = viewport.spot(until - from, 12.0);
+                out.rect(
+                    Rect::around(viewport.spot(f64::midpoint(from, until), across), width, height),
+                    3.0,
+                    fill(Color::FaultGround),
+                );
+                out.line(
+                    &[viewport.spot(from, across), viewport.spot(until, across)],
+                    stroke(Color::Fault, 2.0).dashed_if(true),
+                );
+            }
+            if let Some(&across) = barriers.first() {
+                labeler.label_cut(&self.describe(outage), from, across);
+            }
+        }
+        out.0
+    }
+
+    /// The positions of an outage's barriers: between neighbors whose link is cut, or else across the first cut link.
+    fn barriers(&self, outage: &Outage) -> Vec<f64> {
+        let mut order: Vec<u32> = (0..self.lanes.len() as u32).collect();
+        order.sort_by(|a, b| self.lane(*a).total_cmp(&self.lane(*b)));
+        let middle = |pair: &[u32]| f64::midpoint(self.lane(pair[0]), self.lane(pair[1]));
+        let is_cut = |pair: &&[u32]| outage.cuts(pair[0], pair[1]) || outage.cuts(pair[1], pair[0]);
+        let mut barriers: Vec<f64> = order.windows(2).filter(is_cut).map(middle).collect();
+        if barriers.is_empty()
+            && let Some(&(a, b)) = outage.links.first()
+        {
+            barriers.extend(order.windows(2).find(|pair| pair[0] == a || pair[0] == b).map(middle));
+        }
+        barriers
+    }
+
+    /// The outage that blocked a lost message, and the position of the first barrier in its way.
+    pub(super) fn blocking_cut(&self, message: &Message) -> Option<(&Outage, f64)> {
+        let (sent_us, outages) = (self.event(message.from?).time_us, &self.diagram.outages);
+        let outage = outages[..outages.partition_point(|it| it.from_us <= sent_us)].last()?;
+        if outage.until_us.is_some_and(|until_us| until_us < sent_us) || !outage.cuts(message.sender, message.receiver)
+        {
+            return None;
+        }
+        let (from, to) = (self.lane(message.sender), self.lane(message.receiver));
+        let crossed = self.barriers(outage).into_iter().filter(|across| (from.min(to)..from.max(to)).contains(across));
+        Some((outage, crossed.reduce(if from < to { f64::min } else { f64::max })?))
+    }
+
+    fn describe(&self, outage: &Outage) -> String {
+        let name = |process: u32| self.diagram.processes.get(process as usize).map_or("", String::as_str);
+        let count = self.diagram.processes.len();
+        let is_alone = |process: &u32| {
+            outage.links.len() + 2 == 2 * count && outage.links.iter().all(|(a, b)| a == process || b == process)
+        };
+        match (&outage.links[..], (0..count as u32).find(is_alone)) {
+            (&[(a, b)], _) => format!("{} → {} cut", name(a), name(b)),
+            (&[(a, b), back], _) if back == (b, a) => format!("{}–{} cut", name(a), name(b)),
+            (_, Some(process)) => format!("{} cut off", name(process)),
+            (links, None) => {
+                format!("{} links cut", links.iter().filter(|&&(a, b)| a < b || !outage.cuts(b, a)).count())
+            }
+        }
+    }
+}

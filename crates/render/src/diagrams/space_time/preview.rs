@@ -1,0 +1,41 @@
+//! Draws the effect that a drag will have when it is released.
+
+use view::geometry::Spot;
+use view::shapes::Anchor;
+
+use super::Viewport;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure, fill, stroke};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+/// A dashed line to the pointer, with a caption.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Preview {
+    /// The start of the line.
+    pub from: Spot,
+    /// Its end.
+    pub to: Spot,
+    /// The effect, or nothing if there would be none.
+    pub text: String,
+    /// Whether the effect is a fault.
+    pub is_fault: bool,
+}
+
+impl Preview {
+    /// Draws the preview, with its caption inside the viewport.
+    #[must_use]
+    pub fn draw(&self, viewport: &Viewport) -> Vec<Figure> {
+        let (mut out, color) = (Drawing::default(), if self.is_fault { Color::Fault } else { Color::Accent });
+        out.line(&[self.from, self.to], stroke(color, 2.2).dashed_if(true));
+        out.circle(self.to, 6.0, fill(Color::Panel).stroke(color, 2.2));
+        if !self.text.is_empty() {
+            let (width, height) = viewport.spot(viewport.along, viewport.across);
+            let plate = Rect::around((self.to.0, self.to.1 - 28.0), Font::SMALL_BOLD.width(&self.text) + 16.0, 22.0)
+                .within(&Rect::new(0.0, 0.0, width, height));
+            out.rect(plate, 6.0, fill(color));
+            out.text(plate.center(), &self.text, Font::SMALL_BOLD, Anchor::Middle, Color::Panel);
+        }
+        out.0
+    }
+}

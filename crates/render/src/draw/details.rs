@@ -1,0 +1,113 @@
+//! A plate with the parts of a node's card that the layout had no room for.
+
+use view::Stage;
+use view::shapes::Anchor;
+
+use crate::draw;
+use crate::layout::Layout;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure, fill};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+const LINE_HEIGHT: f64 = 19.0;
+const PADDING: f64 = 9.0;
+/// The distance from the node, which leaves room for its focus ring.
+const GAP: f64 = 9.0;
+
+/// Draws the plate beside a node. It is empty if the node already shows everything.
+#[must_use]
+pub fn plate(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
+    let (node, card) = (&stage.nodes[index], stage.scene.as_ref().and_then(|scene| scene.card(index)));
+    let Some(card) = card else { return Vec::new() };
+    let drawn = draw::node(stage, layout, index);
+    let is_drawn = |part: &str| {
+        part.is_empty() || drawn.iter().any(|figure| matches!(figure, Figure::Text { text, .. } if text.contains(part)))
+    };
+    let rows = card.rows.iter().filter(|row| !(row.value.is_empty() || is_drawn(&row.label) && is_drawn(&row.value)));
+    let mut lines: Vec<String> =
+        rows.map(|row| format!("{}{}{}", row.label, if row.label.is_empty() { "" } else { ": " }, row.value)).collect();
+    let phrases = card.token.iter().map(|token| &token.label).chain(card.status.iter().map(|status| &status.text));
+    let phrases = phrases.chain(card.tally.iter().map(|tally| &tally.text));
+    lines.extend(phrases.filter(|phrase| !is_drawn(phrase)).cloned());
+    lines.extend(node.title.map(str::to_owned));
+    let name = stage.card_name(index);
+    if lines.is_empty() && (node.is_renamed || is_drawn(&node.identity.name)) && is_drawn(name) {
+        return Vec::new();
+    }
+    let title = if node.is_renamed { name.to_owned() } else { format!("{} {}", node.identity.name, node.id) };
+    let texts = || [(title.trim(), Font::BODY_BOLD)].into_iter().chain(lines.iter().map(|line| (&**line, Font::BODY)));
+
+    // Unlike the scene, the plate keeps its size on a stage that is scaled down.
+    let zoom = (1.0 / layout.scale).max(1.0);
+    let width = (texts().map(|(text, font)| font.width(text)).fold(0.0, f64::max) + 2.0 * PADDING) * zoom;
+    let height = (texts().count() as f64 * LINE_HEIGHT + PADDING) * zoom;
+    let (slot, (stage_width, stage_height)) = (layout.slot(index), stage.size());
+    let bounds = Rect::new(0.0, 0.0, stage_width, stage_height).grown(-2.0);
+    let mut plate = freest_side(slot, (width, height), bounds, &layout.taken());
+    if stage.overlay().is_some() {
+        // Beside its node, it would cover a neighbor on the ring.
+        let ring = (0..stage.nodes.len()).fold(slot, |all, node| all.union(&layout.slot(node)));
+        plate = Rect::around(ring.center(), width, height);
+    }
+    let plate = plate.within(&bounds);
+    let mut drawing = Drawing::default();
+    drawing.rect(plate, 8.0, fill(Color::Panel).stroke(Color::Ink, 1.5));
+    for (line, (text, font)) in texts().enumerate() {
+        let at = (plate.x + PADDING * zoom, plate.y + (PADDING / 2.0 + (line as f64 + 0.5) * LINE_HEIGHT) * zoom);
+        drawing.text(at, text, Font { size: font.size * zoom, ..font }, Anchor::Start, Color::Ink);
+    }
+    drawing.0
+}
+
+/// The place above, below or beside a node at which a plate covers the least. Among equals, it is the first of those.
+fn freest_side(slot: Rect, (width, height): (f64, f64), bounds: Rect, taken: &[Rect]) -> Rect {
+    let (x, y) = slot.center();
+    let dx = (slot.width + width) / 2.0 + GAP;
+    let dy = (slot.height + height) / 2.0 + GAP;
+    let places =
+        [(x, y - dy), (x, y + dy), (x + dx, y), (x - dx, y)].map(|it| Rect::around(it, width, height).within(&bounds));
+
+    let covered = |plate: &Rect| {
+        let overlap = |other: &Rect| {
+            let across = plate.right().min(other.right()) - plate.x.max(other.x);
+            let down = plate.bottom().min(other.bottom()) - plate.y.max(other.y);
+            across.max(0.0) * down.max(0.0)
+        };
+        taken.iter().map(overlap).sum::<f64>() as u64
+    };
+    places.into_iter().min_by_key(covered).unwrap_or(places[0])
+}
+
+#[cfg(test)]
+mod tests {
+    use view::Node;
+    use view::scene::{Card, Flow, Identity, NodeKind, Row, Scene};
+
+    use super::*;
+    use crate::{Arranger, Viewport};
+
+    /// The plate's lines for the first of `count` banks in a row.
+    fn lines(count: usize, viewport: Viewport) -> Vec<String> {
+        let identity = |index| Identity::new(format!("Bank {index}"), NodeKind::Database);
+        let node = |index| Node { id: format!("n{}", index + 1), identity: identity(index + 1), ..Node::default() };
+        let rows = vec![Row::new("Balance", "$120"), Row::new("Pending", "−$20"), Row::new("Voted", "yes")];
+        let cards = (0..count).map(|index| Card { rows: rows.clone(), ..Card::new(index, 0) }).collect();
+        let scene = Some(Scene { flow: Flow::Down, cards, ..Scene::default() });
+        let mut stage = Stage { nodes: (0..count).map(node).collect(), scene, ..Stage::default() };
+        let layout = Arranger::default().arrange(&mut stage, viewport).unwrap();
+        let bounds = Rect::new(0.0, 0.0, stage.size().0, stage.size().1);
+        let line = |figure: Figure| {
+            assert!(bounds.encloses(&figure.text_box()?));
+            if let Figure::Text { text, .. } = figure { Some(text) } else { None }
+        };
+        plate(&stage, &layout, 0).into_iter().filter_map(line).collect()
+    }
+
+    #[test]
+    fn a_plate_appears_only_when_detail_is_dropped() {
+        assert_eq!(lines(2, Viewport::new(960.0, 560.0)), [""; 0]);
+        let all = ["Bank 1 n1", "Balance: $120", "Pending: −$20", "Voted: yes"];
+        assert_eq!(lines(12, Viewport::new(390.0, 300.0)), all);
+    }
+}

@@ -1,0 +1,82 @@
+//! The strip above an exported picture: its caption and its headlines. Its height does not depend on their text, so that all frames of
+//! an animation have the same layout.
+
+use view::scene::Callout;
+use view::shapes::Anchor;
+
+use crate::draw::HEADLINE_HEIGHT;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Figure};
+use crate::shapes::text::Font;
+
+pub const HEADLINE_PITCH: f64 = 192.0;
+/// The least width of a caption beside the headlines. A narrower caption also has smaller text.
+const WIDE_CAPTION: f64 = 500.0;
+const MARGIN: f64 = 14.0;
+const TOP: f64 = 8.0;
+const LINE_SPACING: f64 = 1.3;
+/// The widths of the longest title and text that a callout may have, in font sizes.
+const LONGEST: [f64; 2] = [26.0, 50.0];
+
+/// Whether a picture has the scene's callout as its caption, and a halo around the callout's target.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Caption {
+    /// It has room for one, even while there is no callout.
+    Shown,
+    /// It is a thumbnail, or the page has the caption.
+    Hidden,
+}
+
+impl Caption {
+    /// The height that it adds to a picture without headlines, in pixels.
+    #[must_use]
+    pub fn height(self, width: f64) -> f64 {
+        Header::new(width, 0, self).height
+    }
+}
+
+/// The layout of the strip, in pixels.
+pub struct Header {
+    pub height: f64,
+    pub headlines_top: f64,
+    pub headline_pitch: f64,
+    caption_width: f64,
+}
+
+impl Header {
+    pub fn new(width: f64, headlines: usize, caption: Caption) -> Self {
+        let headline_pitch = HEADLINE_PITCH.min(((width - 8.0) / headlines.max(1) as f64).floor());
+        let whole = (width - 2.0 * MARGIN).max(100.0);
+        let beside = whole - headline_pitch * headlines as f64;
+        let caption_width = if beside >= WIDE_CAPTION { beside } else { whole };
+        let heights = paragraphs(caption_width).map(|(font, lines)| LINE_SPACING * font.size * lines as f64);
+        let caption_height = if caption == Caption::Shown { (1.5 * TOP + heights[0] + heights[1]).ceil() } else { 0.0 };
+        let headlines_top = TOP + if beside >= WIDE_CAPTION { 0.0 } else { caption_height };
+        let headlines_bottom = if headlines == 0 { 0.0 } else { headlines_top + HEADLINE_HEIGHT + 2.0 };
+        Self { height: caption_height.max(headlines_bottom), headlines_top, headline_pitch, caption_width }
+    }
+
+    pub fn caption(&self, callout: &Callout) -> Vec<Figure> {
+        let (mut out, mut top) = (Drawing::default(), TOP);
+        let texts = [(&callout.title, Color::Ink), (&callout.text, Color::Mute)];
+        for ((text, color), (font, lines_max)) in texts.into_iter().zip(paragraphs(self.caption_width)) {
+            let mut lines = font.wrap(text, self.caption_width);
+            // Custom names can make a text longer than the limit.
+            if lines.len() > lines_max {
+                let rest = lines.split_off(lines_max - 1).join(" ");
+                lines.push(font.shorten(&rest, self.caption_width));
+            }
+            for line in lines {
+                out.text((MARGIN, top + LINE_SPACING * font.size / 2.0), &line, font, Anchor::Start, color);
+                top += LINE_SPACING * font.size;
+            }
+        }
+        out.0
+    }
+}
+
+/// The font and the number of lines of the title and of the text.
+fn paragraphs(width: f64) -> [(Font, usize); 2] {
+    let sizes = if width >= WIDE_CAPTION { [19.0, 14.0] } else { [16.0, 13.0] };
+    [0, 1].map(|it| (Font { size: sizes[it], bold: it == 0 }, (LONGEST[it] * sizes[it] / width).ceil() as usize))
+}

@@ -1,0 +1,316 @@
+//! Writes figures as SVG: elements for the page, and standalone pictures for exports.
+
+use std::fmt::Write as _;
+
+use view::scene::{Callout, Headline};
+use view::shapes::Anchor;
+use view::{Stage, Theme};
+
+use crate::diagrams::arranger::Arranger;
+use crate::diagrams::space_time::Sheet;
+use crate::draw;
+use crate::layout::{Layout, Viewport};
+pub use crate::output::export_header::Caption;
+use crate::output::export_header::{HEADLINE_PITCH, Header};
+use crate::shapes::bounds;
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Figure, StyleClass, push_number};
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+/// The style of text in a file. The fallback fonts are close to Inter in width.
+const TEXT_STYLE: &str = "font-family:Inter,Helvetica,Arial,sans-serif;text-rendering:geometricPrecision";
+
+/// The space around the content of a cropped picture, in pixels.
+const CROP_MARGIN: f64 = 20.0;
+/// The least width of a cropped picture, which leaves room for a caption, in pixels.
+const CROP_WIDTH_MIN: f64 = 480.0;
+
+/// Returns the figures as SVG elements. Colors are classes, and lines take their caps and joins from an ancestor.
+#[must_use]
+pub fn markup(figures: &[Figure]) -> String {
+    elements(figures, false)
+}
+
+/// Like [`markup`], for a file. Each text has a fixed width, so that it fits whichever font the viewer has.
+#[must_use]
+pub fn portable_markup(figures: &[Figure]) -> String {
+    elements(figures, true)
+}
+
+/// Appends the attributes that fit a text to its width in the page's font. Other scripts have no known widths.
+fn push_text_length(out: &mut String, font: Font, text: &str) {
+    if text.chars().count() > 2 && text.chars().all(|it| matches!(it, ' '..='ÿ' | '\u{2000}'..='\u{2bff}')) {
+        attribute(out, " textLength=\"", &[font.width(text.trim())], "\" lengthAdjust=\"spacingAndGlyphs\"");
+    }
+}
+
+fn elements(figures: &[Figure], has_fixed_widths: bool) -> String {
+    let mut out = String::with_capacity(figures.len() * 140);
+    for figure in figures {
+        match figure {
+            Figure::Path { d, fill, stroke, width, dash, class } => {
+                open_path(&mut out, d, *fill, *stroke, *width, *class);
+                if !dash.is_empty() {
+                    attribute(&mut out, " stroke-dasharray=\"", dash, "\"");
+                }
+                out.push_str("/>");
+            }
+            Figure::Icon { d, x, y, size, stroke, fill, width } => {
+                open_path(&mut out, d, *fill, *stroke, *width, None);
+                attribute(&mut out, " transform=\"translate(", &[*x, *y], ")");
+                let thousandths = (size / 24.0 * 1_000.0).round() as u32;
+                let _ = write!(out, " scale({}.{:03})\"/>", thousandths / 1_000, thousandths % 1_000);
+            }
+            Figure::Text { x, y, text, size, weight, anchor, fill, class } => {
+                let class = class_suffix(*class);
+                let _ = write!(out, "<text class=\"fill-{}{class}\" font-weight=\"{weight}\"", fill.name());
+                attribute(&mut out, " font-size=\"", &[*size], "\"");
+                attribute(&mut out, " x=\"", &[*x], "\"");
+                attribute(&mut out, " y=\"", &[*y], "\"");
+                if has_fixed_widths {
+                    push_text_length(&mut out, Font { size: *size, bold: *weight > 500 }, text);
+                } else {
+                    // Hinting would change the widths that the layout has measured.
+                    out.push_str(" text-rendering=\"geometricPrecision\"");
+                }
+                out.push_str(match anchor {
+                    Anchor::Start => "",
+                    Anchor::Middle => " text-anchor=\"middle\"",
+                    Anchor::End => " text-anchor=\"end\"",
+                });
+                let _ = write!(out, ">{}</text>", Escaped(text));
+            }
+        }
+    }
+    out
+}
+
+const fn class_suffix(class: Option<StyleClass>) -> &'static str {
+    match class {
+        None => "",
+        Some(StyleClass::Halo) => " halo",
+        Some(StyleClass::Line) => " line",
+        Some(StyleClass::Area) => " area",
+    }
+}
+
+fn open_path(out: &mut String, d: &str, fill: Color, stroke: Color, width: f64, class: Option<StyleClass>) {
+    let class = class_suffix(class);
+    let _ = write!(out, "<path class=\"fill-{} stroke-{}{class}\" d=\"{d}\"", fill.name(), stroke.name());
+    if stroke != Color::None {
+        attribute(out, " stroke-width=\"", &[width], "\"");
+    }
+}
+
+fn attribute(out: &mut String, before: &str, numbers: &[f64], after: &str) {
+    out.push_str(before);
+    for (index, number) in numbers.iter().enumerate() {
+        if index > 0 {
+            out.push(' ');
+        }
+        push_number(out, *number);
+    }
+    out.push_str(after);
+}
+
+/// Returns [`Canvas::of_stage`] as a standalone picture.
+#[must_use]
+pub fn picture(stage: Stage, viewport: Viewport, caption: Caption, time_us: f64, theme: Theme, title: &str) -> String {
+    Canvas::of_stage(stage, viewport, caption, time_us).svg(theme, title)
+}
+
+/// Returns [`Canvas::laid_out`] as a standalone picture.
+#[must_use]
+pub fn laid_out(stage: &Stage, layout: &Layout, caption: Caption, time_us: f64, theme: Theme, title: &str) -> String {
+    Canvas::laid_out(stage, layout, caption, time_us).svg(theme, title)
+}
+
+/// A standalone picture that is drawn but not yet written, so that it can be measured and cropped.
+pub struct Canvas {
+    figures: Vec<Figure>,
+    /// The pixels per unit of the figures.
+    scale: f64,
+    /// The part of the figures that is shown, in pixels. The caption and the headlines go above it.
+    area: Rect,
+    caption: Caption,
+    callout: Option<Callout>,
+    headlines: Vec<Headline>,
+    description: String,
+}
+
+impl Sheet {
+    /// Writes a standalone picture.
+    #[must_use]
+    pub fn svg(self, theme: Theme, title: &str) -> String {
+        Canvas::from(self).svg(theme, title)
+    }
+}
+
+impl From<Sheet> for Canvas {
+    fn from(sheet: Sheet) -> Self {
+        Self::new(sheet.figures, (sheet.bounds.width, sheet.bounds.height), sheet.description)
+    }
+}
+
+impl Canvas {
+    /// A picture of figures whose unit is the pixel.
+    pub(crate) fn new(figures: Vec<Figure>, (width, height): (f64, f64), description: String) -> Self {
+        let area = Rect::new(0.0, 0.0, width.round(), height.round());
+        Self { figures, scale: 1.0, area, caption: Caption::Hidden, callout: None, headlines: Vec::new(), description }
+    }
+
+    /// Lays out a stage and draws it at the viewport's size, with its caption and headlines at the top. A large architecture gets
+    /// a larger picture.
+    #[must_use]
+    pub fn of_stage(mut stage: Stage, viewport: Viewport, caption: Caption, time_us: f64) -> Self {
+        let headlines = stage.scene.as_ref().map(|scene| scene.headlines.clone()).unwrap_or_default();
+        let height = viewport.height - Header::new(viewport.width.round(), headlines.len(), caption).height;
+        let mut arranger = Arranger::default();
+        arranger.may_grow = true;
+        let layout = arranger.arrange(&mut stage, Viewport { height, ..viewport });
+
+        Self { headlines, ..Self::laid_out(&stage, &layout.expect("every lab's stage has a scene"), caption, time_us) }
+    }
+
+    /// Draws a stage that is already laid out, without headlines. A caption adds to its height.
+    #[must_use]
+    pub fn laid_out(stage: &Stage, layout: &Layout, caption: Caption, time_us: f64) -> Self {
+        let mut figures = draw::all(stage, layout, time_us);
+        let callout = match &stage.scene {
+            Some(scene) if caption == Caption::Shown => scene.callout.clone(),
+            _ => None,
+        };
+        if let Some(callout) = &callout {
+            figures.extend(draw::halo_over(stage, layout, callout.target, &figures));
+        }
+
+        let custom = layout.custom.as_ref().map(|custom| format!("{} ", custom.description));
+        let description = custom.unwrap_or_default() + &view::description::describe(stage);
+        let size = (stage.size().0 * layout.scale, layout.height_px());
+        Self { scale: layout.scale, caption, callout, ..Self::new(figures, size, description) }
+    }
+
+    /// The part of the picture that has something in it, with a margin, in pixels.
+    #[must_use]
+    pub fn content(&self) -> Rect {
+        let Some(ink) = bounds::of(&self.figures) else { return self.area };
+        let [x, y, width, height] = [ink.x, ink.y, ink.width, ink.height].map(|it| (it * self.scale).round());
+        let ink = Rect::new(x, y, width, height);
+        // What the picture cuts off must not show in the margin.
+        if !self.area.grown(1.0).encloses(&ink) {
+            return self.area;
+        }
+
+        let content = ink.grown(CROP_MARGIN);
+        let width = content.width.max(CROP_WIDTH_MIN).max(HEADLINE_PITCH * self.headlines.len() as f64);
+        Rect { x: (content.center().0 - width / 2.0).round(), width, ..content }
+    }
+
+    /// Shows only an area such as [`Self::content`], and keeps no room for a callout that is not there.
+    #[must_use]
+    pub fn cropped_to(self, area: Rect) -> Self {
+        let caption = if self.callout.is_some() { self.caption } else { Caption::Hidden };
+        Self { area, caption, ..self }
+    }
+
+    /// Shows only the content.
+    #[must_use]
+    pub fn cropped(self) -> Self {
+        let content = self.content();
+        self.cropped_to(content)
+    }
+
+    /// Writes the picture.
+    #[must_use]
+    pub fn svg(&self, theme: Theme, title: &str) -> String {
+        let Self { area, headlines, .. } = self;
+        let header = Header::new(area.width, headlines.len(), self.caption);
+        let size = (area.width, (header.height + area.height).round());
+        let mut out = open_document(size, theme, title, &self.description, &[]);
+        let mut group = |x: f64, y: f64, scale: f64, figures: &[Figure]| {
+            let place = format!("translate({x} {y}) scale({scale:.3})");
+            let round = "stroke-linecap=\"round\" stroke-linejoin=\"round\"";
+            let _ = writeln!(out, "<g transform=\"{place}\" {round}>{}</g>", portable_markup(figures));
+        };
+
+        let pitch = header.headline_pitch;
+        for (index, headline) in headlines.iter().enumerate() {
+            let x = area.width - pitch * (headlines.len() - index) as f64;
+            group(x, header.headlines_top, 1.0, &draw::headline(headline, pitch - 10.0));
+        }
+        if let Some(callout) = &self.callout {
+            group(0.0, 0.0, 1.0, &header.caption(callout));
+        }
+        // Negating 0 would print as -0.
+        group(0.0 - area.x, header.height - area.y, self.scale, &self.figures);
+        out + "</svg>\n"
+    }
+}
+
+/// Starts a standalone picture: its title, description, colors, further CSS rules and background.
+pub(crate) fn open_document(
+    (width, height): (f64, f64),
+    theme: Theme,
+    title: &str,
+    description: &str,
+    rules: &[&str],
+) -> String {
+    let name = theme.name();
+    let mut out = format!(
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"netsplit-{name}\" role=\"img\" viewBox=\"0 0 {width} {height}\" \
+         width=\"{width}\" height=\"{height}\">\n<title>{}</title>\n<desc>{}</desc>\n<style>\n",
+        Escaped(title),
+        Escaped(description),
+    );
+    for (color, value) in Color::palette(theme).into_iter().chain([("none", "none".to_owned())]) {
+        let _ = writeln!(
+            out,
+            ".netsplit-{name} .fill-{color}{{fill:{value}}}.netsplit-{name} .stroke-{color}{{stroke:{value}}}"
+        );
+    }
+    for rule in rules {
+        let _ = writeln!(out, ".netsplit-{name} {rule}");
+    }
+    let _ = writeln!(out, ".netsplit-{name} text{{{TEXT_STYLE}}}\n</style>");
+    let _ = writeln!(out, "<rect class=\"fill-ground\" width=\"{width}\" height=\"{height}\"/>");
+    out
+}
+
+/// Makes a picture of a stage follow the viewer's color scheme. It is for an `<img>`: its rules are not scoped, and only those in
+/// use are kept.
+#[must_use]
+pub fn with_both_themes(picture: &str) -> String {
+    let parts = picture.split_once("<style>").zip(picture.split_once("</style>"));
+    let Some(((head, _), (_, body))) = parts else { return picture.to_owned() };
+    let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| {
+        let mut rules = String::new();
+        for (color, value) in Color::palette(theme) {
+            for property in ["fill", "stroke"].into_iter().filter(|it| body.contains(&format!("{it}-{color}"))) {
+                let _ = write!(rules, ".{property}-{color}{{{property}:{value}}}");
+            }
+        }
+        rules
+    });
+    let shared = format!("text{{{TEXT_STYLE}}}.fill-none{{fill:none}}");
+    format!("{head}<style>{shared}{light}@media (prefers-color-scheme:dark){{{dark}}}</style>{body}")
+}
+
+/// Text escaped for use inside an element. Characters that XML forbids are replaced.
+pub struct Escaped<'a>(pub &'a str);
+
+impl std::fmt::Display for Escaped<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        for character in self.0.chars() {
+            match character {
+                '&' => f.write_str("&amp;")?,
+                '<' => f.write_str("&lt;")?,
+                '>' => f.write_str("&gt;")?,
+                '\t' | '\n' | '\r' => f.write_char(' ')?,
+                '\u{0}'..='\u{1f}' | '\u{fffe}' | '\u{ffff}' => f.write_char('\u{fffd}')?,
+                other => f.write_char(other)?,
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,108 @@
+//! Measures the area that figures cover.
+
+use view::geometry::Spot;
+
+use crate::shapes::color::Color;
+use crate::shapes::figure::Figure;
+use crate::shapes::rect::Rect;
+
+/// The smallest rectangle around all figures, not counting the width of lines. Curves count with their control points.
+pub fn of(figures: &[Figure]) -> Option<Rect> {
+    let mut points = Vec::new();
+    for figure in figures {
+        match figure {
+            // A mask has the color of the background.
+            Figure::Path { fill: Color::Ground, stroke: Color::None, .. } => {}
+            Figure::Path { d, .. } => trace(d, &mut points),
+            Figure::Icon { x, y, size, .. } => points.extend([(*x, *y), (x + size, y + size)]),
+            Figure::Text { .. } => points.extend(figure.text_box().iter().flat_map(Rect::corners)),
+        }
+    }
+    points.into_iter().map(|point| Rect::around(point, 0.0, 0.0)).reduce(|all, point| all.union(&point))
+}
+
+/// Adds the outermost points of a path. It reads only the commands that this crate writes.
+fn trace(d: &str, points: &mut Vec<Spot>) {
+    let mut pen = (0.0, 0.0);
+    let mut start = pen;
+
+    for (at, command) in d.match_indices(char::is_alphabetic) {
+        let numbers = numbers(d[at + 1..].split(char::is_alphabetic).next().unwrap_or_default());
+        let letter = command.as_bytes()[0].to_ascii_uppercase();
+        let is_relative = command.as_bytes()[0] != letter;
+        let arity = match letter {
+            b'Z' => {
+                pen = start;
+                continue;
+            }
+            b'H' | b'V' => 1,
+            b'C' => 6,
+            b'A' => 7,
+            _ => 2,
+        };
+
+        for arguments in numbers.chunks_exact(arity) {
+            let origin = if is_relative { pen } else { (0.0, 0.0) };
+            let place = |pair: &[f64]| (origin.0 + pair[0], origin.1 + pair[1]);
+            let end = match letter {
+                b'H' => (origin.0 + arguments[0], pen.1),
+                b'V' => (pen.0, origin.1 + arguments[0]),
+                _ => place(&arguments[arity - 2..]),
+            };
+            match letter {
+                b'M' => start = end,
+                b'C' => points.extend(arguments.chunks(2).map(place)),
+                b'A' => points.extend(arc_extremes(pen, end, arguments)),
+                _ => {}
+            }
+            points.push(end);
+            pen = end;
+        }
+    }
+}
+
+/// Parses a command's arguments. A minus sign needs no space before it.
+fn numbers(text: &str) -> Vec<f64> {
+    text.replace('-', " -").split(' ').filter_map(|number| number.parse().ok()).collect()
+}
+
+/// The leftmost, rightmost, highest and lowest points of a circle, as far as they are on an arc of it.
+fn arc_extremes(from: Spot, to: Spot, arguments: &[f64]) -> impl Iterator<Item = Spot> + use<> {
+    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+    let chord = (dx * dx + dy * dy).sqrt();
+    let radius = arguments[0].max(chord / 2.0);
+    let is_large = arguments[3] > 0.0;
+    let clockwise = if arguments[4] > 0.0 { 1.0 } else { -1.0 };
+
+    // The arc bulges from the middle of its chord in this direction.
+    let bulge = (clockwise * dy / chord, -clockwise * dx / chord);
+    let middle = (from.0 + dx / 2.0, from.1 + dy / 2.0);
+    let offset = (radius * radius - chord * chord / 4.0).sqrt() * if is_large { 1.0 } else { -1.0 };
+    let (x, y) = (middle.0 + offset * bulge.0, middle.1 + offset * bulge.1);
+
+    [(x - radius, y), (x + radius, y), (x, y - radius), (x, y + radius)]
+        .into_iter()
+        .filter(move |(x, y)| (x - middle.0) * bulge.0 + (y - middle.1) * bulge.1 > 0.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn paths_are_measured_with_their_arcs() {
+        for (d, [x, y, width, height]) in [
+            ("M10 20H30v5h-25z", [5.0, 20.0, 25.0, 5.0]),
+            ("M0 0l4-4 4 4-4 4zm0 9l1 1", [0.0, -4.0, 8.0, 14.0]),
+            ("M-5 0a5 5 0 1 0 10 0a5 5 0 1 0-10 0z", [-5.0, -5.0, 10.0, 10.0]),
+            ("M0 -10A10 10 0 0 1 10 0", [0.0, -10.0, 10.0, 10.0]),
+            ("M0 -10A10 10 0 1 1 -10 0", [-10.0, -10.0, 20.0, 20.0]),
+            ("M0 0C0 8 6 8 6 2", [0.0, 0.0, 6.0, 8.0]),
+        ] {
+            let (fill, stroke) = (Color::Ink, Color::None);
+            let rect =
+                of(&[Figure::Path { d: d.to_owned(), fill, stroke, width: 0.0, dash: &[], class: None }]).unwrap();
+            assert_eq!([rect.x, rect.y, rect.width, rect.height].map(f64::round), [x, y, width, height], "{d}");
+        }
+    }
+}

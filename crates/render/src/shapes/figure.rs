@@ -1,0 +1,276 @@
+//! The three kinds of figures that scenes and panes are drawn with, and a builder for them.
+
+use view::geometry::Spot;
+use view::shapes::Anchor;
+
+use crate::shapes::color::Color;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+/// Something to draw, in stage units. Lines take their caps and joins from their container; in a scene they are round.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Figure {
+    /// An SVG path. `dash` has the lengths of dashes and gaps in turn, and is empty for a solid line.
+    Path { d: String, fill: Color, stroke: Color, width: f64, dash: &'static [f64], class: Option<StyleClass> },
+    /// One line of text; `y` is its baseline.
+    Text {
+        x: f64,
+        y: f64,
+        text: String,
+        size: f64,
+        weight: u16,
+        anchor: Anchor,
+        fill: Color,
+        class: Option<StyleClass>,
+    },
+    /// A path in a box of 24 units, scaled to `size` with its top left corner at `x`, `y`. `width` is in the box's units.
+    Icon { d: &'static str, x: f64, y: f64, size: f64, stroke: Color, fill: Color, width: f64 },
+}
+
+/// A CSS class for figures in a pane. `style/pane.css` has its rules for the page, and `pane::picture` for exports.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StyleClass {
+    /// Text outlined in the background color, so that it is readable over lines.
+    Halo,
+    /// The line of a series, which thickens when the series is highlighted.
+    Line,
+    /// The translucent band of a series.
+    Area,
+}
+
+impl Figure {
+    /// The box that a text's letters cover, or `None` for other figures.
+    #[must_use]
+    pub fn text_box(&self) -> Option<Rect> {
+        let Self::Text { x, y, text, size, weight, anchor, .. } = self else { return None };
+        let width = Font { size: *size, bold: *weight > 400 }.width(text);
+        let left = match anchor {
+            Anchor::Start => *x,
+            Anchor::Middle => x - width / 2.0,
+            Anchor::End => x - width,
+        };
+        Some(Rect::new(left, y - 0.75 * size, width, 0.95 * size))
+    }
+}
+
+/// The fill and outline of a path.
+#[derive(Clone, Copy, Debug)]
+pub struct Style {
+    fill: Color,
+    stroke: Color,
+    width: f64,
+    dash: &'static [f64],
+    class: Option<StyleClass>,
+}
+
+/// A fill without an outline.
+pub const fn fill(color: Color) -> Style {
+    Style { fill: color, stroke: Color::None, width: 0.0, dash: &[], class: None }
+}
+
+/// An outline without a fill.
+pub const fn stroke(color: Color, width: f64) -> Style {
+    fill(Color::None).stroke(color, width)
+}
+
+impl Style {
+    pub const fn stroke(self, stroke: Color, width: f64) -> Self {
+        Self { stroke, width, ..self }
+    }
+
+    pub const fn dashed_if(self, dashed: bool) -> Self {
+        self.dashed(if dashed { &[4.0, 4.0] } else { &[] })
+    }
+
+    pub const fn dotted(self) -> Self {
+        self.dashed(&[1.5, 6.0])
+    }
+
+    pub const fn dashed(self, dash: &'static [f64]) -> Self {
+        Self { dash, ..self }
+    }
+
+    pub const fn class(self, class: StyleClass) -> Self {
+        Self { class: Some(class), ..self }
+    }
+}
+
+/// A list of figures under construction.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Drawing(pub Vec<Figure>);
+
+impl Drawing {
+    /// Adds a path from SVG commands, each with its arguments.
+    pub fn path(&mut self, commands: &[(char, &[f64])], style: Style) {
+        let mut d = String::new();
+        for (command, arguments) in commands {
+            push_command(&mut d, *command, arguments);
+        }
+        self.push(d, style);
+    }
+
+    fn push(&mut self, d: String, Style { fill, stroke, width, dash, class }: Style) {
+        self.0.push(Figure::Path { d, fill, stroke, width, dash, class });
+    }
+
+    /// Adds a line through the points.
+    pub fn line(&mut self, points: &[Spot], style: Style) {
+        let mut d = String::new();
+        for (index, (x, y)) in points.iter().enumerate() {
+            push_command(&mut d, if index == 0 { 'M' } else { 'L' }, &[*x, *y]);
+        }
+        self.push(d, style);
+    }
+
+    /// Adds separate straight lines as one path.
+    pub fn segments(&mut self, segments: &[[Spot; 2]], style: Style) {
+        let mut d = String::new();
+        for [from, to] in segments {
+            push_command(&mut d, 'M', &[from.0, from.1]);
+            push_command(&mut d, 'L', &[to.0, to.1]);
+        }
+        self.push(d, style);
+    }
+
+    /// Adds closed outlines as one path. An outline that winds the other way is a hole.
+    pub fn polygons(&mut self, outlines: &[Vec<Spot>], style: Style) {
+        let mut d = String::new();
+        for outline in outlines {
+            for (index, (x, y)) in outline.iter().enumerate() {
+                push_command(&mut d, if index == 0 { 'M' } else { 'L' }, &[*x, *y]);
+            }
+            d.push('z');
+        }
+        self.push(d, style);
+    }
+
+    /// Adds a rectangle with round corners.
+    pub fn rect(&mut self, rect: Rect, radius: f64, style: Style) {
+        let radius = radius.min(rect.width / 2.0).min(rect.height / 2.0);
+        self.rect_with_radii(rect, (radius, radius), style);
+    }
+
+    /// Adds a rectangle with one radius for its top corners and one for its bottom corners.
+    pub fn rect_with_radii(&mut self, rect: Rect, (top, bottom): (f64, f64), style: Style) {
+        let corner = |radius: f64, dx: f64, dy: f64| [radius, radius, 0.0, 0.0, 1.0, dx * radius, dy * radius];
+        let commands: [(char, &[f64]); 10] = [
+            ('M', &[rect.x + top, rect.y]),
+            ('H', &[rect.right() - top]),
+            ('a', &corner(top, 1.0, 1.0)),
+            ('V', &[rect.bottom() - bottom]),
+            ('a', &corner(bottom, -1.0, 1.0)),
+            ('H', &[rect.x + bottom]),
+            ('a', &corner(bottom, -1.0, -1.0)),
+            ('V', &[rect.y + top]),
+            ('a', &corner(top, 1.0, -1.0)),
+            ('z', &[]),
+        ];
+        self.path(&commands, style);
+    }
+
+    pub fn circle(&mut self, (x, y): Spot, radius: f64, style: Style) {
+        let half = |dx: f64| [radius, radius, 0.0, 1.0, 0.0, dx * radius, 0.0];
+        self.path(&[('M', &[x - radius, y]), ('a', &half(2.0)), ('a', &half(-2.0)), ('z', &[])], style);
+    }
+
+    /// Adds many small squares as one path, which a browser fills much faster than separate outlines.
+    pub fn squares(&mut self, centers: &[Spot], side: f64, color: Color) {
+        let mut d = String::new();
+        let mut sides = String::new();
+        for (command, length) in [('h', side), ('v', side), ('h', -side)] {
+            push_command(&mut sides, command, &[length]);
+        }
+        for (x, y) in centers {
+            push_command(&mut d, 'M', &[(x - side / 2.0).round(), (y - side / 2.0).round()]);
+            d.push_str(&sides);
+        }
+        self.push(d, fill(color));
+    }
+
+    /// Adds a share of a circle, clockwise from the top.
+    pub fn arc(&mut self, (x, y): Spot, radius: f64, share: f64, style: Style) {
+        let (sin, cos) = (share.min(0.995) * std::f64::consts::TAU).sin_cos();
+        let large = if share > 0.5 { 1.0 } else { 0.0 };
+        let arc = [radius, radius, 0.0, large, 1.0, x + radius * sin, y - radius * cos];
+        self.path(&[('M', &[x, y - radius]), ('A', &arc)], style);
+    }
+
+    /// Adds a hatched rectangle.
+    pub fn hatch(&mut self, rect: Rect) {
+        self.rect(rect, 3.0, fill(Color::Panel).stroke(Color::Cut, 1.0));
+        self.stripes(rect.grown(-1.0), Color::Cut);
+    }
+
+    /// Adds diagonal stripes.
+    pub fn stripes(&mut self, inner: Rect, color: Color) {
+        let mut d = String::new();
+        for stripe in 1..((inner.width + inner.height) / 8.0) as u32 + 1 {
+            let offset = f64::from(stripe) * 8.0;
+            let (right, down) = (offset.min(inner.width), offset.min(inner.height));
+            push_command(&mut d, 'M', &[inner.x + right, inner.y + offset - right]);
+            push_command(&mut d, 'L', &[inner.x + offset - down, inner.y + down]);
+        }
+        self.push(d, stroke(color, 0.8));
+    }
+
+    /// Adds a line of text whose capitals are centered on `y`.
+    pub fn text(&mut self, (x, y): Spot, text: &str, font: Font, anchor: Anchor, fill: Color) {
+        if !text.is_empty() {
+            let (size, weight) = (font.size, if font.bold { 600 } else { 400 });
+            self.0.push(Figure::Text {
+                x,
+                y: y + 0.36 * size,
+                text: text.to_owned(),
+                size,
+                weight,
+                anchor,
+                fill,
+                class: None,
+            });
+        }
+    }
+
+    /// Adds a stroked icon, with lines of the same weight at any size.
+    pub fn icon(&mut self, d: &'static str, center: Spot, size: f64, color: Color) {
+        let Rect { x, y, .. } = Rect::around(center, size, size);
+        self.0.push(Figure::Icon { d, x, y, size, stroke: color, fill: Color::None, width: 1.5 * 24.0 / size });
+    }
+
+    /// Adds a filled icon.
+    pub fn solid_icon(&mut self, d: &'static str, center: Spot, size: f64, color: Color) {
+        let Rect { x, y, .. } = Rect::around(center, size, size);
+        self.0.push(Figure::Icon { d, x, y, size, stroke: color, fill: color, width: 1.0 });
+    }
+}
+
+fn push_command(d: &mut String, command: char, arguments: &[f64]) {
+    d.push(command);
+    for (index, argument) in arguments.iter().enumerate() {
+        if index > 0 {
+            d.push(' ');
+        }
+        push_number(d, *argument);
+    }
+}
+
+/// Appends a number with at most one decimal. A frame has thousands, so this avoids the formatting machinery.
+pub fn push_number(out: &mut String, number: f64) {
+    let tenths = (number * 10.0).round() as i32;
+    if tenths < 0 {
+        out.push('-');
+    }
+
+    push_digits(out, tenths.unsigned_abs() / 10);
+    let tenth = tenths.unsigned_abs() % 10;
+    if tenth > 0 {
+        out.push('.');
+        push_digits(out, tenth);
+    }
+}
+
+fn push_digits(out: &mut String, number: u32) {
+    if number >= 10 {
+        push_digits(out, number / 10);
+    }
+    out.push(char::from(b'0' + (number % 10) as u8));
+}

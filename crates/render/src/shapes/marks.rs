@@ -1,0 +1,179 @@
+//! The small parts that cards and round nodes share: values, cells, outcomes, tokens and statuses.
+
+use view::geometry::Spot;
+use view::scene::{CallOutcome, CellState, Mark, Row, Status, StatusKind, Token, TokenKind};
+use view::shapes::Anchor;
+
+use crate::shapes::color::Color;
+use crate::shapes::figure::{Drawing, Style, fill, stroke};
+use crate::shapes::icons;
+use crate::shapes::rect::Rect;
+use crate::shapes::text::Font;
+
+/// The radius of a token's badge.
+pub const TOKEN_RADIUS: f64 = 12.0;
+const CHIP_HEIGHT: f64 = 20.0;
+/// The width of an icon before a text, with the space after it.
+const ICON_WIDTH: f64 = 17.0;
+
+/// Draws a row's value in at most `room`, and returns its width. `anchor` says which of its points is at `(x, y)`.
+pub fn value(out: &mut Drawing, row: &Row, (x, y): Spot, anchor: Anchor, room: f64) -> f64 {
+    let text = if row.value.is_empty() { "–" } else { &row.value };
+    let font = if Font::BODY_BOLD.width(text) + 12.0 <= room { Font::BODY_BOLD } else { Font::SMALL_BOLD };
+    let text = font.shorten(text, room - 4.0);
+    let icon = match row.mark {
+        Mark::Stale => Some(icons::CLOCK),
+        Mark::Wrong => Some(icons::WARNING),
+        Mark::Plain | Mark::Running | Mark::Changed => None,
+    };
+    let icon = icon.filter(|_| font.width(&text) + ICON_WIDTH + 10.0 <= room);
+    let icon_width = if icon.is_some() { ICON_WIDTH } else { 0.0 };
+    let width = (font.width(&text) + icon_width + 12.0).min(room);
+    let center = if anchor == Anchor::End { x - width / 2.0 } else { x };
+    let chip = Rect::around((center, y), width, CHIP_HEIGHT);
+    let ground = fill(row.hue.map_or(Color::Chip, Color::Tint));
+    let ink = match row.mark {
+        _ if row.value.is_empty() => Color::Mute,
+        Mark::Plain | Mark::Running => {
+            out.rect(chip, 5.0, ground);
+            Color::Ink
+        }
+        Mark::Changed => {
+            out.rect(chip, 5.0, ground.stroke(Color::Ink, 1.8));
+            out.circle((chip.right() - 1.0, chip.y + 1.0), 3.2, fill(Color::Ink).stroke(Color::Panel, 1.0));
+            Color::Ink
+        }
+        Mark::Stale => {
+            out.rect(chip, 5.0, stroke(Color::Mute, 1.1).dashed_if(true));
+            Color::Mute
+        }
+        Mark::Wrong => {
+            out.rect(chip, 5.0, fill(Color::FaultGround).stroke(Color::Fault, 1.5));
+            Color::Fault
+        }
+    };
+    if let Some(icon) = icon {
+        out.icon(icon, (chip.x + 11.5, y), 13.0, ink);
+    }
+    out.text((center + icon_width / 2.0, y), &text, font, Anchor::Middle, ink);
+    width
+}
+
+/// The style of a cell's box, and the color of its text.
+pub fn cell_style(hue: Option<u32>, state: CellState) -> (Style, Color) {
+    let tint = fill(hue.map_or(Color::Chip, Color::Tint));
+    match state {
+        CellState::Plain => (tint.stroke(Color::Frame, 1.0), Color::Ink),
+        CellState::Active => (tint.stroke(Color::Ink, 2.2), Color::Ink),
+        CellState::Pending | CellState::Leased { .. } => {
+            (fill(hue.map_or(Color::Panel, Color::Wash)).stroke(Color::Frame, 1.0).dashed_if(true), Color::Ink)
+        }
+        CellState::AtRisk | CellState::Lost => {
+            (fill(Color::FaultGround).stroke(Color::Fault, 1.6).dashed_if(state == CellState::Lost), Color::Fault)
+        }
+        CellState::Done => (fill(Color::OkGround).stroke(Color::Ok, 1.2), Color::Ok),
+        CellState::Waiting => (fill(Color::WaitGround).stroke(Color::Frame, 1.4).dashed_if(true), Color::Ink),
+        CellState::Hollow => (stroke(Color::Cut, 0.9).dashed_if(true), Color::Mute),
+    }
+}
+
+/// Draws as many of the latest outcomes as fit on a line.
+pub fn outcomes(out: &mut Drawing, outcomes: &[CallOutcome], line: Rect) {
+    const PITCH: f64 = 18.0;
+    let count = ((line.width / PITCH) as usize).min(7);
+    for (index, outcome) in outcomes[outcomes.len().saturating_sub(count)..].iter().enumerate() {
+        let center = (line.x + (index as f64 + 0.5) * PITCH, line.center().1);
+        self::outcome(out, *outcome, center);
+    }
+}
+
+/// Draws one outcome. Each has its own shape as well as its own color.
+pub fn outcome(out: &mut Drawing, outcome: CallOutcome, center: Spot) {
+    match outcome {
+        CallOutcome::Ok => {
+            out.circle(center, 8.0, fill(Color::Ok));
+            out.icon(icons::CHECK, center, 12.0, Color::Panel);
+        }
+        CallOutcome::Failed => {
+            out.rect(Rect::around(center, 15.0, 15.0), 3.0, fill(Color::Fault));
+            out.icon(icons::CROSS, center, 12.0, Color::Panel);
+        }
+        CallOutcome::TimedOut => {
+            out.circle(center, 7.5, fill(Color::Hue(1)).stroke(Color::OnHue, 1.0));
+            out.icon(icons::CLOCK_HANDS, center, 13.0, Color::OnHue);
+        }
+        CallOutcome::Waiting => out.circle(center, 7.0, stroke(Color::Mute, 1.2).dashed_if(true)),
+    }
+}
+
+/// The width that a token's label adds to the left of its badge.
+pub fn token_label_width(token: &Token) -> f64 {
+    if token.label.is_empty() { 0.0 } else { Font::SMALL_BOLD.width(&token.label) + 14.0 }
+}
+
+/// Draws a token's badge, with its label on the left if `labeled`.
+pub fn token(out: &mut Drawing, token: &Token, center: Spot, labeled: bool) {
+    let (ground, edge, ink) = if token.valid {
+        (Color::Panel, Color::Frame, Color::Ink)
+    } else {
+        (Color::FaultGround, Color::Fault, Color::Fault)
+    };
+    if labeled && !token.label.is_empty() {
+        let width = token_label_width(token) + TOKEN_RADIUS;
+        let plate = Rect::new(center.0 - width, center.1 - 9.5, width, 19.0);
+        out.rect(plate, 4.0, fill(ground).stroke(edge, 1.2));
+        out.text((plate.x + 6.0, center.1), &token.label, Font::SMALL_BOLD, Anchor::Start, ink);
+    }
+    let is_crown = token.kind == TokenKind::Crown;
+    if token.valid {
+        let hue = token.hue.unwrap_or(if is_crown { 4 } else { 1 });
+        out.circle(center, TOKEN_RADIUS, fill(Color::Hue(hue)).stroke(Color::OnHue, 1.2));
+        if is_crown {
+            out.solid_icon(icons::CROWN, center, 15.0, Color::OnHue);
+        } else {
+            out.icon(icons::LOCKED, center, 15.0, Color::OnHue);
+        }
+    } else {
+        out.circle(center, TOKEN_RADIUS, fill(ground).stroke(edge, 1.3).dashed_if(true));
+        out.icon(if is_crown { icons::CROWN } else { icons::UNLOCKED }, center, 15.0, ink);
+    }
+}
+
+/// The background and text color of a status.
+pub const fn status_colors(kind: StatusKind) -> (Color, Color) {
+    match kind {
+        StatusKind::Crashed => (Color::Fault, Color::Panel),
+        StatusKind::Trouble => (Color::FaultGround, Color::Fault),
+        StatusKind::Paused => (Color::Line, Color::Ink),
+        StatusKind::Blocked => (Color::WaitGround, Color::Ink),
+        StatusKind::Done => (Color::OkGround, Color::Ok),
+        StatusKind::Idle => (Color::Chip, Color::Mute),
+    }
+}
+
+/// The part of a status that fits into `room`, whether the icon fits beside it, and their width.
+pub fn fit_status(status: &Status, room: f64) -> (&str, bool, f64) {
+    let text = Font::SMALL_BOLD.whole_or_first_word(&status.text, room).unwrap_or_default();
+    let width = Font::SMALL_BOLD.width(text);
+    let with_icon = width + ICON_WIDTH <= room || text.is_empty();
+    (text, with_icon, width + if with_icon { ICON_WIDTH } else { 0.0 })
+}
+
+/// Draws a status's icon and text in the middle of a strip.
+pub fn status_text(out: &mut Drawing, status: &Status, strip: Rect) {
+    let (text, with_icon, width) = fit_status(status, strip.width - 6.0);
+    let ((x, y), ink) = (strip.center(), status_colors(status.kind).1);
+    if with_icon {
+        status_icon(out, status.kind, (x - width / 2.0 + 7.0, y), 13.0, ink);
+    }
+    out.text((x + width / 2.0, y), text, Font::SMALL_BOLD, Anchor::End, ink);
+}
+
+/// Draws the icon of a status.
+pub fn status_icon(out: &mut Drawing, kind: StatusKind, center: Spot, size: f64, color: Color) {
+    if kind == StatusKind::Crashed {
+        out.solid_icon(icons::BOLT, center, size, color);
+    } else {
+        out.icon(icons::of_status(kind), center, size, color);
+    }
+}

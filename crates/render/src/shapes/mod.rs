@@ -1,0 +1,10 @@
+//! The primitives of a picture: figures, rectangles, colors, icons and text metrics.
+
+pub(crate) mod bounds;
+pub(crate) mod color;
+pub(crate) mod dial;
+pub(crate) mod figure;
+pub(crate) mod icons;
+pub(crate) mod marks;
+pub(crate) mod rect;
+pub(crate) mod text;
