@@ -39,7 +39,7 @@ pub(super) fn ExplainerView() -> impl IntoView {
     });
     let relation = Memo::new(move |_| drawn.with(|it| it.relation));
     Effect::new(move |_| tours.send(TourEvent::Compared(relation.get())));
-    picture.export_with(move |theme| drawn.with(|it| it.sheet.svg(theme, &picture.title())));
+    picture.export_with(move |theme| drawn.with(|it| it.sheet.clone().svg(theme, &picture.title())));
     let scrolls = Memo::new(move |_| drawn.with(|it| it.focus.is_some()));
     let sheet_size = Memo::new(move |_| drawn.with(|it| it.sheet.size()));
     let extent = move || {
