@@ -22,7 +22,6 @@ pub mod input;
 pub mod narration;
 pub mod prelude;
 pub mod runtime;
-pub mod scene;
 
 pub use algorithms::{clocks as clock_types, hashing};
 pub use commands::builders as cmd;

@@ -8,24 +8,30 @@ pub use sim::random::Stream;
 pub use sim::{ClusterConfig, Command, Event, Flag, Metrics, Named, NodeId, Outcome, Record, World};
 pub use view::lens::LensKind;
 pub use view::narration::Weight;
-pub use view::{MessageShape, Pane, PaneInfo, PaneQuery, Picture, Stage, layout, shapes};
+pub use view::scene::*;
+pub use view::{MessageShape, Pane, PaneInfo, PaneQuery, Picture, Stage, duration, layout, shapes};
 
+pub use crate::clients::recent::{Level, Samples, Window};
 pub use crate::clients::requests::{self, RequestOutcome, RequestStep};
 pub use crate::clients::{Cause, ClientFlow, ClientLedger, Health, Service, ServiceLimits, round_trip_us};
-pub use crate::cmd;
+pub use crate::cmd::{self, LabCommand, Reaction};
 pub use crate::commands::ops::{self, ArgInfo, NUMBER_MAX, OpInfo, key, node, nodes, op, text};
-pub use crate::definition::RoleChange;
 pub use crate::definition::helpers::{
     DISK_SYNC, LATENCY, before_first, bug, correct, cost, hue, hues, latencies, live, range, servers, shortened,
     stage_index,
 };
 pub use crate::definition::link::LinkContext;
-pub use crate::definition::{ClientModel, Lab, LabContext, NoClients, RunConfig, Setup};
-pub use crate::info::SiteInfo;
+pub use crate::definition::{
+    Answers, ClientModel, Lab, LabContext, NoClients, RoleChange, RunConfig, SceneModel, Selected, SelectionAction,
+    Setup,
+};
+pub use crate::facts::{Effect, Explanation, Finding, Rank, UserMove, offer_repair};
 pub use crate::info::hints::{Action, Hint, action, hint};
+pub use crate::info::pace::{LastSeen, Pace};
 pub use crate::info::predicate::Predicate;
-pub use crate::info::scenario::{Access, Phrase, ScenarioInfo, Values};
-pub use crate::info::{ExportInfo, LabInfo, Roles, Showcase, VariantInfo};
+pub use crate::info::scenario::{Access, Phrase, STARTING, ScenarioInfo, States, Values, state_tags};
+pub use crate::info::{ExportInfo, GivenInfo, LabInfo, Roles, Showcase, SiteInfo, VariantInfo, VariantKind};
+pub use crate::input::given::GivenField;
 pub use crate::input::names::{CITIES, Names};
 pub use crate::input::params::{self, DISTANCE, ParamInfo, Setting, choice, param, switch};
 pub use crate::narration::{Narration, OTHER, Topic, actor, event, from_notes, milestone, routine};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use serde_json::{Map, Value, json};
-use sim::{Command, Manual, NodeId, Set, Stamped};
+use sim::{Command, Manual, NodeId, Stamped};
 use view::layout::Point;
 
 use crate::catalog::Catalog;
@@ -74,8 +74,6 @@ pub struct Run {
     pub engine: u64,
     /// The [lab revision](lab::info::LabInfo::revision) that recorded the run.
     pub revision: u64,
-    /// Parameters that the run sets but the lab no longer has. They have no effect.
-    pub retired: Set<&'static str>,
     /// The settings that the alias in a run's file would select elsewhere. A stored run keeps its meaning, so they have no effect.
     pub ignored_alias_settings: Vec<(&'static ParamInfo, Setting)>,
 }
@@ -101,7 +99,6 @@ impl Run {
             end: None,
             engine: ENGINE_VERSION,
             revision: entry.info.revision,
-            retired: Set::new(),
             ignored_alias_settings: Vec::new(),
         }
     }
@@ -209,13 +206,6 @@ impl Run {
                 version(ENGINE_VERSION, self.entry.info.revision)
             ));
         }
-        let sets = |key: &ParamInfo| {
-            let sets = |command: &Command<Value>| matches!(command, Command::Set { key: set, .. } if *set == key.id());
-            self.retired.contains(key.key) || self.commands.iter().any(|stamped| sets(&stamped.command))
-        };
-        for param in self.entry.info.retired.iter().filter(|param| sets(param)) {
-            remarks.push(format!("{} is no longer a parameter, so setting it has no effect", param.key));
-        }
         for (param, value) in &self.ignored_alias_settings {
             let (key, value) = (param.key, param.to_json(*value));
             remarks.push(format!("An alias selects no algorithm in a run file; add \"{key}\": {value} to \"set\""));
@@ -293,12 +283,8 @@ impl Run {
             let Value::Object(set) = set else {
                 return Err(InputError::expected("set", "an object", kind_of(set)));
             };
-            let info = run.entry.info;
             for (key, value) in set {
-                match info.retired.iter().find(|param| param.key == key) {
-                    Some(param) => drop(run.retired.insert(param.key)),
-                    None => run.set_json(key, value)?,
-                }
+                run.set_json(key, value)?;
             }
             run.fit_identifiers()?;
         }

@@ -4,7 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::CounterClients;
 use super::oracle::{CounterMetrics, CounterOracle};
@@ -84,7 +83,7 @@ impl Lab for CounterLab {
         words::narrate(record)
     }
 
-    fn metrics(oracle: &CounterOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &CounterOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 

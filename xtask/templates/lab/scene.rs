@@ -1,7 +1,6 @@
 //! The stage: each replica's value, and the values on their way. docs/WRITING-A-LAB.md lists all the parts that a scene can have.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{CounterLab, INFO};
 use super::{Msg, Replica};

@@ -26,11 +26,11 @@ fn another(param: &ParamInfo) -> Value {
 fn no_two_parameters_share_a_key() {
     let mut names: BTreeMap<ParamKey, &str> = BTreeMap::new();
     for entry in catalog::catalog().iter().map(|lab| lab.entry().unwrap()) {
-        for param in entry.info.params.iter().chain(entry.info.retired) {
+        for param in entry.info.params {
             let known = *names.entry(param.id()).or_insert(param.key);
             assert_eq!(known, param.key, "two names share a key");
         }
-        let mut own: Vec<_> = entry.info.params.iter().chain(entry.info.retired).map(|param| param.key).collect();
+        let mut own: Vec<_> = entry.info.params.iter().map(|param| param.key).collect();
         own.sort_unstable();
         assert!(own.windows(2).all(|pair| pair[0] != pair[1]), "{} has a parameter twice", entry.info.id);
     }

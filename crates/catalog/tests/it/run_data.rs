@@ -1,11 +1,10 @@
 //! Runs as data: what is written is read, and what is wrong is named.
 
-use lab::input::params::{ParamInfo, number};
 use std::pin::pin;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::task::{Context, Poll, Waker};
 
-use lab::{Entry, LabInfo};
+use lab::Entry;
 use serde_json::{Value, json};
 use session::{Catalog, Code, ENGINE_VERSION, Family, LabListing, Lazy, LoadError, Loading, Run, link};
 
@@ -39,34 +38,6 @@ fn a_run_says_when_its_recording_is_another_engines_or_revisions() {
         let [remark] = &other.remarks()[..] else { panic!("{:?}", other.remarks()) };
         assert!(remark.contains(&format!("{field} {version}")) && remark.contains("by step and time"), "{remark}");
     }
-}
-
-#[test]
-fn a_retired_parameter_is_read_and_changes_nothing() {
-    const JITTER: ParamInfo = number("jitter-ms", "Jitter", 0, (0, 9), "ms");
-    let known = crate::systems::entry("raft-election");
-    let info: &'static LabInfo = Box::leak(Box::new(LabInfo { retired: &[JITTER], ..*known.info }));
-    let entry: &'static Entry = Box::leak(Box::new(Entry { info, ..*known }));
-    let code = Box::leak(Box::new(Code::Here(entry)));
-    let listed = LabListing { card: info.card(), family: &Family { id: "consensus", question: "" }, code };
-    let catalog = Catalog { labs: Box::leak(Box::new([listed])), tours: &[] };
-    let read = |value: &Value| Run::from_json(&catalog, value).unwrap();
-    let set = |at_us: u64| json!({"at_us": at_us, "do": "set", "key": "jitter-ms", "value": 3});
-    let value = json!({"lab": "raft-election", "set": {"jitter-ms": 4, "nodes": 3}, "commands": [set(5)]});
-    let run = read(&value);
-    assert_eq!(run.remarks(), ["jitter-ms is no longer a parameter, so setting it has no effect"]);
-    // The command stays, because a command is a step.
-    assert_eq!((&run.to_json()["set"], &run.to_json()["commands"]), (&json!({"nodes": 3}), &json!([set(5)])));
-    let mut session = run.open().unwrap();
-    let before = session.step_count();
-    assert!(!session.would_change(&json!({"do": "set", "key": "jitter-ms", "value": 3})).unwrap());
-    session.seek(10);
-    assert_eq!(session.step_count(), before + 1);
-    assert_eq!(session.run().remarks(), run.remarks());
-    // Either of the two is worth the remark; a run without them has none.
-    assert_eq!(read(&json!({"lab": "raft-election", "set": {"jitter-ms": 4}})).remarks().len(), 1);
-    assert_eq!(read(&json!({"lab": "raft-election", "commands": [set(5)]})).remarks().len(), 1);
-    assert!(read(&json!({"lab": "raft-election"})).remarks().is_empty());
 }
 
 /// Answers at once, as everything here does.

@@ -155,18 +155,11 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
     ] {
         need(info.lenses.contains(&kind), &format!("`lenses` must include {}", kind.id()));
     }
-    let own = info.lenses.iter().any(|kind| matches!(kind, LensKind::Pane(_)) || asks_its_lab(*kind));
-    need(own, "`lenses` must include one of the lab's own panes");
     need(!info.opening_lenses.is_empty(), "`opening_lenses` needs at least one lens");
     need(!info.metrics.is_empty(), "`metrics` needs at least one metric");
     need(!info.ops.is_empty(), "`ops` needs at least one operation");
     need(!info.summary.is_empty() && !info.prompt.0.is_empty(), "`summary` and `prompt` must not be empty");
     lacks
-}
-
-/// Whether a built-in lens asks its lab something, as a pane would.
-fn asks_its_lab(kind: LensKind) -> bool {
-    matches!(kind, LensKind::Comparison)
 }
 
 #[test]

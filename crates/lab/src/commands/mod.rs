@@ -647,9 +647,7 @@ mod tests {
         live: true,
     };
     const NODES: ParamInfo = ParamInfo { key: "nodes", shape: Shape::Number, live: false, ..LATENCY };
-    const FORMER: ParamInfo = ParamInfo { key: "jitter-ms", ..LATENCY };
-    pub(super) const SCHEMA: Schema =
-        Schema { params: &[NODES, LATENCY], retired: &[FORMER], ops: &[], has_network: true };
+    pub(super) const SCHEMA: Schema = Schema { params: &[NODES, LATENCY], ops: &[], has_network: true };
 
     fn read(value: &Value) -> Result<Vec<Stamped<String>>, InputError> {
         read_commands(value, &Roster::new(&names(), SCHEMA), |op| {
@@ -689,7 +687,6 @@ mod tests {
             {"at_us": 17, "do": "remove-node", "node": "n4"},
             {"at_us": 18, "do": "crash", "node": "n4"},
             {"at_us": 19, "do": "set", "key": "latency-ms", "value": "7..9"},
-            {"at_us": 19, "do": "set", "key": "jitter-ms", "value": "1..2"},
             {"at_us": 20, "do": "move", "node": "n2", "x": -40, "y": 70},
             {"at_us": 21, "do": "by-hand"},
             {"at_us": 22, "do": "fire", "node": "n2"},

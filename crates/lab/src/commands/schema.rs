@@ -10,21 +10,20 @@ use crate::input::params::ParamInfo;
 #[derive(Clone, Copy, Debug)]
 pub struct Schema {
     pub(crate) params: &'static [ParamInfo],
-    pub(crate) retired: &'static [ParamInfo],
     pub(crate) ops: &'static [OpInfo],
     pub(crate) has_network: bool,
 }
 
 impl Schema {
-    /// Finds a current or retired parameter by its command key.
+    /// Finds a parameter by its command key.
     pub fn param_set_by(&self, key: ParamKey) -> Option<&'static ParamInfo> {
-        self.params.iter().chain(self.retired).find(|param| param.id() == key)
+        self.params.iter().find(|param| param.id() == key)
     }
 
-    /// Finds a live or retired parameter by name.
+    /// Finds a live parameter by name.
     pub fn live_param(&self, key: &str) -> Result<&'static ParamInfo, InputError> {
         let live = || self.params.iter().filter(|param| param.live);
-        live().chain(self.retired).find(|param| param.key == key).ok_or_else(|| {
+        live().find(|param| param.key == key).ok_or_else(|| {
             let known: Vec<_> = live().map(|param| param.key).collect();
             let problem = match (known.is_empty(), self.params.iter().any(|param| param.key == key)) {
                 (true, _) => "this lab has no parameter that can be changed during a run".to_owned(),

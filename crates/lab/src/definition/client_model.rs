@@ -17,6 +17,7 @@ pub trait ClientModel<L: Lab>: Clone + Default {
     /// Whether a client's unfinished work outlasts its crash. Otherwise the crash fails it.
     const SURVIVES_CRASH: bool = false;
     /// False only for [`NoClients`].
+    #[doc(hidden)]
     const HAS_WORKLOAD: bool = true;
 
     /// Enters a step in the ledger, after the oracle has observed it. A command that only changes links, and loses no message, is left out.

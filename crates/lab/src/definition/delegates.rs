@@ -39,7 +39,7 @@ macro_rules! derived {
         }
     };
     (metrics) => {
-        fn metrics(oracle: &Self::Oracle, _: &$crate::clients::ClientLedger) -> Vec<u64> {
+        fn metrics(oracle: &Self::Oracle, _: &$crate::clients::ClientLedger, _: u64) -> Vec<u64> {
             ::sim::Metrics::values(&oracle.metrics())
         }
     };

@@ -1,5 +1,6 @@
 //! The [`Lab`] trait, which each lab implements, and the types that it works with.
 
+mod answers;
 mod client_model;
 pub mod delegates;
 pub mod helpers;
@@ -9,6 +10,7 @@ pub mod memo;
 pub mod placements;
 mod scene_model;
 
+pub use answers::Answers;
 pub use client_model::{ClientModel, NoClients};
 pub use scene_model::{CloneModel, SceneModel, Selected, SelectionAction};
 
@@ -27,7 +29,6 @@ use crate::clients::{ClientLedger, ServiceLimits, across_sites};
 use crate::commands::{ADDED_MAX, Roster};
 use crate::definition::link::LinkContext;
 pub use crate::info::RunConfig;
-use crate::info::scenario::{Access, Values};
 use crate::info::{LabInfo, VariantInfo};
 use crate::input::names::Names;
 use crate::input::params::{ParamInfo, Setting, Settings, param};
@@ -237,6 +238,14 @@ pub enum RoleChange {
 
 /// Presents an algorithm as a lab, or as several labs that differ in their [`LabInfo`]. Implementations are stateless:
 /// all state lives in the run.
+///
+/// | Job | Items |
+/// | --- | --- |
+/// | Required | the three types, `setup`, `scene_model` |
+/// | Required, but written by [`derived!`](crate::derived!) | `message_look`, `detail`, `narrate`, `metrics` |
+/// | The stage and the timeline | `opening_us`, `uses_link`, `role_change` |
+/// | Results and guarantees | `outcome`, `damage`, `is_sound` |
+/// | Lenses | `pane`, `transcript`, `query` |
 pub trait Lab: Sized + 'static {
     /// The algorithm.
     type Protocol: Protocol<Op: Operation>;
@@ -248,17 +257,6 @@ pub trait Lab: Sized + 'static {
     /// Builds the cluster for a variant and its parameters.
     fn setup(run: RunConfig<'_>) -> Setup<Self>;
 
-    /// False for settings under which the correct variant gives up a checked guarantee on purpose, such as fencing switched off.
-    /// Sweeps over random settings avoid them.
-    fn is_sound(_run: RunConfig<'_>) -> bool {
-        true
-    }
-
-    /// Whether a link belongs on the stage. By default, every pair of nodes is linked.
-    fn uses_link(_world: &World<Self::Protocol>, _link: LinkContext<'_>) -> bool {
-        true
-    }
-
     /// Creates the model that builds the lab's scene.
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>>;
 
@@ -269,24 +267,21 @@ pub trait Lab: Sized + 'static {
     /// attributes.
     fn detail(node: &Self::Protocol, names: &Names) -> Value;
 
-    /// The data that a node holds, for a scenario's claims.
-    fn stored(_node: &Self::Protocol, _world: &World<Self::Protocol>) -> Option<Values> {
-        None
-    }
-
-    /// The latest step's part in a read or write that a scenario has requested.
-    fn access(_record: &Record<Self::Protocol>, _world: &World<Self::Protocol>) -> Option<Access> {
-        None
-    }
-
     /// Describes a step in which the algorithm acted: a boot, a delivery, a timer or a request. All other steps read the same
     /// in every lab. It is only called for steps that are displayed; see [`crate::narration`].
     fn narrate(record: &Record<Self::Protocol>, names: &Names) -> Narration;
 
-    /// Reads the outcome of a request from the step in which a node gets it, and from its later steps for as long as it waits. A lab that can
-    /// refuse or ignore a request says why here. Requests to a node that is not running are refused in every lab.
-    fn outcome(request: &RequestStep<'_, Self::Protocol>) -> RequestOutcome {
-        request.accepted()
+    /// The values of [`LabInfo::metrics`], in that order: see [`sim::Metrics`]. `now_us` may be after the latest step.
+    fn metrics(oracle: &Self::Oracle, ledger: &ClientLedger, now_us: u64) -> Vec<u64>;
+
+    /// Returns the time at which the lab opens, in µs, given the world at time 0.
+    fn opening_us(_world: &World<Self::Protocol>) -> u64 {
+        0
+    }
+
+    /// Whether a link belongs on the stage. By default, every pair of nodes is linked.
+    fn uses_link(_world: &World<Self::Protocol>, _link: LinkContext<'_>) -> bool {
+        true
     }
 
     /// Maps a note to a role change of the node that emitted it, for the timeline's bands.
@@ -294,12 +289,10 @@ pub trait Lab: Sized + 'static {
         None
     }
 
-    /// The values of [`LabInfo::metrics`], in that order: see [`sim::Metrics`].
-    fn metrics(oracle: &Self::Oracle, ledger: &ClientLedger) -> Vec<u64>;
-
-    /// The metrics at a time that may be after the latest step. Override it for a duration that grows while nothing happens.
-    fn metrics_at(oracle: &Self::Oracle, ledger: &ClientLedger, _now_us: u64) -> Vec<u64> {
-        Self::metrics(oracle, ledger)
+    /// Reads the outcome of a request from the step in which a node gets it, and from its later steps for as long as it waits. A lab that can
+    /// refuse or ignore a request says why here. Requests to a node that is not running are refused in every lab.
+    fn outcome(request: &RequestStep<'_, Self::Protocol>) -> RequestOutcome {
+        request.accepted()
     }
 
     /// Names the harm that the run has done so far, other than lost writes: "3 cards charged twice". The summary adds "which this
@@ -308,8 +301,11 @@ pub trait Lab: Sized + 'static {
         None
     }
 
-    /// Returns the time at which the lab opens, in µs, given the world at time 0.
-    fn opening_us(world: &World<Self::Protocol>) -> u64;
+    /// False for settings under which the correct variant gives up a checked guarantee on purpose, such as fencing switched off.
+    /// Sweeps over random settings avoid them.
+    fn is_sound(_run: RunConfig<'_>) -> bool {
+        true
+    }
 
     /// Builds the pane with this id, one of those listed in [`LabInfo::lenses`].
     fn pane(_id: &str, _context: LabContext<'_, Self>, _query: &PaneQuery) -> Pane {
@@ -321,18 +317,10 @@ pub trait Lab: Sized + 'static {
         None
     }
 
-    /// Returns the text of the file that [`LabInfo::export`] describes. On the page, this code loads with the panes.
-    fn export(_context: LabContext<'_, Self>) -> Option<String> {
+    /// Responds to a query that only some labs support, such as a [`view::lens::LensQuery`] or an [`ExportInfo`](crate::ExportInfo).
+    fn query(_query: &dyn Any, _context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         None
     }
-
-    /// Answers a built-in lens's query ([`view::lens::LensQuery`]), or returns `None` if it does not apply to this lab.
-    fn answer(_question: &dyn Any, _context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
-        None
-    }
-
-    /// Whether a restarted machine is a new process with no knowledge of its past.
-    const FORGETS: bool = false;
 }
 
 #[cfg(test)]

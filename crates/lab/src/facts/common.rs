@@ -24,8 +24,6 @@ pub const SERVING: &str = "serving";
 pub const REQUEST: &str = "request";
 /// The id of the finding that a card shows trouble, in a lab without findings of its own.
 pub const NODE_TROUBLE: &str = "node-trouble";
-/// The id of the finding that stands for the scene's callout, in a lab without findings of its own.
-pub const CALLOUT: &str = "callout";
 
 /// The state from which the common findings are derived.
 pub(crate) struct Sources<'a> {
@@ -33,6 +31,7 @@ pub(crate) struct Sources<'a> {
     pub names: &'a Names,
     pub net: &'a Net,
     pub scene: &'a Scene,
+    pub callout: &'a dyn Fn() -> Option<Finding>,
     pub ledger: &'a ClientLedger,
     pub service: Option<&'a ServiceReport>,
     pub harm: &'a Harm,
@@ -70,12 +69,11 @@ impl Sources<'_> {
     }
 
     fn callout(&self) -> Option<Finding> {
-        let callout = self.scene.callout.as_ref()?;
-        let explanation = Explanation::new(sentence(&callout.title), sentence(&callout.text));
-        let explanation = Explanation { subject: Some(callout.target), ..explanation };
-        // The figures in a title change while it is about the same thing.
-        let words: String = callout.title.chars().filter(|letter| !letter.is_ascii_digit()).collect();
-        Some(Finding::new(CALLOUT, Rank::Service, explanation).keyed_by_text(&words))
+        let mut finding = (self.callout)()?;
+        finding.key.is_callout = true;
+        finding.explanation.title = sentence(&finding.explanation.title);
+        finding.explanation.text = sentence(&finding.explanation.text);
+        Some(finding)
     }
 
     fn lost_writes(&self) -> Option<Finding> {

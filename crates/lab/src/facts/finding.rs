@@ -1,10 +1,9 @@
 //! The statements with which a lab describes its situation, and explains a node or a move.
 
 use sim::NodeId;
-use view::scene::Target;
+use view::scene::{Callout, FindingKey, Target};
 
 use crate::commands::builders::LabCommand;
-use crate::info::predicate::Predicate;
 
 /// How much a finding matters. Of the findings that a move has caused, the caption shows the highest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,6 +35,23 @@ pub enum NextAction {
     Replay { key: &'static str, value: u64 },
 }
 
+/// A [`NodeId`] or a [`Target`], as the subject of an explanation.
+pub trait Subject {
+    fn target(self) -> Target;
+}
+
+impl Subject for NodeId {
+    fn target(self) -> Target {
+        Target::Node(self.index())
+    }
+}
+
+impl Subject for Target {
+    fn target(self) -> Target {
+        self
+    }
+}
+
 /// The words of a caption.
 pub struct Explanation {
     /// One sentence of at most 60 characters, with its full stop.
@@ -54,10 +70,10 @@ impl Explanation {
         Self { title: title.into(), text: text.into(), subject: None, next_step: None }
     }
 
-    /// Puts the halo on a node.
+    /// Puts the halo on a node or another part of the scene.
     #[must_use]
-    pub fn at(self, node: NodeId) -> Self {
-        Self { subject: Some(Target::Node(node.index())), ..self }
+    pub fn at(self, subject: impl Subject) -> Self {
+        Self { subject: Some(subject.target()), ..self }
     }
 
     /// Adds a button that applies commands.
@@ -70,22 +86,6 @@ impl Explanation {
     #[must_use]
     pub fn offer_replay(self, label: &'static str, key: &'static str, value: u64) -> Self {
         Self { next_step: Some(NextStep { label, action: NextAction::Replay { key, value } }), ..self }
-    }
-}
-
-/// Identifies a finding across moments and runs. Its words and figures may differ.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct FindingKey {
-    pub id: &'static str,
-    /// A hash of the nodes and numbers that the finding is about.
-    pub about: u64,
-}
-
-impl FindingKey {
-    /// The predicate that is true while this finding holds.
-    #[must_use]
-    pub const fn predicate(self) -> Predicate {
-        Predicate::Finding { id: self.id, about: Some(self.about) }
     }
 }
 
@@ -107,7 +107,21 @@ impl Finding {
     /// Creates a finding. `id` is kebab-case.
     #[must_use]
     pub const fn new(id: &'static str, rank: Rank, explanation: Explanation) -> Self {
-        Self { key: FindingKey { id, about: 0 }, rank, explanation, past: None, counterfactual: None }
+        Self { key: FindingKey::new(id), rank, explanation, past: None, counterfactual: None }
+    }
+
+    /// Creates a finding of [`Rank::Service`] that points at a node or another part of the scene. For a callout, the title has
+    /// about 45 characters at most, and the text 90.
+    #[must_use]
+    pub fn at(subject: impl Subject, id: &'static str, title: impl Into<String>, text: impl Into<String>) -> Self {
+        Self::new(id, Rank::Service, Explanation::new(title, text).at(subject))
+    }
+
+    /// Converts the finding to its display in a scene.
+    pub(crate) fn into_callout(self) -> Option<Callout> {
+        let Explanation { title, text, subject, .. } = self.explanation;
+        debug_assert!(subject.is_some(), "the callout {} has no subject", self.key.id);
+        Some(Callout { key: self.key, title, text, target: subject? })
     }
 
     /// Adds a node to the key. The first such node is the subject, unless the explanation has one.
@@ -124,7 +138,7 @@ impl Finding {
         self
     }
 
-    /// Adds a text to the key.
+    /// Adds a tag to the key, such as the name of a state. Never pass displayed text, which may be reworded.
     #[must_use]
     pub fn keyed_by_text(self, text: &str) -> Self {
         text.bytes().fold(self, |finding, byte| finding.keyed(byte.into()))

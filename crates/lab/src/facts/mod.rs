@@ -12,11 +12,12 @@ mod request;
 
 use view::scene::Headline;
 
-pub use common::{CALLOUT, DAMAGE, LOST_WRITES, NODE_TROUBLE, REQUEST, SERVING, TROUBLE, explain_request};
-pub use finding::{Explanation, Finding, FindingKey, NextAction, NextStep, Rank};
-pub use moves::{Effect, Move};
+pub use common::{DAMAGE, LOST_WRITES, NODE_TROUBLE, REQUEST, SERVING, TROUBLE, explain_request};
+pub use finding::{Explanation, Finding, NextAction, NextStep, Rank, Subject};
+pub use moves::{Effect, UserMove};
 pub use repair::offer_repair;
 pub use request::{FollowedRequest, RequestResult};
+pub use view::scene::FindingKey;
 
 use crate::clients::Totals;
 use crate::info::predicate::{FactSource, Leaders};

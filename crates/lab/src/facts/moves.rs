@@ -5,17 +5,17 @@ use sim::{Command, NodeId, Stamped};
 use crate::commands::distance::{self, CommandRole};
 
 /// The commands of one instant. A gesture or a button may give several.
-pub struct Move<'a, Op>(pub &'a [Stamped<Op>]);
+pub struct UserMove<'a, Op>(pub &'a [Stamped<Op>]);
 
-impl<Op> Clone for Move<'_, Op> {
+impl<Op> Clone for UserMove<'_, Op> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<Op> Copy for Move<'_, Op> {}
+impl<Op> Copy for UserMove<'_, Op> {}
 
-impl<'a, Op> Move<'a, Op> {
+impl<'a, Op> UserMove<'a, Op> {
     /// The time of the move, in µs.
     #[must_use]
     pub fn time_us(self) -> u64 {

@@ -20,7 +20,7 @@ pub(crate) struct NodeSources<'a> {
     pub client: Option<ClientState>,
     /// The nodes with which it exchanges messages.
     pub peers: Vec<NodeId>,
-    /// See [`Lab::FORGETS`](crate::definition::Lab::FORGETS).
+    /// See [`LabInfo::forgets_on_restart`](crate::LabInfo::forgets_on_restart).
     pub forgets: bool,
 }
 

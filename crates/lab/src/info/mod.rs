@@ -73,8 +73,8 @@ pub struct LabInfo {
     pub given: Option<&'static GivenInfo>,
     /// The lab's part in runs with sites, if it takes any.
     pub sites: Option<&'static SiteInfo>,
-    /// Former parameters. Recorded runs may still name them, but they have no effect.
-    pub retired: &'static [ParamInfo],
+    /// Whether a restarted machine is a new process with no knowledge of its past.
+    pub forgets_on_restart: bool,
     /// The operations that clients can request.
     pub ops: &'static [OpInfo],
     /// The names of the metrics that a run reports.
@@ -95,7 +95,7 @@ pub struct LabInfo {
     pub lenses: &'static [LensKind],
     /// The lenses that are open initially.
     pub opening_lenses: &'static [LensKind],
-    /// The file that [`Lab::export`](crate::Lab::export) writes, if the lab has one.
+    /// The file that the lab can export, if any. [`Lab::query`](crate::definition::Lab::query) gets this value, and returns a `String`.
     pub export: Option<ExportInfo>,
 }
 
@@ -215,15 +215,15 @@ impl LabInfo {
         plain_settings: &[],
         plain_names: &[],
         scenario: ScenarioInfo::DEFAULT,
-        retired: &[],
+        forgets_on_restart: false,
         ops: &[],
         metrics: &[],
         speed: 1.0,
         roles: None,
         picture: Picture::Network,
         showcase: Showcase { commands: Vec::new, from_us: 0, until_us: 1_000_000, still_us: 0, speed: 1.0 },
-        lenses: &[],
-        opening_lenses: &[],
+        lenses: crate::lenses![],
+        opening_lenses: &[LensKind::Checks],
         export: None,
         background_work: None,
         wall_at_start_us: 0,
@@ -263,7 +263,7 @@ impl LabInfo {
     /// The declarations against which the lab's commands are read and written.
     #[must_use]
     pub fn schema(&self) -> Schema {
-        Schema { params: self.params, retired: self.retired, ops: self.ops, has_network: self.has_network() }
+        Schema { params: self.params, ops: self.ops, has_network: self.has_network() }
     }
 
     /// Returns the panes among the lab's lenses.

@@ -105,6 +105,13 @@ pub trait FactSource {
     }
 }
 
+/// The predicate that is true while a finding holds.
+impl From<view::scene::FindingKey> for Predicate {
+    fn from(key: view::scene::FindingKey) -> Self {
+        Self::Finding { id: key.id, about: Some(key.about) }
+    }
+}
+
 impl Predicate {
     /// The headline at this position shows at least this figure.
     #[must_use]

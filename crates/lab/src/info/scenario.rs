@@ -205,7 +205,7 @@ impl view::lens::LensQuery for StoredAt {
     type Answer = Values;
 }
 
-/// Asks for the client work that the latest step ended, and for its [`Lab::access`](crate::Lab::access).
+/// Asks for the client work that the latest step ended, and for its [`SceneModel::access`](crate::definition::SceneModel::access).
 pub struct LatestStep(pub u64);
 
 impl view::lens::LensQuery for LatestStep {

@@ -258,7 +258,7 @@ impl<L: Lab> Checks<L> {
     /// The values of [`Entry::metrics`](crate::Entry::metrics) at a time that is not before the latest step.
     pub fn metrics(&self, world: &World<L::Protocol>, now_us: u64) -> Vec<u64> {
         let ledger = self.ledger_at(now_us);
-        let mut values = L::metrics_at(self.oracle(), &ledger, now_us);
+        let mut values = L::metrics(self.oracle(), &ledger, now_us);
         if L::Clients::HAS_WORKLOAD {
             values.extend(ledger.totals().values().into_iter().chain(self.lost_writes(world)));
         }

@@ -11,7 +11,7 @@ use view::lens::system::System;
 use crate::input::error::InputError;
 use crate::runtime::state::End;
 
-/// A question for [`Lab::answer`](crate::Lab::answer). The answer is a `Box<dyn Probe>` of the same run, at time 0 and without commands.
+/// A question for [`Lab::query`](crate::definition::Lab::query). The answer is a `Box<dyn Probe>` of the same run, at time 0 and without commands.
 #[derive(Clone, Copy, Debug)]
 pub struct OpenProbe;
 

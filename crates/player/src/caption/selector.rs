@@ -7,7 +7,7 @@ use lab::info::predicate::Predicate;
 use session::Session;
 use session::answer::{Answer, AnswerKind, LatestMove};
 use view::lens::ring::Ring;
-use view::scene::{Callout, Target};
+use view::scene::{Callout, FindingKey, Target};
 use view::{Condition, Stage};
 
 use super::{Answers, Caption, CaptionMode, CaptionSource, GuideStep, selection};
@@ -66,8 +66,9 @@ pub(crate) struct CaptionSelector {
 /// The identity of a caption. Its figures may change while this stays the same.
 #[derive(Clone, Debug, PartialEq)]
 enum Topic {
-    /// The words of a step, a remark, the title of a callout or a violation, or nothing.
+    /// The words of a step, a remark, the title of a violation, or nothing.
     Words(CaptionSource, String),
+    Callout(FindingKey),
     Answer {
         move_step: u64,
         kind: AnswerKind,
@@ -299,7 +300,9 @@ impl CaptionSelector {
 
     /// The scene's callout, if it is the one that the caption shows.
     fn still_current<'a>(&self, callout: Option<&'a Callout>) -> Option<&'a Callout> {
-        callout.filter(|callout| self.caption.source == CaptionSource::Callout && callout.title == self.caption.title)
+        callout.filter(|callout| {
+            self.caption.source == CaptionSource::Callout && self.topic == Topic::Callout(callout.key)
+        })
     }
 
     fn choose(&self, moment: Moment<'_>, callout: Option<&Callout>) -> (Topic, Caption) {
@@ -312,7 +315,7 @@ impl CaptionSelector {
             (CaptionMode::Lesson, _) => return by_title(Caption::default()),
             // The lab's callouts do not tell each step by hand.
             (CaptionMode::Callouts, _) if session.is_by_hand() && self.answers.answer().is_some() => {}
-            (CaptionMode::Callouts, Some(callout)) => return by_title(of_callout(callout)),
+            (CaptionMode::Callouts, Some(callout)) => return (Topic::Callout(callout.key), of_callout(callout)),
             (CaptionMode::Callouts, None) => {
                 return by_title(Caption::of_guide("", &view::faults::describe(stage).unwrap_or_default(), stage));
             }
@@ -333,7 +336,7 @@ impl CaptionSelector {
             return (topic, self.of_answer(answer));
         }
         if let Some(callout) = callout.filter(|_| self.is_callouts_turn(session)) {
-            return by_title(of_callout(callout));
+            return (Topic::Callout(callout.key), of_callout(callout));
         }
 
         let goal = &self.step.goal;
@@ -409,7 +412,7 @@ fn reading_ms(caption: &Caption) -> f64 {
 }
 
 fn of_callout(callout: &Callout) -> Caption {
-    let Callout { title, text, target } = callout.clone();
+    let Callout { title, text, target, .. } = callout.clone();
     Caption { source: CaptionSource::Callout, title, text, subject: Some(target), ..Caption::default() }
 }
 

@@ -3,7 +3,7 @@
 //! The result is a factor for the lab's speed. It changes how fast a run is shown, never the run.
 
 use view::Stage;
-use view::scene::Scene;
+use view::scene::{FindingKey, Scene};
 
 /// The factor during a key moment, and just after a callout appears.
 const SLOW: f64 = 0.4;
@@ -34,8 +34,8 @@ pub struct Pacer {
     idle_ms: f64,
     /// The viewing time that key moments have spent of their allowance.
     key_ms: f64,
-    /// The title of the latest callout, and the rest of its slowdown.
-    callout: Option<String>,
+    /// The key of the latest callout, and the rest of its slowdown.
+    callout: Option<FindingKey>,
     callout_ms: f64,
 }
 
@@ -49,7 +49,7 @@ impl Pacer {
     /// Starts over after a pause, a seek or a command. The callout on `stage` has been seen, so playback does not slow for it.
     pub fn restart(&mut self, stage: &Stage) {
         let callout = stage.scene.as_ref().and_then(|scene| scene.callout.as_ref());
-        *self = Self { callout: callout.map(|callout| callout.title.clone()), ..Self::default() };
+        *self = Self { callout: callout.map(|callout| callout.key), ..Self::default() };
     }
 
     /// Returns the factor for `speed` in a frame of `elapsed_ms` that starts at `time_us`. It is 1 without a scene.
@@ -57,10 +57,10 @@ impl Pacer {
     /// A frame with a factor above 1 should end at the run's next event, or it may skip a whole message.
     pub fn factor(&mut self, stage: &Stage, time_us: f64, speed: f64, elapsed_ms: f64) -> f64 {
         let Some(scene) = &stage.scene else { return 1.0 };
-        let title = scene.callout.as_ref().map(|callout| &callout.title);
-        if title != self.callout.as_ref() {
-            self.callout = title.cloned();
-            self.callout_ms = if title.is_some() { CALLOUT_MS } else { 0.0 };
+        let key = scene.callout.as_ref().map(|callout| callout.key);
+        if key != self.callout {
+            self.callout = key;
+            self.callout_ms = if key.is_some() { CALLOUT_MS } else { 0.0 };
         }
         self.callout_ms = (self.callout_ms - elapsed_ms).max(0.0);
         let spent_ms = if scene.key_moment { elapsed_ms } else { -elapsed_ms / 2.0 };

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use lab::clients::Totals;
-use lab::facts::{CALLOUT, DAMAGE, Effect, Facts, Finding, FindingKey, Harm, LOST_WRITES, Rank, SERVING, TROUBLE};
+use lab::facts::{DAMAGE, Effect, Facts, Finding, FindingKey, Harm, LOST_WRITES, Rank, SERVING, TROUBLE};
 use lab::info::predicate::{FactSource, Predicate};
 use view::scene::Headline;
 
@@ -149,12 +149,12 @@ impl Analysis<'_> {
         let first = (0..self.samples.len()).find(|&index| self.is_caused(key, index))?;
         let finding = self.samples[first].real.finding(key)?;
         let past = finding.past.clone().map(|title| (self.samples[first].real.time_us, title));
-        let spans = self.spans(first, &key.predicate());
+        let spans = self.spans(first, &key.into());
         let is_ever_shown = !spans.is_empty() || past.is_some();
         is_ever_shown.then(|| Difference {
             change: Change::Finding(key),
             rank: finding.rank,
-            predicate: key.predicate(),
+            predicate: key.into(),
             spans,
             past,
         })
@@ -188,7 +188,7 @@ impl Analysis<'_> {
                     )
             }
             // A stopped node can keep a callout up that the twin has moved on from.
-            CALLOUT => is_exclusive() && before.finding(key).is_none(),
+            _ if key.is_callout => is_exclusive() && before.finding(key).is_none(),
             SERVING => is_exclusive() && successes(&real.totals) > successes(&before.totals),
             _ => is_exclusive(),
         }

@@ -3,7 +3,7 @@
 use lab::clients::requests::{LatestRequests, RequestState};
 use lab::commands::ADDED_MAX;
 use lab::commands::ops::OpInfo;
-use lab::facts::Move;
+use lab::facts::UserMove;
 use lab::narration::commands::Words;
 use serde_json::Value;
 use sim::{Command, DiskMode, LinkChange, Manual, MessageAct, NodeId};
@@ -62,7 +62,7 @@ impl Session {
 
     fn name_in_common_words(&self, latest: &LatestMove) -> String {
         let commands = self.commands_of(latest);
-        let whole = Move(&commands);
+        let whole = UserMove(&commands);
         let names = self.vocabulary().shown;
         if let Some(node) = whole.dragged() {
             return format!("You moved {}{}.", names.of(node), self.drag_direction());
@@ -105,7 +105,7 @@ impl Session {
     }
 
     /// The label of the guide's button that gave a request, or several commands. It says more than they do.
-    fn button_of(&self, whole: Move<'_, Value>) -> Option<&'static str> {
+    fn button_of(&self, whole: UserMove<'_, Value>) -> Option<&'static str> {
         let is_button = |button: &lab::runtime::bands::Button| button.commands.iter().eq(whole.commands());
         let label = self.goal().pressed;
         // Two steps may give the same commands under different labels.
@@ -239,7 +239,7 @@ fn id_of(op: &Value) -> &str {
 }
 
 /// The node that a drag across a partition has cut off from one side and connected to another.
-fn changed_side(whole: Move<'_, Value>) -> Option<NodeId> {
+fn changed_side(whole: UserMove<'_, Value>) -> Option<NodeId> {
     let mut commands = whole.commands();
     let Some(Command::Partition(groups)) = commands.next() else { return None };
     let [node] = groups.first()?[..] else { return None };

@@ -139,7 +139,7 @@ impl Wording<'_> {
     fn is_left_to_hint(&self, difference: &Difference) -> bool {
         self.is_hint_ahead()
             && match difference.change {
-                Change::Finding(key) if key.id == facts::CALLOUT => self.session.has_watch_text(),
+                Change::Finding(key) if key.is_callout => self.session.has_watch_text(),
                 Change::Finding(key) => COMMON_FINDINGS.contains(&key.id),
                 Change::Latency { .. } | Change::Figure { .. } => true,
             }
@@ -221,7 +221,7 @@ impl Wording<'_> {
     fn word_finding(&self, finding: &Finding) -> Answer {
         let mut answer = self.result(&finding.explanation);
         // A callout's text continues its title, and may begin with a pronoun.
-        if finding.key.id == facts::CALLOUT {
+        if finding.key.is_callout {
             answer.text = join(&self.session.renames().text(&finding.explanation.text), self.named);
         }
         if finding.key.id == REQUEST && finding.explanation.text.is_empty() {
@@ -279,12 +279,12 @@ impl Wording<'_> {
         };
         let finding = self.problems().find(|finding| !is_known(finding))?;
         let answer = self.session.to_answer(&finding.explanation, AnswerKind::Result);
-        Some(Answer { basis: Some(finding.key.predicate()), ..answer })
+        Some(Answer { basis: Some(finding.key.into()), ..answer })
     }
 
     /// The present findings about service or safety, without routine ones.
     fn problems(&self) -> impl Iterator<Item = &Finding> {
-        let is_routine = |finding: &Finding| [SERVING, REQUEST, facts::CALLOUT].contains(&finding.key.id);
+        let is_routine = |finding: &Finding| finding.key.is_callout || [SERVING, REQUEST].contains(&finding.key.id);
         self.facts.findings.iter().filter(move |finding| finding.rank >= Rank::Service && !is_routine(finding))
     }
 
@@ -319,7 +319,7 @@ impl Wording<'_> {
             // The common reason would only name the faults, and one of them may be this move.
             let reason = if finding.key.id == TROUBLE { "" } else { &answer.text };
             answer.text = join(reason, &format!("{} That does not fix it.", self.named));
-            return Answer { basis: Some(finding.key.predicate()), ..answer };
+            return Answer { basis: Some(finding.key.into()), ..answer };
         }
 
         match self.service_since() {

@@ -31,7 +31,7 @@ impl Session {
     /// Like [`Session::moment`], with these names in its texts and vectors. Message ids stay as commands need them.
     pub(crate) fn moment_with(&self, step: u64, names: &Names) -> Option<Moment> {
         let info = self.run.entry.info;
-        Some(moment(self.core.look(step, names, info)?, &self.names, info, self.core.forgets()))
+        Some(moment(self.core.look(step, names, info)?, &self.names, info, self.forgets()))
     }
 
     /// The latest periods in which links were cut, up to now.

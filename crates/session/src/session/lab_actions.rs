@@ -19,17 +19,17 @@ impl Session {
     /// Returns the lab's buttons for the node or the message in flight with this id.
     #[must_use]
     pub fn lab_actions(&self, id: &str) -> Vec<LabAction> {
-        self.find_selected(id).map(|selected| self.resolve_actions(Some(selected))).unwrap_or_default()
+        self.find_selected(id).map(|selected| self.resolve_actions(selected)).unwrap_or_default()
     }
 
     /// Returns the lab's buttons for the whole cluster.
     #[must_use]
     pub fn cluster_actions(&self) -> Vec<LabAction> {
         // Each site has its own button to add a server.
-        if self.sites().is_empty() { self.resolve_actions(None) } else { Vec::new() }
+        if self.sites().is_empty() { self.resolve_actions(Selected::Cluster) } else { Vec::new() }
     }
 
-    fn resolve_actions(&self, selected: Option<Selected>) -> Vec<LabAction> {
+    fn resolve_actions(&self, selected: Selected) -> Vec<LabAction> {
         // After an undo or in another branch, `names` also has nodes that this run has not added.
         let existing = self.names.first(self.core.net().machine_count());
         let resolver = Resolver::new(self.run.entry.info.params, &existing);

@@ -163,7 +163,7 @@ impl Session {
 
     /// Whether a node that restarts is a new process, with no past.
     pub(crate) fn forgets(&self) -> bool {
-        self.core.forgets()
+        self.run.entry.info.forgets_on_restart
     }
 
     /// Returns the run as it was opened, with its recorded end.

@@ -155,7 +155,7 @@ impl Session {
     /// Returns a step's process and message events, or `None` if this branch has not reached it.
     #[must_use]
     pub fn moment(&self, step: u64) -> Option<Moment> {
-        Some(moment::moment(self.look(step)?, &self.names, self.run.entry.info, self.core.forgets()))
+        Some(moment::moment(self.look(step)?, &self.names, self.run.entry.info, self.forgets()))
     }
 
     /// Returns the notes emitted in a step, in order. It is empty if this branch has not reached the step.
@@ -194,7 +194,8 @@ impl Session {
     /// Returns the text of the lab's data file at the current time, if it has one.
     #[must_use]
     pub fn export(&self) -> Option<String> {
-        self.core.export(&self.names)
+        let text = self.core.answer(&self.run.entry.info.export?, &self.names)?;
+        Some(*text.downcast().ok()?)
     }
 
     /// Builds a pane to completion, polling while it is pending and playing any runs that it needs.

@@ -119,7 +119,7 @@ impl Session {
             node.remark = match node.condition {
                 Condition::Up => node.remark.take(),
                 Condition::Paused => Some("paused".into()),
-                Condition::Crashed if self.core.forgets() => Some("crashed · forgotten".into()),
+                Condition::Crashed if self.forgets() => Some("crashed · forgotten".into()),
                 Condition::Crashed => Some("crashed · disk kept".into()),
             };
         }

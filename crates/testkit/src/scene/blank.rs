@@ -1,8 +1,7 @@
 //! A scene for labs that exist only in tests.
 
 use lab::prelude::*;
-use lab::scene::{Identity, MessageLabel, Scene, SceneModel};
-use sim::Protocol;
+use lab::prelude::{Identity, Scene, SceneModel};
 
 /// Shows each node as an empty card.
 #[derive(Clone)]
@@ -15,9 +14,5 @@ impl<L: Lab> SceneModel<L> for BlankScene {
 
     fn scene(&self, _: LabContext<'_, L>) -> Scene {
         Scene::default()
-    }
-
-    fn label(&self, _: &<L::Protocol as Protocol>::Msg, _: &Names) -> Option<MessageLabel> {
-        None
     }
 }

@@ -42,7 +42,20 @@ pub fn title(scene: &Scene) -> &str {
     scene.callout.as_ref().map_or("", |callout| &callout.title)
 }
 
-/// The callout's title, or an empty string.
+/// The callout's id, or an empty string.
+pub fn callout_id(session: &Session) -> &'static str {
+    scene(session).callout.map_or("", |callout| callout.key.id)
+}
+
+/// Steps until the callout has this id, and returns that scene. Panics if that takes until after `limit_us`.
+#[track_caller]
+pub fn step_to_callout(session: &mut Session, id: &str, limit_us: u64) -> Scene {
+    let is_shown = step_until(session, limit_us, |it| callout_id(it) == id);
+    assert!(is_shown, "no callout {id} by {limit_us} µs; the last is {:?}", callout_id(session));
+    scene(session)
+}
+
+/// The callout's title, or an empty string. Use it to check names and numbers, and [`callout_id`] to recognize a callout.
 pub fn callout_title(session: &Session) -> String {
     title(&scene(session)).to_owned()
 }

@@ -141,7 +141,7 @@ impl Lab for CounterLab {
         Setup::new(names, run.config(), oracle, layout::circle(2))
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Box<dyn lab::scene::SceneModel<Self>> {
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn lab::prelude::SceneModel<Self>> {
         Box::new(testkit::scene::BlankScene)
     }
 
@@ -149,11 +149,7 @@ impl Lab for CounterLab {
         routine("acts")
     }
 
-    fn metrics(oracle: &CounterOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &CounterOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
-    }
-
-    fn opening_us(_: &World<Counter>) -> u64 {
-        0
     }
 }

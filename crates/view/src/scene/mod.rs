@@ -72,7 +72,7 @@ pub struct Scene {
     /// The element that the lab's lesson is about. The layout gives it room first and drops it last.
     #[serde(skip)]
     pub lesson: Option<Lesson>,
-    /// The explanation of the current situation.
+    /// The explanation of the current situation. The runtime sets it from `SceneModel::callout`.
     pub callout: Option<Callout>,
     /// At most two key numbers over a recent time window.
     pub headlines: Vec<Headline>,
@@ -122,9 +122,31 @@ pub struct Group {
     pub hue: Option<u32>,
 }
 
-/// An explanation that points at a part of the scene.
+/// Identifies a finding across moments and runs. Its words and figures may differ.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FindingKey {
+    /// A kebab-case name, unique within the lab.
+    pub id: &'static str,
+    /// A hash of the nodes and numbers that the finding is about.
+    pub about: u64,
+    /// Whether it is among a run's facts as the scene's callout.
+    pub is_callout: bool,
+}
+
+impl FindingKey {
+    /// Creates a key that is about nothing in particular.
+    #[must_use]
+    pub const fn new(id: &'static str) -> Self {
+        Self { id, about: 0, is_callout: false }
+    }
+}
+
+/// The display of a finding: its words, and the part of the scene that they point at.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Callout {
+    /// The finding's key.
+    #[serde(skip)]
+    pub key: FindingKey,
     /// The event, in at most 45 characters. Avoid numbers that keep changing.
     pub title: String,
     /// The consequence, in at most 90 characters.
@@ -137,7 +159,7 @@ impl Callout {
     /// Creates a callout.
     #[must_use]
     pub fn new(target: Target, title: impl Into<String>, text: impl Into<String>) -> Self {
-        Self { title: title.into(), text: text.into(), target }
+        Self { key: FindingKey::new("callout"), title: title.into(), text: text.into(), target }
     }
 }
 

@@ -3,7 +3,6 @@
 use lab::input::identifiers::{IDENTIFIER_MAX, IdentifierInfo, Numbering};
 use lab::input::params::Settings;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::Followers;
 use super::oracle::{ElectionMetrics, ElectionOracle, bounds, recovery_us};
@@ -182,7 +181,7 @@ impl Lab for ElectionLab {
         }
     }
 
-    fn metrics(oracle: &ElectionOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &ElectionOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 

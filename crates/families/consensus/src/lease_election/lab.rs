@@ -1,8 +1,6 @@
 //! Leader election with leases, as a lab.
 
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 use view::lens::ring::count;
 
 use super::client_model::ElectionClients;

@@ -1,7 +1,7 @@
 //! The Paxos lab: its settings, operations and guide.
 
 mod given;
-mod scenario;
+pub(super) mod scenario;
 mod state;
 #[cfg(test)]
 pub(super) mod tests;
@@ -9,8 +9,6 @@ pub(super) mod tests;
 use std::any::Any;
 
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 use view::lens::ring::count;
 
 use super::client_model::PaxosClients;
@@ -211,12 +209,8 @@ impl Lab for PaxosLab {
         }
     }
 
-    fn answer(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+    fn query(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         Some(Box::new(given::numbers(*question.downcast_ref()?, context)?))
-    }
-
-    fn stored(node: &Self::Protocol, _: &World<Self::Protocol>) -> Option<Values> {
-        scenario::stored(node)
     }
 
     /// For an acceptor: the ballot it has `promised`, and the value it `accepted` last, with its `ballot` and `slot`. For a

@@ -1,7 +1,6 @@
 //! PBFT, as a lab.
 
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 use view::lens::ring::count;
 
 use super::client::FIRST_PAYMENT_US;
@@ -240,7 +239,7 @@ impl Lab for PbftLab {
         }
     }
 
-    fn metrics(oracle: &PbftOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &PbftOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 

@@ -1,8 +1,6 @@
 //! State machine replication: the catalog entry, the setup and the stage.
 
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 
 use super::client_model::MachineClients;
 use super::oracle::{MachineMetrics, MachineOracle, stall_us};

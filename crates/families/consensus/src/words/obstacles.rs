@@ -1,6 +1,5 @@
 //! Words the faults that stand between nodes, for the answers of Paxos, PBFT and the classic elections.
 
-use lab::facts::Move;
 use lab::prelude::*;
 use sim::ParamKey;
 
@@ -87,7 +86,7 @@ pub enum Touched<Op> {
 }
 
 impl<Op: Copy> Touched<Op> {
-    pub fn by(made: Move<'_, Op>) -> Self {
+    pub fn by(made: UserMove<'_, Op>) -> Self {
         if let Some((node, &op)) = made.request() {
             return Self::Request(node, op);
         }

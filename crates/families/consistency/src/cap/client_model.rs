@@ -1,7 +1,6 @@
 //! Customers in the ledger, from their arrival at a site. "Sold out" is a correct refusal, and a timeout is a failure.
 
 use lab::prelude::*;
-use lab::scene::LastSeen;
 use sim::{DiskMode, Presence, Set, cell};
 
 use super::lab::ShopLab;

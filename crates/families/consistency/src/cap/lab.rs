@@ -1,8 +1,6 @@
 //! Defines the CAP lab: its catalog entry, its setup, and how the page shows it.
 
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 use view::lens::ring::count;
 
 use super::client_model::Customers;
@@ -182,10 +180,6 @@ impl Lab for ShopLab {
             Msg::Outbid { .. } => (MessageShape::Square, None),
             Msg::Books(_) => (MessageShape::Diamond, None),
         }
-    }
-
-    fn stored(node: &Self::Protocol, world: &World<Self::Protocol>) -> Option<Values> {
-        Some(super::scenario::stored(node, world))
     }
 
     /// `tickets_known` and `handed_out` belong to the CP store, and `sold` to the AP store. `last` is the latest answer.

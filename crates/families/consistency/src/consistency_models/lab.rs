@@ -2,8 +2,6 @@
 
 use lab::definition::history_pane::HISTORY;
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 use view::lens::ring::count;
 
 use super::client_model::ChatClients;

@@ -1,7 +1,6 @@
 //! The CRDT lab: its catalog entry, guide, settings and operations.
 
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::Editors;
 use super::oracle::{CrdtMetrics, CrdtOracle};
@@ -223,10 +222,6 @@ impl Lab for CrdtLab {
             Msg::State { .. } => (MessageShape::Circle, None),
             Msg::Edits(_) | Msg::Text(_) => (MessageShape::Diamond, None),
         }
-    }
-
-    fn stored(node: &Self::Protocol, world: &World<Self::Protocol>) -> Option<Values> {
-        Some(super::scenario::stored(node, world))
     }
 
     /// The four values, the number of `waiting` edits, and two version vectors: `edits` for the text and `received` for the rest.

@@ -2,7 +2,6 @@
 
 use lab::clients::request_queue;
 use lab::prelude::*;
-use lab::scene::LastSeen;
 use sim::{Map, Presence};
 
 use super::client::RESEND_US;

@@ -3,10 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::info::VariantKind;
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 use view::lens::ring::count;
 
 use super::client_model::MvccClients;
@@ -282,7 +279,7 @@ impl Lab for MvccLab {
         }
     }
 
-    fn metrics(oracle: &MvccOracle, ledger: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &MvccOracle, ledger: &ClientLedger, _: u64) -> Vec<u64> {
         MvccMetrics { waiting: ledger.totals().waiting, ..oracle.metrics() }.values()
     }
 

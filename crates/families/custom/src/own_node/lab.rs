@@ -7,9 +7,7 @@ use std::any::Any;
 
 use histories::SERVICES;
 use lab::InputError;
-use lab::info::VariantKind;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 use view::lens::script;
 
 use super::client_model::ScriptClients;
@@ -222,7 +220,7 @@ impl Lab for ScriptLab {
         }
     }
 
-    fn metrics(oracle: &ScriptOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &ScriptOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 
@@ -243,7 +241,7 @@ impl Lab for ScriptLab {
         panes::console(context)
     }
 
-    fn answer(
+    fn query(
         question: &dyn Any,
         LabContext { world, oracle, names, .. }: LabContext<'_, Self>,
     ) -> Option<Box<dyn Any>> {

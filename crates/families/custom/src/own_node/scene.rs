@@ -5,7 +5,6 @@ mod convergence;
 use algorithms::bounded::LastN;
 use histories::Completion;
 use lab::prelude::*;
-use lab::scene::*;
 use view::layout::Point;
 
 use self::convergence::Rollbacks;

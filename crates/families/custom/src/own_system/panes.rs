@@ -2,7 +2,6 @@
 
 use algorithms::traffic::Histogram;
 use lab::prelude::*;
-use view::duration;
 use view::lens::system::Figures;
 use view::pane::{Block, Column, Item, Row, Table};
 

@@ -9,7 +9,6 @@ use std::rc::Rc;
 use check::Property;
 use lab::InputError;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::oracle::{self, RecordedVerdict};
 use super::panes::{self, MESSAGES, PLOTS, STDERR, VERDICT};
@@ -119,12 +118,8 @@ impl Lab for RecordingLab {
         json!({})
     }
 
-    fn metrics(_: &RecordedVerdict, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(_: &RecordedVerdict, _: &ClientLedger, _: u64) -> Vec<u64> {
         Vec::new()
-    }
-
-    fn opening_us(_: &World<Node>) -> u64 {
-        0
     }
 
     fn pane(id: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {

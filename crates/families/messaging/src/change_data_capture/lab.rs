@@ -4,9 +4,7 @@
 mod tests;
 
 use check::works::Bounds;
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::CaptureClients;
 use super::oracle::{CaptureMetrics, CaptureOracle, deadline_us};
@@ -204,7 +202,7 @@ impl Lab for CaptureLab {
         describe_damage(&[(context.oracle.missed_rows(context.world), "wrong row")]).map(|rows| rows + " in the copy")
     }
 
-    fn metrics(oracle: &CaptureOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &CaptureOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 

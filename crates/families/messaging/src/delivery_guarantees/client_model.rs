@@ -1,6 +1,5 @@
 //! The sender's events in the ledger, from their creation to their stored result. An acknowledgment alone is of no use.
 
-use lab::info::pace::LastSeen;
 use lab::prelude::*;
 
 use super::lab::DeliveryLab;

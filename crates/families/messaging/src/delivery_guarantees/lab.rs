@@ -3,10 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::cmd::LabCommand;
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::DeliveryClients;
 use super::oracle::{DeliveryMetrics, DeliveryOracle};

@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::BankClients;
 use super::oracle::{BankMetrics, BankOracle};

@@ -1,6 +1,5 @@
 //! The command handlers' jobs in the client ledger.
 
-use lab::info::pace::LastSeen;
 use lab::prelude::*;
 
 use super::handler::RESEND_US;

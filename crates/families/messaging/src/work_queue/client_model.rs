@@ -1,6 +1,5 @@
 //! The producer's jobs in the ledger, from the outbox until a consumer has done them or the broker has given up.
 
-use lab::info::pace::LastSeen;
 use lab::prelude::*;
 
 use super::lab::QueueLab;

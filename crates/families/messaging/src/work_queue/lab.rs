@@ -4,7 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::QueueClients;
 use super::oracle::{QueueMetrics, QueueOracle};
@@ -252,7 +251,7 @@ impl Lab for QueueLab {
         describe_damage(&[(context.oracle.metrics.duplicates, "repeated job")])
     }
 
-    fn metrics(oracle: &QueueOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &QueueOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 

@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::BackupClients;
 use super::log::Change;
@@ -219,11 +217,7 @@ impl Lab for BackupLab {
         Some(format!("a table with {} dropped", count(incident.writes, "order")))
     }
 
-    fn metrics(oracle: &RecoveryOracle, _: &ClientLedger) -> Vec<u64> {
-        oracle.metrics.values()
-    }
-
-    fn metrics_at(oracle: &RecoveryOracle, _: &ClientLedger, now_us: u64) -> Vec<u64> {
+    fn metrics(oracle: &RecoveryOracle, _: &ClientLedger, now_us: u64) -> Vec<u64> {
         let mut metrics = oracle.metrics;
         if let Some(incident) = oracle.open_incident() {
             metrics.downtime_ms = now_us.saturating_sub(incident.at.time_us) / 1_000;

@@ -4,7 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::LimitClients;
 use super::limiter::Limiter;
@@ -207,7 +206,7 @@ impl Lab for LimitLab {
         (2 * peak > 3 * limit).then(|| format!("{peak} requests got past a limit of {limit}"))
     }
 
-    fn metrics(oracle: &LimitOracle, ledger: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &LimitOracle, ledger: &ClientLedger, _: u64) -> Vec<u64> {
         let totals = ledger.totals();
         LimitMetrics {
             requests: totals.ended() + totals.waiting,

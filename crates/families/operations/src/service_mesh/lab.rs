@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::VariantKind;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::MeshClients;
 use super::oracle::{MeshMetrics, MeshOracle};
@@ -227,7 +225,7 @@ impl Lab for MeshLab {
         detail
     }
 
-    fn metrics(oracle: &MeshOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &MeshOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 

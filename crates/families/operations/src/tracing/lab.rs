@@ -3,10 +3,10 @@
 #[cfg(test)]
 mod tests;
 
-use lab::info::ExportInfo;
+use std::any::Any;
+
 use lab::info::predicate::Constraint;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::TracingClients;
 use super::oracle::{TracingMetrics, TracingOracle, collector};
@@ -209,7 +209,7 @@ impl Lab for TracingLab {
         }
     }
 
-    fn metrics(oracle: &TracingOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &TracingOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.all_metrics().values()
     }
 
@@ -222,8 +222,9 @@ impl Lab for TracingLab {
         if id == LOGS.id { panes::logs(context) } else { panes::latency(context) }
     }
 
-    fn export(LabContext { world, oracle, names, .. }: LabContext<'_, Self>) -> Option<String> {
-        Some(otlp::export(collector(world), &oracle.clocks, world.config().services, names))
+    fn query(query: &dyn Any, LabContext { world, oracle, names, .. }: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+        query.downcast_ref::<ExportInfo>()?;
+        Some(Box::new(otlp::export(collector(world), &oracle.clocks, world.config().services, names)))
     }
 }
 

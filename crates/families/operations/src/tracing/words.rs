@@ -1,7 +1,6 @@
 //! Narrates the steps of the tracing lab, and names its services.
 
 use lab::prelude::*;
-use view::duration;
 
 use super::{Msg, Node, Note, Span, Status, Timer, TraceId, position};
 

@@ -2,12 +2,10 @@
 
 use algorithms::schedule::Assignment;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::AmdahlLab;
 use super::process::Process;
 use super::{Config, JOB_US, Law, Part};
-use crate::jobs::Unused;
 use crate::jobs::common::{Baseline, JobChart, duration, undisturbed_time_us};
 use crate::jobs::oracle::ends;
 
@@ -183,9 +181,5 @@ impl SceneModel<AmdahlLab> for AmdahlScene {
             key_moment: serial.is_some() && speedup_ppm == 0,
             ..Scene::default()
         }
-    }
-
-    fn label(&self, _: &Unused, _: &Names) -> Option<MessageLabel> {
-        None
     }
 }

@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::cmd::LabCommand;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::oracle::{AssemblyMetrics, AssemblyOracle};
 use super::process::Process;
@@ -121,10 +119,6 @@ impl Lab for AssemblyLab {
 
     fn narrate(record: &Record<Process>, _: &Names) -> Narration {
         common::narrate(record)
-    }
-
-    fn opening_us(_: &World<Process>) -> u64 {
-        0
     }
 
     fn pane(_: &str, LabContext { world, oracle, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {

@@ -2,16 +2,15 @@
 //! along the genome and the latest join.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::AssemblyLab;
 use super::oracle::position;
 use super::overlap::Join;
 use super::process::Process;
 use super::{Config, FRAGMENT_LETTERS, GENOME_LETTERS, SAFE_OVERLAP};
+use crate::jobs::PROCESS;
 use crate::jobs::common::{Baseline, JobChart, duration, time_column, times_title, undisturbed_time_us};
 use crate::jobs::oracle::ends;
-use crate::jobs::{PROCESS, Unused};
 
 /// The pool sizes in the comparison.
 const POOL_SIZES: [u32; 5] = [4, 8, 16, 32, 64];
@@ -248,10 +247,6 @@ impl SceneModel<AssemblyLab> for AssemblyScene {
             key_moment: job.workers > 1 && self.chart.busy.get() == 1,
             ..Scene::default()
         }
-    }
-
-    fn label(&self, _: &Unused, _: &Names) -> Option<MessageLabel> {
-        None
     }
 
     fn act(&self, workers: u32, _: u64, LabContext { world, .. }: LabContext<'_, AssemblyLab>) -> Reaction {

@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 use view::pane::{Block, Column, Item, Row, Table};
 
 use super::client_model::CancellationClients;
@@ -160,12 +158,8 @@ impl Lab for CancellationLab {
         request.unless_noted(|note| matches!(note, Note::NotRunning(_)).then_some("that task is not running"))
     }
 
-    fn metrics(oracle: &CancellationOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &CancellationOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.request.metrics.values()
-    }
-
-    fn opening_us(_: &World<Process>) -> u64 {
-        0
     }
 
     fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {

@@ -5,9 +5,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::oracle::{DinnerMetrics, DinnerOracle};
 use super::program::program;
@@ -144,7 +142,7 @@ impl Lab for DinnerLab {
         })
     }
 
-    fn metrics(oracle: &DinnerOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &DinnerOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         let endings = endings(&oracle.program);
         let metrics = DinnerMetrics {
             interleavings: count(&endings, |_| true),
@@ -152,10 +150,6 @@ impl Lab for DinnerLab {
             ..oracle.metrics
         };
         metrics.values()
-    }
-
-    fn opening_us(_: &World<Process>) -> u64 {
-        0
     }
 
     fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {

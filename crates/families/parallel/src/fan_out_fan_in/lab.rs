@@ -3,10 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::cmd::LabCommand;
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 use view::pane::{Block, Column, Item, Row, Table};
 
 use super::client_model::FanClients;
@@ -144,12 +141,8 @@ impl Lab for FanLab {
         words::narrate(record)
     }
 
-    fn metrics(oracle: &FanOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &FanOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.facts.metrics.values()
-    }
-
-    fn opening_us(_: &World<Process>) -> u64 {
-        0
     }
 
     fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {

@@ -3,7 +3,6 @@
 use algorithms::bounded::LastN;
 use algorithms::schedule::{Assignment, Scheduler};
 use lab::prelude::*;
-use lab::scene::{Headline, Lane, Lanes, Level, Press, Span, SpanState};
 use sim::Protocol;
 use view::pane::{Block, Column, Item, Row, Table};
 
@@ -186,13 +185,13 @@ pub fn times_title(by: &str, has_projection: bool) -> String {
 }
 
 /// A column of job times. One without a time says so, or it would look like the fastest. A projected time gets an asterisk.
-pub fn time_column(label: &str, time_us: Option<u64>, is_projected: bool, press: Press) -> lab::scene::Column {
+pub fn time_column(label: &str, time_us: Option<u64>, is_projected: bool, press: Press) -> lab::prelude::Column {
     let label = match time_us {
         None => format!("try {label}"),
         Some(_) if is_projected => format!("{label}*"),
         Some(_) => label.to_owned(),
     };
-    lab::scene::Column { label, count: time_us.unwrap_or(0) / 1_000, press: Some(press), ..Default::default() }
+    lab::prelude::Column { label, count: time_us.unwrap_or(0) / 1_000, press: Some(press), ..Default::default() }
 }
 
 /// A table of the workers.

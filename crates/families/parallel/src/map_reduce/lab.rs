@@ -4,9 +4,7 @@
 mod tests;
 
 use check::works::Bounds;
-use lab::cmd::LabCommand;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::TaskClients;
 use super::oracle::{JobMetrics, JobOracle, deadline_us, sequential};
@@ -228,7 +226,7 @@ impl Lab for MapReduceLab {
         }
     }
 
-    fn metrics(oracle: &JobOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &JobOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.progress.metrics.values()
     }
 

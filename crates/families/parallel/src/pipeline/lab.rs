@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 use view::pane::{self, Block, Column, Row, Table};
 
 use super::client_model::PipelineClients;
@@ -161,7 +159,7 @@ impl Lab for PipelineLab {
         words::narrate(record)
     }
 
-    fn metrics(oracle: &PipelineOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &PipelineOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.job.metrics.values()
     }
 

@@ -5,9 +5,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::oracle::{RaceMetrics, RaceOracle, counter};
 use super::program::program;
@@ -160,7 +158,7 @@ impl Lab for RaceLab {
         }
     }
 
-    fn metrics(oracle: &RaceOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &RaceOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         let (program, endings) = (&oracle.program, endings(&oracle.program));
         let goal = program.threads.len() as u64 * u64::from(program.rounds.unwrap_or(0));
         let finals = endings.as_ref().iter().flatten().map(|ending| counter(&ending.machine));
@@ -173,10 +171,6 @@ impl Lab for RaceLab {
             lowest_final: finals.min().unwrap_or(0),
         };
         metrics.values()
-    }
-
-    fn opening_us(_: &World<Process>) -> u64 {
-        0
     }
 
     fn pane(_: &str, LabContext { world, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use algorithms::threads::{Ending, Program, TooLarge, interleavings};
-use lab::cmd::{LabCommand, Reaction, TimedCommand};
+use lab::cmd::TimedCommand;
 use lab::definition::memo::Memo;
 use lab::prelude::*;
 use view::pane::{Block, Column, Item, Row, Table};

@@ -4,7 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::oracle::{StealingMetrics, StealingOracle};
 use super::process::Process;
@@ -132,10 +131,6 @@ impl Lab for StealingLab {
             Op::Stop => "no queue is open",
             Op::Run | Op::Slow => "no job is running",
         })
-    }
-
-    fn opening_us(_: &World<Process>) -> u64 {
-        0
     }
 
     fn pane(_: &str, LabContext { world, oracle, .. }: LabContext<'_, Self>, _: &PaneQuery) -> Pane {

@@ -2,14 +2,13 @@
 
 use algorithms::schedule::{Assignment, Scheduler};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::Policy;
 use super::lab::StealingLab;
 use super::process::Process;
 use crate::jobs::common::{Baseline, JobChart, duration, time_column, times_title, undisturbed_time_us};
 use crate::jobs::oracle::ends;
-use crate::jobs::{Note, PROCESS, Unused};
+use crate::jobs::{Note, PROCESS};
 
 /// Each policy with its id and its column's label.
 const POLICIES: [(Policy, &str, &str); 3] = [
@@ -220,10 +219,6 @@ impl SceneModel<StealingLab> for StealingScene {
             ],
             ..Scene::default()
         }
-    }
-
-    fn label(&self, _: &Unused, _: &Names) -> Option<MessageLabel> {
-        None
     }
 
     fn act(&self, id: u32, _: u64, LabContext { world, .. }: LabContext<'_, StealingLab>) -> Reaction {

@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 use view::pane::{Block, Column, Item, Row, Table};
 
 use super::client_model::PoolClients;
@@ -148,7 +146,7 @@ impl Lab for PoolLab {
         request.unless_ignored("the pool has already stopped")
     }
 
-    fn metrics(oracle: &PoolOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &PoolOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.tally.metrics.values()
     }
 

@@ -5,8 +5,6 @@ mod tests;
 
 use lab::definition::history_pane::{self, HISTORY};
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 
 use super::client_model::ChainClients;
 use super::oracle::{ChainMetrics, ChainOracle};
@@ -196,14 +194,6 @@ impl Lab for ChainLab {
             Msg::Heartbeat { .. } => (MessageShape::Circle, None),
             Msg::View { .. } => (MessageShape::Ring, None),
         }
-    }
-
-    fn stored(node: &Self::Protocol, _: &World<Self::Protocol>) -> Option<Values> {
-        super::scenario::stored(node)
-    }
-
-    fn access(record: &Record<Self::Protocol>, _: &World<Self::Protocol>) -> Option<Access> {
-        super::scenario::access(record)
     }
 
     /// For a server: `epoch`, its newest `version` and the `value` of that, the version that is `clean`, and whether it has

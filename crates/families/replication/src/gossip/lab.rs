@@ -1,8 +1,6 @@
 //! Defines the gossip lab: its catalog entry, its setup and its hints.
 
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 use view::lens::ring::count;
 
 use super::oracle::{GossipMetrics, GossipOracle};
@@ -21,7 +19,7 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 const RUMORS_AND_CUTS: &[&str] = &["write", "cut", "partition", "heal", "heal-all"];
 
 /// The scene has no callout while a rumor spreads, and reports the outcome once it has reached every node or died out.
-const RUMOR_HAS_SETTLED: Predicate = Predicate::finding(lab::facts::CALLOUT);
+const RUMOR_HAS_SETTLED: Predicate = Predicate::finding("rumor-settled");
 
 static INFO: LabInfo = LabInfo {
     id: "gossip",
@@ -264,14 +262,6 @@ impl Lab for GossipLab {
             Msg::Feedback { .. } | Msg::Ack { .. } => (MessageShape::Ring, None),
             Msg::Probe { .. } | Msg::ProbeRequest(_) => (MessageShape::Triangle, None),
         }
-    }
-
-    fn stored(node: &Self::Protocol, _: &World<Self::Protocol>) -> Option<Values> {
-        Some(super::scenario::stored(node))
-    }
-
-    fn access(record: &Record<Self::Protocol>, _: &World<Self::Protocol>) -> Option<Access> {
-        super::scenario::access(record)
     }
 
     /// The node's `value` and its `number`, whether it is `interested` in spreading it, and the members it lists as

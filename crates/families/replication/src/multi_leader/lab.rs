@@ -1,7 +1,6 @@
 //! Defines the multi-leader lab: its catalog entry, its setup and its hints.
 
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::Editors;
 use super::oracle::{LeadersMetrics, LeadersOracle};
@@ -191,10 +190,6 @@ impl Lab for LeadersLab {
             },
             Msg::Has(_) => (MessageShape::Ring, None),
         }
-    }
-
-    fn stored(node: &Self::Protocol, world: &World<Self::Protocol>) -> Option<Values> {
-        Some(super::scenario::stored(node, world))
     }
 
     /// The `title` with all siblings, the title as `merged` word by word, the `versions` one by one, and the number of writes

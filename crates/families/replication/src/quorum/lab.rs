@@ -3,8 +3,6 @@
 use lab::definition::history_pane::{self, HISTORY};
 use lab::input::sites::KeyQuorum;
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 use view::lens::ring::count;
 
 use super::client_model::QuorumClients;
@@ -260,14 +258,6 @@ impl Lab for QuorumLab {
             Msg::Put { siblings, .. } => (MessageShape::Circle, siblings.first().and_then(writer_hue)),
             Msg::Siblings { .. } => (MessageShape::Diamond, READ_HUE),
         }
-    }
-
-    fn stored(node: &Self::Protocol, _: &World<Self::Protocol>) -> Option<Values> {
-        super::scenario::stored(node)
-    }
-
-    fn access(record: &Record<Self::Protocol>, _: &World<Self::Protocol>) -> Option<Access> {
-        super::scenario::access(record)
     }
 
     /// A node's state as JSON. A server has its `values` by key (null for a tombstone), their `versions`, and its

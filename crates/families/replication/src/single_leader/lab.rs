@@ -4,9 +4,7 @@
 mod tests;
 
 use lab::definition::history_pane::{self, HISTORY};
-use lab::info::VariantKind;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 use view::lens::ring::count;
 
 use super::client_model::FeedClients;
@@ -233,14 +231,6 @@ impl Lab for ReplicationLab {
             Msg::Has { epoch, .. } | Msg::Sealed { epoch, .. } | Msg::Leads(epoch) => (MessageShape::Ring, hue(*epoch)),
             Msg::Seal(epoch) => (MessageShape::Triangle, hue(*epoch)),
         }
-    }
-
-    fn stored(node: &Self::Protocol, _: &World<Self::Protocol>) -> Option<Values> {
-        super::scenario::stored(node)
-    }
-
-    fn access(record: &Record<Self::Protocol>, world: &World<Self::Protocol>) -> Option<Access> {
-        super::scenario::access(record, world)
     }
 
     /// Of a server its `epoch`, how many `posts` it shows, the index at which its log `ends`, and how many reads are

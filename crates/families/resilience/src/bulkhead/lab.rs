@@ -5,7 +5,6 @@ mod tests;
 
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::BulkheadClients;
 use super::oracle::{BulkheadMetrics, BulkheadOracle};

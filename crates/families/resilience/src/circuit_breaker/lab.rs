@@ -6,7 +6,6 @@ mod tests;
 
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::BreakerClients;
 use super::oracle::{BreakerMetrics, BreakerOracle};
@@ -187,7 +186,7 @@ impl Lab for BreakerLab {
         }
     }
 
-    fn metrics(oracle: &BreakerOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &BreakerOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.stats.metrics().values()
     }
 

@@ -2,7 +2,6 @@
 
 use algorithms::bounded::keep_last;
 use lab::prelude::*;
-use lab::scene::CallOutcome;
 use sim::Map;
 
 /// The number of outcomes that a card shows.

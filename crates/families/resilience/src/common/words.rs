@@ -14,7 +14,7 @@ pub fn narrate_mode(mode: Service) -> Narration {
         Service::Works => event("works from now on").plural("work from now on"),
         Service::Fails => event("fails from now on").plural("fail from now on"),
         Service::Slow(_) => {
-            let delay = lab::scene::duration(mode.extra_delay_us());
+            let delay = lab::prelude::duration(mode.extra_delay_us());
             event(format!("now takes {delay} longer for each call"))
                 .plural(format!("now take {delay} longer for each call"))
         }

@@ -4,9 +4,7 @@
 mod tests;
 
 use algorithms::traffic::{Jitter, Outcome};
-use lab::info::VariantKind;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::RetryClients;
 use super::oracle::{RetryMetrics, RetryOracle};

@@ -4,9 +4,7 @@
 mod tests;
 
 use algorithms::traffic::Outcome;
-use lab::info::VariantKind;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::PagesClients;
 use super::oracle::{PagesMetrics, PagesOracle};

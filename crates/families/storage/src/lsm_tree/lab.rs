@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::LsmClients;
 use super::oracle::{LsmMetrics, LsmOracle};
@@ -226,11 +224,6 @@ impl Lab for LsmLab {
         match *msg {}
     }
 
-    fn access(record: &Record<Store>, _: &World<Store>) -> Option<Access> {
-        let super::Reply::Value(value) = record.reply()? else { return None };
-        Some(Access::Read(lab::info::scenario::register(*value)))
-    }
-
     fn detail(store: &Store, _: &Names) -> Value {
         let entries = |runs: &Vec<Run>| runs.iter().map(Run::entry_count).collect::<Value>();
         json!({
@@ -253,7 +246,7 @@ impl Lab for LsmLab {
         }
     }
 
-    fn metrics(oracle: &LsmOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &LsmOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 

@@ -4,7 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::BroadcastClients;
 use super::oracle::{BroadcastMetrics, BroadcastOracle, VALIDITY};
@@ -148,7 +147,7 @@ impl Lab for BroadcastLab {
         Box::new(BroadcastScene::new(People::new(run, &NODES)))
     }
 
-    fn metrics(oracle: &BroadcastOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &BroadcastOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 

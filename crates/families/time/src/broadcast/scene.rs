@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 use sim::Map;
 use view::lens::sequence::vector_text;
 

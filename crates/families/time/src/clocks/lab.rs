@@ -3,9 +3,7 @@
 mod scene;
 mod words;
 
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::Ret;
 use crate::clocks::{Bugs, ClocksMetrics, ClocksOracle, Config, Msg, Op, Process, chat};
@@ -120,6 +118,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     opening_lenses: &[LensKind::Comparison, LensKind::Checks],
     revision: 3,
     wall_at_start_us: WALL_AT_START_US,
+    forgets_on_restart: true,
     ..LabInfo::BASE
 };
 
@@ -155,8 +154,6 @@ impl Lab for ClocksLab {
     type Clients = NoClients;
 
     lab::derived!(narrate, metrics);
-
-    const FORGETS: bool = true;
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let nodes = run.count(&NODES);

@@ -1,7 +1,6 @@
 //! First names for the nodes, and the conversation view that the labs of this family share.
 
 use lab::prelude::*;
-use lab::scene::{Conversation, Identity, NodeKind};
 use view::lens::comparison::Clock;
 use view::lens::sorting::CLOCKS;
 

@@ -6,7 +6,6 @@ mod oracle_tests;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::ReplicaClients;
 use super::oracle::{OrderMetrics, OrderOracle, delivery_us};

@@ -4,7 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::SyncClients;
 use super::clock::difference_us;
@@ -173,8 +172,6 @@ impl Lab for PhysicalClocksLab {
     type Oracle = PhysicalOracle;
     type Clients = SyncClients;
 
-    lab::derived!(metrics);
-
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let nodes = run.count(&NODES);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -237,7 +234,7 @@ impl Lab for PhysicalClocksLab {
         }
     }
 
-    fn metrics_at(oracle: &PhysicalOracle, _: &ClientLedger, now_us: u64) -> Vec<u64> {
+    fn metrics(oracle: &PhysicalOracle, _: &ClientLedger, now_us: u64) -> Vec<u64> {
         oracle.metrics_at(now_us).values()
     }
 

@@ -1,8 +1,6 @@
 //! The clock error pane: a chart of the errors over time, and a table of the current errors and estimates.
 
-use lab::definition::LabContext;
 use lab::prelude::*;
-use sim::NodeId;
 use view::pane::{
     Block, Chart, Column, Fact, Facts, Group, Item, Limit, Pane, PaneAction, PaneInfo, Pattern, Row, Series, Table,
 };

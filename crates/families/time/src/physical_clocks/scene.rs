@@ -4,9 +4,7 @@ mod ruler;
 #[cfg(test)]
 mod tests;
 
-use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{PACE, PhysicalClocksLab, TOWARDS, error_and_estimate};
 use super::words::{plain_ms, short_ms, signed_ms, time_of_day};
@@ -344,18 +342,6 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
         self.unaware_since_us = is_unaware.then_some(self.unaware_since_us.unwrap_or(at_us));
     }
 
-    fn findings(&self, context: LabContext<'_, PhysicalClocksLab>) -> Vec<Finding> {
-        let world = context.world;
-        let clients: Vec<Reading> = readings(world).collect();
-        if !clients.iter().any(Reading::is_misled) || self.fault_callout(world).is_some() {
-            return Vec::new();
-        }
-
-        let Some(Callout { title, text, target }) = clock_callout(world, &clients) else { return Vec::new() };
-        let explanation = Explanation { subject: Some(target), ..Explanation::new(title, text) };
-        vec![Finding::new(MISLED, Rank::Service, explanation)]
-    }
-
     fn identity(&self, node: NodeId, _: &Names) -> Identity {
         Identity::new(name(node), if node == SERVER { NodeKind::Coordinator } else { NodeKind::Service })
     }
@@ -410,5 +396,23 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
             Msg::DelayRequest { .. } => MessageLabel::new("Delay request"),
             Msg::DelayResponse { .. } => MessageLabel::new("Delay response").lands(Slot::Row(ESTIMATE_ROW)),
         })
+    }
+
+    fn answers(&self) -> Option<&dyn Answers<PhysicalClocksLab>> {
+        Some(self)
+    }
+}
+
+impl Answers<PhysicalClocksLab> for ClockScene {
+    fn findings(&self, context: LabContext<'_, PhysicalClocksLab>) -> Vec<Finding> {
+        let world = context.world;
+        let clients: Vec<Reading> = readings(world).collect();
+        if !clients.iter().any(Reading::is_misled) || self.fault_callout(world).is_some() {
+            return Vec::new();
+        }
+
+        let Some(Callout { title, text, target, .. }) = clock_callout(world, &clients) else { return Vec::new() };
+        let explanation = Explanation { subject: Some(target), ..Explanation::new(title, text) };
+        vec![Finding::new(MISLED, Rank::Service, explanation)]
     }
 }

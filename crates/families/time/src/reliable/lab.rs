@@ -1,7 +1,6 @@
 //! The setup, narration and diagram settings that the labs on reliable links share.
 
 use lab::prelude::*;
-use lab::scene::Conversation;
 use sim::Protocol;
 use view::lens::annotation::Dot;
 

@@ -7,7 +7,6 @@ mod tests;
 use std::any::Any;
 
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::SnapshotClients;
 use super::oracle::{SnapshotMetrics, SnapshotOracle, TERMINATION};
@@ -133,7 +132,7 @@ impl Lab for SnapshotLab {
         world.config().has_channel(a, b) || world.config().has_channel(b, a)
     }
 
-    fn answer(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+    fn query(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         Some(Box::new(given::numbers(*question.downcast_ref()?, context)?))
     }
 

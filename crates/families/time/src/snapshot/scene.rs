@@ -1,7 +1,6 @@
 //! The stage: the cut through the diagram, and the verdict on the latest snapshot.
 
 use lab::prelude::*;
-use lab::scene::*;
 use view::global_state::{Cut, CutPoint, RecordedState};
 
 use super::lab::{INFO, SnapshotLab};

@@ -3,10 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::info::GivenInfo;
-use lab::input::given::GivenField;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::TrueTimeClients;
 use super::oracle::{TrueTimeMetrics, TrueTimeOracle};
@@ -178,7 +175,7 @@ impl Lab for TrueTimeLab {
         Box::new(TrueTimeScene::new(People::new(run, &NODES)))
     }
 
-    fn metrics(oracle: &TrueTimeOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &TrueTimeOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 

@@ -2,7 +2,6 @@
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::TrueTimeLab;
 use super::oracle::{Finished, ms};

@@ -5,9 +5,7 @@ mod tests;
 
 use std::rc::Rc;
 
-use lab::info::pace::Pace;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::FeedClients;
 use super::config::{PATH_MAX, TEXT_CHARS_MAX, VALUE_MAX};
@@ -169,6 +167,7 @@ static INFO: LabInfo = LabInfo {
     opening_lenses: &[LensKind::Comparison, LensKind::Checks],
     revision: 3,
     wall_at_start_us: WALL_AT_START_US,
+    forgets_on_restart: true,
     ..LabInfo::BASE
 };
 
@@ -225,8 +224,6 @@ impl Lab for VectorClocksLab {
     type Clients = FeedClients;
 
     lab::derived!(metrics);
-
-    const FORGETS: bool = true;
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let nodes = run.count(&NODES);

@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::info::VariantKind;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::CacheClients;
 use super::oracle::{CacheMetrics, CacheOracle};
@@ -229,14 +227,6 @@ impl Lab for CacheLab {
         }
     }
 
-    fn stored(node: &Self::Protocol, world: &World<Self::Protocol>) -> Option<Values> {
-        super::scenario::stored(node, world)
-    }
-
-    fn access(record: &Record<Self::Protocol>, world: &World<Self::Protocol>) -> Option<Access> {
-        super::scenario::access(record, world)
-    }
-
     /// The cache reports its `versions` and the reads `waiting` there. The database reports the written `versions` and the tasks
     /// `waiting` in its queue. A client reports the `version` that it last read, and its reads `under_way`.
     fn detail(node: &Node, _: &Names) -> Value {
@@ -260,7 +250,7 @@ impl Lab for CacheLab {
         // A read that overlaps a write may return the old value until the delete arrives.
         let stale_us = context.oracle.stale_us;
         let is_harmful = stale_us > 2 * round_trip_us(context.world.cluster()) + context.world.config().service_us;
-        is_harmful.then(|| format!("a read was {} out of date", lab::scene::duration(stale_us)))
+        is_harmful.then(|| format!("a read was {} out of date", lab::prelude::duration(stale_us)))
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -4,9 +4,7 @@
 mod tests;
 
 use algorithms::traffic::Outcome;
-use lab::cmd::LabCommand;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 use sim::ParamSpec;
 
 use super::client_model::CanaryClients;

@@ -5,7 +5,6 @@ mod tests;
 pub(super) mod theory;
 
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::CapacityClients;
 use super::oracle::{CapacityMetrics, CapacityOracle};

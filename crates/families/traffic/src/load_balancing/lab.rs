@@ -4,10 +4,8 @@
 mod tests;
 
 use algorithms::traffic::Outcome;
-use lab::info::pace::Pace;
 use lab::info::predicate::Constraint;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::BalanceClients;
 use super::oracle::{BalanceMetrics, BalanceOracle};

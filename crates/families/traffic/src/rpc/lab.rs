@@ -6,7 +6,6 @@ mod scene_tests;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::RpcClients;
 use super::oracle::{RpcMetrics, RpcOracle};

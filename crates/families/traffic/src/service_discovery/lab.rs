@@ -4,7 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::client_model::DiscoveryClients;
 use super::oracle::{DiscoveryMetrics, DiscoveryOracle};

@@ -1,7 +1,6 @@
 //! Transfers in the ledger. An abort for insufficient funds is the right answer, and any other abort is a failure.
 
 use lab::prelude::*;
-use lab::scene::LastSeen;
 use sim::{Map, Presence};
 
 use super::lab::{CommitLab, LabProtocol};

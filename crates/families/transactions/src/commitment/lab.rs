@@ -9,7 +9,6 @@ use std::marker::PhantomData;
 
 use check::Oracle;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 use view::lens::ring::count;
 
 use super::client_model::TransferClients;
@@ -147,7 +146,7 @@ impl<P: LabProtocol> Lab for CommitLab<P> {
         }
     }
 
-    fn metrics(oracle: &P::Oracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &P::Oracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         P::shared_oracle(oracle).metrics().values()
     }
 

@@ -1,8 +1,6 @@
 //! Distributed locks, as a lab.
 
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 use view::lens::ring::count;
 
 use super::client::{Read, START_US};

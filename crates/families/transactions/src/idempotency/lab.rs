@@ -4,8 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 use view::lens::ring::count;
 use view::pane::Block;
 

@@ -1,7 +1,6 @@
 //! Transfers in the ledger, from the client's queue to the commit, with all their aborted attempts.
 
 use lab::prelude::*;
-use lab::scene::LastSeen;
 use sim::{Presence, Set};
 
 use super::client::QUEUE_MAX;

@@ -1,8 +1,6 @@
 //! The lab's catalog entry, guide and setup.
 
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 
 use super::client_model::BankClients;
 use super::oracle::{BankMetrics, BankOracle, progress_us};
@@ -187,7 +185,7 @@ impl Lab for BankLab {
         }
     }
 
-    fn metrics(oracle: &BankOracle, ledger: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &BankOracle, ledger: &ClientLedger, _: u64) -> Vec<u64> {
         BankMetrics { pending: ledger.totals().waiting, ..oracle.metrics() }.values()
     }
 

@@ -4,8 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::Pace;
-use lab::scene::SceneModel;
 
 use super::client_model::Shoppers;
 use super::oracle::{SagaMetrics, SagaOracle};

@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::cmd::LabCommand;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::participant::Doubt;
 use super::scene::PhaseScene;

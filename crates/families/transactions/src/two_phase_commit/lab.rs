@@ -1,8 +1,6 @@
 //! The two-phase commit lab: its catalog entry, hints and fault model.
 
-use lab::cmd::LabCommand;
 use lab::prelude::*;
-use lab::scene::{Pace, SceneModel};
 
 use super::scene::BankScene;
 use super::{Bugs, Config, Node, TwoPhaseOracle};

@@ -192,13 +192,11 @@ pub trait Core {
     /// Returns the effect of a gesture on the board.
     fn act(&self, id: u32, value: u64, names: &Names) -> crate::commands::builders::Reaction;
     /// Returns the lab's buttons for a selected node or message, or with `None` for the whole cluster.
-    fn actions(&self, selected: Option<Selected>, names: &Names) -> Vec<SelectionAction>;
+    fn actions(&self, selected: Selected, names: &Names) -> Vec<SelectionAction>;
     /// Builds one of the lab's panes.
     fn pane(&self, id: &str, query: &PaneQuery, names: &Names) -> Pane;
     /// Returns the client history.
     fn transcript(&self, names: &Names) -> Option<Transcript>;
-    /// Returns the text of the lab's data file.
-    fn export(&self, names: &Names) -> Option<String>;
     /// Returns a node's state as JSON, or null while it is down.
     fn detail(&self, node: NodeId, names: &Names) -> Value;
     /// Returns a node's snapshot, now or right after `step` on this branch. Returns `None` if the step has not been
@@ -223,8 +221,6 @@ pub trait Core {
     /// Says what a node waits for, and why.
     fn explain_node(&self, node: NodeId, peers: Vec<NodeId>, names: Vocabulary<'_>) -> Explanation;
     fn answer(&self, question: &dyn Any, names: &Names) -> Option<Box<dyn Any>>;
-    /// Whether a restarted machine is a new process; see [`Lab::FORGETS`](crate::Lab::FORGETS).
-    fn forgets(&self) -> bool;
 }
 
 impl dyn Core + '_ {

@@ -89,12 +89,13 @@ impl<L: Lab> Observers<L> {
             damage: L::damage(context),
         };
 
-        let mut findings = self.model.findings(context);
+        let mut findings = self.model.answers().map(|answers| answers.findings(context)).unwrap_or_default();
         let sources = Sources {
             info: self.info,
             names: names.shown,
             net: world.net(),
             scene,
+            callout: &|| self.model.callout(self.checks.context(world, names.ids)),
             ledger: context.ledger,
             service: service.as_ref(),
             harm: &harm,

@@ -33,7 +33,7 @@ use crate::commands::distance::{self, CommandRole, Distances};
 use crate::definition::link;
 use crate::definition::{Lab, LabContext, RunConfig, Selected, SelectionAction, Setup};
 use crate::facts::node::NodeSources;
-use crate::facts::{Effect, Explanation, Facts, Move};
+use crate::facts::{Effect, Explanation, Facts, UserMove};
 use crate::info::LabInfo;
 use crate::info::hints::Progress;
 use crate::info::scenario::{FactsOf, LatestStep, NodeFacts, NoteNames, StoredAt};
@@ -370,7 +370,11 @@ impl<L: Lab> Core for TypedCore<L> {
         let context = self.context(names);
         let ids: Vec<NodeId> = context.world.node_ids().collect();
         let indices: Vec<usize> = ids.iter().map(|id| id.index()).collect();
-        stage.set_scene(self.scenes.take(&|| self.build_scene(names)), &indices);
+        let mut scene = self.scenes.take(&|| self.build_scene(names));
+        if let Some(finding) = self.timeline.observer().model.callout(context) {
+            scene.callout = finding.into_callout();
+        }
+        stage.set_scene(scene, &indices);
         link::retain_used(stage, &ids, &|link| L::uses_link(context.world, link));
     }
 
@@ -385,12 +389,8 @@ impl<L: Lab> Core for TypedCore<L> {
         self.timeline.observer().model.act(id, value, self.context(names))
     }
 
-    fn actions(&self, selected: Option<Selected>, names: &Names) -> Vec<SelectionAction> {
-        let model = &self.timeline.observer().model;
-        match selected {
-            Some(selected) => model.actions(selected, self.context(names)),
-            None => model.cluster_actions(self.context(names)),
-        }
+    fn actions(&self, selected: Selected, names: &Names) -> Vec<SelectionAction> {
+        self.timeline.observer().model.actions(selected, self.context(names))
     }
 
     fn pane(&self, id: &str, query: &PaneQuery, names: &Names) -> Pane {
@@ -402,10 +402,6 @@ impl<L: Lab> Core for TypedCore<L> {
         let mut transcript = L::transcript(context)?;
         transcript.whole &= transcript.calls.iter().all(|call| context.world.incarnation(call.client) == 0);
         Some(transcript)
-    }
-
-    fn export(&self, names: &Names) -> Option<String> {
-        L::export(self.context(names))
     }
 
     fn detail(&self, node: NodeId, names: &Names) -> Value {
@@ -452,17 +448,17 @@ impl<L: Lab> Core for TypedCore<L> {
 
     fn name_move(&self, commands: Range<usize>, names: &Names) -> Option<String> {
         let commands = distance::without_upkeep(self.timeline.commands(), commands);
-        self.timeline.observer().model.name_move(Move(&commands), self.context(names))
+        self.timeline.observer().model.answers()?.name_move(UserMove(&commands), self.context(names))
     }
 
     fn explain_move(&self, commands: Range<usize>, effect: Effect, names: &Names) -> Option<Explanation> {
         let commands = distance::without_upkeep(self.timeline.commands(), commands);
-        self.timeline.observer().model.explain_move(Move(&commands), effect, self.context(names))
+        self.timeline.observer().model.answers()?.explain_move(UserMove(&commands), effect, self.context(names))
     }
 
     fn explain_node(&self, node: NodeId, peers: Vec<NodeId>, names: Vocabulary<'_>) -> Explanation {
         let model = &self.timeline.observer().model;
-        if let Some(explanation) = model.explain_node(node, self.context(names.shown)) {
+        if let Some(explanation) = model.answers().and_then(|it| it.explain_node(node, self.context(names.shown))) {
             return explanation;
         }
 
@@ -474,7 +470,7 @@ impl<L: Lab> Core for TypedCore<L> {
             card: scene.card(node.index()),
             client: self.checks().client_state(node, self.timeline.world()),
             peers,
-            forgets: L::FORGETS,
+            forgets: self.timeline.observer().info.forgets_on_restart,
         };
         sources.explain()
     }
@@ -497,13 +493,10 @@ impl<L: Lab> Core for TypedCore<L> {
             return Some(Box::new(<L::Protocol as Protocol>::Note::names()));
         }
         if let Some(LatestStep(step)) = question.downcast_ref() {
-            let access = self.timeline.record(*step).and_then(|record| L::access(&record, context.world));
+            let access =
+                self.timeline.record(*step).and_then(|record| self.timeline.observer().model.access(&record, context));
             return Some(Box::new((context.ledger.completions().to_vec(), access)));
         }
-        L::answer(question, context)
-    }
-
-    fn forgets(&self) -> bool {
-        L::FORGETS
+        L::query(question, context)
     }
 }

@@ -2,9 +2,7 @@
 
 mod answers;
 
-use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{ElectionLab, PACE};
 use super::oracle::leader_of;
@@ -183,15 +181,21 @@ impl SceneModel<ElectionLab> for ElectionScene {
         }
     }
 
+    fn answers(&self) -> Option<&dyn Answers<ElectionLab>> {
+        Some(self)
+    }
+}
+
+impl Answers<ElectionLab> for ElectionScene {
     fn findings(&self, context: Context<'_>) -> Vec<Finding> {
         Situation::new(&self.history, context).findings()
     }
 
-    fn name_move(&self, made: Move<'_, Op>, context: Context<'_>) -> Option<String> {
+    fn name_move(&self, made: UserMove<'_, Op>, context: Context<'_>) -> Option<String> {
         answers::name_move(made, context.names)
     }
 
-    fn explain_move(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+    fn explain_move(&self, made: UserMove<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
         Situation::new(&self.history, context).explain_move(made, effect)
     }
 

@@ -2,7 +2,6 @@
 //! in one step, so it is remembered for a while.
 
 use lab::prelude::*;
-use lab::scene::{Callout, Target};
 
 use super::{Context, ElectionScene, cards, open_terms};
 use crate::lease_election::lab::PACE;

@@ -1,7 +1,6 @@
 //! The cards of the registry, the servers and the database.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{Context, ElectionScene};
 use crate::lease_election::oracle::Term;

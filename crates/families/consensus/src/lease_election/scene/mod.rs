@@ -6,7 +6,6 @@ mod cards;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::ElectionLab;
 use super::oracle::Term;

@@ -1,8 +1,6 @@
 //! Given promises and accepted values, with which a run of single-decree Paxos can start, and the numbers that an exercise asks for.
 
-use lab::info::GivenInfo;
 use lab::info::scenario::NumbersOf;
-use lab::input::given::GivenField;
 use lab::prelude::*;
 
 use super::PaxosLab;

@@ -22,7 +22,7 @@ pub(super) const SCENARIO: ScenarioInfo = ScenarioInfo {
     ..ScenarioInfo::DEFAULT
 };
 
-pub(super) fn stored(node: &Node) -> Option<Values> {
+pub fn stored(node: &Node) -> Option<Values> {
     let value = match ProposerState::of(node) {
         Some(proposer) => Some(proposer.learned?.value),
         None => AcceptorState::in_memory(node).votes.last().map(|vote| vote.decree.value),

@@ -2,7 +2,6 @@
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::paxos::lab::ballot_hue;
 use crate::paxos::{Ballot, Note};

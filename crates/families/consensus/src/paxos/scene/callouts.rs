@@ -3,7 +3,6 @@
 use std::fmt;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{Context, cards, reach, shows_logs};
 use crate::paxos::lab::PACE;

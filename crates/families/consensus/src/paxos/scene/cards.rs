@@ -1,7 +1,6 @@
 //! The cards and logs of acceptors and proposers.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{ACCEPTOR_TIER, Context, PROPOSER_TIER, shows_logs};
 use crate::paxos::lab::{AcceptorState, ProposerState, Step, ballot_hue};

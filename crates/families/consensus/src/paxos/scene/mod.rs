@@ -11,9 +11,7 @@ mod reach;
 #[cfg(test)]
 mod tests;
 
-use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{AcceptorState, PaxosLab};
 use super::{Config, Msg, Node, Note, Op};
@@ -151,15 +149,25 @@ impl SceneModel<PaxosLab> for PaxosScene {
         })
     }
 
+    fn answers(&self) -> Option<&dyn Answers<PaxosLab>> {
+        Some(self)
+    }
+
+    fn stored(&self, node: NodeId, context: Context<'_>) -> Option<Values> {
+        super::lab::scenario::stored(context.world.node(node)?)
+    }
+}
+
+impl Answers<PaxosLab> for PaxosScene {
     fn findings(&self, context: Context<'_>) -> Vec<Finding> {
         Situation::new(self, context).findings()
     }
 
-    fn name_move(&self, made: Move<'_, Op>, context: Context<'_>) -> Option<String> {
+    fn name_move(&self, made: UserMove<'_, Op>, context: Context<'_>) -> Option<String> {
         answers::name_move(made, context.names)
     }
 
-    fn explain_move(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+    fn explain_move(&self, made: UserMove<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
         Situation::new(self, context).explain_move(made, effect)
     }
 

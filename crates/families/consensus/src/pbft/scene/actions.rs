@@ -1,7 +1,6 @@
 //! The traitor's buttons for a selected replica or message.
 
 use lab::prelude::*;
-use lab::scene::SelectionAction;
 use sim::{MessageAct, MessageId};
 
 use crate::pbft::messages::Phase;

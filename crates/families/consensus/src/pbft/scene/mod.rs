@@ -5,9 +5,7 @@ mod answers;
 mod cards;
 mod faulty;
 
-use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{PACE, PbftLab};
 use super::messages::Phase;
@@ -208,20 +206,27 @@ impl SceneModel<PbftLab> for PbftScene {
 
     fn actions(&self, selected: Selected, context: Context<'_>) -> Vec<SelectionAction> {
         match selected {
+            Selected::Cluster => Vec::new(),
             Selected::Node(node) => actions::of_node(node, context.world),
             Selected::Message(id) => actions::of_message(id, context.world).into_iter().collect(),
         }
     }
 
+    fn answers(&self) -> Option<&dyn Answers<PbftLab>> {
+        Some(self)
+    }
+}
+
+impl Answers<PbftLab> for PbftScene {
     fn findings(&self, context: Context<'_>) -> Vec<Finding> {
         Situation::new(&self.history, context).findings()
     }
 
-    fn name_move(&self, made: Move<'_, Op>, context: Context<'_>) -> Option<String> {
+    fn name_move(&self, made: UserMove<'_, Op>, context: Context<'_>) -> Option<String> {
         Situation::new(&self.history, context).name_move(made)
     }
 
-    fn explain_move(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+    fn explain_move(&self, made: UserMove<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
         Situation::new(&self.history, context).explain_move(made, effect)
     }
 

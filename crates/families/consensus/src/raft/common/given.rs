@@ -1,10 +1,7 @@
 //! Given logs and terms, with which a run can start, and the logs that an exercise asks for.
 
-use lab::info::GivenInfo;
 use lab::info::scenario::NumbersOf;
-use lab::input::given::GivenField;
 use lab::prelude::*;
-use lab::scene::Shelf;
 
 use super::RaftLab;
 use super::log_source::LogSource;

@@ -1,6 +1,5 @@
 //! The guide through a partition, which both Raft labs share.
 
-use lab::info::hints::{Action, Hint};
 use lab::prelude::*;
 
 use super::put;

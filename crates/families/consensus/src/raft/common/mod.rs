@@ -24,7 +24,6 @@ pub mod words;
 use std::any::Any;
 
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use crate::raft::{AppendOutcome, Config, FollowerReads, Msg, Note, Raft, RaftOracle, Role, Timer};
 
@@ -39,7 +38,7 @@ pub use sites::SITES;
 pub const SPEED: f64 = 0.05;
 
 /// How long callouts last in the scene, and the time window that its headlines cover.
-const PACE: lab::scene::Pace = lab::scene::Pace::of(&LabInfo { speed: SPEED, ..LabInfo::BASE });
+const PACE: lab::prelude::Pace = lab::prelude::Pace::of(&LabInfo { speed: SPEED, ..LabInfo::BASE });
 
 /// The correct variant, which follows the paper.
 pub const CORRECT: VariantInfo =
@@ -109,14 +108,6 @@ impl Lab for RaftLab {
         message_look(msg)
     }
 
-    fn stored(node: &Self::Protocol, _: &World<Self::Protocol>) -> Option<Values> {
-        super::scenario::stored(node)
-    }
-
-    fn access(record: &Record<Self::Protocol>, _: &World<Self::Protocol>) -> Option<Access> {
-        super::scenario::access(record)
-    }
-
     fn detail(raft: &Raft, names: &Names) -> Value {
         detail::detail(raft, names)
     }
@@ -142,7 +133,7 @@ impl Lab for RaftLab {
         before_first(world, OPENING_LEAD_US, |_, timer| timer == Timer::Election)
     }
 
-    fn answer(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+    fn query(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         Some(Box::new(given::numbers(*question.downcast_ref()?, context)?))
     }
 

@@ -1,7 +1,6 @@
 //! Explains the most important thing on the stage: a divergence, a fault or a replay.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::{Log, Node};
 use super::{MachineScene, replicas};

@@ -8,7 +8,6 @@ mod tests;
 use std::borrow::Cow;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use self::tapes::{Differ, Tapes, entry};
 use super::lab::{MachineLab, machine_hues};

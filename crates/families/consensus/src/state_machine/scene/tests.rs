@@ -1,7 +1,7 @@
 //! The scene at its key moments.
 
 use lab::cmd;
-use lab::scene::{CellState, Mark};
+use lab::prelude::{CellState, Mark};
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, still, values};

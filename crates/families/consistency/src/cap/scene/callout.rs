@@ -1,7 +1,6 @@
 //! The callout: the latest incident, or else the state of an isolated site.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::customers::{Customers, Incident};
 use super::sites::{is_cut_off, name};

@@ -1,7 +1,6 @@
 //! The customers' recent experience: their answers, the latest incident, and the headline figures.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::sites;
 use crate::cap::lab::PACE;

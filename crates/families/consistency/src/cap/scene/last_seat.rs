@@ -1,7 +1,6 @@
 //! The picture of a show with a single reserved seat. It needs no seat maps, so each site is a circle with its count.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::cap::{Config, Msg, Ret, Seating, Site};
 

@@ -7,9 +7,7 @@ mod last_seat;
 mod seats;
 mod sites;
 
-use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::ShopLab;
 use super::{Config, Msg, Op, Seating, Site};
@@ -109,17 +107,27 @@ impl SceneModel<ShopLab> for ShopScene {
         })
     }
 
+    fn answers(&self) -> Option<&dyn Answers<ShopLab>> {
+        Some(self)
+    }
+
+    fn stored(&self, node: NodeId, context: LabContext<'_, ShopLab>) -> Option<Values> {
+        Some(crate::cap::scenario::stored(context.world.node(node)?, context.world))
+    }
+}
+
+impl Answers<ShopLab> for ShopScene {
     fn findings(&self, context: LabContext<'_, ShopLab>) -> Vec<Finding> {
         Situation::new(&self.history, context).map(|situation| situation.findings()).unwrap_or_default()
     }
 
-    fn name_move(&self, made: Move<'_, Op>, context: LabContext<'_, ShopLab>) -> Option<String> {
+    fn name_move(&self, made: UserMove<'_, Op>, context: LabContext<'_, ShopLab>) -> Option<String> {
         answers::name_request(made, context.names)
     }
 
     fn explain_move(
         &self,
-        made: Move<'_, Op>,
+        made: UserMove<'_, Op>,
         effect: Effect,
         context: LabContext<'_, ShopLab>,
     ) -> Option<Explanation> {

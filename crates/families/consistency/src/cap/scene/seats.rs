@@ -1,7 +1,6 @@
 //! Each site's copy of the seat map, colored by seller.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::customers::{Customers, Incident};
 use crate::cap::lab::seller_hue;

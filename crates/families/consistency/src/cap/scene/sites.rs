@@ -2,7 +2,6 @@
 
 use lab::clients::reach::{is_running, passes};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::customers::Customers;
 use crate::cap::lab::seller_hue;

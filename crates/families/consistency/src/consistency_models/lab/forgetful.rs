@@ -1,11 +1,10 @@
 //! A mutant lab whose store forgets old threads silently, and a sweep that finds it through long runs and client restarts.
 
 use check::{Board, Oracle, Verdict};
-use lab::prelude::{ClientLedger, NoClients};
-use lab::prelude::{Entry, Lab, LinkContext, MessageShape, Names, Narration, RunConfig, Setup, Value};
+use lab::prelude::*;
 use search::sweep::{Sweep, sweep_seed};
 use session::Run;
-use sim::{Observer, Outcome, Record, World};
+use sim::Observer;
 
 use super::super::oracle::TalkOracle;
 use super::super::{ENTRY, Msg, Node, Note, Thread};
@@ -52,7 +51,7 @@ impl Lab for ForgetfulLab {
         Setup { fault_model, ..Setup::new(names, config, Forgetful(oracle), layout) }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Box<dyn lab::scene::SceneModel<Self>> {
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn lab::prelude::SceneModel<Self>> {
         Box::new(testkit::scene::BlankScene)
     }
 
@@ -72,8 +71,8 @@ impl Lab for ForgetfulLab {
         TalkLab::narrate(record, names)
     }
 
-    fn metrics(oracle: &Forgetful, ledger: &ClientLedger) -> Vec<u64> {
-        TalkLab::metrics(&oracle.0, ledger)
+    fn metrics(oracle: &Forgetful, ledger: &ClientLedger, now_us: u64) -> Vec<u64> {
+        TalkLab::metrics(&oracle.0, ledger, now_us)
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -1,7 +1,6 @@
 //! The callout: an anomaly that a client sees, or the wait that prevents one.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::words::sentence;
 use super::super::{Node, Op, Store, lacks_question};

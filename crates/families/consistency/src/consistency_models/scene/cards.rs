@@ -1,7 +1,6 @@
 //! The cards: chat windows and replicas.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::words::{NAMES, sentence};
 use super::super::{Node, Op, PRIMARY, key, lacks_question};

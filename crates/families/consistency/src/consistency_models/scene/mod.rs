@@ -6,7 +6,6 @@ mod cards;
 use algorithms::client::Origin;
 use check::clients::LINEARIZABILITY;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::client::RETRY_US;
 use super::lab::TalkLab;

@@ -1,7 +1,6 @@
 //! The explanations of divergence, merges and lost updates.
 
-use lab::scene::{Callout, Target};
-use sim::{NodeId, World};
+use lab::prelude::*;
 
 use super::super::words::person;
 use super::super::{Replica, Type};

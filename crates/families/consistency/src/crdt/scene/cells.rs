@@ -1,7 +1,6 @@
 //! A replica's value as cells, one per word, share, tag or sibling.
 
-use lab::scene::{Cell, CellState};
-use sim::{NodeId, World};
+use lab::prelude::*;
 
 use super::super::oracle::CrdtOracle;
 use super::super::state::State;

@@ -7,10 +7,8 @@ mod tests;
 
 use algorithms::clocks::{Order, VectorClock};
 use algorithms::crdt::Edit;
-use lab::definition::helpers::{hues, shortened};
-use lab::prelude::{LabContext, Names};
-use lab::scene::*;
-use sim::{Event, Map, NodeId, Record, World, cell};
+use lab::prelude::*;
+use sim::{Map, cell};
 
 use self::cells::{Contents, short_number};
 use super::lab::CrdtLab;
@@ -302,5 +300,9 @@ impl SceneModel<CrdtLab> for CrdtScene {
             _ => return None,
         };
         Some(MessageLabel::new(clipped(&text, 18)).leaves(Slot::Row(0)).lands(Slot::Row(0)))
+    }
+
+    fn stored(&self, node: NodeId, context: LabContext<'_, CrdtLab>) -> Option<Values> {
+        Some(crate::crdt::scenario::stored(context.world.node(node)?, context.world))
     }
 }

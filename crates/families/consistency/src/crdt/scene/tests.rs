@@ -1,7 +1,7 @@
 //! The CRDT scene at its key moments.
 
 use lab::cmd;
-use lab::scene::{CellState, Content, Mark};
+use lab::prelude::{CellState, Content, Mark};
 use session::Session;
 use sim::NodeId;
 use testkit::Scenario;

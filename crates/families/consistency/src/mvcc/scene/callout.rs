@@ -1,7 +1,6 @@
 //! The callout: a lock wait that is going on, the latest anomaly or abort, or two writes that are about to skew.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::database::Database;
 use super::super::{ALICE, AbortReason, BOB, DATABASE, Isolation, Node, Row, Table, row_name};

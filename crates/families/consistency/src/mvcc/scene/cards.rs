@@ -1,7 +1,6 @@
 //! The clients' cards: the rows as each transaction sees them, its locks and its state.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::{self as mvcc, AbortReason, Node, ROWS, row_name};
 use super::history::{ClientView, History, LastRead, TxState, TxView, database};

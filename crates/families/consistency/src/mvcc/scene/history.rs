@@ -1,8 +1,8 @@
 //! The past that the scene shows: replaced versions, each client's latest snapshot, and the latest incident.
 
 use algorithms::bounded::LastN;
-use lab::scene::Level;
-use sim::{Event, Map, NodeId, Record, World, cell};
+use lab::prelude::*;
+use sim::{Map, cell};
 
 use super::super::database::Database;
 use super::super::oracle::MvccMetrics;

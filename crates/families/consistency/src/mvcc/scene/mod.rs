@@ -7,7 +7,6 @@ mod table;
 mod text;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::client::RESEND_US;
 use super::lab::MvccLab;

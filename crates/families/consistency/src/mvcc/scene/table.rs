@@ -1,7 +1,6 @@
 //! The table below the database's card: each row's older, current and uncommitted version, and its lock.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::database::Database;
 use super::super::{self as mvcc, DATABASE, Node, Table, Version, row_name};

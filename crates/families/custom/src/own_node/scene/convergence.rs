@@ -1,7 +1,6 @@
 //! Sets and counters on the stage: the acknowledged values that each node lacks, and the way in which one was lost.
 
 use lab::prelude::*;
-use lab::scene::*;
 use view::seconds;
 
 use super::super::lab::ScriptLab;

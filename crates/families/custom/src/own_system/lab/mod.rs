@@ -10,11 +10,8 @@ mod tests;
 
 use std::any::Any;
 
-use lab::info::VariantKind;
-use lab::info::pace::Pace;
 use lab::prelude::*;
 use lab::runtime::probe::{OpenProbe, Probe};
-use lab::scene::SceneModel;
 use view::lens::system;
 
 use super::client_model::SystemClients;
@@ -223,12 +220,8 @@ impl Lab for SystemLab {
         })
     }
 
-    fn metrics(oracle: &SystemOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &SystemOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
-    }
-
-    fn opening_us(_: &World<Node>) -> u64 {
-        0
     }
 
     fn outcome(request: &RequestStep<'_, Node>) -> RequestOutcome {
@@ -239,7 +232,7 @@ impl Lab for SystemLab {
         panes::components(context)
     }
 
-    fn answer(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+    fn query(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         if question.is::<OpenProbe>() {
             let probe: Box<dyn Probe> = Box::new(probe::SystemProbe::new(context.world, context.names));
             return Some(Box::new(probe));

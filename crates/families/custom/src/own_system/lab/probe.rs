@@ -3,7 +3,6 @@
 use std::ops::Range;
 
 use lab::InputError;
-use lab::commands::ops;
 use lab::prelude::*;
 use lab::runtime::probe::{self, Load, Objective, Probe, Requests, Sample};
 use lab::runtime::state::{End, digest_text};

@@ -3,7 +3,6 @@
 //! Numbers are totals over a component's replicas, like those on its card.
 
 use lab::prelude::*;
-use view::duration;
 use view::lens::ring::grouped;
 use view::scene::{CallOutcome, Callout, Target};
 

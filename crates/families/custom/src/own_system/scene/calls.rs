@@ -2,8 +2,7 @@
 
 use std::sync::Arc;
 
-use lab::scene::{Samples, Window};
-use view::duration;
+use lab::prelude::*;
 use view::scene::architecture::{self, CallHealth, Protection};
 
 use super::MachineView;

@@ -2,7 +2,6 @@
 
 use algorithms::traffic::breaker::State;
 use lab::prelude::*;
-use view::duration;
 use view::scene::{CallOutcome, Card, Mark, Row, Status, StatusKind};
 use view::scene::{Pool, architecture};
 

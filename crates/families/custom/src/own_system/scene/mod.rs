@@ -9,9 +9,8 @@ use std::rc::Rc;
 
 use lab::clients::Completion;
 use lab::prelude::*;
-use lab::scene::{STARTING, Samples, SceneModel, States, Window, state_tags};
 use view::scene::architecture::Architecture;
-use view::scene::{Control, Headline, Identity, MessageLabel, NodeKind, Scene, Wire};
+use view::scene::{Control, Headline, Identity, NodeKind, Scene, Wire};
 
 use super::caller::OpenCall;
 use super::lab::SystemLab;
@@ -300,10 +299,5 @@ impl SceneModel<SystemLab> for SystemScene {
         let Some(view) = self.view(node, context) else { return States::new() };
         let is_overloaded = view.component.kind != Kind::Queue && view.queued() > 0;
         state_tags(&[(STARTING, view.state == ReplicaState::Starting), ("overloaded", is_overloaded)])
-    }
-
-    /// Messages are dots, because the arrows have the labels.
-    fn label(&self, _: &Msg, _: &Names) -> Option<MessageLabel> {
-        None
     }
 }

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Histogram;
-use lab::scene::{Samples, Window};
+use lab::prelude::*;
 use view::scene::CallOutcome;
 
 use crate::own_system::lab::PACE;

@@ -1,7 +1,6 @@
 //! The board: the table's rows above the copy's, and the recent changes.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{Context, Fate, change_text, fate};
 use crate::change_data_capture::connector::Phase;

@@ -1,7 +1,6 @@
 //! The callout: why the copy is wrong, or why it is not.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::board::is_lost;
 use super::{Context, Fate, fate};

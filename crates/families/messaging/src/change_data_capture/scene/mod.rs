@@ -6,7 +6,6 @@ mod callout;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::connector::Phase;
 use super::database::BACKLOG_MAX;

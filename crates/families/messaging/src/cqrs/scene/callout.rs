@@ -1,7 +1,6 @@
 //! The callout: a wrong answer first, then a blocked write, a rebuild, a waiting query, a refusal or the latest answer.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{CqrsScene, is_write_blocked};
 use crate::cqrs::lab::CqrsLab;

@@ -4,7 +4,6 @@ mod callout;
 mod stream;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{CqrsLab, PACE};
 use super::oracle::Answer;

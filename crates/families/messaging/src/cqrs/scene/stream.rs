@@ -1,7 +1,6 @@
 //! The stream on the board, with a cursor for each read model.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::client_hue;
 use crate::cqrs::lab::CqrsLab;

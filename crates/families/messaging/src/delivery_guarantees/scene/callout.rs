@@ -1,7 +1,6 @@
 //! Explains the state of an event that has had a crash, a redelivery or a loss.
 
 use lab::prelude::*;
-use lab::scene::{Callout, Place, Target};
 
 use super::lamps::{DEQUEUED, EFFECT, STORED, is_stuck};
 use crate::delivery_guarantees::oracle::History;

@@ -1,7 +1,6 @@
 //! The nodes' cards.
 
 use lab::prelude::*;
-use lab::scene::*;
 use sim::DiskMode;
 
 use crate::delivery_guarantees::oracle::DeliveryOracle;

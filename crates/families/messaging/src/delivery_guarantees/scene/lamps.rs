@@ -1,8 +1,6 @@
 //! The table of lamps: one row per event, and one for the next event, in which the user places the crash.
 
-use lab::cmd::LabCommand;
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::delivery_guarantees::oracle::{DeliveryOracle, History, is_in_memory};
 use crate::delivery_guarantees::{Config, CrashPoint, Node, Op, QUEUE, Status as EventStatus};

@@ -6,7 +6,6 @@ mod lamps;
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{DeliveryLab, PACE};
 use super::{

@@ -3,7 +3,7 @@
 use algorithms::streams::Conflict;
 use lab::cmd;
 use lab::info::predicate::Predicate;
-use lab::scene::Content;
+use lab::prelude::Content;
 use serde_json::json;
 use session::{BoardEffect, Run};
 use sim::{Named, NodeId};

@@ -1,7 +1,6 @@
 //! The callout: lasting damage first, then the latest conflict, refusal or read.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::stream::{event_after, rejected_after};
 use super::{BankScene, client_name};

@@ -4,7 +4,6 @@ mod callout;
 mod stream;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{BankLab, PACE};
 use super::{BROKER, Msg, Node, Note, Op, PROJECTION, SERVERS, words};

@@ -1,7 +1,6 @@
 //! The account's stream on the board: versions with their snapshots, events with the cursor, and the append that bounced.
 
 use lab::prelude::*;
-use lab::scene::*;
 use sim::cell;
 
 use super::{BOUNCE_US, BankScene, client_hue};

@@ -1,7 +1,6 @@
 //! The logs on the board: a row per partition or, with replicas, a row per copy of one partition.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{Context, PubSubScene, is_shared};
 use crate::pub_sub::Node;

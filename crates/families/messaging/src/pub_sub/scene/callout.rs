@@ -1,7 +1,6 @@
 //! Chooses the callout: a loss first, then a crash, an eviction, a replay or a redelivery.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::board::ROWS_MAX;
 use super::{Context, Incident, PubSubScene, is_shared};

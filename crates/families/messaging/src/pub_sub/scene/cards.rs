@@ -1,7 +1,6 @@
 //! The nodes' cards, and the wires between them.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{Context, PubSubScene};
 use crate::pub_sub::Node;

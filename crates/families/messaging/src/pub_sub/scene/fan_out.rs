@@ -1,7 +1,6 @@
 //! The picture without offsets: numbered orders in one topic, and the copies that each subscriber has.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::board::strip;
 use super::{Context, PubSubScene, is_shared};

@@ -6,7 +6,6 @@ mod cards;
 pub(super) mod fan_out;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{PACE, PubSubLab, publish_order};
 use super::messages::Leadership;

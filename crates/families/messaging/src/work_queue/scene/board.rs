@@ -1,7 +1,6 @@
 //! The broker's jobs as rows of cells: in the buffer, out on a lease, returned, and dead.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::work_queue::oracle::broker;
 use crate::work_queue::{self, BROKER, Job, Node};

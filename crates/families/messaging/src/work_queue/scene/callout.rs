@@ -3,7 +3,6 @@
 mod table;
 
 use lab::prelude::*;
-use lab::scene::*;
 use sim::DiskMode;
 
 use super::board::{COLUMNS, DEAD, LEASED, RETURNED};

@@ -1,7 +1,6 @@
 //! The cards of the producer, the broker and the consumers.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::work_queue::lab::QueueLab;
 use crate::work_queue::{BROKER, Node, PRODUCER, Source, Timer, oracle, words};

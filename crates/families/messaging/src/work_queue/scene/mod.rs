@@ -6,7 +6,6 @@ mod cards;
 mod rows;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{PACE, QueueLab};
 use super::oracle::waiting;

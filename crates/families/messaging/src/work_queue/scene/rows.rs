@@ -1,7 +1,6 @@
 //! The jobs table: its oldest open rows and its latest closed ones, each with its status and its consumer.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::board::with_buttons;
 use super::consumer_name;

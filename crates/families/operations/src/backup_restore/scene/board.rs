@@ -1,7 +1,6 @@
 //! The primary, the replica, the backups and the archived log as lanes on one time axis.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::timeline::{Loss, Outage, Timeline, width};
 use super::{BACKUP_HUE, BackupScene, DATA_HUE, next_plan};

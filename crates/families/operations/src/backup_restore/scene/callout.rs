@@ -1,7 +1,6 @@
 //! Chooses the callout that explains the current situation.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{BackupScene, Restore, next_plan};
 use crate::backup_restore::lab::PACE;

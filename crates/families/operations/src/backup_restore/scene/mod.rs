@@ -5,7 +5,6 @@ mod callout;
 mod timeline;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{BackupLab, PACE};
 use super::log::Change;

@@ -1,7 +1,6 @@
 //! Remembers the latest notable decisions, and chooses the callout that explains the current situation.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::TIMELINE;
 use super::timeline::{Axis, TOTAL};

@@ -6,7 +6,6 @@ mod timeline;
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{LimitLab, PACE, limiter};
 use super::oracle::store_time_us;

@@ -1,7 +1,6 @@
 //! The remaining quota as a row of tokens.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::QUOTA_HUE;
 use crate::rate_limiting::lab::limiter;

@@ -1,7 +1,7 @@
 //! The requests on a time axis, between the true count of the last window and the algorithm's own view.
 
 use algorithms::bounded::LastN;
-use lab::scene::*;
+use lab::prelude::*;
 
 use super::QUOTA_HUE;
 use super::callout::Spike;

@@ -1,7 +1,6 @@
 //! The board: it follows one request at a time, and shows each call that the request causes.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::service_mesh::lab::PACE;
 use crate::service_mesh::oracle::latest_route;

@@ -1,7 +1,6 @@
 //! Remembers the latest events, and chooses the callout that explains the current situation.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::cards::{ejection_left_us, traffic_percent};
 use super::instance_name;

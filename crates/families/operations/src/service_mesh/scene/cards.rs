@@ -1,7 +1,6 @@
 //! The cards of all nodes.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::service_mesh::oracle::{is_failing, latest_route, sidecar};
 use crate::service_mesh::panes::version_text;

@@ -6,7 +6,6 @@ mod cards;
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::MeshLab;
 use super::oracle::{calls_sent, sidecar};

@@ -3,7 +3,6 @@
 pub(super) mod otlp;
 
 use lab::prelude::*;
-use view::duration;
 use view::pane::{Block, Column, Item, Mark, Row, Table};
 
 use super::collector::Decision;

@@ -3,7 +3,6 @@
 use std::mem::discriminant;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::waterfall;
 use crate::tracing::lab::{PACE, TracingLab};

@@ -5,7 +5,6 @@ mod waterfall;
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::TracingLab;
 use super::oracle::collector;

@@ -3,7 +3,6 @@
 //! Each request has a slot of the same width, and its spans are scaled to fill it.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::request_hue;
 use crate::tracing::oracle::{Fate, TracingOracle, Truth, Visit, collector};

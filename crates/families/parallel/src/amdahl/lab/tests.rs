@@ -1,7 +1,7 @@
 //! Tests of whole runs, and of the stage.
 
 use lab::cmd;
-use lab::scene::Content;
+use lab::prelude::Content;
 use testkit::Scenario;
 use testkit::scene::{callout_title, check, save, scene, still};
 
@@ -117,7 +117,7 @@ fn the_sparkline_ends_at_the_current_speedup_and_the_callout_points_at_the_excha
     let fewer = job("workers=64 exchange-ppm=1000").at_ms(2_000, cmd::set_text("workers", "30"));
     let shown = scene(&fewer.session_at_ms(4_000));
     assert_eq!(shown.headlines[0].history.last(), Some(&speedup(&fewer)));
-    assert!(matches!(shown.callout.unwrap().target, lab::scene::Target::Board(place) if place.row == 1));
+    assert!(matches!(shown.callout.unwrap().target, lab::prelude::Target::Board(place) if place.row == 1));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Tests of whole runs, and of the stage.
 
 use lab::cmd;
-use lab::scene::Content;
+use lab::prelude::Content;
 use session::BoardEffect;
 use testkit::Scenario;
 use testkit::scene::{bug_run, callout_title, check, save, scene, still};

@@ -1,7 +1,6 @@
 //! The board: a time bar per task, and the tree of request, context and tasks.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{CancellationScene, SIGNAL_US, words};
 use crate::cancellation::lab::CancellationLab;

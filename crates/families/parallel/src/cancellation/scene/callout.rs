@@ -1,7 +1,6 @@
 //! The callout: tasks that run on after the cancellation, a lost error, or the cost of the response.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::board::BARS;
 use crate::cancellation::lab::CancellationLab;

@@ -7,12 +7,11 @@ mod tests;
 
 use algorithms::channels::{Case, TaskId};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{CancellationLab, PACE};
 use super::oracle::{Request, notes};
 use super::process::{Process, Task};
-use super::{Config, Note, Op, Outcome, PROCESS, Unused, words};
+use super::{Config, Note, Op, Outcome, PROCESS, words};
 use crate::gantt::common::Gantt;
 use board::{CANCEL, DEADLINE, HUE};
 
@@ -128,10 +127,6 @@ impl SceneModel<CancellationLab> for CancellationScene {
             key_moment,
             ..Scene::default()
         }
-    }
-
-    fn label(&self, _: &Unused, _: &Names) -> Option<MessageLabel> {
-        None
     }
 
     fn act(&self, id: u32, value: u64, LabContext { oracle, .. }: LabContext<'_, CancellationLab>) -> Reaction {

@@ -6,7 +6,6 @@ mod tests;
 
 use algorithms::threads::{Ending, Instruction, Machine, Program};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{DinnerLab, PACE};
 use super::oracle::forks;
@@ -15,7 +14,7 @@ use super::words::NAMES;
 use super::{Bugs, SEATS, Settings, Strategy};
 use crate::threads::common::{count, endings, histogram, play, step_by_hand};
 use crate::threads::oracle::Replay;
-use crate::threads::{INSTRUCTION_US, Process, Step, Unused};
+use crate::threads::{INSTRUCTION_US, Process, Step};
 use table::{fork_place, seat_place};
 
 /// The ids of the histogram's columns. Those below are philosophers.
@@ -161,10 +160,6 @@ impl SceneModel<DinnerLab> for DinnerScene {
             key_moment: strategy(&self.settings) == Strategy::None && with_one_fork + 1 == machine.threads.len(),
             ..Scene::default()
         }
-    }
-
-    fn label(&self, _: &Unused, _: &Names) -> Option<MessageLabel> {
-        None
     }
 
     fn act(&self, id: u32, _: u64, LabContext { world, .. }: LabContext<'_, DinnerLab>) -> Reaction {

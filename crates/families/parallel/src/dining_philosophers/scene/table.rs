@@ -2,7 +2,6 @@
 
 use algorithms::threads::Machine;
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::dining_philosophers::SEATS;
 use crate::dining_philosophers::oracle::forks;

@@ -1,7 +1,6 @@
 //! The board's parts, from the top: the input, the worker lanes, the result slots and the output.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::FanScene;
 use crate::fan_out_fan_in::job::Job;

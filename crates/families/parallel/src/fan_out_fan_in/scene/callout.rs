@@ -1,7 +1,6 @@
 //! The callout: the slot that holds the others back, or the outcome of the job.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::board::{OUTPUT, first_missing, slot_place};
 use crate::fan_out_fan_in::PROCESS;

@@ -7,13 +7,12 @@ mod tests;
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::job::Job;
 use super::lab::{FanLab, PACE};
 use super::oracle::notes;
 use super::process::Process;
-use super::{Note, Op, PROCESS, Unused};
+use super::{Note, Op, PROCESS};
 use crate::gantt::common::Gantt;
 use board::{HUE, INPUT, LANES, OUTPUT};
 
@@ -128,10 +127,6 @@ impl SceneModel<FanLab> for FanScene {
             key_moment: self.first_held_us.is_some_and(|at_us| now_us < at_us + GLIDE_US),
             ..Scene::default()
         }
-    }
-
-    fn label(&self, _: &Unused, _: &Names) -> Option<MessageLabel> {
-        None
     }
 
     fn act(&self, _: u32, _: u64, _: LabContext<'_, FanLab>) -> Reaction {

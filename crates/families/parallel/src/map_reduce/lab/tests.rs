@@ -203,7 +203,7 @@ fn the_last_callout_points_at_the_reducer_with_the_most_pairs() {
     let session = opening().set("hot-words=500").session_at_ms(20_000);
     let callout = testkit::scene::scene(&session).callout.unwrap();
     assert!(callout.text.contains("the most pairs"), "{callout:?}");
-    assert!(matches!(callout.target, lab::scene::Target::Board(place) if place.row == 1), "{callout:?}");
+    assert!(matches!(callout.target, lab::prelude::Target::Board(place) if place.row == 1), "{callout:?}");
 }
 
 fn count(text: &str) -> cmd::LabCommand {

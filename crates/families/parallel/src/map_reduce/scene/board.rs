@@ -1,7 +1,6 @@
 //! The board: a Gantt chart of the job's attempts, and the pairs for each reducer.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::functions::{Pair, size};
 use super::super::lab::task_hue;

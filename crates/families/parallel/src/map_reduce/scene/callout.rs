@@ -1,7 +1,6 @@
 //! The callout: what went wrong, what holds the job up, or what sped it up.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::functions::reduce;
 use super::super::words::{grouped, key_text};

@@ -10,9 +10,7 @@ mod word_count;
 use std::rc::Rc;
 
 use algorithms::bounded::LastN;
-use lab::cmd::Reaction;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::coordinator::Coordinator;
 use super::functions::{Pair, Partitions, map_task, reduce};

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use lab::scene::*;
+use lab::prelude::*;
 
 use super::super::Task;
 use super::super::functions::{Key, Pair, map_text, partition};

@@ -1,7 +1,6 @@
 //! The board: the stages with their channels and, if the settings ask for it, the Gantt chart.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::PipelineScene;
 use crate::pipeline::lab::PipelineLab;

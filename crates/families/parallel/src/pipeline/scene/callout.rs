@@ -2,7 +2,6 @@
 
 use algorithms::traffic::Service;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::PipelineScene;
 use super::board::{channel_place, stage_place, worker_place};

@@ -7,12 +7,11 @@ mod tests;
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{PACE, PipelineLab};
 use super::oracle::notes;
 use super::process::{Activity, Process};
-use super::{Config, Note, PROCESS, STAGES, Unused, Worker, words};
+use super::{Config, Note, PROCESS, STAGES, Worker, words};
 use crate::gantt::common::Gantt;
 use board::{HUE, Located, RUN_AGAIN};
 
@@ -174,10 +173,6 @@ impl SceneModel<PipelineLab> for PipelineScene {
             key_moment: self.first_backpressure_us.is_some_and(|at_us| now_us < at_us + PACE.key_moment_us),
             ..Scene::default()
         }
-    }
-
-    fn label(&self, _: &Unused, _: &Names) -> Option<MessageLabel> {
-        None
     }
 
     fn act(&self, id: u32, _: u64, LabContext { world, .. }: LabContext<'_, PipelineLab>) -> Reaction {

@@ -2,7 +2,6 @@
 
 use algorithms::threads::Instruction;
 use lab::prelude::*;
-use lab::scene::*;
 use sim::Map;
 
 use super::{Executed, FIRST_COLUMN, RaceScene, STEPS_SHOWN};

@@ -1,7 +1,6 @@
 //! The callout: a stale register, a lost update, a blocked thread, or the result.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::RaceScene;
 use crate::race::lab::RaceLab;

@@ -8,14 +8,13 @@ mod tests;
 use algorithms::bounded::LastN;
 use algorithms::threads::{Instruction, Machine};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::Settings;
 use super::lab::{PACE, RaceLab};
 use super::oracle::counter;
 use crate::threads::common::{endings, play, step_by_hand};
 use crate::threads::oracle::Replay;
-use crate::threads::{INSTRUCTION_US, Process, Step, Unused};
+use crate::threads::{INSTRUCTION_US, Process, Step};
 
 /// The number of instructions in the chart of this interleaving. With more, a phone has no room for their text.
 const STEPS_SHOWN: usize = 6;
@@ -114,10 +113,6 @@ impl SceneModel<RaceLab> for RaceScene {
             key_moment: lost == 0 && (0..self.machine().threads.len()).any(is_stale),
             ..Scene::default()
         }
-    }
-
-    fn label(&self, _: &Unused, _: &Names) -> Option<MessageLabel> {
-        None
     }
 
     fn act(&self, id: u32, _: u64, LabContext { world, .. }: LabContext<'_, RaceLab>) -> Reaction {

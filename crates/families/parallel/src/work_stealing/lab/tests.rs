@@ -139,7 +139,7 @@ fn a_paused_job_is_reported() {
 fn an_early_press_keeps_the_opening_time() {
     let early = Scenario::<StealingLab>::opening(&ENTRY).at_ms(100, cmd::set_text("policy", "stealing"));
     let comparison = testkit::scene::scene(&early.session_at_ms(2_000)).board.remove(1).content;
-    let lab::scene::Content::Histogram(columns) = comparison else { panic!("the comparison comes second") };
+    let lab::prelude::Content::Histogram(columns) = comparison else { panic!("the comparison comes second") };
     let times: Vec<_> = columns.iter().map(|it| (it.label.as_str(), it.count)).collect();
     assert_eq!(times, [("static*", 2_500), ("try shared", 0), ("stealing", 1_000)]);
 }

@@ -1,6 +1,6 @@
 //! The crawl: a tree of the pages seen so far, and the pages on their way through the pool.
 
-use lab::scene::*;
+use lab::prelude::*;
 
 use super::super::oracle::Tally;
 use super::super::pool::Pool;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lab::scene::*;
+use lab::prelude::*;
 
 use super::super::{Config, MAX_WORKERS};
 use super::SLIDER_MAX;
@@ -95,7 +95,7 @@ impl Measurements {
             BoardPart::new("Throughput", curve(0, largest, |point| point.rate, rate_text)),
             BoardPart::new(
                 "Time per job",
-                curve(1, most, |point| point.latency_us / 1_000, |ms| lab::scene::duration(1_000 * ms)),
+                curve(1, most, |point| point.latency_us / 1_000, |ms| lab::prelude::duration(1_000 * ms)),
             ),
         ]
     }

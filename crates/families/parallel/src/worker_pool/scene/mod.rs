@@ -7,13 +7,12 @@ mod steady;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{PACE, PoolLab};
 use super::oracle::notes;
 use super::pool::Pool;
 use super::worker::Worker;
-use super::{Config, Job, Note, Op, PROCESS, Unused};
+use super::{Config, Job, Note, Op, PROCESS};
 use curves::Measurements;
 
 const SLIDER_MAX: u64 = 32;
@@ -122,10 +121,6 @@ impl SceneModel<PoolLab> for PoolScene {
             ],
             ..scene
         }
-    }
-
-    fn label(&self, _: &Unused, _: &Names) -> Option<MessageLabel> {
-        None
     }
 
     fn act(&self, id: u32, _: u64, LabContext { world, .. }: LabContext<'_, PoolLab>) -> Reaction {

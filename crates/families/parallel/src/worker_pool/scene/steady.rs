@@ -1,6 +1,6 @@
 //! The steady scenario: the queue, the workers and the store from left to right, and the curves.
 
-use lab::scene::*;
+use lab::prelude::*;
 
 use super::super::Config;
 use super::super::oracle::Tally;

@@ -15,7 +15,6 @@ use lab::info::scenario::{NumbersOf, OwnerOf};
 use lab::input::identifiers::{IdentifierInfo, Numbering};
 use lab::input::params::Settings;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 use super::client_model::ChordClients;
 use super::oracle::{ChordMetrics, ChordOracle, timely_bounds};
@@ -128,6 +127,7 @@ static INFO: LabInfo = LabInfo {
     },
     lenses: lab::lenses![LensKind::Pane(&panes::POINTERS)],
     opening_lenses: &[LensKind::Pane(&panes::POINTERS), LensKind::Checks],
+    forgets_on_restart: true,
     ..LabInfo::BASE
 };
 
@@ -180,8 +180,6 @@ impl Lab for ChordLab {
     type Oracle = ChordOracle;
     type Clients = ChordClients;
 
-    const FORGETS: bool = true;
-
     lab::derived!(detail, message_look);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
@@ -229,7 +227,7 @@ impl Lab for ChordLab {
         }
     }
 
-    fn metrics(oracle: &ChordOracle, _: &ClientLedger) -> Vec<u64> {
+    fn metrics(oracle: &ChordOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
         oracle.metrics.values()
     }
 
@@ -247,7 +245,7 @@ impl Lab for ChordLab {
         panes::pointers(context)
     }
 
-    fn answer(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+    fn query(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         if let Some(NumbersOf::Fingers(node)) = question.downcast_ref() {
             let known = context.world.node(*node)?.fingers.iter().map(|finger| finger.map(u64::from));
             return Some(Box::new(known.collect::<Option<Vec<u64>>>()?));

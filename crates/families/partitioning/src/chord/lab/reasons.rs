@@ -1,9 +1,7 @@
 //! Names the user's requests, and explains a move without a result or a selected node.
 
 use lab::clients::reach::stopped;
-use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
-use view::duration;
 
 use super::answers::{blocked_stabilization, joining, shared_identifier};
 use super::ring_state::RingState;
@@ -26,7 +24,7 @@ impl ChordScene {
     }
 }
 
-pub(super) fn reason_for(made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+pub(super) fn reason_for(made: UserMove<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
     let ring = RingState::new(context);
     let net = context.world.net();
     let unchanged = |reason: &str| Some(Explanation::new("Nothing changes.", reason));

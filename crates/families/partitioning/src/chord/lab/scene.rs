@@ -1,9 +1,7 @@
 //! The stage: the ring of successors, one finger table, and the route of the reader's latest lookup.
 
-use lab::facts::{Effect, Explanation, Finding, Move};
+use lab::prelude::overlay::{Overlay, Peer, Route, Shortcut};
 use lab::prelude::*;
-use lab::scene::overlay::{Overlay, Peer, Route, Shortcut};
-use lab::scene::*;
 
 use super::answers::{Arrival, Departure, Request, RequestState, cut_off_machines};
 use super::ring_state::RingState;
@@ -303,22 +301,6 @@ impl SceneModel<ChordLab> for ChordScene {
         state_tags(&[(STARTING, self.changing_role(node, context) == Some("newcomer"))])
     }
 
-    fn findings(&self, context: Context<'_>) -> Vec<Finding> {
-        self.all_findings(context)
-    }
-
-    fn name_move(&self, made: Move<'_, Op>, context: Context<'_>) -> Option<String> {
-        made.request().map(|(machine, op)| self.name_request(machine, *op, context))
-    }
-
-    fn explain_move(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
-        reasons::reason_for(made, effect, context)
-    }
-
-    fn explain_node(&self, node: NodeId, context: Context<'_>) -> Option<Explanation> {
-        reasons::describe_node(node, context)
-    }
-
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         let text = match msg.content() {
             Msg::FindSuccessor { lookup, .. } if lookup.is_requested() => format!("{}?", lookup.key),
@@ -328,5 +310,27 @@ impl SceneModel<ChordLab> for ChordScene {
             _ => return None,
         };
         Some(MessageLabel::new(text))
+    }
+
+    fn answers(&self) -> Option<&dyn Answers<ChordLab>> {
+        Some(self)
+    }
+}
+
+impl Answers<ChordLab> for ChordScene {
+    fn findings(&self, context: Context<'_>) -> Vec<Finding> {
+        self.all_findings(context)
+    }
+
+    fn name_move(&self, made: UserMove<'_, Op>, context: Context<'_>) -> Option<String> {
+        made.request().map(|(machine, op)| self.name_request(machine, *op, context))
+    }
+
+    fn explain_move(&self, made: UserMove<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+        reasons::reason_for(made, effect, context)
+    }
+
+    fn explain_node(&self, node: NodeId, context: Context<'_>) -> Option<Explanation> {
+        reasons::describe_node(node, context)
     }
 }

@@ -17,10 +17,8 @@ use crate::hash_ring::placement::Table;
 use crate::hash_ring::{
     Bugs, Change, Config, HashRing, HashRingOracle, KEY_BYTES_MAX, Op, Server, Timer, VNODES_MAX, WEIGHT_MAX,
 };
-use lab::info::pace::Pace;
 use lab::input::sites::KeyQuorum;
 use lab::prelude::*;
-use lab::scene::SceneModel;
 
 /// The lab's catalog entry.
 pub static ENTRY: Entry = Entry::of::<HashRingLab>(&INFO);
@@ -351,7 +349,7 @@ impl Lab for HashRingLab {
         }
     }
 
-    fn answer(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
+    fn query(question: &dyn Any, context: LabContext<'_, Self>) -> Option<Box<dyn Any>> {
         let ask = question.downcast_ref()?;
         Some(Box::new(ring::ring(context.world, context.oracle, context.names, ask)))
     }

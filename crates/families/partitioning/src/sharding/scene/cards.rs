@@ -1,7 +1,6 @@
 //! The cards of the router and the servers.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::traffic::Traffic;
 use super::{RouterState, server_hue};

@@ -1,7 +1,6 @@
 //! The key space as one bar that is cut into shards and heated by writes.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::traffic::Traffic;
 use super::{BOUNDARY, FEWER, MORE, RouterState, SCAN, server_hue};

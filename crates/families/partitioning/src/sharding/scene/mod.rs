@@ -7,7 +7,6 @@ mod traffic;
 mod tree;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::ShardingLab;
 use super::mover::Plan;

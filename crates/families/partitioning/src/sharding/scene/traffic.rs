@@ -2,7 +2,6 @@
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::sharding::lab::{PACE, ShardingLab};
 use crate::sharding::workload::HOT_STREAK;

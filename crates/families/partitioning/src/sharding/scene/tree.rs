@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use lab::prelude::*;
-use lab::scene::*;
 use sim::{Aside, Set};
 
 use crate::sharding::lab::PACE;

@@ -1,7 +1,6 @@
 //! The callouts: wrong answers first, then current faults, then recent events.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{ChainScene, cards, server};
 use crate::chain::lab::PACE;

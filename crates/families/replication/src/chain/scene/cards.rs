@@ -3,7 +3,6 @@
 use algorithms::bounded::LastN;
 use algorithms::client::Job;
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::chain::lab::version;
 use crate::chain::{Node, Op, Server, View};

@@ -9,7 +9,6 @@ use algorithms::bounded::LastN;
 use check::Oracle;
 use check::clients::LINEARIZABILITY;
 use lab::prelude::*;
-use lab::scene::*;
 
 use self::callout::Notice;
 use super::lab::ChainLab;
@@ -157,6 +156,14 @@ impl SceneModel<ChainLab> for ChainScene {
             Msg::Version { version, .. } => MessageLabel::new(format!("v{version} is clean")),
             _ => return None,
         })
+    }
+
+    fn stored(&self, node: NodeId, context: LabContext<'_, ChainLab>) -> Option<Values> {
+        crate::chain::scenario::stored(context.world.node(node)?)
+    }
+
+    fn access(&self, record: &Record<Node>, _: LabContext<'_, ChainLab>) -> Option<Access> {
+        crate::chain::scenario::access(record)
     }
 }
 

@@ -1,7 +1,7 @@
 //! The scene at its key moments.
 
 use lab::cmd;
-use lab::scene::CallOutcome;
+use lab::prelude::CallOutcome;
 use testkit::Scenario;
 use testkit::scene::{
     bug_run, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still, values,

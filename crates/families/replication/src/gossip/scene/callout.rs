@@ -1,7 +1,7 @@
 //! Callouts: protocol failures first, and otherwise the rumor's outcome.
 
-use lab::scene::{Callout, Target};
-use sim::{NodeId, World, cell};
+use lab::prelude::*;
+use sim::cell;
 
 use super::{Context, GossipScene, Notice, blocked_by, running};
 use crate::gossip::lab::PACE;

@@ -5,9 +5,8 @@ mod callout;
 mod tests;
 
 use algorithms::bounded::LastN;
-use lab::prelude::{Event, LabContext, Names, Record};
-use lab::scene::*;
-use sim::{Map, NodeId, World};
+use lab::prelude::*;
+use sim::Map;
 
 use super::lab::{CROWD_MIN, GossipLab, PACE, radius, version_hue};
 use super::swim::MemberState;
@@ -281,6 +280,14 @@ impl SceneModel<GossipLab> for GossipScene {
             (None, Msg::Feedback { was_new: false, .. }) => Some(MessageLabel::new("old news")),
             _ => None,
         }
+    }
+
+    fn stored(&self, node: NodeId, context: Context<'_>) -> Option<Values> {
+        Some(crate::gossip::scenario::stored(context.world.node(node)?))
+    }
+
+    fn access(&self, record: &Record<Node>, _: Context<'_>) -> Option<Access> {
+        crate::gossip::scenario::access(record)
     }
 }
 

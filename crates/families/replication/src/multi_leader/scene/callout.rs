@@ -1,7 +1,6 @@
 //! The explanation of a conflict and of its outcome.
 
-use lab::scene::{Callout, Target};
-use sim::{NodeId, World};
+use lab::prelude::*;
 
 use super::super::oracle::LeadersOracle;
 use super::super::words::city;

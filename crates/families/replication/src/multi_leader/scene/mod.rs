@@ -5,10 +5,8 @@ mod callout;
 mod tests;
 
 use algorithms::clocks::VectorClock;
-use lab::definition::helpers::{hues, shortened, stage_index};
-use lab::prelude::{LabContext, Names, Record};
-use lab::scene::*;
-use sim::{NodeId, World, cell};
+use lab::prelude::*;
+use sim::cell;
 
 use self::callout::{Notice, are_concurrent};
 use super::lab::LeadersLab;
@@ -253,5 +251,9 @@ impl SceneModel<LeadersLab> for LeadersScene {
             siblings => format!("{} siblings", siblings.len()),
         };
         Some(MessageLabel::new(text).leaves(Slot::Row(0)).lands(Slot::Row(0)))
+    }
+
+    fn stored(&self, node: NodeId, context: LabContext<'_, LeadersLab>) -> Option<Values> {
+        Some(crate::multi_leader::scenario::stored(context.world.node(node)?, context.world))
     }
 }

@@ -1,7 +1,7 @@
 //! The multi-leader scene at its key moments.
 
 use lab::cmd::{self, LabCommand};
-use lab::scene::Mark;
+use lab::prelude::Mark;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{

@@ -1,7 +1,7 @@
 //! Majority commit, and the scene at its key moments.
 
 use lab::cmd;
-use lab::scene::CellState;
+use lab::prelude::CellState;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{bug_run, callout_title, check, headline_values, message_labels, save, scene, step_until, still};

@@ -1,7 +1,6 @@
 //! The explanation on the stage: a wrong result, a blocked client, or else the overlap of the quorums.
 
-use lab::scene::*;
-use sim::{NodeId, World};
+use lab::prelude::*;
 
 use super::{Anomaly, DrawnQuorums, QuorumScene, Read, has_timed_out, reachable, stored_at};
 use crate::quorum::client::Phase;

@@ -1,7 +1,6 @@
 //! The cards of servers and clients.
 
-use lab::scene::*;
-use sim::{NodeId, World};
+use lab::prelude::*;
 use view::lens::ring::count;
 
 use super::{Anomaly, CLIENT_TIER, QuorumScene, SERVER_TIER, VALUE_CHARS, has_timed_out, stored_at, version_hue};

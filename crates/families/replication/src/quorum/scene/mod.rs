@@ -10,10 +10,8 @@ mod tests;
 
 use algorithms::bounded::LastN;
 use algorithms::client::Origin;
-use lab::facts::{Effect, Explanation, Finding, Move};
-use lab::prelude::{Command, Event, LabContext, Names, Record, cmd};
-use lab::scene::*;
-use sim::{Map, NodeId, Set, World, cell};
+use lab::prelude::*;
+use sim::{Map, Set, cell};
 
 use self::answers::{Situation, UserRequest, lacks_quorum, name_request};
 use self::repairs::Repairs;
@@ -490,17 +488,14 @@ impl SceneModel<QuorumLab> for QuorumScene {
         })
     }
 
-    /// Keys have fixed replicas here, so the run starts over with one more.
-    fn cluster_actions(&self, context: LabContext<'_, QuorumLab>) -> Vec<SelectionAction> {
-        let count = u64::from(context.world.config().n) + 1;
-        let add = || SelectionAction { label: "Add a replica", commands: vec![cmd::set(Config::N, count)] };
-        Vec::from_iter((count <= Config::N.bounds.1).then(add))
-    }
-
     /// A client that generates only reads has a button for one more.
-    fn actions(&self, selected: Selected, _: LabContext<'_, QuorumLab>) -> Vec<SelectionAction> {
+    fn actions(&self, selected: Selected, context: LabContext<'_, QuorumLab>) -> Vec<SelectionAction> {
         let config = &self.initial;
+        let replicas = u64::from(context.world.config().n);
         match selected {
+            Selected::Cluster if replicas < Config::N.bounds.1 => {
+                vec![SelectionAction { label: "Add a replica", commands: vec![cmd::set(Config::N, replicas + 1)] }]
+            }
             Selected::Node(node) if workload::makes_load(node, config) && !workload::generates_writes(node, config) => {
                 vec![SelectionAction { label: "Read", commands: vec![cmd::request(node, Op::Read(self.key))] }]
             }
@@ -508,17 +503,31 @@ impl SceneModel<QuorumLab> for QuorumScene {
         }
     }
 
+    fn answers(&self) -> Option<&dyn Answers<QuorumLab>> {
+        Some(self)
+    }
+
+    fn stored(&self, node: NodeId, context: LabContext<'_, QuorumLab>) -> Option<Values> {
+        crate::quorum::scenario::stored(context.world.node(node)?)
+    }
+
+    fn access(&self, record: &Record<Node>, _: LabContext<'_, QuorumLab>) -> Option<Access> {
+        crate::quorum::scenario::access(record)
+    }
+}
+
+impl Answers<QuorumLab> for QuorumScene {
     fn findings(&self, context: LabContext<'_, QuorumLab>) -> Vec<Finding> {
         Situation::new(self, context.world, context.names).map(|situation| situation.findings()).unwrap_or_default()
     }
 
-    fn name_move(&self, made: Move<'_, Op>, context: LabContext<'_, QuorumLab>) -> Option<String> {
+    fn name_move(&self, made: UserMove<'_, Op>, context: LabContext<'_, QuorumLab>) -> Option<String> {
         name_request(made, context.names)
     }
 
     fn explain_move(
         &self,
-        made: Move<'_, Op>,
+        made: UserMove<'_, Op>,
         effect: Effect,
         context: LabContext<'_, QuorumLab>,
     ) -> Option<Explanation> {
@@ -531,10 +540,10 @@ impl SceneModel<QuorumLab> for QuorumScene {
 }
 
 /// The servers that a write needs, for the labels of a partition.
-fn write_quorum(config: &Config) -> lab::scene::Quorum {
+fn write_quorum(config: &Config) -> lab::prelude::Quorum {
     // A write first reads the version from R servers, unless it takes the version from a clock.
     let queried = if config.bugs.wall_clock_versions { 0 } else { config.read_quorum() };
-    lab::scene::Quorum {
+    lab::prelude::Quorum {
         voters: (0..config.servers())
             .map(NodeId)
             .filter(|&server| config.counts_for_quorum(server))

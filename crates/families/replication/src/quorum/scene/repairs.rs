@@ -1,7 +1,7 @@
 //! Remembers how each replica has caught up, because the notes of read repair and anti-entropy have the same name.
 
-use lab::scene::{States, state_tags};
-use sim::{NodeId, Record, Set};
+use lab::prelude::*;
+use sim::Set;
 
 use crate::quorum::{Node, Note, StoreReason};
 

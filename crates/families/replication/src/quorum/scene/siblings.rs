@@ -1,10 +1,8 @@
 //! The stage in Dynamo mode: each replica's siblings lie side by side, colored by their writers.
 
 use algorithms::clocks::VectorClock;
-use lab::facts::Move;
-use lab::prelude::{LabContext, Names, Record};
-use lab::scene::*;
-use sim::{NodeId, Set, World};
+use lab::prelude::*;
+use sim::Set;
 use view::lens::ring::count;
 
 use super::{CLIENT_TIER, QuorumScene, SERVER_TIER, has_timed_out, quorum_sliders, reachable};
@@ -197,10 +195,6 @@ impl SceneModel<QuorumLab> for SiblingScene {
         self.base.states(node, context)
     }
 
-    fn name_move(&self, made: Move<'_, Op>, context: LabContext<'_, QuorumLab>) -> Option<String> {
-        self.base.name_move(made, context)
-    }
-
     fn label(&self, msg: &Msg, names: &Names) -> Option<MessageLabel> {
         let values_text = |siblings: &[Sibling]| fit(values(siblings), 11, count(siblings.len(), "value"));
         Some(MessageLabel::new(match msg {
@@ -213,6 +207,24 @@ impl SceneModel<QuorumLab> for SiblingScene {
             Msg::Push(_) => "anti-entropy".into(),
             _ => return self.base.label(msg, names),
         }))
+    }
+
+    fn answers(&self) -> Option<&dyn Answers<QuorumLab>> {
+        Some(self)
+    }
+
+    fn stored(&self, node: NodeId, context: LabContext<'_, QuorumLab>) -> Option<Values> {
+        crate::quorum::scenario::stored(context.world.node(node)?)
+    }
+
+    fn access(&self, record: &Record<Node>, _: LabContext<'_, QuorumLab>) -> Option<Access> {
+        crate::quorum::scenario::access(record)
+    }
+}
+
+impl Answers<QuorumLab> for SiblingScene {
+    fn name_move(&self, made: UserMove<'_, Op>, context: LabContext<'_, QuorumLab>) -> Option<String> {
+        self.base.name_move(made, context)
     }
 }
 

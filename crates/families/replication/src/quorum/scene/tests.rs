@@ -1,7 +1,7 @@
 //! The quorum scene at its key moments.
 
 use lab::cmd;
-use lab::scene::{CallOutcome, Mark, Target};
+use lab::prelude::{CallOutcome, Mark, Target};
 use session::Session;
 use testkit::Scenario;
 

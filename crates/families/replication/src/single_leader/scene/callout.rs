@@ -1,7 +1,6 @@
 //! The explanation on the stage: the most urgent thing that is true of the cluster.
 
-use lab::scene::*;
-use sim::World;
+use lab::prelude::*;
 
 use super::posts::{Post, list};
 use super::{ReplicationScene, can_talk, is_recent, is_running};

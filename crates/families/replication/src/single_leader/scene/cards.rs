@@ -1,8 +1,6 @@
 //! The cards of servers, clients and the monitor.
 
-use lab::prelude::hue;
-use lab::scene::*;
-use sim::{NodeId, World};
+use lab::prelude::*;
 
 use super::{CLIENT_TIER, ReplicationScene, SERVER_TIER, can_talk, is_recent, is_running};
 use crate::single_leader::{Feed, Node};

@@ -1,8 +1,6 @@
 //! The stage of primary log replication: the single-leader stage, with a commit line on each log and the primary's quorum.
 
-use lab::prelude::{Event, LabContext, Names, Record};
-use lab::scene::*;
-use sim::{NodeId, World};
+use lab::prelude::*;
 
 use super::{ReplicationScene, SERVER_TIER, can_talk, is_recent, is_running};
 use crate::single_leader::lab::PACE;
@@ -240,6 +238,14 @@ impl SceneModel<ReplicationLab> for MajorityScene {
             Msg::Has { end, .. } if *end > self.committed => Some(MessageLabel::new(format!("has #{}", end.index))),
             _ => self.base.label(msg, names),
         }
+    }
+
+    fn stored(&self, node: NodeId, context: LabContext<'_, ReplicationLab>) -> Option<Values> {
+        crate::single_leader::scenario::stored(context.world.node(node)?)
+    }
+
+    fn access(&self, record: &Record<Node>, context: LabContext<'_, ReplicationLab>) -> Option<Access> {
+        crate::single_leader::scenario::access(record, context.world)
     }
 }
 

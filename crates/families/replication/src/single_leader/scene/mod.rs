@@ -9,9 +9,8 @@ mod tests;
 
 use algorithms::bounded::LastN;
 use algorithms::client::Origin;
-use lab::prelude::{Command, Event, LabContext, Names, Record, hue};
-use lab::scene::*;
-use sim::{Map, NodeId, World};
+use lab::prelude::*;
+use sim::Map;
 
 pub(super) use self::majority::MajorityScene;
 use self::posts::{Post, PostRegistry, author_index};
@@ -360,6 +359,14 @@ impl SceneModel<ReplicationLab> for ReplicationScene {
             Msg::Lead(epoch) if *epoch > self.epoch => MessageLabel::new("take over"),
             Msg::Read { .. } | Msg::Has { .. } | Msg::Lead(_) | Msg::Leads(_) => return None,
         })
+    }
+
+    fn stored(&self, node: NodeId, context: LabContext<'_, ReplicationLab>) -> Option<Values> {
+        crate::single_leader::scenario::stored(context.world.node(node)?)
+    }
+
+    fn access(&self, record: &Record<Node>, context: LabContext<'_, ReplicationLab>) -> Option<Access> {
+        crate::single_leader::scenario::access(record, context.world)
     }
 }
 

@@ -1,8 +1,8 @@
 //! The names of posts on the stage, and which of them are acknowledged or lost.
 
 use algorithms::client::Origin;
-use lab::scene::Shelf;
-use sim::{Map, NodeId, World};
+use lab::prelude::*;
+use sim::Map;
 
 use super::NAMED_MAX;
 use crate::single_leader::oracle::log_of;

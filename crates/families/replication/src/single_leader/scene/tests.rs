@@ -1,7 +1,7 @@
 //! The single-leader scene at its key moments.
 
 use lab::cmd;
-use lab::scene::CellState;
+use lab::prelude::CellState;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{check, save};

@@ -2,7 +2,6 @@
 
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::{Callout, Target};
 
 use super::{applied_config, pool_name, pools};
 use crate::bulkhead::lab::PACE;

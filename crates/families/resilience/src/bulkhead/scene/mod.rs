@@ -7,7 +7,6 @@ mod requests;
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::BulkheadLab;
 use super::panes::hue_of;

@@ -1,7 +1,6 @@
 //! Draws the thread pools inside the checkout service: a row of threads and a queue for each.
 
 use lab::prelude::*;
-use lab::scene::{BoardPart, Cell, CellState, Content, Place, Strip, Strips, Target, Verdict};
 
 use super::{applied_config, pool_name, short_name};
 use crate::bulkhead::panes::hue_of;

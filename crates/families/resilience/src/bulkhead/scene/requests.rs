@@ -1,7 +1,6 @@
 //! The headlines: the share of each kind's calls that fail or are late.
 
 use lab::prelude::*;
-use lab::scene::{Headline, Samples};
 
 use crate::bulkhead::client_model::noun;
 use crate::bulkhead::lab::BulkheadLab;

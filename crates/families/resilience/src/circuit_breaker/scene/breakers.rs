@@ -4,7 +4,6 @@ use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
 use algorithms::traffic::breaker::State;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::cast::service_index;
 use crate::circuit_breaker::lab::PACE;

@@ -3,7 +3,6 @@
 use algorithms::traffic::Outcome;
 use algorithms::traffic::breaker::State;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::cast::{self, PAYMENTS, service_hue};
 use crate::circuit_breaker::oracle::{Stats, breaker_state};

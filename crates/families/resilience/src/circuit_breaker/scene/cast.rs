@@ -2,7 +2,6 @@
 
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::circuit_breaker::{CALLER, SERVERS, SERVICES};
 

@@ -7,7 +7,6 @@ mod cast;
 
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::caller::Circuit;
 use super::client_model::PAYMENT;

@@ -1,7 +1,6 @@
 //! Chooses the callout that explains the current situation.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{FailoverScene, fault, is_recent};
 use crate::failover::lab::PACE;

@@ -1,7 +1,6 @@
 //! The cards of the clients, the router and the regions.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::writes::Writes;
 use crate::failover::words::PLACES;

@@ -7,7 +7,6 @@ mod writes;
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::*;
 
 use self::callout::Notice;
 use self::writes::Writes;

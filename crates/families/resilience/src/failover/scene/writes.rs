@@ -2,8 +2,7 @@
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use lab::prelude::{Event, Record, World, hue};
-use lab::scene::*;
+use lab::prelude::*;
 
 use crate::failover::oracle::{FailoverOracle, region_index};
 use crate::failover::{CallId, Node, Note, REGIONS, Store, Timer};

@@ -3,7 +3,6 @@
 use algorithms::traffic::Outcome;
 use check::Property;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::RetryScene;
 use super::cards::retries_left;

@@ -1,7 +1,6 @@
 //! The cards of the clients, the layers and the database, and the database's queue.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::requests::Requests;
 use crate::common::mode_label;

@@ -10,7 +10,6 @@ mod tree;
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{RetryLab, brief_outage};
 use super::oracle::RetryOracle;

@@ -2,8 +2,8 @@
 
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
-use lab::scene::CallOutcome;
-use sim::{Command, Event, Map, NodeId, Record, World};
+use lab::prelude::*;
+use sim::Map;
 
 use super::tree::CallTree;
 use crate::retry_backoff::{Attempt, CallId, Intent, Msg, Node, Note, SERVICE, Timer};

@@ -2,7 +2,6 @@
 
 use algorithms::traffic::Jitter;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::cards::{crowd_radius, running, service_pool};
 use crate::retry_backoff::oracle::RetryOracle;

@@ -3,7 +3,6 @@
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::retry_backoff::{Intent, Msg, Node, Note, Op, SERVICE, Timer};
 use crate::services::Service;

@@ -2,7 +2,6 @@
 
 use algorithms::traffic::breaker::State;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::cards::{bottleneck, breaker, is_impaired, threads_waiting};
 use super::requests::Requests;

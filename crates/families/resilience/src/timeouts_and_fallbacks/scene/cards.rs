@@ -2,7 +2,6 @@
 
 use algorithms::traffic::breaker::State;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::requests::Requests;
 use crate::common::mode_label;

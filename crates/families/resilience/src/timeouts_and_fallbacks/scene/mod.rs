@@ -6,7 +6,6 @@ mod requests;
 
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{PACE, PagesLab};
 use super::words::{answer_text, service_name};

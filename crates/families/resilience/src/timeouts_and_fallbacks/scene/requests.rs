@@ -1,7 +1,6 @@
 //! The recent results of requests, for the cards, the callout and the headlines.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::cards::{pages, waited_us};
 use crate::common::RecentOutcomes;

@@ -1,7 +1,6 @@
 //! Chooses the callout: the worst thing that is true now, or else the latest event.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::active_name_node;
 use crate::distributed_files::lab::{FilesLab, PACE};

@@ -4,7 +4,6 @@ mod callout;
 mod shelves;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{FilesLab, PACE};
 use super::placement::{RACKS, rack, rack_number};

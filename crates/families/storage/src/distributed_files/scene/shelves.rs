@@ -1,7 +1,6 @@
 //! The chunks of each data node, as tiles below its card.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{CHUNK_HUE, PRESS_IDS_PER_NODE, active_name_node, moves_chunks};
 use crate::distributed_files::lab::FilesLab;

@@ -1,7 +1,6 @@
 //! The callout: a crash or a wrong result first, then the latest lookup, scan, recovery or merge.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::lab::LsmLab;
 use super::super::oracle::{LsmMetrics, Mismatch, describe};

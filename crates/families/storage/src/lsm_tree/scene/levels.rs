@@ -1,8 +1,6 @@
 //! The tree as rows of key ranges: the memtable, then one row per run in the order in which a read checks them.
 
-use lab::prelude::LabContext;
-use lab::scene::*;
-use sim::World;
+use lab::prelude::*;
 
 use super::super::lab::LsmLab;
 use super::super::oracle::Mismatch;

@@ -7,7 +7,6 @@ use std::collections::VecDeque;
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 use sim::Write;
 
 use super::lab::{LsmLab, PACE, activity};
@@ -362,5 +361,10 @@ impl SceneModel<LsmLab> for LsmScene {
             _ => Vec::new(),
         };
         Reaction::Commands(ops.into_iter().map(|op| cmd::request("n1", op)).collect())
+    }
+
+    fn access(&self, record: &Record<Store>, _: LabContext<'_, LsmLab>) -> Option<Access> {
+        let crate::lsm_tree::Reply::Value(value) = record.reply()? else { return None };
+        Some(Access::Read(lab::info::scenario::register(*value)))
     }
 }

@@ -43,15 +43,13 @@ impl Lab for RewordedLab {
     type Oracle = RewordedOracle;
     type Clients = NoClients;
 
-    const FORGETS: bool = ClocksLab::FORGETS;
-
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let Setup { config, cluster, oracle, names, layout, fault_model, planned_ops, closing_ops } =
             ClocksLab::setup(run);
         Setup { config, cluster, oracle: RewordedOracle(oracle), names, layout, fault_model, planned_ops, closing_ops }
     }
 
-    fn scene_model(_: RunConfig<'_>) -> Box<dyn lab::scene::SceneModel<Self>> {
+    fn scene_model(_: RunConfig<'_>) -> Box<dyn lab::prelude::SceneModel<Self>> {
         Box::new(testkit::scene::BlankScene)
     }
 
@@ -67,8 +65,8 @@ impl Lab for RewordedLab {
         Narration::of(ClocksLab::narrate(record, names).weight, MISLEADING).no_subject()
     }
 
-    fn metrics(oracle: &RewordedOracle, ledger: &ClientLedger) -> Vec<u64> {
-        ClocksLab::metrics(&oracle.0, ledger)
+    fn metrics(oracle: &RewordedOracle, ledger: &ClientLedger, now_us: u64) -> Vec<u64> {
+        ClocksLab::metrics(&oracle.0, ledger, now_us)
     }
 
     fn opening_us(world: &World<Process>) -> u64 {

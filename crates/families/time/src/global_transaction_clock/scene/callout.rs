@@ -1,7 +1,6 @@
 //! The callout: a broken order comes first, then whatever keeps a replica from applying transactions.
 
-use lab::scene::{Callout, Target};
-use sim::World;
+use lab::prelude::*;
 
 use super::tape::{Tape, Tapes};
 use super::{CatchUp, is_running, replica_name};

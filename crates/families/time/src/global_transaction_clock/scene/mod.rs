@@ -5,9 +5,7 @@ mod tape;
 #[cfg(test)]
 mod tests;
 
-use lab::prelude::{LabContext, Names, Record};
-use lab::scene::*;
-use sim::{NodeId, World};
+use lab::prelude::*;
 
 use self::tape::{Tape, Tapes, store_of};
 use super::lab::{PACE, SequencerLab};

@@ -3,8 +3,7 @@
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
-use lab::scene::{Cell, CellState, Cursor, Shelf};
-use sim::{NodeId, World};
+use lab::prelude::*;
 
 use crate::global_transaction_clock::lab::hue_of;
 use crate::global_transaction_clock::{Msg, Node, Replica, Store, Tx};

@@ -169,11 +169,6 @@ impl PhysicalOracle {
         }
     }
 
-    /// Returns the metrics so far.
-    pub const fn metrics(&self) -> PhysicalMetrics {
-        self.counts
-    }
-
     /// Returns the metrics at a time after the latest step. Clocks drift and slew between steps.
     pub fn metrics_at(&self, now_us: u64) -> PhysicalMetrics {
         let Some(config) = &self.config else { return self.counts };

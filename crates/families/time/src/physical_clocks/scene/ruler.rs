@@ -2,7 +2,6 @@
 //! lies.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::Node;
 use super::super::lab::error_and_estimate;

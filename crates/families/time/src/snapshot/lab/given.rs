@@ -1,8 +1,6 @@
 //! Given balances and channels, with which a run can start, and the recorded state that an exercise asks for.
 
-use lab::info::GivenInfo;
 use lab::info::scenario::NumbersOf;
-use lab::input::given::GivenField;
 use lab::prelude::*;
 
 use super::super::{Config, OPENING_BALANCE};

@@ -1,8 +1,6 @@
 //! The callout: a post that is held back, or the latest reordering, conflict or violation.
 
-use lab::prelude::{Names, Record};
-use lab::scene::{Callout, Target};
-use sim::{NodeId, World};
+use lab::prelude::*;
 
 use super::{clipped, lost_versions};
 use crate::vector_clocks::lab::PACE;

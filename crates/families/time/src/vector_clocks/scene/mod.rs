@@ -6,11 +6,9 @@ mod tests;
 
 use std::collections::VecDeque;
 
-use lab::prelude::{LabContext, Names, Record, cmd};
-use lab::scene::*;
-use sim::{NodeId, Set, World};
+use lab::prelude::*;
+use sim::Set;
 use view::lens::comparison::Clock;
-use view::shapes;
 
 use self::callout::Notices;
 use super::causal_delivery::delivery_order;

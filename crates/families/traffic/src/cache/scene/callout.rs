@@ -1,7 +1,6 @@
 //! Chooses the callout that explains the current situation.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::cards::{entries, is_overloaded, queued, ttl_left_us, waiters};
 use super::reads::{Reads, bypassing_read};

@@ -1,7 +1,6 @@
 //! The cards and queues of the clients, the cache and the database.
 
 use lab::prelude::*;
-use lab::scene::*;
 use sim::cell;
 
 use super::reads::{ReadResult, Reads};

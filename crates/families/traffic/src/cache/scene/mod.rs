@@ -5,7 +5,6 @@ mod cards;
 mod reads;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::CacheLab;
 use super::{CACHE, Config, DATABASE, Msg, Node, SERVERS, WritePolicy};
@@ -120,5 +119,13 @@ impl SceneModel<CacheLab> for CacheScene {
             Msg::Release { .. } => MessageLabel::new("release lease"),
         };
         Some(label)
+    }
+
+    fn stored(&self, node: NodeId, context: LabContext<'_, CacheLab>) -> Option<Values> {
+        crate::cache::scenario::stored(context.world.node(node)?, context.world)
+    }
+
+    fn access(&self, record: &Record<Node>, context: LabContext<'_, CacheLab>) -> Option<Access> {
+        crate::cache::scenario::access(record, context.world)
     }
 }

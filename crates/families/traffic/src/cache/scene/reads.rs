@@ -1,9 +1,8 @@
 //! Follows each read at its client, for the clients' cards and the headlines.
 
 use algorithms::bounded::LastN;
-use lab::clients::ClientLedger;
-use lab::scene::{Headline, Samples, Window};
-use sim::{Command, Event, Map, NodeId, Record};
+use lab::prelude::*;
+use sim::Map;
 
 use crate::cache::client_model::READ;
 use crate::cache::{Msg, Node, Note, Timer};

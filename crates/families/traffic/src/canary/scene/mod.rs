@@ -4,7 +4,6 @@ mod callout;
 mod users;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{CanaryLab, PACE};
 use super::words::version;

@@ -1,6 +1,6 @@
 //! The grid of users: one cell per hash bucket, colored by version, and red once its users have seen errors.
 
-use lab::scene::*;
+use lab::prelude::*;
 
 use super::version_hue;
 use crate::canary::oracle::CanaryOracle;

@@ -1,7 +1,6 @@
 //! The callout, which explains why requests are slow or unanswered, and the key moment.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::curve::Sample;
 use super::{FULL_PPM, stations, waiting};

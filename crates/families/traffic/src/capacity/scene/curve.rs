@@ -1,7 +1,6 @@
 //! The latency curve: the line from queueing theory, the loads measured so far, and a dot at the current load.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{FULL_PPM, LOAD_MAX_PPM};
 use crate::capacity::lab::theory;

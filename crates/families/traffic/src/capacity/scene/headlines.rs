@@ -1,7 +1,6 @@
 //! The headlines: latency and unanswered requests, as the clients see them.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::capacity::Node;
 use crate::capacity::lab::PACE;

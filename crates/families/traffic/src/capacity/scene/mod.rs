@@ -7,11 +7,10 @@ mod headlines;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{CapacityLab, theory};
 use super::oracle::CapacityOracle;
-use super::{Config, Msg, Node, SERVER, Timer};
+use super::{Config, Node, SERVER, Timer};
 use crate::serving::{CLIENTS, Station, lab as serving};
 use callout::Symptoms;
 use curve::LatencyCurve;
@@ -115,11 +114,6 @@ impl SceneModel<CapacityLab> for CapacityScene {
             scene.wires.push(Wire::new(id.index(), SERVER.index()));
         }
         scene
-    }
-
-    /// Dozens of identical requests pass each second, so all of them are routine traffic.
-    fn label(&self, _: &Msg, _: &Names) -> Option<MessageLabel> {
-        None
     }
 }
 

@@ -4,7 +4,6 @@ mod page;
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{GatewayLab, PACE};
 use super::oracle::{GatewayOracle, SLOW_US, Trace};

@@ -1,7 +1,6 @@
 //! The page on the stage: its tiles, and the callout that explains them.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::gateway::oracle::{SLOW_US, Trace};
 use crate::gateway::words::{counted, part_name};

@@ -1,7 +1,6 @@
 //! Chooses the callout that explains the current situation.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::cards::{fails_open, in_rotation, is_connected, is_failing, load_percent, none_passes_check, server_name};
 use super::hotspot::Hotspots;

@@ -1,7 +1,6 @@
 //! The cards of the clients, the balancer and the servers, and the servers' queues.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{REQUEST_HUE, queues};
 use crate::load_balancing::lab::ROOMY;

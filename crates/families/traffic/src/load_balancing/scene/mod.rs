@@ -8,7 +8,6 @@ mod traffic;
 
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::BalanceLab;
 use super::{BALANCER, Config, Health, Msg, Node, Sessions};

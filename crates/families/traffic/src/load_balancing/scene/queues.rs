@@ -1,7 +1,6 @@
 //! The servers' queues on one scale, and the two servers that the balancer has just compared.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::REQUEST_HUE;
 use super::cards::{fails_open, in_rotation, is_failing, queue_length, server_letters, server_name};

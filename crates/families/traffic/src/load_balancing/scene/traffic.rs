@@ -1,7 +1,6 @@
 //! Figures about the latest requests: response times, errors, lost sessions, and each server's request rate.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use crate::load_balancing::lab::{BalanceLab, PACE};
 use crate::load_balancing::oracle::{BalanceOracle, Loss};

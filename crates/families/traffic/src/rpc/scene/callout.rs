@@ -1,7 +1,6 @@
 //! The callout: the truth about a call, which its client may not know.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::calls::{Call, Calls, End};
 use super::{client_name, short};

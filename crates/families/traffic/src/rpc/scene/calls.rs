@@ -3,7 +3,6 @@
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::{Samples, Shelf, Window};
 use sim::Map;
 
 use crate::rpc::{CallId, Cell, Msg, Node, Note, Numbers, SERVER};

@@ -4,7 +4,6 @@ mod callout;
 mod calls;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::RpcLab;
 use super::words::failure;

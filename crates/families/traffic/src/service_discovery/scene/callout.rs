@@ -1,7 +1,6 @@
 //! The callout: the most important way in which the registry's list differs from the truth, or has just changed.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::DiscoveryScene;
 use super::list::{entries, has_outlived_sweep};

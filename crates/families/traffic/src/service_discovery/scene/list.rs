@@ -1,7 +1,6 @@
 //! The registry's list on the board: one row per instance, with a bar for the TTL that is left.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::DiscoveryScene;
 use crate::service_discovery::lab::DiscoveryLab;

@@ -8,7 +8,6 @@ mod tests;
 use algorithms::bounded::LastN;
 use algorithms::traffic::Outcome;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::client::Step;
 use super::lab::{DiscoveryLab, PACE};

@@ -1,7 +1,6 @@
 //! The callouts that both protocols have, and the times for which callouts stay.
 
 use lab::prelude::*;
-use lab::scene::{Callout, Target};
 
 use super::{Context, bank_name, cards, history};
 use crate::commitment::lab::LabProtocol;

@@ -1,7 +1,6 @@
 //! The parts that the cards of both protocols have.
 
 use lab::prelude::*;
-use lab::scene::*;
 use sim::cell;
 
 use super::{Context, TransferState, history};

@@ -7,7 +7,6 @@ pub(crate) mod states;
 mod transfers;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{CommitLab, LabProtocol};
 use super::oracle::TxHistory;

@@ -1,7 +1,6 @@
 //! The states that both protocols have, for a scenario's claims. They are about the transfer that the node's card shows.
 
 use lab::prelude::*;
-use lab::scene::{States, state_tags};
 
 use super::cards::{account, shown_tx};
 use super::{Context, TransferState, history};

@@ -2,7 +2,6 @@
 //! in one step, so it is remembered for a while.
 
 use lab::prelude::*;
-use lab::scene::{Callout, SceneModel, Target};
 
 use super::{Context, LockScene, believers, cards};
 use crate::distributed_lock::lab::PACE;

@@ -1,7 +1,6 @@
 //! The cards of the stores, the workers and the database.
 
 use lab::prelude::*;
-use lab::scene::*;
 use sim::cell;
 
 use super::{Context, LockScene};

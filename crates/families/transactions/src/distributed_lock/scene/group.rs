@@ -1,7 +1,6 @@
 //! The group of lock managers: its registry's card, each manager's state, and the callouts about its members.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{Context, LockScene, cards};
 use crate::distributed_lock::lab::PACE;

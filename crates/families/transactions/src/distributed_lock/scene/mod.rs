@@ -7,7 +7,6 @@ mod group;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::*;
 use sim::Map;
 
 use super::lab::LockLab;

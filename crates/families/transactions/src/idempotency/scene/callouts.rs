@@ -1,6 +1,6 @@
 //! The callouts: lost messages, recognized retries and billing errors.
 
-use lab::scene::{Callout, Target};
+use lab::prelude::*;
 
 use super::Context;
 use crate::idempotency::lab::PACE;

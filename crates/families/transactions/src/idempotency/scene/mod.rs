@@ -6,7 +6,6 @@ mod tables;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::lab::{IdempotencyLab, LOSS};
 use super::oracle::{ChargeOracle, PaymentHistory};

@@ -2,8 +2,7 @@
 
 use std::cmp::Reverse;
 
-use lab::prelude::NodeId;
-use lab::scene::{BoardPart, Cell, CellState, Content, Strip, Strips};
+use lab::prelude::*;
 use sim::cell;
 
 use super::Context;

@@ -1,7 +1,6 @@
 //! Callouts, in order of priority: a crashed database, a deadlock, a recent abort, and an ordinary wait.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::client_name;
 use crate::lock_ordering::database::{IDLE_US, Locks};

@@ -3,7 +3,6 @@
 //! Accounts and clients alternate around a rectangle, so a deadlock among the regular transfers is a closed loop.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{client_hue, client_name};
 use crate::lock_ordering::database::Locks;

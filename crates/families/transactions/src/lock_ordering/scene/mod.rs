@@ -6,7 +6,6 @@ mod graph;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::client::Client;
 use super::database::Locks;

@@ -1,7 +1,6 @@
 //! Chooses the callout from the state of the order in focus, so that it holds for as long as it is true.
 
 use lab::prelude::*;
-use lab::scene::{Callout, Target};
 
 use super::super::words::{STEP_WORDS, StepWords};
 use super::{NAMES, Node, ORDERS, OrderView, PAYMENT, PRICE, Phase, STEPS, cards};

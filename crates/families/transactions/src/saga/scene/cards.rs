@@ -1,7 +1,7 @@
 //! The cards of the order service, the broker and the three services. Each keeps its rows for the whole run.
 
+use lab::prelude::Status as CardStatus;
 use lab::prelude::*;
-use lab::scene::{CallOutcome, Card, Mark, Row, Slot, Status as CardStatus, StatusKind};
 
 use super::super::words::{STEP_WORDS, StepWords};
 use super::{BROKER, Node, ORDERS, OrderView, PAYMENT, PRICE, Phase, Status, database, dollars, order_hue};

@@ -11,7 +11,6 @@ mod trail;
 use std::collections::VecDeque;
 
 use lab::prelude::*;
-use lab::scene::*;
 use sim::cell;
 
 use super::lab::SagaLab;

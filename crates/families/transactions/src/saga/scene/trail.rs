@@ -1,6 +1,6 @@
 //! The trail of the order in focus: its steps above their compensations, numbered in the order in which they ran.
 
-use lab::scene::{BoardPart, Cell, CellState, Content, Strip, Strips};
+use lab::prelude::*;
 
 use super::{OrderView, order_hue};
 use crate::saga::words::STEP_WORDS;

@@ -1,7 +1,6 @@
 //! Chooses the callout. A lasting situation is read from the current state, and a decision is remembered for a while.
 
 use lab::prelude::*;
-use lab::scene::{Callout, Target};
 
 use super::{Context, Node, doubt, stalled_on};
 use crate::commitment::oracle::{TxHistory, can_reach};

@@ -2,7 +2,6 @@
 //! pre-commit and commit.
 
 use lab::prelude::*;
-use lab::scene::*;
 use sim::cell;
 
 use super::{Context, Node, doubt, stalled_on};

@@ -6,7 +6,6 @@ mod cards;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::participant::Doubt;
 use super::{Config, Node};

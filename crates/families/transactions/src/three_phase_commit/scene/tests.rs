@@ -1,6 +1,6 @@
 //! Tests of what the stage shows at the key moments, and of its layout.
 
-use lab::scene::CallOutcome::{Failed, Ok, Waiting};
+use lab::prelude::CallOutcome::{Failed, Ok, Waiting};
 use testkit::Scenario;
 use testkit::scene::{bug_run, callout_title, check, headline_values, save, still, title, values};
 

@@ -2,7 +2,6 @@
 //! one step, so it is remembered for a while.
 
 use lab::prelude::*;
-use lab::scene::{Callout, Target};
 
 use super::{Context, Node, cards};
 use crate::commitment::oracle::{TxHistory, Waiter};

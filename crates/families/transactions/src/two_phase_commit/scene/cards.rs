@@ -1,7 +1,6 @@
 //! The cards of the coordinator and the banks. Each keeps the same rows for the whole run, so that nothing moves.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{Context, Node};
 use crate::commitment::oracle::{Lock, Waiter};

@@ -9,7 +9,6 @@ mod cards;
 mod tests;
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{Config, Node};
 use crate::commitment::lab::CommitLab;

@@ -1,9 +1,7 @@
 //! The statements that are true of a run now, in the order in which they matter.
 
 use lab::clients::reach::{is_lossy, is_running, severed, shortest_way_us, stopped};
-use lab::facts::{Explanation, Finding, Rank, offer_repair};
 use lab::prelude::*;
-use lab::scene::duration;
 
 use super::Situation;
 use super::history::{Election, Trigger};

@@ -1,22 +1,20 @@
 //! Names the lab's own move, and says why a move has changed nothing.
 
 use lab::clients::reach::{is_running, passes, stopped};
-use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
-use lab::scene::duration;
 
 use super::Situation;
 use crate::classic_election::Op;
 use crate::classic_election::oracle::leader_of;
 use crate::words::obstacles::{Touched, describe};
 
-pub(in crate::classic_election::scene) fn name_move(made: Move<'_, Op>, names: &Names) -> Option<String> {
+pub(in crate::classic_election::scene) fn name_move(made: UserMove<'_, Op>, names: &Names) -> Option<String> {
     let (node, Op::Elect) = made.request()?;
     Some(format!("You told {} to start an election.", names.of(node)))
 }
 
 impl Situation<'_> {
-    pub fn explain_move(self, made: Move<'_, Op>, effect: Effect) -> Option<Explanation> {
+    pub fn explain_move(self, made: UserMove<'_, Op>, effect: Effect) -> Option<Explanation> {
         let touched = Touched::by(made);
         if effect != Effect::None {
             return None;

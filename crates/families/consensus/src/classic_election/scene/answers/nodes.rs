@@ -1,9 +1,7 @@
 //! Says what a selected node waits for.
 
 use lab::clients::reach::{is_running, severed, stopped};
-use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
-use lab::scene::duration;
 
 use super::Situation;
 use crate::classic_election::Timer;

@@ -1,9 +1,7 @@
 //! The statements that are true of a run now, in the order in which they matter.
 
 use lab::clients::reach::{is_running, passes, stopped};
-use lab::facts::{Explanation, Finding, Rank, offer_repair};
 use lab::prelude::*;
-use lab::scene::duration;
 use view::lens::ring::count;
 
 use super::{Situation, Source, offer_backoff};

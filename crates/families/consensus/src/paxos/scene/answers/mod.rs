@@ -7,9 +7,7 @@ mod nodes;
 mod proposal;
 
 use lab::clients::reach::{stalled, stopped};
-use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
-use lab::scene::duration;
 
 use super::{Context, PaxosScene, reach};
 use crate::paxos::{Bugs, Config, Decree, Node, Note};

@@ -1,16 +1,14 @@
 //! Names the lab's own moves, and says why a move has changed nothing.
 
 use lab::clients::reach::{is_lossy, is_running, stalled};
-use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
-use lab::scene::duration;
 
 use super::{Situation, offer_backoff};
 use crate::paxos::scene::reach;
 use crate::paxos::{Config, Op};
 use crate::words::obstacles::Touched;
 
-pub(in crate::paxos::scene) fn name_move(made: Move<'_, Op>, names: &Names) -> Option<String> {
+pub(in crate::paxos::scene) fn name_move(made: UserMove<'_, Op>, names: &Names) -> Option<String> {
     let switch = |value: (u64, u64)| if value.0 == 0 { "off" } else { "on" };
     match made.commands().collect::<Vec<_>>()[..] {
         [&Command::Request { node, op: Op::Propose(value) }] => {
@@ -32,7 +30,7 @@ pub(in crate::paxos::scene) fn name_move(made: Move<'_, Op>, names: &Names) -> O
 }
 
 impl Situation<'_> {
-    pub fn explain_move(self, made: Move<'_, Op>, effect: Effect) -> Option<Explanation> {
+    pub fn explain_move(self, made: UserMove<'_, Op>, effect: Effect) -> Option<Explanation> {
         if effect != Effect::None {
             return None;
         }

@@ -1,7 +1,6 @@
 //! Says what a selected acceptor or proposer waits for.
 
 use lab::clients::reach::{is_running, passes, stalled};
-use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
 
 use super::{Situation, offer_backoff};

@@ -1,7 +1,6 @@
 //! Follows the user's latest proposal from the request to its end.
 
 use lab::clients::reach::{severed, stopped};
-use lab::facts::{Explanation, Finding, Rank, offer_repair};
 use lab::prelude::*;
 
 use super::{Situation, offer_backoff};

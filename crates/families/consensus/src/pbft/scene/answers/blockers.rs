@@ -1,9 +1,7 @@
 //! The findings that keep payments from going through.
 
 use lab::clients::reach::{is_lossy, is_running, passes, severed, severed_either_way, stalled, stopped};
-use lab::facts::{Explanation, Finding, Rank, offer_repair};
 use lab::prelude::*;
-use lab::scene::duration;
 
 use super::Situation;
 use crate::pbft::Behavior;

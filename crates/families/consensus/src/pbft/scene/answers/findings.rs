@@ -1,7 +1,6 @@
 //! The statements that are true of a run now, in the order in which they matter.
 
 use lab::clients::reach::{passes, stalled};
-use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 
 use super::{Dismissal, Situation};

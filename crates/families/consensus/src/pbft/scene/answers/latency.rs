@@ -1,9 +1,7 @@
 //! Estimates the time of a payment from the latencies of the links.
 
 use lab::clients::reach::{is_running, passes, shortest_way_us};
-use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
-use lab::scene::duration;
 
 use super::Situation;
 use crate::pbft::client::replies_needed;

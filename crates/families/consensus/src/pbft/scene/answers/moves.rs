@@ -1,7 +1,6 @@
 //! Names the lab's own moves, and says why a move has changed nothing.
 
 use lab::clients::reach::{is_lossy, is_running};
-use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 
 use super::Situation;
@@ -9,7 +8,7 @@ use crate::pbft::{Behavior, Op};
 use crate::words::obstacles::Touched;
 
 impl Situation<'_> {
-    pub fn name_move(self, made: Move<'_, Op>) -> Option<String> {
+    pub fn name_move(self, made: UserMove<'_, Op>) -> Option<String> {
         let (node, &op) = made.request()?;
         let name = self.names.of(node);
         let send = |to: NodeId, message: &str| format!("had {name} send {} a false {message}", self.names.of(to));
@@ -28,7 +27,7 @@ impl Situation<'_> {
         Some(format!("You {deed}."))
     }
 
-    pub fn explain_move(self, made: Move<'_, Op>, effect: Effect) -> Option<Explanation> {
+    pub fn explain_move(self, made: UserMove<'_, Op>, effect: Effect) -> Option<Explanation> {
         let touched = Touched::by(made);
         if effect != Effect::None {
             return None;

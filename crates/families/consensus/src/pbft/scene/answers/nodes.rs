@@ -1,7 +1,6 @@
 //! Says what a selected replica or client waits for.
 
 use lab::clients::reach::{is_running, stalled};
-use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
 
 use super::Situation;

@@ -1,7 +1,6 @@
 //! Follows the user's latest request: a payment, or an order to a traitor.
 
 use lab::clients::reach::is_running;
-use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 
 use super::Situation;

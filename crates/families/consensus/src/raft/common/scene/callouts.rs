@@ -2,7 +2,6 @@
 
 use check::{Oracle, Property};
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::RaftLab;
 use super::writes::{short_text, writes};

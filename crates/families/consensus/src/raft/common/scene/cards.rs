@@ -1,7 +1,6 @@
 //! The nodes and links of the mesh.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::membership::MemberState;
 use super::writes::{SHORT_CHARS, short_text};

@@ -1,9 +1,6 @@
 //! Tracks which servers count toward the majority, and offers the buttons that change that.
 
-use lab::cmd::LabCommand;
-use lab::definition::SelectionAction;
 use lab::prelude::*;
-use lab::scene::{Status, StatusKind};
 use sim::{Presence, Set};
 
 use super::{RaftScene, is_active, reaches_quorum, running_servers, server};

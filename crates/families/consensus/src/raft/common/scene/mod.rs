@@ -14,10 +14,7 @@ mod writes;
 use std::ops::Range;
 
 use lab::clients::reach::{is_running, passes};
-use lab::definition::{Selected, SelectionAction};
-use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
-use lab::scene::*;
 
 use self::answers::{Cluster, History, Recovery};
 use self::callouts::Moment;
@@ -252,25 +249,38 @@ impl SceneModel<RaftLab> for RaftScene {
     }
 
     fn actions(&self, selected: Selected, context: LabContext<'_, RaftLab>) -> Vec<SelectionAction> {
-        let Selected::Node(node) = selected else { return Vec::new() };
-        self.membership_actions(node, context.world)
+        match selected {
+            Selected::Cluster => self.add_server_action(context.world).into_iter().collect(),
+            Selected::Node(node) => self.membership_actions(node, context.world),
+            Selected::Message(_) => Vec::new(),
+        }
     }
 
-    fn cluster_actions(&self, context: LabContext<'_, RaftLab>) -> Vec<SelectionAction> {
-        self.add_server_action(context.world).into_iter().collect()
+    fn answers(&self) -> Option<&dyn Answers<RaftLab>> {
+        Some(self)
     }
 
+    fn stored(&self, node: NodeId, context: LabContext<'_, RaftLab>) -> Option<Values> {
+        crate::raft::scenario::stored(context.world.node(node)?)
+    }
+
+    fn access(&self, record: &Record<Raft>, _: LabContext<'_, RaftLab>) -> Option<Access> {
+        crate::raft::scenario::access(record)
+    }
+}
+
+impl Answers<RaftLab> for RaftScene {
     fn findings(&self, context: LabContext<'_, RaftLab>) -> Vec<Finding> {
         Cluster::new(self, context).findings()
     }
 
-    fn name_move(&self, made: Move<'_, Op>, context: LabContext<'_, RaftLab>) -> Option<String> {
+    fn name_move(&self, made: UserMove<'_, Op>, context: LabContext<'_, RaftLab>) -> Option<String> {
         answers::name_move(made, context.names)
     }
 
     fn explain_move(
         &self,
-        made: Move<'_, Op>,
+        made: UserMove<'_, Op>,
         effect: Effect,
         context: LabContext<'_, RaftLab>,
     ) -> Option<Explanation> {

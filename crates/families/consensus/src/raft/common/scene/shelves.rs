@@ -1,7 +1,6 @@
 //! Each server's log, with its commit index.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::super::log_source::{LogSource, conflict_view_end};
 use super::writes::short_text;

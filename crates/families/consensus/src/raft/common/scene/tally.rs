@@ -1,7 +1,6 @@
 //! A candidate's votes and a leader's acknowledgments, counted against the majority.
 
 use lab::prelude::*;
-use lab::scene::Tally;
 
 use super::RaftScene;
 use super::writes::writes;

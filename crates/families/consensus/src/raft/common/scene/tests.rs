@@ -1,7 +1,6 @@
 //! Tests of the Raft labs' scenes.
 
 use lab::prelude::*;
-use lab::scene::*;
 use session::{Run, Session};
 use testkit::Scenario;
 

@@ -1,7 +1,6 @@
 //! The fate of each server's newest write: pending, overwritten or retried.
 
 use lab::prelude::*;
-use lab::scene::{Mark, Row};
 
 use crate::raft::common::PACE;
 use crate::raft::{Entry, KvOp, Note, Origin, Payload, Server, Term};

@@ -1,17 +1,15 @@
 //! Names the user's requests, and explains a selected site and the moves that change nothing.
 
 use lab::clients::reach::is_running;
-use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 use sim::DiskMode;
-use view::duration;
 
 use super::Situation;
 use super::reach::{blocker, is_sold_out, sale_us, voters};
 use crate::cap::{Op, Store};
 
 /// Names a move that is a single request.
-pub fn name_request(made: Move<'_, Op>, names: &Names) -> Option<String> {
+pub fn name_request(made: UserMove<'_, Op>, names: &Names) -> Option<String> {
     let Command::Request { node, op } = made.only()? else { return None };
     let name = names.of(*node);
     Some(match op {
@@ -21,7 +19,7 @@ pub fn name_request(made: Move<'_, Op>, names: &Names) -> Option<String> {
 }
 
 impl Situation<'_> {
-    pub fn explain_move(&self, made: Move<'_, Op>, effect: Effect) -> Option<Explanation> {
+    pub fn explain_move(&self, made: UserMove<'_, Op>, effect: Effect) -> Option<Explanation> {
         if effect != Effect::None {
             return None;
         }

@@ -1,10 +1,8 @@
 //! Works out which sites can sell, and why the others cannot.
 
 use lab::clients::reach::{longest_round_trip_us, passes, stalled};
-use lab::facts::{Explanation, offer_repair};
 use lab::prelude::*;
 use sim::DiskMode;
-use view::duration;
 
 use super::Situation;
 use crate::cap::{Config, Seating, Site, Store};

@@ -1,9 +1,8 @@
 //! Follows the user's latest purchase or read to its result.
 
-use lab::facts::{Explanation, Finding, REQUEST, Rank};
+use lab::facts::REQUEST;
 use lab::prelude::*;
 use sim::RequestId;
-use view::duration;
 use view::lens::ring::count;
 
 use super::Situation;

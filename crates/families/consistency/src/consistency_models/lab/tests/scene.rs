@@ -1,6 +1,6 @@
 //! The scene at the key moments of each store and bug.
 
-use lab::scene::Mark;
+use lab::prelude::Mark;
 use session::Session;
 use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, step_until, still, values};
 

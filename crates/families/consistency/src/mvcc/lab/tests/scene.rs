@@ -1,6 +1,6 @@
 //! The scene at its key moments.
 
-use lab::scene::{CellState, Content, Mark};
+use lab::prelude::{CellState, Content, Mark};
 use session::{BoardEffect, Session};
 use testkit::scene::{
     bug_run, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still, values,
@@ -27,7 +27,7 @@ fn play_to(session: &mut Session, title: &str) {
 /// Each row of the table as its label, cells and note.
 fn table(session: &Session) -> Vec<String> {
     let Content::Strips(strips) = scene(session).board.remove(0).content else { panic!("no table") };
-    let line = |row: lab::scene::Strip| {
+    let line = |row: lab::prelude::Strip| {
         let cells = row.cells.into_iter().map(|cell| match cell.state {
             CellState::Hollow if !cell.text.is_empty() => format!("({})", cell.text),
             _ => cell.text,

@@ -1,7 +1,7 @@
 //! The stage in the key scenarios.
 
 use lab::cmd;
-use lab::scene::Content;
+use lab::prelude::Content;
 use session::BoardEffect;
 use testkit::Scenario;
 use testkit::scene::{callout_title, check, save, scene};

@@ -1,6 +1,6 @@
 //! Tests of the stage.
 
-use lab::scene::{CellState, Content};
+use lab::prelude::{CellState, Content};
 use session::{BoardEffect, Run, Session};
 use testkit::scene::{callout_title, check, headline_values, message_labels, problems, save, scene, step_until, still};
 
@@ -107,7 +107,7 @@ fn press(session: &mut Session) {
 
 /// The cells of the topic and of each subscriber. An order that has yet to arrive is a dash.
 fn orders(session: &Session) -> Vec<String> {
-    let cells = |part: &lab::scene::BoardPart| {
+    let cells = |part: &lab::prelude::BoardPart| {
         let Content::Strips(strips) = &part.content else { panic!("the board has no strips") };
         let texts = strips.rows[0].cells.iter().map(|it| if it.state == CellState::Hollow { "-" } else { &it.text });
         texts.collect::<Vec<_>>().join(", ")

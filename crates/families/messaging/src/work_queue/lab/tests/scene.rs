@@ -1,7 +1,7 @@
 //! The scene at the key moments of each variant.
 
 use lab::cmd;
-use lab::scene::{CellState, Content, Scene, Strip};
+use lab::prelude::{CellState, Content, Scene, Strip};
 use session::{BoardEffect, Run, Session};
 use testkit::Scenario;
 use testkit::scene::{callout_title, card, check, headline_values, save, scene, step_until, still};

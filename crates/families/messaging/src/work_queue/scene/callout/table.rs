@@ -1,7 +1,6 @@
 //! The callouts for a queue that is a table.
 
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::{Cause, News, Return, is_recent};
 use crate::work_queue::lab::PACE;

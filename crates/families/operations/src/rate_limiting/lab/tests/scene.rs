@@ -1,7 +1,7 @@
 //! The scene at the key moments of each algorithm and variant.
 
 use lab::cmd;
-use lab::scene::{CellState, Content};
+use lab::prelude::{CellState, Content};
 use session::{BoardEffect, Session};
 use testkit::Scenario;
 use testkit::scene::{callout_title, check, headline_values, problems, save, scene, step_until, still};

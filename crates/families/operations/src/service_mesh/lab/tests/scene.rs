@@ -1,7 +1,7 @@
 //! The scene at the key moments of each variant.
 
 use lab::cmd;
-use lab::scene::{Content, Scene};
+use lab::prelude::{Content, Scene};
 use session::{BoardEffect, Session};
 use testkit::Scenario;
 use testkit::scene::{callout_title, card, check, headline_values, save, scene, step_until, still, values};

@@ -1,7 +1,6 @@
 //! The OTLP export.
 
 use lab::cmd;
-use lab::prelude::Lab;
 use serde_json::{Value, json};
 use testkit::Scenario;
 
@@ -9,7 +8,7 @@ use super::{TracingLab, fail, quiet, send};
 use crate::tracing::context::{SpanId, TraceId, TraceParent};
 
 fn export(scenario: &Scenario<TracingLab>, time_ms: u64) -> Value {
-    serde_json::from_str(&TracingLab::export(scenario.run_until_ms(time_ms).context()).unwrap()).unwrap()
+    serde_json::from_str(&scenario.session_at_ms(time_ms).export().unwrap()).unwrap()
 }
 
 fn is_hex(value: &Value, digits: usize) -> bool {

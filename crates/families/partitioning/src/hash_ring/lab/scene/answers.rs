@@ -1,7 +1,6 @@
 //! The findings from which the caption answers a move: lost keys, unreachable keys, handoffs and the user's request.
 
 use lab::clients::reach::{is_lossy_either_way, is_running, stopped};
-use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 
 use super::super::change_ring;

@@ -1,9 +1,7 @@
 //! The callout: a failure if there is one, then the latest membership change, then the state of the ring.
 
 use check::{Oracle, Property};
-use lab::facts::Explanation;
 use lab::prelude::*;
-use lab::scene::*;
 
 use super::answers::stalled_handoff;
 use super::{Context, Rebalance, RingScene, words};

@@ -8,9 +8,7 @@ mod reasons;
 mod tests;
 
 use lab::clients::reach::stopped;
-use lab::facts::{Effect, Explanation, Finding, Move};
 use lab::prelude::*;
-use lab::scene::*;
 use sim::RequestId;
 
 use super::{HashRingLab, PACE, ring, words};
@@ -330,22 +328,6 @@ impl SceneModel<HashRingLab> for RingScene {
         }
     }
 
-    fn findings(&self, context: Context<'_>) -> Vec<Finding> {
-        self.all_findings(context)
-    }
-
-    fn name_move(&self, made: Move<'_, Op>, context: Context<'_>) -> Option<String> {
-        made.request().map(|(_, op)| reasons::name_request(op, context.names))
-    }
-
-    fn explain_move(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
-        self.reason_for(made, effect, context)
-    }
-
-    fn explain_node(&self, node: NodeId, context: Context<'_>) -> Option<Explanation> {
-        self.describe_node(node, context)
-    }
-
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
         let text = match msg {
             Msg::Read { key, .. } => format!("read {key:.12}"),
@@ -359,5 +341,27 @@ impl SceneModel<HashRingLab> for RingScene {
         };
         // Keys on the move have the hue of their new server.
         Some(MessageLabel { has_receiver_hue: matches!(msg, Msg::Batch { .. }), ..MessageLabel::new(text) })
+    }
+
+    fn answers(&self) -> Option<&dyn Answers<HashRingLab>> {
+        Some(self)
+    }
+}
+
+impl Answers<HashRingLab> for RingScene {
+    fn findings(&self, context: Context<'_>) -> Vec<Finding> {
+        self.all_findings(context)
+    }
+
+    fn name_move(&self, made: UserMove<'_, Op>, context: Context<'_>) -> Option<String> {
+        made.request().map(|(_, op)| reasons::name_request(op, context.names))
+    }
+
+    fn explain_move(&self, made: UserMove<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+        self.reason_for(made, effect, context)
+    }
+
+    fn explain_node(&self, node: NodeId, context: Context<'_>) -> Option<Explanation> {
+        self.describe_node(node, context)
     }
 }

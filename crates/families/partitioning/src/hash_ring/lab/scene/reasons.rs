@@ -1,9 +1,7 @@
 //! Names the user's requests, and explains a move without a result or a selected node.
 
 use lab::clients::reach::{is_lossy_either_way, is_running, longest_round_trip_us, stopped};
-use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
-use view::duration;
 use view::lens::ring::position_percent;
 
 use super::answers::{offer_forced_removal, stalled_handoff};
@@ -33,7 +31,12 @@ pub(super) fn name_request(op: &Op, names: &Names) -> String {
 }
 
 impl RingScene {
-    pub(super) fn reason_for(&self, made: Move<'_, Op>, effect: Effect, context: Context<'_>) -> Option<Explanation> {
+    pub(super) fn reason_for(
+        &self,
+        made: UserMove<'_, Op>,
+        effect: Effect,
+        context: Context<'_>,
+    ) -> Option<Explanation> {
         let config = &self.config;
         match (effect, made.commands().next()?) {
             (Effect::None, _) if let Some((node, Op::Change(_))) = made.request() => pending_change(node, context),

@@ -1,7 +1,7 @@
 //! Servers that keep their rows in LSM trees, and range queries over them.
 
 use lab::cmd;
-use lab::scene::{CellState, Content};
+use lab::prelude::{CellState, Content};
 use sim::{Event, Map};
 use testkit::scene::{callout_title, check, save, scene, step_until};
 use testkit::{Scenario, Trial};

@@ -1,7 +1,7 @@
 //! The scene at its key moments, and the gestures on the key space.
 
 use lab::cmd;
-use lab::scene::{Bar, CellState, Content, Ranges};
+use lab::prelude::{Bar, CellState, Content, Ranges};
 use session::{BoardEffect, Session};
 use testkit::Scenario;
 use testkit::scene::{callout_title, problems, save, scene, still};

@@ -1,10 +1,7 @@
 //! The findings about the cluster: stale reads, missing and moved quorums, tolerated faults, and recovery.
 
 use lab::clients::reach::{is_lossy_either_way, longest_round_trip_us};
-use lab::facts::{Explanation, Finding, Rank};
-use lab::prelude::cmd;
-use sim::NodeId;
-use view::duration;
+use lab::prelude::*;
 use view::lens::ring::count;
 
 use super::Situation;

@@ -7,8 +7,8 @@ mod reach;
 mod request;
 
 use lab::clients::reach::is_running;
-use lab::prelude::Names;
-use sim::{NodeId, Set, World};
+use lab::prelude::*;
+use sim::Set;
 
 use super::QuorumScene;
 use crate::quorum::words::key_name;

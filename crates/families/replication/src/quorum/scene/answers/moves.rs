@@ -1,9 +1,7 @@
 //! Names the user's requests, and explains the moves that change nothing for clients.
 
-use lab::facts::{Effect, Explanation, Move};
-use lab::prelude::{Command, Names};
-use sim::{DiskMode, NodeId};
-use view::duration;
+use lab::prelude::*;
+use sim::DiskMode;
 
 use super::reach::lacks_quorum;
 use super::{Situation, assignment};
@@ -11,7 +9,7 @@ use crate::quorum::Op;
 use crate::quorum::words::key_name;
 
 /// Names a move that is a single request.
-pub(in crate::quorum::scene) fn name_request(made: Move<'_, Op>, names: &Names) -> Option<String> {
+pub(in crate::quorum::scene) fn name_request(made: UserMove<'_, Op>, names: &Names) -> Option<String> {
     let Command::Request { node, op } = made.only()? else { return None };
     let name = names.of(*node);
     Some(match *op {
@@ -22,7 +20,7 @@ pub(in crate::quorum::scene) fn name_request(made: Move<'_, Op>, names: &Names) 
 }
 
 impl Situation<'_> {
-    pub(in crate::quorum::scene) fn explain_move(&self, made: Move<'_, Op>, effect: Effect) -> Option<Explanation> {
+    pub(in crate::quorum::scene) fn explain_move(&self, made: UserMove<'_, Op>, effect: Effect) -> Option<Explanation> {
         if effect != Effect::None {
             return None;
         }

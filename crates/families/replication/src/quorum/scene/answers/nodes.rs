@@ -1,9 +1,8 @@
 //! Explains a selected replica or client.
 
 use lab::clients::reach::is_running;
-use lab::facts::Explanation;
-use lab::prelude::cmd;
-use sim::{DiskMode, NodeId};
+use lab::prelude::*;
+use sim::DiskMode;
 use view::lens::ring::count;
 
 use super::reach::{Obstacle, lacks_quorum, obstacle, usable_servers};

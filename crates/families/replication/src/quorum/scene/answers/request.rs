@@ -1,8 +1,8 @@
 //! Follows the user's latest request: a read to its result, and a write until it is overwritten.
 
-use lab::facts::{Explanation, Finding, REQUEST, Rank};
-use lab::prelude::{Command, Event, Outcome, Record, cmd};
-use sim::{NodeId, RequestId, Set, World};
+use lab::facts::REQUEST;
+use lab::prelude::*;
+use sim::{RequestId, Set};
 use view::lens::ring::count;
 
 use super::reach::lacks_quorum;

@@ -1,6 +1,6 @@
 //! The scene at the key moments, and its layout.
 
-use lab::scene::Content;
+use lab::prelude::Content;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{bug_run, callout_title, check, headline_values, save, scene, step_until, still};

@@ -1,8 +1,8 @@
 //! The scene at the key moments of each variant.
 
 use lab::cmd;
-use lab::scene::CallOutcome::{Failed, Ok, TimedOut, Waiting};
-use lab::scene::{CallOutcome, Gate, GateState, Scene};
+use lab::prelude::CallOutcome::{Failed, Ok, TimedOut, Waiting};
+use lab::prelude::{CallOutcome, Gate, GateState, Scene};
 use session::{Run, Session};
 use testkit::Scenario;
 use testkit::scene::{check, save};

@@ -1,7 +1,7 @@
 //! The scene at the key moments, and the way through the hints.
 
 use lab::cmd;
-use lab::scene::{Bar, BarRow, CellState, Content};
+use lab::prelude::{Bar, BarRow, CellState, Content};
 use session::{Run, Session};
 use testkit::scene::{
     bug_run, callout_title, card, headline_values, message_labels, problems, save, scene, step_until, still, values,

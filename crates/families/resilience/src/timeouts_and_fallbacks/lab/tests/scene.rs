@@ -1,7 +1,7 @@
 //! The scene at the key moments of each variant.
 
 use lab::cmd;
-use lab::scene::{CallOutcome, CellState};
+use lab::prelude::{CallOutcome, CellState};
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, step_until, still, values};

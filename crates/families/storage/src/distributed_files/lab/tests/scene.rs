@@ -1,7 +1,7 @@
 //! The stage: its layout, its callouts, and picking a chunk.
 
 use lab::cmd;
-use lab::scene::{CellState, Content, Scene, Tile};
+use lab::prelude::{CellState, Content, Scene, Tile};
 use testkit::Scenario;
 use testkit::scene::{problems, save, scene, title};
 

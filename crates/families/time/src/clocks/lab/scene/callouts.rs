@@ -3,7 +3,6 @@
 use std::cmp::Ordering;
 
 use lab::prelude::*;
-use lab::scene::{Callout, Target};
 
 use crate::clocks::lab::words::wall_ms;
 use crate::stamp::Stamp;

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use algorithms::clocks::Order;
-use lab::scene::{Headline, Level};
+use lab::prelude::*;
 
 use crate::clocks::lab::PACE;
 use crate::clocks::oracle::ClocksOracle;

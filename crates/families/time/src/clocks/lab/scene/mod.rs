@@ -5,9 +5,8 @@ mod callouts;
 mod misordered;
 
 use algorithms::clocks::Order;
-use lab::facts::{self, Effect, Explanation, Move};
+use lab::facts::{self};
 use lab::prelude::*;
-use lab::scene::*;
 use view::lens::comparison::Clock;
 
 use super::ClocksLab;
@@ -282,17 +281,23 @@ impl SceneModel<ClocksLab> for ClocksScene {
         Some(MessageLabel::new(format!("{kind} @{}", wall_ms(stamp.wall_us))))
     }
 
+    fn answers(&self) -> Option<&dyn Answers<ClocksLab>> {
+        Some(self)
+    }
+}
+
+impl Answers<ClocksLab> for ClocksScene {
     fn findings(&self, context: LabContext<'_, ClocksLab>) -> Vec<facts::Finding> {
         self.situation(context).findings()
     }
 
-    fn name_move(&self, made: Move<'_, Op>, context: LabContext<'_, ClocksLab>) -> Option<String> {
+    fn name_move(&self, made: UserMove<'_, Op>, context: LabContext<'_, ClocksLab>) -> Option<String> {
         self.situation(context).name_move(made)
     }
 
     fn explain_move(
         &self,
-        made: Move<'_, Op>,
+        made: UserMove<'_, Op>,
         effect: Effect,
         context: LabContext<'_, ClocksLab>,
     ) -> Option<Explanation> {

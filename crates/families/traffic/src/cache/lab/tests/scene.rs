@@ -1,6 +1,6 @@
 //! The scene at the key moments, and the guide that leads to them.
 
-use lab::scene::{CallOutcome, CellState, Mark};
+use lab::prelude::{CallOutcome, CellState, Mark};
 use session::{Run, Session};
 use testkit::scene::{
     bug_run, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still, values,

@@ -1,6 +1,6 @@
 //! The scene at the key moments of each variant and strategy.
 
-use lab::scene::{CellState, Content, Tile};
+use lab::prelude::{CellState, Content, Tile};
 use session::Session;
 use testkit::scene::{bug_run, callout_title, card, check, headline_values, problems, save, scene, still, values};
 

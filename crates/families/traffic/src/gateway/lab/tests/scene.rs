@@ -1,6 +1,6 @@
 //! The scene at its key moments.
 
-use lab::scene::{CellState, Content};
+use lab::prelude::{CellState, Content};
 use session::Session;
 use testkit::scene::{callout_title, card, headline_values, message_labels, problems, save, scene, still, values};
 

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use lab::cmd::{self, LabCommand};
-use lab::scene::{BarRow, CellState, Content, Place, Scene, Target};
+use lab::prelude::{BarRow, CellState, Content, Place, Scene, Target};
 use session::Session;
 use sim::NodeId;
 use testkit::Scenario;

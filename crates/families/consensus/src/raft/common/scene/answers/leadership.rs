@@ -1,9 +1,7 @@
 //! The findings about who leads, who follows, and why nobody does.
 
 use lab::clients::reach::passes;
-use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
-use view::duration;
 
 use super::super::membership::REMOVE_FROM_CLUSTER;
 use super::super::{is_active, reach_count, reaches, reaches_quorum, running_servers, server};

@@ -9,9 +9,7 @@ mod requests;
 mod shortage;
 
 use lab::clients::reach::passes;
-use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
-use view::duration;
 
 pub(super) use self::history::History;
 pub(super) use self::moves::name_move;

@@ -1,8 +1,6 @@
 //! Names the user's requests, and explains why a move has changed nothing.
 
-use lab::facts::{Explanation, Move};
 use lab::prelude::*;
-use view::duration;
 
 use super::super::{is_active, reach_count, reaches};
 use super::{Cluster, differs_clearly, ping_us, quorum_ping_us};
@@ -11,7 +9,7 @@ use crate::raft::{Config, KvOp, Op, Raft, Reads};
 const NOTHING_CHANGES: &str = "Nothing changes.";
 
 /// Names the requests of a move, if it has any.
-pub(in super::super) fn name_move(made: Move<'_, Op>, names: &Names) -> Option<String> {
+pub(in super::super) fn name_move(made: UserMove<'_, Op>, names: &Names) -> Option<String> {
     let mut clauses = Vec::new();
     for command in made.commands() {
         let Command::Request { node, op } = command else { continue };
@@ -38,7 +36,7 @@ pub(in super::super) fn name_move(made: Move<'_, Op>, names: &Names) -> Option<S
 
 impl Cluster<'_> {
     /// Gives the reason that the cluster tolerates a move. A cluster in trouble has its findings instead.
-    pub(in super::super) fn explain_no_effect(&self, made: Move<'_, Op>) -> Option<Explanation> {
+    pub(in super::super) fn explain_no_effect(&self, made: UserMove<'_, Op>) -> Option<Explanation> {
         let (leader, own) = self.leader.filter(|_| self.standstill().is_none())?;
         let config = self.world.config();
         if let Some(node) = made.dragged() {

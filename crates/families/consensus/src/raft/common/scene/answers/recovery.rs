@@ -1,6 +1,5 @@
 //! The findings after a forced recovery: the writes that it has lost, and the split brain if the old majority returns.
 
-use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
 
 use super::super::{reaches_quorum, running_servers};

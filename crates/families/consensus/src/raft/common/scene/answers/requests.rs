@@ -1,10 +1,9 @@
 //! Follows the user's requests to their end, with the reason for each wait and refusal.
 
 use lab::clients::reach::passes;
-use lab::facts::{Explanation, Finding, REQUEST, Rank};
+use lab::facts::REQUEST;
 use lab::narration::commands::capital;
 use lab::prelude::*;
-use view::duration;
 
 use super::super::super::guide::WRITE_COMMITTED;
 use super::super::super::words::request_refusal_text;

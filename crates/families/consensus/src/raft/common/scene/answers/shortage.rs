@@ -1,7 +1,6 @@
 //! Explains why a server reaches no majority, and offers the repair.
 
 use lab::clients::reach::stopped;
-use lab::facts::Explanation;
 use lab::prelude::*;
 use sim::{DiskMode, Presence};
 

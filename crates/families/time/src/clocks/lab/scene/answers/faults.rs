@@ -1,14 +1,13 @@
 //! Explains what a fault or a repair means for causality. While nobody talks, it changes no figure.
 
 use lab::clients::reach::{is_running, passes};
-use lab::facts::{Effect, Explanation, Move};
 use lab::prelude::*;
 
 use super::Situation;
 use crate::clocks::Op;
 
 impl Situation<'_> {
-    pub fn explain_move(&self, made: Move<'_, Op>, effect: Effect) -> Option<Explanation> {
+    pub fn explain_move(&self, made: UserMove<'_, Op>, effect: Effect) -> Option<Explanation> {
         if effect != Effect::None || self.has_bug() {
             return None;
         }

@@ -4,10 +4,8 @@ mod faults;
 mod request;
 mod skew;
 
-use lab::facts::{Explanation, Finding, Move};
 use lab::prelude::*;
 use sim::ParamKey;
-use view::duration;
 
 use crate::clocks::lab::words::wall_ms;
 use crate::clocks::{Bugs, Op, Process};
@@ -40,7 +38,7 @@ impl Situation<'_> {
         self.world.config().bugs != Bugs::default()
     }
 
-    pub fn name_move(&self, made: Move<'_, Op>) -> Option<String> {
+    pub fn name_move(&self, made: UserMove<'_, Op>) -> Option<String> {
         let (node, op) = match made.only()? {
             Command::Request { node, op } => (*node, op),
             Command::Set { key, .. } if *key == ParamKey::of(LATENCY.key) => {

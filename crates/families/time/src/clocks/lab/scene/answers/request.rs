@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use algorithms::clocks::Order;
-use lab::facts::{Explanation, Finding, REQUEST, Rank};
+use lab::facts::REQUEST;
 use lab::prelude::*;
 use sim::{LossReason, MessageId, Presence};
 

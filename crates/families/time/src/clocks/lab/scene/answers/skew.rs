@@ -1,9 +1,7 @@
 //! Compares clock skew with latency. A message seems to arrive before it was sent if the skew is the larger.
 
 use lab::clients::reach::{passes, shortest_way_us};
-use lab::facts::{Explanation, Finding, Rank};
 use lab::prelude::*;
-use view::duration;
 
 use super::Situation;
 use crate::clocks::lab::N2;
