@@ -95,7 +95,7 @@ fn write(template: &Path, families: &Path, family: &str, id: &str) -> Result<Pat
     let title = lib.strip_prefix("//! ").and_then(|rest| rest.split_once(':')).map(|(title, _)| title);
     let title =
         title.ok_or_else(|| format!("the first line of {family}'s lib.rs does not say what the family is called"))?;
-    let names = [("@ID@", id), ("@MODULE@", &module), ("@TITLE@", &sentence_case(id)), ("@FAMILY@", title)];
+    let names = [("@ID@", id), ("@TITLE@", &sentence_case(id)), ("@FAMILY@", title)];
     let folder = source.join(&module);
     // Made beside its place, so that it comes there as a whole.
     let making = source.join(format!(".{module}"));

@@ -37,10 +37,14 @@ fn is_closure(symbol: &str) -> bool {
     symbol.starts_with("_RNC") || symbol.starts_with("_RNvYNC") && symbol.contains("_4core3ops8function6FnOnce")
 }
 
-/// Whether a function is the default body of a method of `Lab` or `SceneModel`. It is written in `lab`, but named after the
+/// Whether a function is the default body of a method of `Lab`, `SceneModel` or `Answers`. It is written in `lab`, but named after the
 /// implementing type.
 fn is_default_lab_method(symbol: &str) -> bool {
-    let traits = ["_12netsplit_lab10definition3Lab", "_12netsplit_lab10definition11scene_model10SceneModel"];
+    let traits = [
+        "_12netsplit_lab10definition3Lab",
+        "_12netsplit_lab10definition11scene_model10SceneModel",
+        "_12netsplit_lab10definition7answers7Answers",
+    ];
     symbol.starts_with("_RNvY") && traits.iter().any(|name| symbol.contains(name))
 }
 

@@ -1,31 +1,16 @@
-//! The clients' work in the ledger: each addition, from the request to its reply.
+//! The faults under which a client's addition must succeed.
 
 use lab::prelude::*;
 
+use super::Replica;
 use super::lab::CounterLab;
 use super::oracle::CounterOracle;
-use super::{Config, Replica};
 
 #[derive(Clone, Default)]
 pub(super) struct CounterClients;
 
 impl ClientModel<CounterLab> for CounterClients {
     const UNIT: &'static str = "addition";
-
-    fn observe(
-        &mut self,
-        record: &Record<Replica>,
-        world: &World<Replica>,
-        _: &CounterOracle,
-        ledger: &mut ClientLedger,
-    ) {
-        ledger.observe_requests(record, world, |_| Some(Self::UNIT), |_| Service::Served);
-    }
-
-    fn limits(&self, _: &Config, cluster: &ClusterConfig) -> ServiceLimits {
-        let usual_us = 100_000 + round_trip_us(cluster);
-        ServiceLimits::new(usual_us, 10 * usual_us)
-    }
 
     /// A replica answers by itself, as long as its disk keeps up.
     fn can_serve(

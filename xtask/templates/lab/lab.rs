@@ -7,16 +7,15 @@ use lab::prelude::*;
 
 use super::client_model::CounterClients;
 use super::oracle::{CounterMetrics, CounterOracle};
-use super::panes::{self, VALUES};
 use super::scene::CounterScene;
-use super::{Bugs, Config, Op, Replica, Timer, words};
+use super::{Bugs, Config, Op, Replica, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<CounterLab>(&INFO);
 
 const NODES: ParamInfo = servers(3, (2, 9));
 
-pub(super) static INFO: LabInfo = LabInfo {
+static INFO: LabInfo = LabInfo {
     id: "@ID@",
     title: "@TITLE@",
     family: "@FAMILY@",
@@ -34,25 +33,12 @@ pub(super) static INFO: LabInfo = LabInfo {
     metrics: CounterMetrics::IDS,
     speed: 0.1,
     showcase: Showcase { from_us: 0, until_us: 2_000_000, still_us: 500_000, speed: 0.2, ..LabInfo::BASE.showcase },
-    lenses: lab::lenses![LensKind::Pane(&VALUES)],
-    opening_lenses: &[LensKind::Pane(&VALUES), LensKind::Checks],
     ..LabInfo::BASE
 };
 
 /// A sweep injects faults for `CHAOS_US`, then heals everything and runs for `CALM_US` more.
 const CHAOS_US: u64 = 4_000_000;
 const CALM_US: u64 = 1_000_000;
-
-/// The client operations of a sweep.
-const RANDOM_ADDS: PlannedOps<Op> = PlannedOps {
-    interval_us: 300_000,
-    until_us: CHAOS_US,
-    swarm: true,
-    next: |random, nodes| {
-        let node = NodeId(random.range(0, u64::from(nodes) - 1) as u32);
-        Some(Command::Request { node, op: Op::Add(random.range(1, 10)) })
-    },
-};
 
 pub(super) struct CounterLab;
 
@@ -61,7 +47,7 @@ impl Lab for CounterLab {
     type Oracle = CounterOracle;
     type Clients = CounterClients;
 
-    lab::derived!(detail, message_look);
+    lab::derived!(detail, message_look, narrate, metrics);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let nodes = run.count(&NODES);
@@ -70,28 +56,11 @@ impl Lab for CounterLab {
         let oracle = CounterOracle::new(names.clone());
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
-            planned_ops: vec![RANDOM_ADDS],
             ..Setup::new(names, config, oracle, layout::circle(nodes as usize))
         }
     }
 
     fn scene_model(_: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
-        Box::new(CounterScene::new())
-    }
-
-    fn narrate(record: &Record<Replica>, _: &Names) -> Narration {
-        words::narrate(record)
-    }
-
-    fn metrics(oracle: &CounterOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
-    }
-
-    fn opening_us(world: &World<Replica>) -> u64 {
-        before_first(world, 20_000, |_, timer| timer == Timer::Increment)
-    }
-
-    fn pane(_: &str, context: LabContext<'_, Self>, _: &PaneQuery) -> Pane {
-        panes::values(context)
+        Box::new(CounterScene)
     }
 }

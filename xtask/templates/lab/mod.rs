@@ -10,7 +10,6 @@
 mod client_model;
 mod lab;
 mod oracle;
-mod panes;
 mod replica;
 mod scene;
 #[cfg(test)]

@@ -2,55 +2,21 @@
 
 use lab::prelude::*;
 
-use super::lab::{CounterLab, INFO};
-use super::{Msg, Replica};
+use super::Msg;
+use super::lab::CounterLab;
 
 #[derive(Clone)]
-pub(super) struct CounterScene {
-    /// The difference between the highest and the lowest value.
-    spread: Level,
-}
-
-impl CounterScene {
-    pub fn new() -> Self {
-        Self { spread: Level::new(Pace::of(&INFO).window_us) }
-    }
-}
-
-/// The values of the replicas that are up.
-fn values(world: &World<Replica>) -> impl Iterator<Item = u64> {
-    world.node_ids().filter_map(|id| world.node(id)).map(|replica| replica.value)
-}
+pub(super) struct CounterScene;
 
 impl SceneModel<CounterLab> for CounterScene {
-    fn observe(&mut self, record: &Record<Replica>, context: LabContext<'_, CounterLab>) {
-        let (lowest, highest) = (values(context.world).min(), values(context.world).max());
-        self.spread.set(record.time_us, highest.unwrap_or(0) - lowest.unwrap_or(0));
-    }
-
     fn identity(&self, _: NodeId, _: &Names) -> Identity {
         Identity::new("Replica", NodeKind::Database)
     }
 
-    fn scene(&self, LabContext { world, oracle, .. }: LabContext<'_, CounterLab>) -> Scene {
-        let highest = values(world).max();
-        let value = |id: NodeId| world.node(id).map(|replica| replica.value);
-        let went_back = |id: NodeId| value(id).is_some_and(|value| Some(value) < oracle.highest_sent(id));
-        let card = |id: NodeId| {
-            // The row stays while the replica is down, so that the layout does not change.
-            let row = Row::new("Value", value(id).map(|value| value.to_string()).unwrap_or_default());
-            let row = row.mark_if(value(id) < highest, Mark::Stale).mark_if(went_back(id), Mark::Wrong);
-            let card = Card::new(id.index(), 0).role("replica");
-            Card { rows: vec![row], hue: value(id).and_then(hue), ..card }
-        };
-        let callout = world.node_ids().find(|&id| went_back(id)).map(|id| {
-            Callout::new(Target::Node(id.index()), "This value went back.", "The replica has sent a larger one before.")
-        });
+    fn scene(&self, context: LabContext<'_, CounterLab>) -> Scene {
         Scene {
             flow: Flow::Mesh,
-            cards: world.node_ids().map(card).collect(),
-            callout,
-            headlines: vec![self.spread.headline("Highest minus lowest", world.time_us())],
+            cards: context.world.node_ids().map(|node| card(node, context)).collect(),
             controls: vec![Control::slider("increment-ms", "Increment every", (50, 1_000), 50)],
             ..Scene::default()
         }
@@ -59,4 +25,22 @@ impl SceneModel<CounterLab> for CounterScene {
     fn label(&self, Msg::Gossip(value): &Msg, _: &Names) -> Option<MessageLabel> {
         Some(MessageLabel::new(format!("value {value}")))
     }
+
+    fn callout(&self, context: LabContext<'_, CounterLab>) -> Option<Finding> {
+        let node = context.world.node_ids().find(|&node| went_back(node, context))?;
+        Some(Finding::at(node, "went-back", "This value went back.", "The replica has sent a larger one before."))
+    }
+}
+
+fn card(node: NodeId, context: LabContext<'_, CounterLab>) -> Card {
+    let value = context.world.node(node).map(|replica| replica.value);
+
+    // The row stays while the replica is down, so that the layout does not change.
+    let row = Row::new("Value", value.map(|value| value.to_string()).unwrap_or_default());
+    let rows = vec![row.mark_if(went_back(node, context), Mark::Wrong)];
+    Card { rows, hue: value.and_then(hue), ..Card::new(node.index(), 0).role("replica") }
+}
+
+fn went_back(node: NodeId, LabContext { world, oracle, .. }: LabContext<'_, CounterLab>) -> bool {
+    world.node(node).is_some_and(|replica| Some(replica.value) < oracle.highest_sent(node))
 }

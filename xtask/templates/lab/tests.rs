@@ -3,8 +3,7 @@
 use sim::NodeId;
 use sim::testing::{Bench, Sent, Unsynced};
 
-use super::lab::CounterLab;
-use super::{Config, ENTRY, Msg, Note, Op, Replica, Timer};
+use super::{Config, Msg, Note, Op, Replica, Timer};
 
 const N1: NodeId = NodeId(0);
 const N2: NodeId = NodeId(1);
@@ -33,9 +32,4 @@ fn a_value_is_on_disk_before_it_is_sent() {
 fn add_replies_with_the_new_value() {
     let (id, effects) = replica().request(Op::Add(10));
     assert_eq!(effects.replies(), [(id, &10)]);
-}
-
-#[test]
-fn scripts() {
-    testkit::check_folder(&testkit::OfLab::<CounterLab>::new(&ENTRY), "src/@MODULE@/scripts");
 }

@@ -4,7 +4,7 @@ use lab::prelude::*;
 
 use super::{Note, Replica};
 
-pub(super) fn narrate(record: &Record<Replica>) -> Narration {
+pub(super) fn narrate(record: &Record<Replica>, _: &Names) -> Narration {
     let narrate_note = |note: &Note| match note {
         Note::Started(value) => routine(format!("starts with {value}")),
         Note::Incremented(value) => event(format!("counts to {value}")).plural(format!("count to {value}")),

@@ -96,6 +96,9 @@ const ARROWS: [(&str, &[&str]); 35] = [
 const ONE_WAY: [&str; 11] =
     ["sim", "check", "view", "render", "lab", "session", "player", "search", "tours", "scenario", "formats"];
 
+/// Crates in which the same holds among the modules of each folder.
+const ONE_WAY_IN_FOLDERS: [&str; 2] = ["lab", "render"];
+
 /// Modules that are about each other all the same: crate, both modules, and why.
 const ABOUT_EACH_OTHER: [(&str, &str, &str, &str); 1] =
     [("sim", "disk", "protocol", "a protocol boots from a disk, on which its own cells and entries are")];
@@ -172,6 +175,20 @@ fn circles(krate: &str, texts: &[(String, String)]) -> Vec<String> {
     let back = |from: &String| uses.get(from)?.iter().find(|to| reached(&uses, to).contains(from.as_str()));
     let around = uses.keys().filter_map(|from| Some((from, back(from)?)));
     around.map(|(from, to)| format!("crates/{krate}/src: {from} uses {to}, which leads back to {from}")).collect()
+}
+
+/// Finds the [`circles`] within each folder of a crate, by reading the folder as a crate of its own.
+fn circles_in_folders(krate: &str, texts: &[(String, String)]) -> Vec<String> {
+    let mut folders: BTreeMap<&str, Vec<(String, String)>> = BTreeMap::new();
+    for (path, text) in texts {
+        let Some((folder, path)) = path.split_once('/') else { continue };
+        let mut text = text.replace("crate::", "outer::").replace(&format!("outer::{folder}::"), "crate::");
+        if !path.trim_end_matches("/mod.rs").contains('/') {
+            text = text.replace("super::", "crate::");
+        }
+        folders.entry(folder).or_default().push((path.to_owned(), text));
+    }
+    folders.values().flat_map(|texts| circles(krate, texts)).collect()
 }
 
 /// What a module uses, and what that uses, and so on.
@@ -368,6 +385,9 @@ fn modules_build_on_each_other_in_one_direction() {
         let texts: Vec<_> = sources.map(|(file, path)| (path, read(file))).collect();
         assert!(texts.len() > 5, "{folder} has no sources");
         complaints.extend(circles(krate, &texts));
+        if ONE_WAY_IN_FOLDERS.contains(&krate) {
+            complaints.extend(circles_in_folders(krate, &texts));
+        }
     }
     none(complaints);
 }
@@ -477,6 +497,16 @@ fn modules_in_a_circle_are_seen() {
     // Two modules may be about each other, where that is said with a reason.
     let pair = texts(&[("disk.rs", "use crate::protocol::Protocol;"), ("protocol.rs", "use crate::disk::Disk;")]);
     assert_eq!((circles("sim", &pair).len(), circles("session", &pair).len()), (0, 2));
+}
+
+#[test]
+fn a_circle_within_a_folder_is_seen() {
+    let count = |json: &str| {
+        let texts = [("input/error.rs", "use super::json::Fields;"), ("input/json.rs", json)];
+        circles_in_folders("lab", &texts.map(|(path, text)| (path.into(), text.into()))).len()
+    };
+    assert_eq!(count("use crate::input::error::InputError;"), 2);
+    assert_eq!(count("use crate::error::InputError;"), 0);
 }
 
 #[test]

@@ -3,12 +3,19 @@
 use sim::{ClusterConfig, Protocol, Record, World};
 
 use super::Lab;
-use crate::clients::{Cause, ClientFlow, ClientLedger, Health, ServiceLimits};
+use crate::clients::{Cause, ClientFlow, ClientLedger, Health, Service, ServiceLimits, round_trip_us};
 
 /// Tells the [`ClientLedger`] which events begin and end a unit of work, and states when the lab promises service.
 ///
 /// It observes every step of every run, sweeps included, and has no effect on the run. Like an oracle, it goes by ground truth and
 /// never reads a bug flag.
+///
+/// | Job | Items |
+/// | --- | --- |
+/// | Required | `can_serve` |
+/// | Work other than requests | `UNIT`, `observe`, `SURVIVES_CRASH` |
+/// | Deadlines and partial outages | `limits`, `serves_part` |
+/// | Stores | `STORES_DATA`, `lost_writes` |
 pub trait ClientModel<L: Lab>: Clone + Default {
     /// The noun that covers all kinds of work. See [`ClientFlow::kind`].
     const UNIT: &'static str = "request";
@@ -21,16 +28,25 @@ pub trait ClientModel<L: Lab>: Clone + Default {
     const HAS_WORKLOAD: bool = true;
 
     /// Enters a step in the ledger, after the oracle has observed it. A command that only changes links, and loses no message, is left out.
+    ///
+    /// By default, each request is a unit of work, and any reply serves it.
     fn observe(
         &mut self,
         record: &Record<L::Protocol>,
         world: &World<L::Protocol>,
-        oracle: &L::Oracle,
+        _oracle: &L::Oracle,
         ledger: &mut ClientLedger,
-    );
+    ) {
+        ledger.observe_requests(record, world, |_| Some(Self::UNIT), |_| Service::Served);
+    }
 
     /// Returns the time limits. It is called at the start, and after each setting or request command.
-    fn limits(&self, config: &<L::Protocol as Protocol>::Config, cluster: &ClusterConfig) -> ServiceLimits;
+    ///
+    /// By default, work usually takes up to a round trip and 100 ms, and its deadline is ten times that.
+    fn limits(&self, _config: &<L::Protocol as Protocol>::Config, cluster: &ClusterConfig) -> ServiceLimits {
+        let usual_us = 100_000 + round_trip_us(cluster);
+        ServiceLimits::new(usual_us, 10 * usual_us)
+    }
 
     /// Checks whether the design promises to serve a flow at this moment. It is called only for a flow that is not being served.
     ///
