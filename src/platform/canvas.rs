@@ -4,6 +4,7 @@ use lab::Map;
 use render::output::svg;
 use render::output::thumbnail;
 use render::{Arranger, Color, Layout, Rect, draw};
+use view::geometry::{Point, Size};
 use view::zoom::Zoom;
 use view::{Stage, Theme};
 use wasm_bindgen::JsCast;
@@ -82,7 +83,7 @@ impl Painter {
         let Some(layout) = self.arranger.arrange(&mut stage, thumbnail::viewport()) else { return };
         let area = *self.crop.get_or_insert_with(|| thumbnail::focus(&stage, &layout));
         let (width, height) = (f64::from(self.canvas.width()), f64::from(self.canvas.height()));
-        let (scale, (x, y)) = ((width / area.width).min(height / area.height), area.center());
+        let (scale, Point { x, y }) = ((width / area.width).min(height / area.height), area.center());
         let context = &self.context;
         context.clear_rect(0.0, 0.0, width, height);
         context.save();
@@ -98,10 +99,10 @@ impl Painter {
     fn clear(&self, stage: &Stage, zoom: Zoom) {
         let context = &self.context;
         let (width, height) = (f64::from(self.canvas.width()), f64::from(self.canvas.height()));
-        let (stage_width, stage_height) = stage.size();
+        let Size { width: stage_width, height: stage_height } = stage.size();
         let fit = (width / stage_width).min(height / stage_height);
         let origin = |size: f64, stage: f64, corner: f64| (size - stage * fit) / 2.0 * zoom.scale + corner * size;
-        let (left, top) = (origin(width, stage_width, zoom.corner.0), origin(height, stage_height, zoom.corner.1));
+        let (left, top) = (origin(width, stage_width, zoom.corner.x), origin(height, stage_height, zoom.corner.y));
         let scale = fit * zoom.scale;
         let _ = context.reset_transform();
         context.clear_rect(0.0, 0.0, width, height);

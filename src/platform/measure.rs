@@ -1,18 +1,19 @@
 //! Conversions between viewport pixels, element pixels and stage units.
 
 use render::{Rect, Viewport};
+use view::geometry::{Point, Size};
 use view::zoom::Zoom;
 
 use super::events::target_element;
 
 /// Converts a viewport position to stage units, for a stage of this size that is fitted into `element`.
-pub fn stage_spot(element: &web_sys::Element, (width, height): (f64, f64), client_x: f64, client_y: f64) -> (f64, f64) {
+pub fn stage_spot(element: &web_sys::Element, Size { width, height }: Size, client_x: f64, client_y: f64) -> Point {
     // Zooming scales the layers, not their container.
     let layer = element.query_selector("svg.layer").ok().flatten();
     let rect = client_box(layer.as_ref().unwrap_or(element));
     let fit = (rect.width / width).min(rect.height / height).max(f64::MIN_POSITIVE);
     let (left, top) = ((rect.width - width * fit) / 2.0, (rect.height - height * fit) / 2.0);
-    ((client_x - rect.x - left) / fit, (client_y - rect.y - top) / fit)
+    Point::new((client_x - rect.x - left) / fit, (client_y - rect.y - top) / fit)
 }
 
 /// The box of an element, in viewport pixels.
@@ -25,7 +26,7 @@ pub fn client_box(element: &web_sys::Element) -> Rect {
 
 /// Moves an element whose style takes its offsets from `--x` and `--y` to a viewport position. It also sets `--room-right` and
 /// `--room-below` to the distances from there to the edges of `bounds`.
-pub fn move_to(element: &web_sys::HtmlElement, (x, y): (f64, f64), bounds: Rect) {
+pub fn move_to(element: &web_sys::HtmlElement, Point { x, y }: Point, bounds: Rect) {
     let now = client_box(element);
     // The CSS property `zoom` scales the lengths in the element's own style.
     let zoom = (now.width / f64::from(element.offset_width())).max(0.1);
@@ -62,12 +63,12 @@ pub fn viewport(element: &web_sys::Element) -> Option<Viewport> {
 
 /// Returns the pixels per stage unit at this zoom. It also sets them as `--fit`, with the zoom, so that style sheets can keep
 /// text on a small stage readable.
-pub fn fit_stage(element: &web_sys::HtmlElement, size: (f64, f64), zoom: Zoom) -> f64 {
+pub fn fit_stage(element: &web_sys::HtmlElement, size: Size, zoom: Zoom) -> f64 {
     let (width, height) = (f64::from(element.client_width()), f64::from(element.client_height()));
-    let fit = (width / size.0).min(height / size.1).max(0.1);
+    let fit = (width / size.width).min(height / size.height).max(0.1);
     let fit = fit * zoom.scale;
     let share = |share: f64| format!("{:.3}%", 100.0 * share);
-    let (left, top) = (share(zoom.corner.0), share(zoom.corner.1));
+    let (left, top) = (share(zoom.corner.x), share(zoom.corner.y));
     for (name, value) in
         [("--fit", format!("{fit:.4}")), ("--zoom", zoom.scale.to_string()), ("--left", left), ("--top", top)]
     {
@@ -77,15 +78,15 @@ pub fn fit_stage(element: &web_sys::HtmlElement, size: (f64, f64), zoom: Zoom) -
 }
 
 /// Converts a viewport position to pixels in an element's scrolled content.
-pub fn element_spot(element: &web_sys::Element, client_x: f64, client_y: f64) -> (f64, f64) {
+pub fn element_spot(element: &web_sys::Element, client_x: f64, client_y: f64) -> Point {
     let rect = client_box(element);
     let scrolled = (f64::from(element.scroll_left()), f64::from(element.scroll_top()));
     let zoom = css_zoom(element);
-    ((client_x - rect.x) / zoom + scrolled.0, (client_y - rect.y) / zoom + scrolled.1)
+    Point::new((client_x - rect.x) / zoom + scrolled.0, (client_y - rect.y) / zoom + scrolled.1)
 }
 
 /// The pointer's position in its target's own pixels. Browsers disagree on whether `offsetX` is in those.
-pub fn target_spot(event: &web_sys::MouseEvent) -> Option<(f64, f64)> {
+pub fn target_spot(event: &web_sys::MouseEvent) -> Option<Point> {
     Some(element_spot(&target_element(event)?, event.client_x().into(), event.client_y().into()))
 }
 

@@ -9,7 +9,7 @@ use player::ring::RingEvent;
 use player::{Player, Side};
 use render::draw::distance::DistanceMarks;
 use render::{Layout, Rect, Viewport};
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::Scene;
 use view::{Sentence, Stage};
 
@@ -89,7 +89,7 @@ impl Playground {
     }
 
     /// [`Player::ring_target`]. Untracked.
-    pub fn ring_target(self, node: Option<&str>, spot: Spot) -> Option<Target> {
+    pub fn ring_target(self, node: Option<&str>, spot: Point) -> Option<Target> {
         self.query(|player| player.ring_target(self.side, node, spot))
     }
 

@@ -13,7 +13,7 @@ use session::sites::SiteEdit;
 use session::{Contrast, Edit, Run};
 use tours::figure::FigurePlan;
 use view::Picture;
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::lens::LensKind;
 use view::pane::Id;
 use view::zoom::Zoom;
@@ -212,7 +212,7 @@ pub enum Event {
     /// Shows a node at a spot. The run does not change until `DropNode`.
     DragNode {
         node: String,
-        spot: Spot,
+        spot: Point,
     },
     /// Drops the dragged node at the nearest free place. If it has crossed a partition's border, it changes sides.
     DropNode,
@@ -231,12 +231,12 @@ pub enum Event {
     /// Cuts the link between the nodes with these indices, or heals it if either direction is cut, and selects it.
     ToggleLink(usize, usize),
     /// Sets the position of a pointer that is not pressed.
-    Hover(Option<Spot>),
+    Hover(Option<Point>),
     /// Begins a press that may become a long one. Until the next `Hover`, playback slows while a message is near it.
-    RestPress(Spot),
+    RestPress(Point),
     /// Looks for the message that a press is aimed at.
     AimAtMessage {
-        spot: Spot,
+        spot: Point,
         kind: PressKind,
     },
     /// Pauses and selects that message. If it has arrived since, the run rewinds to when it was in flight.

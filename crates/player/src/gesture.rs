@@ -6,7 +6,7 @@ use render::Layout;
 use render::layout::waiting::Waiting;
 use view::Stage;
 use view::cut::CutPreview;
-use view::geometry::Spot;
+use view::geometry::Point;
 
 use crate::display::Selection;
 use crate::event::Event;
@@ -24,7 +24,7 @@ const STROKE_POINTS_MAX: usize = 512;
 pub enum Target {
     Node {
         id: String,
-        center: Spot,
+        center: Point,
     },
     /// A node that can be selected but not dragged, such as a lab's only machine.
     FixedNode(String),
@@ -50,7 +50,7 @@ pub enum Action {
 #[derive(Clone)]
 struct Press {
     target: Target,
-    start: Spot,
+    start: Point,
     has_moved: bool,
     /// Whether the pointer is back at its start.
     has_returned: bool,
@@ -60,12 +60,12 @@ struct Press {
 #[derive(Clone, Default)]
 pub struct Gesture {
     press: Option<Press>,
-    stroke: Vec<Spot>,
+    stroke: Vec<Point>,
     takes_click: bool,
 }
 
 impl Gesture {
-    pub fn stroke(&self) -> &[Spot] {
+    pub fn stroke(&self) -> &[Point] {
         &self.stroke
     }
 
@@ -93,7 +93,7 @@ impl Gesture {
         self.takes_click = false;
     }
 
-    pub fn press(&mut self, target: Target, spot: Spot) {
+    pub fn press(&mut self, target: Target, spot: Point) {
         let stroke = if matches!(target, Target::Message | Target::Background) { vec![spot] } else { Vec::new() };
         *self = Self {
             press: Some(Press { target, start: spot, has_moved: false, has_returned: false }),
@@ -102,9 +102,9 @@ impl Gesture {
         };
     }
 
-    pub fn move_to(&mut self, spot: Spot) -> Vec<Action> {
+    pub fn move_to(&mut self, spot: Point) -> Vec<Action> {
         let mut actions = Vec::new();
-        let is_far = |from: Spot| (spot.0 - from.0).hypot(spot.1 - from.1) >= CLICK_SLACK;
+        let is_far = |from: Point| spot.distance(from) >= CLICK_SLACK;
         let Some(press) = &mut self.press else { return actions };
         if !press.has_moved {
             if !is_far(press.start) || press.target == Target::InertBackground {
@@ -116,7 +116,7 @@ impl Gesture {
         press.has_returned = !is_far(press.start);
         match &press.target {
             Target::Node { id, center } => {
-                let spot = (center.0 + spot.0 - press.start.0, center.1 + spot.1 - press.start.1);
+                let spot = Point::new(center.x + spot.x - press.start.x, center.y + spot.y - press.start.y);
                 actions.push(Action::Send(Event::DragNode { node: id.clone(), spot }));
             }
             Target::Token { .. } => actions.push(Action::Ring(RingEvent::Drag(spot))),
@@ -187,7 +187,7 @@ impl Gesture {
 
 /// The effect that a stroke would have. One that crosses waiting messages loses those, and spares their links.
 #[must_use]
-pub fn preview_stroke(stage: &Stage, layout: &Layout, stroke: &[Spot], has_links: bool) -> CutPreview {
+pub fn preview_stroke(stage: &Stage, layout: &Layout, stroke: &[Point], has_links: bool) -> CutPreview {
     let waiting = Waiting::new(stage, layout);
     let messages: Vec<String> = waiting.crossed_by(stroke).map(|index| stage.messages[index].id.clone()).collect();
     if messages.is_empty() {

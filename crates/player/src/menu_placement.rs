@@ -2,7 +2,7 @@
 
 use render::draw::details;
 use render::{Figure, Layout, Rect};
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::{Link, Stage, shapes};
 
 use crate::{Player, Selection, Side};
@@ -56,16 +56,16 @@ impl<'a> Surroundings<'a> {
     }
 
     /// The best free place for a menu of this size. A menu that is shown, with its top left corner at `from`, moves little.
-    pub fn find_place(&self, (width, height): (f64, f64), from: Option<Spot>) -> Option<Place> {
+    pub fn find_place(&self, Size { width, height }: Size, from: Option<Point>) -> Option<Place> {
         let taken = self.taken();
         let shown_links = self.stage.links.iter().filter(|link| self.stage.shows_link(link));
-        let link_samples: Vec<Spot> = shown_links.flat_map(|link| samples(self.stage, link)).collect();
+        let link_samples: Vec<Point> = shown_links.flat_map(|link| samples(self.stage, link)).collect();
 
         let mut best: Option<Place> = None;
         for rect in Rect::new(0.0, 0.0, width, height).positions_in(self.bounds.grown(-CLEARANCE), GRID) {
             let to_anchor = distance(&rect, &self.anchor);
-            let moved = from.map_or(0.0, |corner| length(corner, (rect.x, rect.y)));
-            let base_cost = to_anchor + moved + OFF_CENTER_WEIGHT * length(rect.center(), self.anchor.center());
+            let moved = from.map_or(0.0, |corner| corner.distance(Point::new(rect.x, rect.y)));
+            let base_cost = to_anchor + moved + OFF_CENTER_WEIGHT * rect.center().distance(self.anchor.center());
             let least_cost = best.map_or(f64::INFINITY, |place| place.cost);
             if to_anchor > self.distance_max() || base_cost >= least_cost || taken.iter().any(|it| it.intersects(&rect))
             {
@@ -120,17 +120,13 @@ fn selected_link<'a>(stage: &'a Stage, selection: &Selection) -> Option<&'a Link
     stage.links.iter().find(|link| stage.nodes[link.a].id == *a && stage.nodes[link.b].id == *b)
 }
 
-fn samples(stage: &Stage, link: &Link) -> impl Iterator<Item = Spot> + use<> {
+fn samples(stage: &Stage, link: &Link) -> impl Iterator<Item = Point> + use<> {
     let route = shapes::route(stage, link.a, link.b);
     (0..LINK_SAMPLES).map(move |index| shapes::along(&route, (f64::from(index) + 0.5) / f64::from(LINK_SAMPLES)))
 }
 
 /// The shortest distance between two rectangles.
 fn distance(a: &Rect, b: &Rect) -> f64 {
-    let (across, down) = a.gaps(b);
-    across.max(0.0).hypot(down.max(0.0))
-}
-
-fn length(from: Spot, to: Spot) -> f64 {
-    (to.0 - from.0).hypot(to.1 - from.1)
+    let gaps = a.gaps(b);
+    gaps.width.max(0.0).hypot(gaps.height.max(0.0))
 }

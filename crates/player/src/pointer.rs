@@ -3,7 +3,7 @@
 
 use render::Rect;
 use render::interaction::hit::Messages;
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::pointer::{self, MessageHit};
 use view::shapes::hits;
 
@@ -36,7 +36,7 @@ pub enum PressKind {
 /// The message under the pointer.
 #[derive(Clone, Debug, PartialEq)]
 pub struct HoveredMessage {
-    pub pointer: Spot,
+    pub pointer: Point,
     pub bounds: Rect,
     /// Its route, kind and time to arrival.
     pub text: String,
@@ -45,7 +45,7 @@ pub struct HoveredMessage {
 /// A press, which may mean a message or else the node or link below it.
 #[derive(Clone, Copy)]
 pub(crate) struct Aim {
-    pub spot: Spot,
+    pub spot: Point,
     pub is_paused: bool,
     pub kind: PressKind,
 }
@@ -64,7 +64,7 @@ impl Aim {
 
         let (spot, stage, now_us) = (self.spot, messages.stage, span_us[1]);
         if let Some(node) = stage.nodes.iter().rfind(|node| hits(node, spot)) {
-            return self.message_on_node(messages, (node.position.x.into(), node.position.y.into()), now_us);
+            return self.message_on_node(messages, Point::new(node.position.x.into(), node.position.y.into()), now_us);
         }
         match self.kind {
             // While the run is paused, a link keeps its midpoint.
@@ -76,11 +76,11 @@ impl Aim {
 
     /// A message that has just left overlaps its node. In a paused run it takes a press that is nearer to it than to the
     /// node's center, unless it is routine traffic.
-    fn message_on_node<'a>(self, messages: &Messages<'a>, center: Spot, now_us: f64) -> Option<MessageHit<'a>> {
+    fn message_on_node<'a>(self, messages: &Messages<'a>, center: Point, now_us: f64) -> Option<MessageHit<'a>> {
         if !self.is_paused {
             return None;
         }
-        let distance = |(x, y): Spot| (x - self.spot.0).hypot(y - self.spot.1);
+        let distance = |Point { x, y }: Point| (x - self.spot.x).hypot(y - self.spot.y);
         let found = messages.passing(self.spot, [now_us; 2], REACH)?;
         let to_message = distance(messages.bounds(&found.message.id, now_us)?.center());
         (found.message.label.is_some() && to_message.max(CLICK_SLACK) < distance(center)).then_some(found)
@@ -112,7 +112,7 @@ struct ShownFrame {
 /// The pointer over the first stage.
 #[derive(Default)]
 pub(crate) struct Pointer {
-    spot: Option<Spot>,
+    spot: Option<Point>,
     /// The real time at which a press came down at the spot, while it rests there.
     pressed_ms: Option<f64>,
     is_near_message: bool,
@@ -123,12 +123,12 @@ pub(crate) struct Pointer {
 }
 
 impl Pointer {
-    pub const fn move_to(&mut self, spot: Option<Spot>) {
+    pub const fn move_to(&mut self, spot: Option<Point>) {
         self.spot = spot;
         self.pressed_ms = None;
     }
 
-    pub const fn press(&mut self, spot: Spot, now_ms: f64) {
+    pub const fn press(&mut self, spot: Point, now_ms: f64) {
         self.spot = Some(spot);
         self.pressed_ms = Some(now_ms);
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use lab::commands::{NamedCommand, NamedOp};
 use render::diagrams::ring::Frame;
 use render::layout::reveal::{Part, Reveal};
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::lens::ring::{Ring, Token, position_percent};
 use view::scene::overlay::Overlay;
 use view::{Condition, Stage};
@@ -24,10 +24,10 @@ pub enum RingEvent {
     /// Takes a node's token, or else the virtual node at the spot, with the pointer.
     Grab {
         node: Option<String>,
-        spot: Spot,
+        spot: Point,
     },
     /// Moves the held token with the pointer.
-    Drag(Spot),
+    Drag(Point),
     /// Leaves the held token selected, for buttons and keys.
     Release,
     /// Moves a token by one step: a node's, or else the held one, or else the first.
@@ -132,7 +132,7 @@ impl Track<'_> {
     }
 
     /// Takes the virtual node near a spot. An explainer lets only whole servers move.
-    pub fn take_near(&self, spot: Spot) -> Option<Hold> {
+    pub fn take_near(&self, spot: Point) -> Option<Hold> {
         let TrackKind::Ring(ring) = &self.kind else { return None };
         let (position, offset) = self.frame.locate(spot);
         if offset.abs() > self.frame.band / 2.0 + 4.0 || self.reveal.is_partial() {
@@ -140,8 +140,8 @@ impl Track<'_> {
         }
 
         let distance = |token: &Token| {
-            let (x, y) = self.frame.point(token.position, offset);
-            (x - spot.0).hypot(y - spot.1)
+            let Point { x, y } = self.frame.point(token.position, offset);
+            (x - spot.x).hypot(y - spot.y)
         };
         let circle = ring.planned();
         let after = circle.at(position)?;
@@ -170,7 +170,7 @@ impl Track<'_> {
     }
 
     /// Turns a token by the angle through which the pointer has moved.
-    pub fn drag(&self, hold: &mut Hold, spot: Spot) {
+    pub fn drag(&self, hold: &mut Hold, spot: Point) {
         let Some(grip) = hold.grip else { return };
         let angle = self.frame.locate(spot).0.wrapping_sub(grip);
         let position = match &self.kind {

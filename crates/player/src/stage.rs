@@ -9,7 +9,8 @@ use render::interaction::emphasis::Emphasis;
 use render::{Arranger, Glide, Layout, Spread, Viewport};
 use session::Session;
 use view::Stage;
-use view::layout::{HEIGHT, Point, WIDTH};
+use view::geometry::Point;
+use view::layout::{HEIGHT, WIDTH};
 use view::lens::ring::{Query, Ring};
 
 use crate::display::Selection;
@@ -39,7 +40,7 @@ impl Grip {
 pub(crate) struct DraggedNode {
     pub id: String,
     /// The position in the run's units.
-    pub position: Point,
+    pub position: view::layout::Point,
     pub grip: Grip,
 }
 
@@ -129,9 +130,9 @@ impl Surface {
         }
         let layout = self.arrange_ring(session, &mut stage).or_else(|| self.arranger.arrange(&mut stage, viewport));
         if let Some((held, layout)) = self.arranger.held.zip(layout.as_ref()) {
-            let Point { x, y } = stage.nodes[held].position;
+            let view::layout::Point { x, y } = stage.nodes[held].position;
             let can_move = session.placed_server(&stage.nodes[held].id).is_some();
-            let below = layout.site_at((x.into(), y.into()));
+            let below = layout.site_at(Point::new(x.into(), y.into()));
             stage.sites.drop_target = below.filter(|_| can_move && below != stage.sites.of(held));
         }
         let now_ms = if self.dragged.is_some() { None } else { self.glide_ms };
@@ -166,8 +167,8 @@ impl Surface {
         }
         let mut marks = distance::held_marks(session, stage, &spread, node);
         // A drop on another side of a partition changes sides, and no latency.
-        let Point { x, y } = stage.nodes[node].position;
-        if layout.side_at((x.into(), y.into())).is_some_and(|side| Some(side) != stage.sides.of(node)) {
+        let view::layout::Point { x, y } = stage.nodes[node].position;
+        if layout.side_at(Point::new(x.into(), y.into())).is_some_and(|side| Some(side) != stage.sides.of(node)) {
             marks.latencies_us.clear();
         }
         self.drag_spread = Some(spread);

@@ -4,6 +4,7 @@ use render::Rect;
 use render::diagrams::space_time::panel::{Content, Panel};
 use render::diagrams::space_time::{CutSum, ExplainerDiagram, Header, Highlight, Plot, Sheet, TimeScale, Viewport};
 use render::layout::reveal::Reveal;
+use view::geometry::Size;
 use view::lens::comparison::Clock;
 use view::lens::sorting::CLOCKS;
 use view::scene::Conversation;
@@ -35,8 +36,9 @@ pub fn on_stage(session: &Session, size: (f64, f64), picked: Option<[u32; 2]>) -
 pub(crate) fn with_plot_area(session: &Session, size: (f64, f64)) -> (Sheet, Rect) {
     let stage = session.stage();
     let conversation = stage.scene.as_ref().and_then(|scene| scene.conversation.as_ref());
-    let panel =
-        conversation.filter(|it| has_panel(it)).and_then(|it| Panel::within(size, stage.nodes.len(), it.clocks.len()));
+    let panel = conversation
+        .filter(|it| has_panel(it))
+        .and_then(|it| Panel::within(Size::new(size.0, size.1), stage.nodes.len(), it.clocks.len()));
     (on_stage(session, size, None), Rect::new(0.0, 0.0, size.0, size.1 - panel.map_or(0.0, |it| it.bounds.height)))
 }
 
@@ -56,7 +58,7 @@ pub fn explainer(
     plot: &Plot<'_>,
     headers: &[Header],
     reveal: &Reveal,
-    size: (f64, f64),
+    size: Size,
     command_times_us: &[u64],
 ) -> ExplainerDiagram {
     ExplainerDiagram::new(plot, headers, reveal, size, command_times_us, &|events, clock| {
@@ -87,9 +89,9 @@ fn draw(
     let clocks = conversation.map_or(&CLOCKS[..], |it| it.clocks);
     let rows = if picked.is_some() { CLOCKS.len() } else { clocks.len() };
     let wants_panel = conversation.is_some_and(|it| has_panel(it) || picked.is_some());
-    let panel = if wants_panel { Panel::within((width, height), diagram.processes.len(), rows) } else { None };
+    let panel = if wants_panel { Panel::within(Size::new(width, height), diagram.processes.len(), rows) } else { None };
     let viewport = Viewport::new(
-        (width, height - panel.map_or(0.0, |panel| panel.bounds.height)),
+        Size::new(width, height - panel.map_or(0.0, |panel| panel.bounds.height)),
         false,
         &diagram.processes,
         is_conversation,
@@ -112,7 +114,7 @@ fn draw(
     };
     let headers = Header::all(&diagram.processes, &session.processes(), &stage, None);
     if session.reveal().simplifies_diagram(!clocks.is_empty()) {
-        let drawn = explainer(&plot, &headers, session.reveal(), (width, height), &session.command_times_us());
+        let drawn = explainer(&plot, &headers, session.reveal(), Size::new(width, height), &session.command_times_us());
         if let Some(missing) = missing {
             *missing = drawn.missing;
         }

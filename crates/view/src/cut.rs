@@ -1,6 +1,6 @@
 //! Works out which links and nodes a gesture on the stage cuts off.
 
-use crate::geometry::{self, Spot};
+use crate::geometry::{self, Point};
 use crate::scene::NodeKind;
 use crate::shapes::route;
 use crate::stage::{Condition, Link, Node, Stage};
@@ -23,13 +23,14 @@ impl CutPreview {
     /// Previews a stroke. A lasso around some of the nodes partitions them, and so does a line right through the
     /// cluster. Any other stroke cuts the working links that it visibly crosses.
     #[must_use]
-    pub fn of_stroke(stage: &Stage, stroke: &[Spot], links_drawn: bool) -> Self {
+    pub fn of_stroke(stage: &Stage, stroke: &[Point], links_drawn: bool) -> Self {
         if geometry::is_too_short(stroke) {
             return Self::default();
         }
 
         if let Some(lasso) = geometry::lasso(stroke) {
-            let inside = |node: &Node| geometry::encloses(lasso, (node.position.x.into(), node.position.y.into()));
+            let inside =
+                |node: &Node| geometry::encloses(lasso, Point::new(node.position.x.into(), node.position.y.into()));
             let nodes: Vec<usize> = stage.shown_nodes().filter(|&index| inside(&stage.nodes[index])).collect();
             if !nodes.is_empty() && nodes.len() < stage.shown_nodes().count() {
                 return Self::partition(stage, nodes);
@@ -72,8 +73,8 @@ fn cuttable_links(stage: &Stage) -> impl Iterator<Item = &Link> {
 
 /// Returns the smaller of two groups of nodes, if the stroke passes between every node of one group and every node of
 /// the other. Pairs of clients are exempt: the stroke need not pass between them.
-fn smaller_side(stage: &Stage, stroke: &[Spot]) -> Option<Vec<usize>> {
-    let center = |node: usize| (stage.nodes[node].position.x.into(), stage.nodes[node].position.y.into());
+fn smaller_side(stage: &Stage, stroke: &[Point]) -> Option<Vec<usize>> {
+    let center = |node: usize| Point::new(stage.nodes[node].position.x.into(), stage.nodes[node].position.y.into());
     let is_client = |node: usize| stage.nodes[node].identity.kind == NodeKind::Client;
     let separates = |a: usize, b: usize| geometry::crossings(stroke, [center(a), center(b)]) % 2 == 1;
 
@@ -108,14 +109,20 @@ mod tests {
         Stage { nodes, links: vec![link(0, 1), link(1, 2)], ..Stage::default() }
     }
 
-    fn lasso(left: f64, right: f64) -> [Spot; 5] {
-        [(left, 20.0), (right, 20.0), (right, 180.0), (left, 180.0), (left, 25.0)]
+    fn lasso(left: f64, right: f64) -> [Point; 5] {
+        [
+            Point::new(left, 20.0),
+            Point::new(right, 20.0),
+            Point::new(right, 180.0),
+            Point::new(left, 180.0),
+            Point::new(left, 25.0),
+        ]
     }
 
     #[test]
     fn a_stroke_cuts_the_working_links_that_it_crosses() {
         let mut stage = row();
-        let stroke = [(200.0, 50.0), (200.0, 150.0)];
+        let stroke = [Point::new(200.0, 50.0), Point::new(200.0, 150.0)];
 
         assert_eq!(
             CutPreview::of_stroke(&stage, &stroke, true),
@@ -123,7 +130,7 @@ mod tests {
         );
         assert_eq!(CutPreview::of_stroke(&stage, &stroke, false), CutPreview::default(), "links are not drawn");
 
-        let too_short = [(200.0, 97.0), (200.0, 103.0)];
+        let too_short = [Point::new(200.0, 97.0), Point::new(200.0, 103.0)];
         assert_eq!(CutPreview::of_stroke(&stage, &too_short, true), CutPreview::default());
 
         stage.links[0].forward = false;
@@ -135,19 +142,29 @@ mod tests {
         let mut stage = Stage { links: vec![link(0, 1), link(0, 2)], ..row() };
         stage.scene = Some(Scene { wires: vec![Wire::new(0, 1)], ..Scene::default() });
 
-        assert_eq!(CutPreview::of_stroke(&stage, &[(200.0, 50.0), (200.0, 150.0)], true).links, [(0, 1)]);
+        assert_eq!(
+            CutPreview::of_stroke(&stage, &[Point::new(200.0, 50.0), Point::new(200.0, 150.0)], true).links,
+            [(0, 1)]
+        );
     }
 
     #[test]
     fn a_line_partitions_the_nodes_once_it_runs_right_through_them() {
         let mut stage = row();
         stage.nodes[0].position.y = 500;
-        let down_to = |y| CutPreview::of_stroke(&stage, &[(400.0, -100.0), (400.0, 100.0), (400.0, y)], true);
+        let down_to = |y| {
+            CutPreview::of_stroke(
+                &stage,
+                &[Point::new(400.0, -100.0), Point::new(400.0, 100.0), Point::new(400.0, y)],
+                true,
+            )
+        };
 
         assert_eq!(down_to(150.0), CutPreview { links: vec![(1, 2)], nodes: vec![], messages: vec![] });
         assert_eq!(down_to(400.0), CutPreview { links: vec![(1, 2)], nodes: vec![2], messages: vec![] });
 
-        let without_links = CutPreview::of_stroke(&stage, &[(400.0, -100.0), (400.0, 400.0)], false);
+        let without_links =
+            CutPreview::of_stroke(&stage, &[Point::new(400.0, -100.0), Point::new(400.0, 400.0)], false);
         assert_eq!(without_links.nodes, [2]);
     }
 

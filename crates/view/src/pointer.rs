@@ -2,7 +2,7 @@
 //!
 //! A click lags by the user's reaction time, so a message is searched for along its recent path.
 
-use crate::geometry::Spot;
+use crate::geometry::Point;
 use crate::shapes::{hits, message_position, point_on_link};
 use crate::stage::{Message, Stage};
 
@@ -25,8 +25,8 @@ pub struct MessageHit<'a> {
 /// Finds the messages that come within `radius` of a spot between two times, in simulated µs, and returns the one that
 /// is nearest to the spot at `until_us`.
 #[must_use]
-pub fn find_message(stage: &Stage, spot: Spot, [from_us, until_us]: [f64; 2], radius: f64) -> Option<MessageHit<'_>> {
-    let distance = |x: f64, y: f64| (x - spot.0).hypot(y - spot.1);
+pub fn find_message(stage: &Stage, spot: Point, [from_us, until_us]: [f64; 2], radius: f64) -> Option<MessageHit<'_>> {
+    let distance = |x: f64, y: f64| (x - spot.x).hypot(y - spot.y);
 
     let mut best = None;
     for message in &stage.messages {
@@ -35,18 +35,18 @@ pub fn find_message(stage: &Stage, spot: Spot, [from_us, until_us]: [f64; 2], ra
         let end = message_position(stage, message, until_us);
 
         // Project the spot onto the path from `start` to `end`.
-        let (dx, dy) = (end.0 - start.0, end.1 - start.1);
+        let (dx, dy) = (end.x - start.x, end.y - start.y);
         let length_squared = dx * dx + dy * dy;
         let share = if length_squared > 0.0 {
-            (((spot.0 - start.0) * dx + (spot.1 - start.1) * dy) / length_squared).clamp(0.0, 1.0)
+            (((spot.x - start.x) * dx + (spot.y - start.y) * dy) / length_squared).clamp(0.0, 1.0)
         } else {
             1.0
         };
-        if distance(start.0 + dx * share, start.1 + dy * share) > radius {
+        if distance(start.x + dx * share, start.y + dy * share) > radius {
             continue;
         }
 
-        let final_distance = distance(end.0, end.1);
+        let final_distance = distance(end.x, end.y);
         if best.is_none_or(|(nearest, _)| final_distance < nearest) {
             // The message may have arrived before `until_us`.
             let until_us = until_us.min((message.due_us as f64).max(from_us));
@@ -59,17 +59,17 @@ pub fn find_message(stage: &Stage, spot: Spot, [from_us, until_us]: [f64; 2], ra
 
 /// Whether a spot is on a node, which takes precedence over messages.
 #[must_use]
-pub fn on_node(stage: &Stage, spot: Spot) -> bool {
+pub fn on_node(stage: &Stage, spot: Point) -> bool {
     stage.nodes.iter().any(|node| hits(node, spot))
 }
 
 /// Whether a spot is at the midpoint of a link. While the run is paused, a click there hits the link, not a message on
 /// the link.
 #[must_use]
-pub fn on_link_midpoint(stage: &Stage, (x, y): Spot) -> bool {
+pub fn on_link_midpoint(stage: &Stage, Point { x, y }: Point) -> bool {
     stage.links.iter().any(|link| {
         let middle = point_on_link(stage, (link.a, link.b), 0.5);
-        (middle.0 - x).hypot(middle.1 - y) <= MIDPOINT_REACH
+        (middle.x - x).hypot(middle.y - y) <= MIDPOINT_REACH
     })
 }
 
@@ -108,7 +108,6 @@ pub fn tooltip(stage: &Stage, message: &Message, time_us: f64) -> String {
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
-    use crate::layout::Point;
     use crate::scene::Work;
     use crate::stage::{Condition, Link, MessageShape, Node};
 
@@ -121,7 +120,7 @@ pub(crate) mod tests {
             id: id.into(),
             role: "follower".into(),
             label: String::new(),
-            position: Point { x, y: 100 },
+            position: crate::layout::Point { x, y: 100 },
             condition: Condition::Up,
             hue: None,
             in_charge: false,
@@ -159,7 +158,7 @@ pub(crate) mod tests {
         }
     }
 
-    fn hit_at(stage: &Stage, spot: Spot, span: [f64; 2]) -> Option<(&str, f64)> {
+    fn hit_at(stage: &Stage, spot: Point, span: [f64; 2]) -> Option<(&str, f64)> {
         find_message(stage, spot, span, 16.0).map(|hit| (hit.message.id.as_str(), hit.at_us.round()))
     }
 
@@ -167,33 +166,33 @@ pub(crate) mod tests {
     fn a_late_click_hits_the_message_that_has_just_passed() {
         let stage = stage();
         // At 8 ms the first message has traveled 240 units. It was under this spot at 2 ms.
-        let spot = (42.0 + 60.0, 104.0);
+        let spot = Point::new(42.0 + 60.0, 104.0);
 
         assert_eq!(hit_at(&stage, spot, [8_000.0, 8_000.0]), None);
         assert_eq!(hit_at(&stage, spot, [1_000.0, 8_000.0]), Some(("0", 2_000.0)));
         assert_eq!(hit_at(&stage, spot, [4_000.0, 8_000.0]), None, "too long ago");
-        assert_eq!(hit_at(&stage, (102.0, 130.0), [1_000.0, 8_000.0]), None, "too far from its path");
+        assert_eq!(hit_at(&stage, Point::new(102.0, 130.0), [1_000.0, 8_000.0]), None, "too far from its path");
     }
 
     #[test]
     fn among_several_hits_the_currently_nearest_message_wins() {
         let stage = stage();
         // At 8.2 ms the two messages have just met, and both have passed both spots.
-        assert_eq!(hit_at(&stage, (285.0, 100.0), [0.0, 8_200.0]).map(|(id, _)| id), Some("0"));
-        assert_eq!(hit_at(&stage, (275.0, 100.0), [0.0, 8_200.0]).map(|(id, _)| id), Some("1"));
+        assert_eq!(hit_at(&stage, Point::new(285.0, 100.0), [0.0, 8_200.0]).map(|(id, _)| id), Some("0"));
+        assert_eq!(hit_at(&stage, Point::new(275.0, 100.0), [0.0, 8_200.0]).map(|(id, _)| id), Some("1"));
     }
 
     #[test]
     fn a_click_at_the_receiver_hits_a_message_at_its_arrival_time() {
         let stage = stage();
-        assert_eq!(hit_at(&stage, (342.0, 100.0), [5_000.0, 10_000.0]), Some(("0", 10_000.0)));
+        assert_eq!(hit_at(&stage, Point::new(342.0, 100.0), [5_000.0, 10_000.0]), Some(("0", 10_000.0)));
     }
 
     #[test]
     fn only_the_middle_of_a_link_is_its_midpoint() {
         let stage = Stage { links: vec![link(0, 1)], ..stage() };
-        assert!(on_link_midpoint(&stage, (192.0, 106.0)));
-        assert!(!on_link_midpoint(&stage, (200.0, 100.0)));
+        assert!(on_link_midpoint(&stage, Point::new(192.0, 106.0)));
+        assert!(!on_link_midpoint(&stage, Point::new(200.0, 100.0)));
     }
 
     #[test]
@@ -215,6 +214,6 @@ pub(crate) mod tests {
         stage.messages[0].held_at_ppm = Some(1);
         assert_eq!(tooltip(&stage, &stage.messages[0], 0.0), "n2 → n3 · vote granted · held");
 
-        assert!(on_node(&stage, (30.0, 110.0)) && !on_node(&stage, (60.0, 100.0)));
+        assert!(on_node(&stage, Point::new(30.0, 110.0)) && !on_node(&stage, Point::new(60.0, 100.0)));
     }
 }

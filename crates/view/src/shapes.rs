@@ -2,6 +2,7 @@
 
 use std::f64::consts::{FRAC_PI_2, TAU};
 
+use crate::geometry::Point;
 use crate::placement::Outline;
 use crate::stage::{Condition, Message, Node, Stage};
 
@@ -66,7 +67,7 @@ pub fn reach(node: &Node) -> f64 {
 
 /// Whether a pointer at this spot hits a node.
 #[must_use]
-pub fn hits(node: &Node, (x, y): (f64, f64)) -> bool {
+pub fn hits(node: &Node, Point { x, y }: Point) -> bool {
     if !node.is_drawn() {
         return false;
     }
@@ -97,13 +98,13 @@ pub fn pulse((start, end): (f64, f64)) -> Option<f64> {
 
 /// Returns a message's position at `time_us` on its path from rim to rim, in stage units.
 #[must_use]
-pub fn message_position(stage: &Stage, message: &Message, time_us: f64) -> (f64, f64) {
+pub fn message_position(stage: &Stage, message: &Message, time_us: f64) -> Point {
     point_on_link(stage, (message.from, message.to), message.progress(time_us))
 }
 
 /// Returns the point at a fraction `share`, from 0 to 1, of the path from one node to another.
 #[must_use]
-pub fn point_on_link(stage: &Stage, (from, to): (usize, usize), share: f64) -> (f64, f64) {
+pub fn point_on_link(stage: &Stage, (from, to): (usize, usize), share: f64) -> Point {
     match stage.placement.as_ref().and_then(|placement| placement.route(from, to)) {
         Some(route) => along(route, if from < to { share } else { 1.0 - share }),
         None => along(&rim_to_rim(&stage.nodes[from], &stage.nodes[to]), share),
@@ -112,17 +113,17 @@ pub fn point_on_link(stage: &Stage, (from, to): (usize, usize), share: f64) -> (
 
 /// Returns the point at a fraction `share` of a polyline through two or more evenly spaced points.
 #[must_use]
-pub fn along(points: &[(f64, f64)], share: f64) -> (f64, f64) {
+pub fn along(points: &[Point], share: f64) -> Point {
     let position = share.clamp(0.0, 1.0) * (points.len() - 1) as f64;
     let index = (position as usize).min(points.len() - 2);
     let (start, end) = (points[index], points[index + 1]);
     let fraction = position - index as f64;
-    (start.0 + (end.0 - start.0) * fraction, start.1 + (end.1 - start.1) * fraction)
+    start.lerp(end, fraction)
 }
 
 /// Returns the evenly spaced points of a link, from the rim of one node to the rim of the other.
 #[must_use]
-pub fn route(stage: &Stage, from: usize, to: usize) -> Vec<(f64, f64)> {
+pub fn route(stage: &Stage, from: usize, to: usize) -> Vec<Point> {
     match stage.placement.as_ref().and_then(|placement| placement.route(from, to)) {
         Some(route) if from < to => route.to_vec(),
         Some(route) => route.iter().rev().copied().collect(),
@@ -132,7 +133,7 @@ pub fn route(stage: &Stage, from: usize, to: usize) -> Vec<(f64, f64)> {
 
 /// Returns the part of the line between two nodes that lies outside both of them.
 #[must_use]
-pub fn rim_to_rim(from: &Node, to: &Node) -> [(f64, f64); 2] {
+pub fn rim_to_rim(from: &Node, to: &Node) -> [Point; 2] {
     let (a, b) = (from.position, to.position);
     let (dx, dy) = (f64::from(b.x - a.x), f64::from(b.y - a.y));
     let length = dx.hypot(dy).max(1.0);
@@ -141,13 +142,12 @@ pub fn rim_to_rim(from: &Node, to: &Node) -> [(f64, f64); 2] {
     let inset = |node: &Node| (radius(node) + 4.0).min(length / 2.0) / length;
     let (start, end) = (inset(from), 1.0 - inset(to));
     let (ax, ay) = (f64::from(a.x), f64::from(a.y));
-    [(ax + dx * start, ay + dy * start), (ax + dx * end, ay + dy * end)]
+    [Point::new(ax + dx * start, ay + dy * start), Point::new(ax + dx * end, ay + dy * end)]
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::layout::Point;
     use crate::scene::Work;
     use crate::stage::{Loss, LossPhase, MessageShape};
 
@@ -156,7 +156,7 @@ mod tests {
             id: "n1".into(),
             role: "follower".into(),
             label: "term 1".into(),
-            position: Point { x, y },
+            position: crate::layout::Point { x, y },
             condition: Condition::Up,
             hue: Some(0),
             in_charge: false,
@@ -190,12 +190,12 @@ mod tests {
     fn a_message_travels_from_rim_to_rim() {
         let stage = Stage { nodes: vec![node_at(0, 0), node_at(200, 0)], ..Stage::default() };
         let message = message_of(1_000, 2_000);
-        assert_eq!(message_position(&stage, &message, 1_000.0), (42.0, 0.0));
-        assert_eq!(message_position(&stage, &message, 2_000.0), (100.0, 0.0));
-        assert_eq!(message_position(&stage, &message, 9_000.0), (158.0, 0.0));
+        assert_eq!(message_position(&stage, &message, 1_000.0), Point::new(42.0, 0.0));
+        assert_eq!(message_position(&stage, &message, 2_000.0), Point::new(100.0, 0.0));
+        assert_eq!(message_position(&stage, &message, 9_000.0), Point::new(158.0, 0.0));
 
         let held = Message { held_at_ppm: Some(250_000), ..message };
-        assert_eq!(message_position(&stage, &held, 9_000.0), (71.0, 0.0));
+        assert_eq!(message_position(&stage, &held, 9_000.0), Point::new(71.0, 0.0));
     }
 
     #[test]
@@ -223,7 +223,7 @@ mod tests {
     #[test]
     fn a_message_between_coincident_nodes_has_a_finite_position() {
         let stage = Stage { nodes: vec![node_at(50, 50), node_at(50, 50)], ..Stage::default() };
-        let (x, y) = message_position(&stage, &message_of(0, 0), 0.0);
+        let Point { x, y } = message_position(&stage, &message_of(0, 0), 0.0);
         assert!(x.is_finite() && y.is_finite());
     }
 

@@ -3,6 +3,7 @@
 use std::mem::take;
 use std::sync::Arc;
 
+use crate::geometry::Size;
 use crate::layout::{HEIGHT, Point, WIDTH};
 use crate::placement::{Outline, Placement};
 use crate::scene::architecture::{Architecture, Component};
@@ -99,8 +100,8 @@ impl Stage {
 
     /// The width and height, in stage units.
     #[must_use]
-    pub fn size(&self) -> (f64, f64) {
-        self.placement.as_ref().map_or((WIDTH.into(), HEIGHT.into()), |placement| placement.size)
+    pub fn size(&self) -> Size {
+        self.placement.as_ref().map_or(Size::new(WIDTH.into(), HEIGHT.into()), |placement| placement.size)
     }
 
     /// The scene's overlay network, if it has one. The user cannot move an overlay's nodes.

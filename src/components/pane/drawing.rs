@@ -57,7 +57,7 @@ pub fn DrawingView(pane: &'static str, block: Memo<Option<Block>>) -> impl IntoV
     };
     let pull = move |event: &PointerEvent| {
         if let (Some(times), Some(frame)) = (times.get_untracked(), frame.get_untracked()) {
-            lead(times.at(measure::element_spot(&frame, f64::from(event.client_x()), 0.0).0));
+            lead(times.at(measure::element_spot(&frame, f64::from(event.client_x()), 0.0).x));
         }
     };
     let steps = move |event: KeyboardEvent| {

@@ -7,6 +7,7 @@ use render::diagrams::ring::{BASE_LAYER, LAYERS, WALK_LAYER};
 use render::output::svg;
 use render::{Figure, draw};
 use view::Stage;
+use view::geometry::Size;
 
 use super::{RingState, use_ring};
 use crate::components::list::For;
@@ -18,7 +19,7 @@ use crate::reactive::Memo;
 pub fn RingLayer() -> impl IntoView {
     let (state, playground) = (use_ring(), use_playground());
     let size = Memo::new(move |_| playground.stage.with(Stage::size));
-    let view_box = move || size.with(|(width, height)| format!("0 0 {width} {height}"));
+    let view_box = move || size.with(|Size { width, height }| format!("0 0 {width} {height}"));
     let layers =
         LAYERS.into_iter().map(|layer| if layer == WALK_LAYER { walk(state).into_any() } else { group(layer) });
     let sides = Memo::new(move |_| {
@@ -54,7 +55,7 @@ fn sprites() -> impl IntoView {
     let sprite = move |index: usize| {
         let sprite = Memo::new(move |_| sprites.with(|all| all.get(index).cloned().unwrap_or_default()));
         let shift =
-            move |sign: f64| sprite.with(|it| format!("translate({}px, {}px)", sign * it.center.0, sign * it.center.1));
+            move |sign: f64| sprite.with(|it| format!("translate({}px, {}px)", sign * it.center.x, sign * it.center.y));
         view! {
             <g class="ring-sprite" style:transform=move || shift(1.0)>
                 <g style:transform=move || shift(-1.0) inner_html=move || sprite.with(|it| svg::markup(&it.figures))></g>

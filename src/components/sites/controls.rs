@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use render::Rect;
 use session::sites::SiteEdit;
-use view::geometry::Spot;
+use view::geometry::Point;
 
 use super::control_id;
 use crate::app::use_router;
@@ -52,9 +52,9 @@ fn site_box(site: usize) -> AnyView {
     let outline = move || places.get().map(|(rect, _)| rectangle(rect, 14.0, "outline"));
     let plus = move || {
         let (_, button) = places.get()?;
-        let (x, y) = button.center();
+        let Point { x, y } = button.center();
         Some(view! {
-            {rectangle(Rect::around((x + 4.0, y), REACH - 6.0, REACH), 0.0, "reach")}
+            {rectangle(Rect::around(Point::new(x + 4.0, y), REACH - 6.0, REACH), 0.0, "reach")}
             <circle class="outline" cx=x cy=y r=button.width / 2.0></circle>
             <path d=format!("M{} {y}h12M{x} {}v12", x - 6.0, y - 6.0)></path>
         })
@@ -79,7 +79,7 @@ fn link(a: usize, b: usize) -> AnyView {
     });
     let shapes = move || {
         let (label, points) = places.get()?;
-        let points: String = points.iter().map(|(x, y): &Spot| format!("{x:.1},{y:.1} ")).collect();
+        let points: String = points.iter().map(|Point { x, y }: &Point| format!("{x:.1},{y:.1} ")).collect();
         Some(view! {
             <polyline class="reach" points=points></polyline>
             {rectangle(Rect::around(label.center(), label.width, REACH), 0.0, "reach")}

@@ -4,6 +4,7 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use render::{Layout, Rect};
 use view::Stage;
+use view::geometry::{Point, Size};
 use view::zoom::Zoom;
 
 use crate::app::tour::Tours;
@@ -90,7 +91,7 @@ impl Framing {
             }
             let center = |stage: &Stage, layout: &Layout| {
                 let scene = stage.scene.as_ref()?;
-                Some(layout.target_box(stage, scene, scene.callout.as_ref()?.target).center().1 * layout.scale)
+                Some(layout.target_box(stage, scene, scene.callout.as_ref()?.target).center().y * layout.scale)
             };
             playground.with_layout(center).flatten()
         });
@@ -107,6 +108,6 @@ fn zoom_to(nodes: &[String], stage: &Stage, layout: &Layout) -> Option<Zoom> {
     let indices = (0..stage.nodes.len()).filter(|&index| nodes.contains(&stage.nodes[index].id));
     let areas = indices.map(|index| layout.extent(index));
     let area: Rect = areas.reduce(|all, area| all.union(&area))?.grown(ZOOM_MARGIN);
-    let ((width, height), (x, y)) = (stage.size(), area.center());
-    Some(Zoom::framing((x / width, y / height), (area.width / width, area.height / height)))
+    let (Size { width, height }, Point { x, y }) = (stage.size(), area.center());
+    Some(Zoom::framing(Point::new(x / width, y / height), Size::new(area.width / width, area.height / height)))
 }

@@ -9,7 +9,7 @@ use player::{Player, PressKind};
 use render::interaction::hit;
 use view::Stage;
 use view::cut::CutPreview;
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::shapes::hits;
 
 use crate::components::ring::RingState;
@@ -33,7 +33,7 @@ pub struct Gestures {
     /// The ends of the drawn link that is nearest to the pointer, if one is within reach.
     pub wire: RwSignal<Option<(usize, usize)>>,
     pub dragging: Memo<bool>,
-    pub stroke: Memo<Vec<Spot>>,
+    pub stroke: Memo<Vec<Point>>,
     /// The links that the stroke would cut, or the nodes that it would split off.
     pub cut_preview: Memo<CutPreview>,
 }
@@ -71,13 +71,13 @@ impl Gestures {
     }
 
     /// The position of an event, in stage units.
-    pub fn spot(self, event: &PointerEvent) -> Option<Spot> {
+    pub fn spot(self, event: &PointerEvent) -> Option<Point> {
         let layers = self.layers.get_untracked()?;
         let size = self.playground.stage.with_untracked(Stage::size);
         Some(measure::stage_spot(&layers, size, f64::from(event.client_x()), f64::from(event.client_y())))
     }
 
-    fn track_wire(self, spot: Spot) {
+    fn track_wire(self, spot: Point) {
         let wire = self.playground.stage.with_untracked(|stage| hit::nearest_wire(stage, spot, LINK_REACH));
         if wire != self.wire.get_untracked() {
             self.wire.set(wire);
@@ -102,7 +102,7 @@ impl Gestures {
         }
     }
 
-    fn target_at(self, spot: Spot) -> Target {
+    fn target_at(self, spot: Point) -> Target {
         let is_one_machine = self.playground.query(Player::is_one_machine);
         let node = self.playground.stage.with_untracked(|stage| stage.nodes.iter().rfind(|it| hits(it, spot)).cloned());
         let is_fixed = is_one_machine || self.playground.stage.with_untracked(|stage| stage.overlay().is_some());
@@ -110,19 +110,21 @@ impl Gestures {
             _ if !is_one_machine && self.aim_at_message(spot, PressKind::Click) => Target::Message,
             _ if let Some(target) = self.playground.ring_target(node.as_ref().map(|it| &*it.id), spot) => target,
             Some(node) if is_fixed => Target::FixedNode(node.id),
-            Some(node) => Target::Node { id: node.id, center: (node.position.x.into(), node.position.y.into()) },
+            Some(node) => {
+                Target::Node { id: node.id, center: Point::new(node.position.x.into(), node.position.y.into()) }
+            }
             None if is_one_machine => Target::InertBackground,
             None => Target::Background,
         }
     }
 
-    fn aim_at_message(self, spot: Spot, kind: PressKind) -> bool {
+    fn aim_at_message(self, spot: Point, kind: PressKind) -> bool {
         self.playground.send(Event::AimAtMessage { spot, kind });
         self.playground.query(Player::has_aimed_message)
     }
 
     /// Slows playback for a message near a press, and catches one if the press stays.
-    fn await_long_press(self, spot: Spot, kind: PressKind) {
+    fn await_long_press(self, spot: Point, kind: PressKind) {
         self.playground.send(Event::RestPress(spot));
         let press = self.presses.get_value();
         timers::after_ms(LONG_PRESS_MS, move || {

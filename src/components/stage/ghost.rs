@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use player::node_difference;
+use view::geometry::Size;
 use view::placement::Outline;
 use view::shapes;
 use view::{Node, Stage};
@@ -34,7 +35,7 @@ pub fn Ghosts() -> impl IntoView {
 }
 
 /// A dashed tag on the lower edge of a node in a scene.
-fn tag(node: &Node, words: String, (width, height): (f64, f64), grown: f64) -> AnyView {
+fn tag(node: &Node, words: String, Size { width, height }: Size, grown: f64) -> AnyView {
     let below = match node.outline {
         Some(Outline::Card(_, half_height)) => half_height,
         _ => shapes::radius(node),

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use player::gesture::LINK_REACH;
 use render::output::svg;
 use render::{Rect, draw};
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::shapes::route;
 
 use crate::components::list::For;
@@ -43,7 +43,7 @@ pub fn Links() -> impl IntoView {
 #[derive(Clone, PartialEq)]
 struct Look {
     names: [String; 2],
-    route: Vec<Spot>,
+    route: Vec<Point>,
     forward: bool,
     backward: bool,
 }
@@ -61,18 +61,18 @@ fn look(playground: Playground, a: usize, b: usize) -> Option<Look> {
     })
 }
 
-fn points(spots: impl Iterator<Item = Spot>) -> String {
-    spots.map(|(x, y)| format!("{x:.1},{y:.1} ")).collect()
+fn points(spots: impl Iterator<Item = Point>) -> String {
+    spots.map(|Point { x, y }| format!("{x:.1},{y:.1} ")).collect()
 }
 
 /// The corners of the band around a route that takes clicks. It is an area and not a broad stroke, because a level stroke has
 /// no height and counts as invisible.
-fn band(route: &[Spot]) -> String {
+fn band(route: &[Point]) -> String {
     let side = |index: usize, offset: f64| {
         let (before, after) = (route[index.saturating_sub(1)], route[(index + 1).min(route.len() - 1)]);
-        let (dx, dy) = (after.0 - before.0, after.1 - before.1);
+        let (dx, dy) = (after.x - before.x, after.y - before.y);
         let scale = offset / dx.hypot(dy).max(1.0);
-        (route[index].0 - dy * scale, route[index].1 + dx * scale)
+        Point::new(route[index].x - dy * scale, route[index].y + dx * scale)
     };
     let left = (0..route.len()).map(|index| side(index, LINK_REACH));
     points(left.chain((0..route.len()).rev().map(|index| side(index, -LINK_REACH))))

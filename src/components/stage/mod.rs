@@ -25,6 +25,7 @@ use std::fmt::Write as _;
 use leptos::prelude::*;
 use render::Rect;
 use render::layout::reveal::Part;
+use view::geometry::{Point, Size};
 use view::placement::Placement;
 use view::{Picture, Stage};
 
@@ -110,7 +111,8 @@ pub fn StageView() -> impl IntoView {
     let size = Memo::new(move |_| playground.stage.with(Stage::size));
     // The mapping from run positions to stage points, for scripts that point at the stage.
     let placement = Memo::new(move |_| {
-        let write = |it: &Placement| format!("{} {} {} {}", it.origin.0, it.origin.1, it.stretch.0, it.stretch.1);
+        let write =
+            |it: &Placement| format!("{} {} {} {}", it.origin.x, it.origin.y, it.stretch.width, it.stretch.height);
         playground.stage.with(|stage| stage.placement.as_deref().map(write))
     });
     // Each lab gets new controls, so that they are in its reading order.
@@ -160,7 +162,7 @@ pub fn StageView() -> impl IntoView {
         // Whatever is shown next says itself whether it can be seen.
         playground.send(Event::SetVisible(true));
     });
-    let view_box = move || size.with(|(width, height)| format!("0 0 {width} {height}"));
+    let view_box = move || size.with(|Size { width, height }| format!("0 0 {width} {height}"));
     view! {
         <section class="stage" class:with-sequence=move || has_sequence.get() class:with-table=move || has_table.get() class:touring=move || in_lesson.get() && !router.in_explainer() class:free-play=move || router.tours().is_free_play() class:scenario=move || router.in_explainer() && router.tours().is_scenario() class:ring=move || ring.shown.get() class:space-time=move || space_time.shown.get() class:logged=move || space_time.is_logged() aria-label=if second { "Second stage" } else { "Stage" } node_ref=section>
             <div class="stage-head">
@@ -253,7 +255,7 @@ fn Stroke() -> impl IntoView {
     let path = move || {
         gestures.stroke.with(|stroke| {
             let mut path = String::new();
-            for (index, (x, y)) in stroke.iter().enumerate() {
+            for (index, Point { x, y }) in stroke.iter().enumerate() {
                 let _ = write!(path, "{}{x:.1} {y:.1}", if index == 0 { 'M' } else { 'L' });
             }
             path
@@ -277,7 +279,7 @@ fn Stroke() -> impl IntoView {
     let end = move || gestures.stroke.with(|stroke| stroke.last().copied().unwrap_or_default());
     view! {
         <path class="stroke" class:loop=move || gestures.cut_preview.with(|preview| !preview.nodes.is_empty()) d=path></path>
-        <text class="text-remark stroke-word" x=move || end().0 + 14.0 y=move || end().1 - 12.0>{word}</text>
+        <text class="text-remark stroke-word" x=move || end().x + 14.0 y=move || end().y - 12.0>{word}</text>
     }
     .into_any()
 }
@@ -305,11 +307,11 @@ fn Hover() -> impl IntoView {
     let playground = use_playground();
     let fit = expect_context::<Fit>();
     let hovered = move || {
-        playground.hovered.get().map(|HoveredMessage { pointer: (x, y), bounds, text: words }| {
+        playground.hovered.get().map(|HoveredMessage { pointer: Point { x, y }, bounds, text: words }| {
             let grown = fit.grown();
             // The plate is above the pointer, and stays on the stage.
             let half = (3.8 * words.chars().count() as f64 + 10.0) * grown;
-            let (width, _) = playground.stage.with_untracked(Stage::size);
+            let Size { width, .. } = playground.stage.with_untracked(Stage::size);
             let x = x.clamp(half.min(width / 2.0), (width - half).max(width / 2.0));
             let y = if y < 60.0 { y + 44.0 * grown } else { y - 26.0 };
             view! {

@@ -5,6 +5,7 @@ use render::draw::details;
 use render::layout::reveal::Reveal;
 use render::{Figure, Layout, draw};
 use view::Stage;
+use view::geometry::Point;
 use view::scene::Scene;
 
 use crate::app::use_router;
@@ -40,7 +41,7 @@ pub fn Backdrop() -> impl IntoView {
     let home =
         move |stage: &Stage, _: &Layout| playground.distance_marks().map(|it| it.ghost(stage)).unwrap_or_default();
     let carried_place = Memo::new(move |_| {
-        let (x, y) = playground.with_layout(|_, layout| layout.carried_origin())??;
+        let Point { x, y } = playground.with_layout(|_, layout| layout.carried_origin())??;
         Some(format!("translate({x:.1} {y:.1})"))
     });
     (

@@ -4,6 +4,7 @@ use leptos::html::Div;
 use leptos::prelude::*;
 use render::diagrams::sequence;
 use render::output::svg;
+use view::geometry::Size;
 
 use crate::platform::{dom, events};
 use crate::playground::use_playground;
@@ -20,7 +21,8 @@ pub fn SequenceDiagram() -> impl IntoView {
     Effect::new(move |_| {
         if let Some(frame) = frame.get() {
             let measured = frame.clone();
-            let measure = move || size.set(Some((measured.client_width().into(), measured.client_height().into())));
+            let measure =
+                move || size.set(Some(Size::new(measured.client_width().into(), measured.client_height().into())));
             events::on_resize(&frame, measure).keep();
         }
     });
@@ -37,7 +39,7 @@ pub fn SequenceDiagram() -> impl IntoView {
     });
     let picture = move || {
         let sheet = sheet.get()?;
-        let (width, height) = sheet.size();
+        let Size { width, height } = sheet.size();
         dom::scroll_within(ID, true);
         Some(view! {
             <svg role="img" aria-label=sheet.description().to_owned() width=width height=height inner_html=svg::markup(sheet.figures())></svg>

@@ -8,6 +8,7 @@ use leptos::html;
 use leptos::prelude::*;
 use player::gesture::CLICK_SLACK;
 use view::Picture;
+use view::geometry::Point;
 use view::zoom::Zoom;
 
 use crate::app::use_router;
@@ -28,7 +29,7 @@ pub struct Zooming {
     playground: Playground,
     layers: NodeRef<html::Div>,
     /// Fingers on the stage, and where each was last, as shares of the layers.
-    fingers: StoredValue<Vec<(i32, (f64, f64))>>,
+    fingers: StoredValue<Vec<(i32, Point)>>,
     /// Whether a drag on the background pans, as it does in an enlarged architecture. Otherwise it cuts links.
     pub pans: Memo<bool>,
     grip: StoredValue<Option<Grip>>,
@@ -51,11 +52,11 @@ impl Zooming {
     }
 
     /// Where a point of the window is, as shares of the layers.
-    fn share(self, x: i32, y: i32) -> Option<(f64, f64)> {
+    fn share(self, x: i32, y: i32) -> Option<Point> {
         let layers = self.layers.get_untracked()?;
-        let (left, top) = measure::element_spot(&layers, f64::from(x), f64::from(y));
+        let Point { x: left, y: top } = measure::element_spot(&layers, f64::from(x), f64::from(y));
         let (width, height) = (f64::from(layers.client_width()), f64::from(layers.client_height()));
-        (width > 0.0 && height > 0.0).then(|| (left / width, top / height))
+        (width > 0.0 && height > 0.0).then(|| Point::new(left / width, top / height))
     }
 
     /// A wheel turns: with Ctrl it brings the stage nearer, and moves what is enlarged otherwise.
@@ -99,7 +100,7 @@ impl Zooming {
             return false;
         }
         let Some((from, to)) = self.share(at.0, at.1).zip(self.share(x, y)) else { return false };
-        self.playground.send(Event::SetZoom(self.playground.zoom.get_untracked().moved(to.0 - from.0, to.1 - from.1)));
+        self.playground.send(Event::SetZoom(self.playground.zoom.get_untracked().moved(to.x - from.x, to.y - from.y)));
         self.grip.set_value(Some(Grip { at: (x, y), has_moved: true }));
         // A second finger may start a pinch from here.
         self.fingers.update_value(|fingers| fingers.iter_mut().for_each(|(_, spot)| *spot = to));
@@ -114,11 +115,11 @@ impl Zooming {
         });
         let (Some(before), Some(spot)) = (two, self.share(event.client_x(), event.client_y())) else { return false };
         let now = before.map(|(id, was)| (id, if id == event.pointer_id() { spot } else { was }));
-        let middle = |[(_, a), (_, b)]: [(i32, (f64, f64)); 2]| ((a.0 + b.0) / 2.0, (a.1 + b.1) / 2.0);
-        let apart = |[(_, a), (_, b)]: [(i32, (f64, f64)); 2]| (a.0 - b.0).hypot(a.1 - b.1).max(0.02);
+        let middle = |[(_, a), (_, b)]: [(i32, Point); 2]| a.midpoint(b);
+        let apart = |[(_, a), (_, b)]: [(i32, Point); 2]| a.distance(b).max(0.02);
         let (from, to) = (middle(before), middle(now));
         let zoom = self.playground.zoom.get_untracked().scaled_by(apart(now) / apart(before), from);
-        self.playground.send(Event::SetZoom(zoom.moved(to.0 - from.0, to.1 - from.1)));
+        self.playground.send(Event::SetZoom(zoom.moved(to.x - from.x, to.y - from.y)));
         self.fingers.set_value(now.to_vec());
         true
     }
@@ -132,7 +133,7 @@ impl Zooming {
     /// What has the focus is brought into sight.
     pub fn follow(self, event: &leptos::ev::FocusEvent) {
         let zoom = self.playground.zoom.get_untracked();
-        if let Some((x, y)) =
+        if let Some(Point { x, y }) =
             measure::target_center(event).and_then(|(x, y)| self.share(x, y)).filter(|_| zoom.scale > 1.0)
             && self.grip.get_value().is_none()
         {
@@ -144,7 +145,7 @@ impl Zooming {
 
 /// Zooms around the middle of the stage.
 fn zoom_by(playground: Playground, factor: f64) {
-    playground.send(Event::SetZoom(playground.zoom.get_untracked().scaled_by(factor, (0.5, 0.5))));
+    playground.send(Event::SetZoom(playground.zoom.get_untracked().scaled_by(factor, Point::new(0.5, 0.5))));
 }
 
 /// The buttons that zoom out and in. While one has the focus, the arrow keys pan. A space-time diagram has its own.

@@ -5,6 +5,7 @@ use leptos::html::{Div, Input};
 use leptos::prelude::*;
 use render::layout::time_axis::{self as drawing, Bands, Flag, Sizes};
 use session::Edit;
+use view::geometry::Point;
 use view::seconds;
 use view::shapes::HUES;
 use view::timeline::MarkKind;
@@ -47,7 +48,7 @@ pub fn AxisView(axis: Axis, jumper: Jumper) -> impl IntoView {
     let hover = move |event: ev::PointerEvent| {
         if event.pointer_type() == "mouse" && event.buttons() == 0 {
             let sizes = sizes.get_untracked();
-            let Some((x, y)) = measure::target_spot(&event) else { return };
+            let Some(Point { x, y }) = measure::target_spot(&event) else { return };
             // The slider reaches half a thumb further than the plot on both sides.
             let x = x - THUMB / 2.0;
             let at_us = axis.window.get_untracked().time_us(x, sizes.width);

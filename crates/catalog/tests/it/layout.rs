@@ -59,7 +59,7 @@ fn problems(session: &Session, stages: &mut [(Viewport, Arranger)], moment: &str
         let layout = arranger.arrange(&mut stage, viewport.for_reveal(session.reveal())).expect("the lab has a scene");
         assert_has_halo(&stage, &layout);
         let mut problems = audit::problems(&stage, &layout);
-        problems.retain(|problem| !is_tour || stage.size().0 > NARROW || !problem.ends_with("…\" is shortened"));
+        problems.retain(|problem| !is_tour || stage.size().width > NARROW || !problem.ends_with("…\" is shortened"));
         if viewport.scale_max > 1.25 && layout.height_px() > viewport.height + 1.0 {
             problems.push("a slide scrolls".to_owned());
         }
@@ -235,7 +235,7 @@ fn the_latency_curve_takes_a_third_of_a_laptop_s_stage() {
             .text_box()
             .unwrap()
     });
-    assert!(axis.y - title.y > stage.placement.unwrap().size.1 / 3.0, "{title:?} {axis:?}");
+    assert!(axis.y - title.y > stage.placement.unwrap().size.height / 3.0, "{title:?} {axis:?}");
 }
 
 #[test]

@@ -47,7 +47,7 @@ fn each_key_lies_on_the_server_of_its_remainder_and_is_marked_if_it_moved() {
         for (key, sprite) in ring.keys.iter().zip(sprites) {
             let owner = format!("n{}", key.position % servers + 1);
             let node = stage.nodes.iter().find(|node| node.id == owner).unwrap();
-            assert!((sprite.center.0 - f64::from(node.position.x)).abs() < 1.0, "{}", key.name);
+            assert!((sprite.center.x - f64::from(node.position.x)).abs() < 1.0, "{}", key.name);
             let is_marked = matches!(sprite.figures[0], Figure::Path { fill: Color::Hue(_), .. });
             assert_eq!(is_marked, key.position % 3 != key.position % servers, "{}", key.name);
         }

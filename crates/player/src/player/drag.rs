@@ -3,8 +3,8 @@
 use lab::InputError;
 use session::Session;
 use view::Stage;
-use view::geometry::Spot;
-use view::layout::{HEIGHT, Point, WIDTH};
+use view::geometry::{Point, Size};
+use view::layout::{HEIGHT, WIDTH};
 
 use super::Player;
 use crate::comparison::Side;
@@ -21,7 +21,7 @@ const OVERSHOOT: f64 = 0.4;
 const KEY_PAUSE_MS: f64 = 700.0;
 
 impl Player {
-    pub(super) fn drag_node(&mut self, side: Side, id: String, spot: Spot) {
+    pub(super) fn drag_node(&mut self, side: Side, id: String, spot: Point) {
         self.hold_node(side, id, spot, Grip::Pointer);
         // During playback the next frame builds the stage anyway.
         if !self.plays_visibly() {
@@ -29,7 +29,7 @@ impl Player {
         }
     }
 
-    fn hold_node(&mut self, side: Side, id: String, spot: Spot, grip: Grip) {
+    fn hold_node(&mut self, side: Side, id: String, spot: Point, grip: Grip) {
         let stage = self.run(side).stage();
         let position = if self.stretches_links(side) { free_position(stage, spot) } else { run_position(stage, spot) };
         self.surfaces[side as usize].hold(DraggedNode { id, position, grip });
@@ -100,9 +100,9 @@ impl Player {
             return self.nudge_to_site(id, dx + dy > 0);
         }
         let held_at = self.surfaces[side as usize].drag_spread.as_ref().map(|spread| spread.points[index]);
-        let (x, y) = held_at.unwrap_or(center);
+        let Point { x, y } = held_at.unwrap_or(center);
         let pressed_ms = self.host.now_ms;
-        self.hold_node(side, id, (x + f64::from(dx), y + f64::from(dy)), Grip::Keys { pressed_ms });
+        self.hold_node(side, id, Point::new(x + f64::from(dx), y + f64::from(dy)), Grip::Keys { pressed_ms });
         if !self.stretches_links(side) {
             return self.drop_node(side);
         }
@@ -142,7 +142,7 @@ impl Player {
 }
 
 /// Moves a node to another side. It keeps its position in the run, so that it returns there on healing, unless distance is latency.
-fn join_side(session: &mut Session, id: &str, side: usize, dropped_at: Point) -> Result<(), InputError> {
+fn join_side(session: &mut Session, id: &str, side: usize, dropped_at: view::layout::Point) -> Result<(), InputError> {
     let position = match session.stage().nodes.iter().find(|node| node.id == id) {
         Some(node) if session.distance_us() == 0 => node.position,
         _ => dropped_at,
@@ -151,23 +151,23 @@ fn join_side(session: &mut Session, id: &str, side: usize, dropped_at: Point) ->
 }
 
 /// The index and the center of a node.
-fn find_node(stage: &Stage, id: &str) -> Option<(usize, Spot)> {
+fn find_node(stage: &Stage, id: &str) -> Option<(usize, Point)> {
     let index = stage.nodes.iter().position(|node| node.id == id)?;
-    let Point { x, y } = stage.nodes[index].position;
-    Some((index, (x.into(), y.into())))
+    let view::layout::Point { x, y } = stage.nodes[index].position;
+    Some((index, Point::new(x.into(), y.into())))
 }
 
 /// Converts a spot on the stage to the nearest position within the run's own plane.
-fn run_position(stage: &Stage, spot: Spot) -> Point {
-    let Point { x, y } = free_position(stage, spot);
-    Point { x: x.clamp(MARGIN, WIDTH - MARGIN), y: y.clamp(MARGIN, HEIGHT - MARGIN) }
+fn run_position(stage: &Stage, spot: Point) -> view::layout::Point {
+    let view::layout::Point { x, y } = free_position(stage, spot);
+    view::layout::Point { x: x.clamp(MARGIN, WIDTH - MARGIN), y: y.clamp(MARGIN, HEIGHT - MARGIN) }
 }
 
 /// Converts a spot on or near the stage to a position in the run. A mesh leaves room around the run's plane.
-fn free_position(stage: &Stage, (x, y): Spot) -> Point {
-    let (width, height) = stage.size();
+fn free_position(stage: &Stage, Point { x, y }: Point) -> view::layout::Point {
+    let Size { width, height } = stage.size();
     let beyond = OVERSHOOT * width.max(height);
-    let spot = (x.clamp(-beyond, width + beyond), y.clamp(-beyond, height + beyond));
-    let (x, y) = stage.placement.as_ref().map_or(spot, |placement| placement.to_run(spot));
-    Point { x: x.round() as i32, y: y.round() as i32 }
+    let spot = Point::new(x.clamp(-beyond, width + beyond), y.clamp(-beyond, height + beyond));
+    let Point { x, y } = stage.placement.as_ref().map_or(spot, |placement| placement.to_run(spot));
+    view::layout::Point { x: x.round() as i32, y: y.round() as i32 }
 }

@@ -4,7 +4,7 @@ use lab::InputError;
 use lab::commands::{NamedCommand, NamedOp};
 use render::diagrams::ring::{Frame, HeldPeer, HeldToken, Input, Preview, overlay_frame};
 use view::Picture;
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::lens::ring::{Query, Ring};
 use view::scene::NodeKind;
 
@@ -54,7 +54,7 @@ impl Player {
     }
 
     /// The target of a press on a node, or else at a spot, if the ring decides it.
-    pub fn ring_target(&self, side: Side, node: Option<&str>, spot: Spot) -> Option<Target> {
+    pub fn ring_target(&self, side: Side, node: Option<&str>, spot: Point) -> Option<Target> {
         let track = self.track(side)?;
         match node {
             Some(id) if track.take_node(id).is_some() => Some(Target::Token { server: Some(id.to_owned()) }),

@@ -4,7 +4,7 @@ use lab::InputError;
 use lab::input::sites::SiteFault;
 use lab::narration::commands::capital;
 use session::sites::SiteEdit;
-use view::geometry::Spot;
+use view::geometry::Point;
 
 use super::Player;
 use crate::caption::remark;
@@ -52,7 +52,7 @@ impl Player {
     }
 
     /// Drops a node in a picture with boxes. Only a server that lands in another one changes anything.
-    pub(super) fn drop_in_site(&mut self, side: Side, id: String, center: Spot) -> Result<(), InputError> {
+    pub(super) fn drop_in_site(&mut self, side: Side, id: String, center: Point) -> Result<(), InputError> {
         let session = &self.first.session;
         let own_site = session.placed_server(&id).map(|server| session.sites().site_of(server));
         let new_site = self.run(side).layout().and_then(|layout| layout.site_at(center));

@@ -3,7 +3,7 @@
 use render::Viewport;
 use render::interaction::hit::Messages;
 use render::layout::reveal::Reveal;
-use view::geometry::Spot;
+use view::geometry::Point;
 
 use super::Player;
 use crate::comparison::Side;
@@ -70,7 +70,7 @@ impl Player {
     }
 
     /// Finds the message that was at a spot when a press began, or else the one that is there now.
-    pub(super) fn find_message(&mut self, spot: Spot, kind: PressKind) -> Option<AimedMessage> {
+    pub(super) fn find_message(&mut self, spot: Point, kind: PressKind) -> Option<AimedMessage> {
         let aim = Aim { spot, is_paused: !self.playback.is_playing(), kind };
         // By hand, a click on a message delivers it.
         if !aim.may_pick() || kind == PressKind::Click && self.first.session.is_by_hand() {

@@ -6,6 +6,7 @@ use netsplit_player::{Event, Side};
 use serde_json::json;
 use session::link;
 use view::Theme;
+use view::geometry::Point;
 
 use crate::page::{Page, crash};
 
@@ -42,16 +43,16 @@ fn a_moved_card_stays_through_links_and_edits_and_changes_no_digest() {
     let mut page = open(SYSTEM);
     page.send(Event::Seek(1_000_000));
     let (digest, file) = (page.session().digest(), page.player.to_svg(Theme::Light));
-    page.send(Event::DragNode { node: "n3".into(), spot: (110.0, 60.0) }).send(Event::CancelDrag);
+    page.send(Event::DragNode { node: "n3".into(), spot: Point::new(110.0, 60.0) }).send(Event::CancelDrag);
     assert_eq!(page.player.to_svg(Theme::Light), file);
-    page.send(Event::DragNode { node: "n3".into(), spot: (110.0, 60.0) }).send(Event::DropNode);
-    assert_eq!(page.center("n3"), (110.0, 60.0));
+    page.send(Event::DragNode { node: "n3".into(), spot: Point::new(110.0, 60.0) }).send(Event::DropNode);
+    assert_eq!(page.center("n3"), Point::new(110.0, 60.0));
     assert_ne!(page.player.to_svg(Theme::Light), file);
 
     let shared = Page::open(&link::data_of(&page.player.link().unwrap()).unwrap());
     assert_eq!((shared.center("n3"), shared.session().digest()), (page.center("n3"), digest));
     page.send(Event::SetSystem(SYSTEM.replace("replicas = 2", "replicas = 3")));
-    assert_eq!(page.center("n4"), (110.0, 60.0));
+    assert_eq!(page.center("n4"), Point::new(110.0, 60.0));
 }
 
 #[test]

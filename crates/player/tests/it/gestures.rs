@@ -6,7 +6,7 @@ use netsplit_player::gesture::{Action, Gesture, Target};
 use netsplit_player::{Event, Selection, Side};
 use serde_json::json;
 use view::cut::CutPreview;
-use view::geometry::Spot;
+use view::geometry::Point;
 
 use crate::page::{Page, crash};
 
@@ -18,7 +18,7 @@ fn perform(page: &mut Page, actions: Vec<Action>) {
 }
 
 /// Presses at the first spot and moves through the others.
-fn drag(page: &mut Page, target: Target, path: &[Spot]) -> Gesture {
+fn drag(page: &mut Page, target: Target, path: &[Point]) -> Gesture {
     let mut gesture = Gesture::default();
     gesture.press(target, path[0]);
     for &spot in &path[1..] {
@@ -27,41 +27,46 @@ fn drag(page: &mut Page, target: Target, path: &[Spot]) -> Gesture {
     gesture
 }
 
-fn drag_and_release(page: &mut Page, target: Target, path: &[Spot]) -> Gesture {
+fn drag_and_release(page: &mut Page, target: Target, path: &[Point]) -> Gesture {
     let mut gesture = drag(page, target, path);
     let actions = gesture.release(page.stage(), &CutPreview::of_stroke(page.stage(), gesture.stroke(), true), false);
     perform(page, actions);
     gesture
 }
 
-fn node(page: &Page, id: &str) -> (Target, Spot) {
+fn node(page: &Page, id: &str) -> (Target, Point) {
     (Target::Node { id: id.into(), center: page.center(id) }, page.center(id))
 }
 
-fn circle((x, y): Spot) -> Vec<Spot> {
+fn circle(Point { x, y }: Point) -> Vec<Point> {
     (0..=16)
         .map(|at| (f64::from(at) / 16.0 * TAU).sin_cos())
-        .map(|(sin, cos)| (x + 75.0 * cos, y + 75.0 * sin))
+        .map(|(sin, cos)| Point::new(x + 75.0 * cos, y + 75.0 * sin))
         .collect()
 }
 
 #[test]
 fn a_shaky_click_selects_a_node_and_the_background_deselects() {
     let mut page = Page::raft();
-    let (target, (x, y)) = node(&page, "n1");
-    drag_and_release(&mut page, target, &[(x, y), (x + 3.0, y + 3.0)]);
-    assert_eq!((page.center("n1"), &page.player.display().selected), ((x, y), &Some(Selection::Node("n1".into()))));
-    drag_and_release(&mut page, Target::Background, &[(1.0, 1.0)]);
+    let (target, Point { x, y }) = node(&page, "n1");
+    drag_and_release(&mut page, target, &[Point::new(x, y), Point::new(x + 3.0, y + 3.0)]);
+    assert_eq!(
+        (page.center("n1"), &page.player.display().selected),
+        (Point::new(x, y), &Some(Selection::Node("n1".into())))
+    );
+    drag_and_release(&mut page, Target::Background, &[Point::new(1.0, 1.0)]);
     assert_eq!(page.player.display().selected, None);
 }
 
 #[test]
 fn a_drag_keeps_its_grip_and_changes_only_the_layout() {
     let mut page = Page::raft();
-    let (target, (x, y)) = node(&page, "n1");
-    assert!(drag_and_release(&mut page, target, &[(x + 10.0, y), (x + 50.0, y + 30.0)]).takes_click());
+    let (target, Point { x, y }) = node(&page, "n1");
+    assert!(
+        drag_and_release(&mut page, target, &[Point::new(x + 10.0, y), Point::new(x + 50.0, y + 30.0)]).takes_click()
+    );
     let moved = page.center("n1");
-    assert!((moved.0 - x - 40.0).hypot(moved.1 - y - 30.0) < 3.0, "{moved:?} from {x}, {y}");
+    assert!((moved.x - x - 40.0).hypot(moved.y - y - 30.0) < 3.0, "{moved:?} from {x}, {y}");
     assert!(page.commands().is_empty() && page.player.display().selected.is_none());
     assert!(page.session().run().to_json()["layout"]["n1"].is_array());
 }
@@ -70,15 +75,19 @@ fn a_drag_keeps_its_grip_and_changes_only_the_layout() {
 fn a_fixed_node_neither_moves_nor_is_selected_by_a_drag() {
     let mut page = Page::raft();
     let start = page.center("n1");
-    assert!(drag_and_release(&mut page, Target::FixedNode("n1".into()), &[start, (5.0, 5.0)]).takes_click());
+    assert!(drag_and_release(&mut page, Target::FixedNode("n1".into()), &[start, Point::new(5.0, 5.0)]).takes_click());
     assert_eq!((page.center("n1"), &page.player.display().selected), (start, &None));
 }
 
 #[test]
 fn a_stroke_cuts_links_as_one_step_for_undo() {
     let mut page = Page::raft();
-    let (x, y) = page.center("n1");
-    drag_and_release(&mut page, Target::Background, &[(x - 60.0, y + 90.0), (x, y + 100.0), (x + 60.0, y + 90.0)]);
+    let Point { x, y } = page.center("n1");
+    drag_and_release(
+        &mut page,
+        Target::Background,
+        &[Point::new(x - 60.0, y + 90.0), Point::new(x, y + 100.0), Point::new(x + 60.0, y + 90.0)],
+    );
     let cuts: Vec<_> = page.commands().iter().map(|it| json!([it["do"], it["from"], it["to"]])).collect();
     assert_eq!(cuts, [json!(["cut", "n1", "n3"]), json!(["cut", "n1", "n4"])]);
     assert!(page.send(Event::Undo).commands().is_empty());
@@ -115,7 +124,11 @@ fn a_stroke_that_cuts_nothing_says_so_and_the_earlier_answer_returns() {
     let caption = |page: &Page| page.player.run(Side::First).caption().clone();
     page.send(crash("n1")).send(Event::Select(Some(Selection::Node("n2".into()))));
 
-    drag_and_release(&mut page, Target::Background, &[(2.0, 2.0), (40.0, 4.0), (90.0, 2.0)]);
+    drag_and_release(
+        &mut page,
+        Target::Background,
+        &[Point::new(2.0, 2.0), Point::new(40.0, 4.0), Point::new(90.0, 2.0)],
+    );
     assert_eq!(caption(&page).title, "Your line cut nothing.");
     assert_eq!(page.commands().len(), 1);
 

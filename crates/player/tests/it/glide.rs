@@ -3,7 +3,7 @@
 use netsplit_player::Event;
 use render::layout::reveal::{Part, Reveal};
 use serde_json::json;
-use view::geometry::Spot;
+use view::geometry::Point;
 
 use crate::page::Page;
 
@@ -11,7 +11,7 @@ fn partition() -> Event {
     Event::ExecuteJson(json!({"do": "partition", "groups": [["n2", "n5"], ["n3"], ["n1", "n4", "c1"]]}))
 }
 
-fn centers(page: &Page) -> [Spot; 5] {
+fn centers(page: &Page) -> [Point; 5] {
     ["n1", "n2", "n3", "n4", "n5"].map(|id| page.center(id))
 }
 
@@ -53,6 +53,6 @@ fn an_explainers_lone_node_glides_aside_and_new_ones_appear_in_their_places() {
     let joined = page.send(Event::Reveal(reveal)).center("n2");
     assert_eq!(page.center("n1"), alone);
     page.wait(600);
-    assert!(page.center("n1").1 < alone.1 - 50.0);
+    assert!(page.center("n1").y < alone.y - 50.0);
     assert_eq!(page.center("n2"), joined);
 }

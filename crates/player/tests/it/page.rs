@@ -6,7 +6,7 @@ use netsplit_player::{Event, Host, Output, Player, Side, Timer, Update};
 use serde_json::{Value, json};
 use session::{Run, Session};
 use view::Stage;
-use view::geometry::Spot;
+use view::geometry::Point;
 
 pub struct Page {
     pub player: Player,
@@ -112,7 +112,7 @@ impl Page {
     }
 
     /// Drags a node to a spot. On a ring, that moves its token.
-    pub fn drag(&mut self, id: &str, spot: Spot) -> &mut Self {
+    pub fn drag(&mut self, id: &str, spot: Point) -> &mut Self {
         let node = id.to_owned();
         let center = self.center(id);
         if self.player.ring_target(Side::First, Some(id), center).is_none() {
@@ -122,8 +122,8 @@ impl Page {
         self.send(Event::Ring(grab)).send(Event::Ring(RingEvent::Drag(spot))).send(Event::Ring(RingEvent::Drop))
     }
 
-    pub fn center(&self, id: &str) -> Spot {
+    pub fn center(&self, id: &str) -> Point {
         let position = self.stage().nodes.iter().find(|node| node.id == id).unwrap().position;
-        (position.x.into(), position.y.into())
+        Point::new(position.x.into(), position.y.into())
     }
 }

@@ -4,13 +4,13 @@ use netsplit_player::{Event, PressKind, Selection, Side};
 use render::Viewport;
 use serde_json::json;
 use view::Message;
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::shapes::message_position;
 
 use crate::page::Page;
 
 /// Raft without writes, paused while the next message with or without a label is at this share of its way.
-fn next_message(from_us: u64, has_label: bool, share: f64) -> (Page, Message, Spot) {
+fn next_message(from_us: u64, has_label: bool, share: f64) -> (Page, Message, Point) {
     let mut page = Page::open(&json!({"lab": "raft-log", "set": {"write-every-ms": 0}}));
     page.send(Event::Seek(page.time_us() + from_us));
     let next =
@@ -23,15 +23,15 @@ fn next_message(from_us: u64, has_label: bool, share: f64) -> (Page, Message, Sp
 }
 
 /// A heartbeat, which is a dot.
-fn in_flight(share: f64) -> (Page, Message, Spot) {
+fn in_flight(share: f64) -> (Page, Message, Point) {
     next_message(2_000_000, false, share)
 }
 
-fn labeled_in_flight(share: f64) -> (Page, Message, Spot) {
+fn labeled_in_flight(share: f64) -> (Page, Message, Point) {
     next_message(0, true, share)
 }
 
-fn click_catches(page: &mut Page, spot: Spot) -> bool {
+fn click_catches(page: &mut Page, spot: Point) -> bool {
     page.send(Event::AimAtMessage { spot, kind: PressKind::Click }).player.has_aimed_message()
 }
 
@@ -64,10 +64,10 @@ fn a_message_that_overlaps_its_sender_is_caught_while_paused() {
         let bounds = page.player.message_bounds(Side::First, &message.id)?;
         (bounds.width <= bounds.height).then(|| (message.clone(), bounds.center()))
     };
-    let (message, (x, y)) = (0..300).find_map(new_dot).unwrap();
+    let (message, Point { x, y }) = (0..300).find_map(new_dot).unwrap();
     let center = page.center(&page.stage().nodes[message.from].id);
     let mut inward =
-        (0..100).map(|it| f64::from(it) / 100.0).map(|it| (x + (center.0 - x) * it, y + (center.1 - y) * it));
+        (0..100).map(|it| f64::from(it) / 100.0).map(|it| Point::new(x + (center.x - x) * it, y + (center.y - y) * it));
     let rim = inward.find(|spot| view::pointer::on_node(page.stage(), *spot)).unwrap();
     assert!(click_catches(&mut page, rim));
     assert!(!click_catches(&mut page, center));

@@ -7,7 +7,7 @@ use render::diagrams::ring::{Frame, overlay_frame};
 use serde_json::{Value, json};
 use view::Picture;
 use view::cut::CutPreview;
-use view::geometry::Spot;
+use view::geometry::Point;
 
 use crate::page::{Page, crash};
 
@@ -29,7 +29,7 @@ fn frame(page: &Page) -> Frame {
 }
 
 /// The spot that is some 64ths of a turn clockwise from another.
-fn turned(page: &Page, spot: Spot, steps: i32) -> Spot {
+fn turned(page: &Page, spot: Point, steps: i32) -> Point {
     let (position, offset) = frame(page).locate(spot);
     frame(page).point(position.wrapping_add_signed(steps << 26), offset)
 }
@@ -56,7 +56,7 @@ fn perform(page: &mut Page, actions: Vec<Action>) {
 }
 
 /// Presses a node or a spot, as the stage does.
-fn press(page: &mut Page, node: Option<&str>, spot: Spot) -> Gesture {
+fn press(page: &mut Page, node: Option<&str>, spot: Point) -> Gesture {
     let mut gesture = Gesture::default();
     gesture.press(page.player.ring_target(Side::First, node, spot).unwrap(), spot);
     page.send(Event::Ring(RingEvent::Grab { node: node.map(str::to_owned), spot }));

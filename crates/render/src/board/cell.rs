@@ -1,6 +1,6 @@
 //! The look of cells, tiles and bars in each state, and of verdicts.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{CallOutcome, Cell, CellState, Verdict};
 use view::shapes::Anchor;
 
@@ -31,12 +31,15 @@ pub fn draw_translucent(out: &mut Drawing, cell: &Cell, rect: Rect) {
     let ink = draw_unmarked(out, cell, rect);
     match cell.state {
         CellState::Lost => {
-            out.line(&[(rect.x + 3.0, rect.bottom() - 3.0), (rect.right() - 3.0, rect.y + 3.0)], stroke(ink, 1.2));
+            out.line(
+                &[Point::new(rect.x + 3.0, rect.bottom() - 3.0), Point::new(rect.right() - 3.0, rect.y + 3.0)],
+                stroke(ink, 1.2),
+            );
         }
         CellState::Done if cell.text.is_empty() && rect.width >= 16.0 => {
             out.icon(icons::CHECK, rect.center(), 14.0, ink)
         }
-        CellState::AtRisk => warning(out, (rect.right() - 2.0, rect.y + 1.0)),
+        CellState::AtRisk => warning(out, Point::new(rect.right() - 2.0, rect.y + 1.0)),
         _ => {}
     }
 }
@@ -50,13 +53,13 @@ pub fn draw_unmarked(out: &mut Drawing, cell: &Cell, rect: Rect) -> Color {
 }
 
 /// Draws a warning sign on the corner of an item.
-pub fn warning(out: &mut Drawing, center: Spot) {
+pub fn warning(out: &mut Drawing, center: Point) {
     out.solid_icon(icons::WARNING, center, 11.0, Color::FaultGround);
     out.icon(icons::WARNING, center, 11.0, Color::Fault);
 }
 
 /// Draws the sign for a good or bad result, and returns the color of its text.
-pub fn verdict_mark(out: &mut Drawing, verdict: Verdict, center: Spot) -> Color {
+pub fn verdict_mark(out: &mut Drawing, verdict: Verdict, center: Point) -> Color {
     let (outcome, ink) = match verdict {
         Verdict::Neutral => return Color::Mute,
         Verdict::Good => (CallOutcome::Ok, Color::Ok),
@@ -67,14 +70,14 @@ pub fn verdict_mark(out: &mut Drawing, verdict: Verdict, center: Spot) -> Color 
 }
 
 /// Draws a verdict's sign and as much of its text as fits into `room`, starting at a point.
-pub fn note(out: &mut Drawing, (verdict, text): &(Verdict, String), (x, y): Spot, room: f64) {
-    let ink = verdict_mark(out, *verdict, (x + 8.0, y));
+pub fn note(out: &mut Drawing, (verdict, text): &(Verdict, String), Point { x, y }: Point, room: f64) {
+    let ink = verdict_mark(out, *verdict, Point::new(x + 8.0, y));
     let indent = if *verdict == Verdict::Neutral { 0.0 } else { 20.0 };
     let text = Font::SMALL_BOLD.whole_or_first_word(text, room - indent).unwrap_or_default();
-    out.text((x + indent, y), text.trim_end_matches([',', ':']), Font::SMALL_BOLD, Anchor::Start, ink);
+    out.text(Point::new(x + indent, y), text.trim_end_matches([',', ':']), Font::SMALL_BOLD, Anchor::Start, ink);
 }
 
 /// Draws a row's label.
-pub fn label(out: &mut Drawing, text: &str, at: Spot, room: f64) {
+pub fn label(out: &mut Drawing, text: &str, at: Point, room: f64) {
     out.text(at, &Font::SMALL_BOLD.shorten(text, room.max(0.0)), Font::SMALL_BOLD, Anchor::Start, Color::Ink);
 }

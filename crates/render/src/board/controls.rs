@@ -1,6 +1,6 @@
 //! The board's buttons and drag handles, and the areas in which the page takes input for them.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{Button, Drag, Press};
 use view::shapes::Anchor;
 
@@ -98,7 +98,7 @@ pub fn buttons_width(buttons: &[Button]) -> f64 {
 }
 
 /// Draws a row of buttons, starting at the middle of its left edge.
-pub fn buttons(out: &mut Drawing, hotspots: &mut Vec<Hotspot>, buttons: &[Button], (mut x, y): Spot) {
+pub fn buttons(out: &mut Drawing, hotspots: &mut Vec<Hotspot>, buttons: &[Button], Point { mut x, y }: Point) {
     for button in buttons {
         let rect = Rect::new(x, y - 11.0, button_width(button), 22.0);
         let (edge, ink) =
@@ -111,7 +111,7 @@ pub fn buttons(out: &mut Drawing, hotspots: &mut Vec<Hotspot>, buttons: &[Button
 }
 
 /// Draws the knob of something that can be dragged sideways.
-pub fn knob(out: &mut Drawing, (x, y): Spot) {
-    out.rect(Rect::around((x, y), 7.0, 16.0), 3.0, fill(Color::Panel).stroke(Color::Accent, 1.8));
-    out.line(&[(x, y - 3.5), (x, y + 3.5)], stroke(Color::Accent, 1.2));
+pub fn knob(out: &mut Drawing, Point { x, y }: Point) {
+    out.rect(Rect::around(Point::new(x, y), 7.0, 16.0), 3.0, fill(Color::Panel).stroke(Color::Accent, 1.8));
+    out.line(&[Point::new(x, y - 3.5), Point::new(x, y + 3.5)], stroke(Color::Accent, 1.2));
 }

@@ -1,16 +1,16 @@
 //! Lines and measured points over two axes.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::Curve;
 use view::shapes::Anchor;
 
-use super::{Hotspot, Picture, Size};
+use super::{Hotspot, Picture, SizeRange};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
-pub const SIZE: Size = Size { width: 330.0, width_min: 176.0, height: 230.0, height_min: 104.0 };
+pub const SIZE: SizeRange = SizeRange { width: 330.0, width_min: 176.0, height: 230.0, height_min: 104.0 };
 /// The height of the legend, and of the labels below the plot.
 const LINE_HEIGHT: f64 = 18.0;
 
@@ -27,31 +27,34 @@ impl<'a> CurvePicture<'a> {
         Self { curve, body, plot }
     }
 
-    fn point(&self, (x, y): (u64, u64)) -> Spot {
+    fn point(&self, (x, y): (u64, u64)) -> Point {
         let share = |value: u64, most: u64| (value as f64 / most.max(1) as f64).min(1.0);
         let (x, y) = (share(x, self.curve.x_max.0), share(y, self.curve.y_max.0));
-        (self.plot.x + x * (self.plot.width - 6.0), self.plot.bottom() - y * (self.plot.height - 6.0))
+        Point::new(self.plot.x + x * (self.plot.width - 6.0), self.plot.bottom() - y * (self.plot.height - 6.0))
     }
 
     /// Places the current point's label below or above it, or to its left if that hides fewer of the series' points.
-    fn plate(&self, (x, y): Spot, label: &str) -> Rect {
+    fn plate(&self, Point { x, y }: Point, label: &str) -> Rect {
         let dy = if y > self.plot.bottom() - 30.0 { -18.0 } else { 18.0 };
         let width = Font::SMALL_BOLD.width(label) + 8.0;
-        let [usual, left] = [(x + width / 3.0, y + dy), (x - width / 2.0 - 12.0, y - 6.0)]
+        let [usual, left] = [Point::new(x + width / 3.0, y + dy), Point::new(x - width / 2.0 - 12.0, y - 6.0)]
             .map(|center| Rect::around(center, width, 16.0).within(&self.plot.grown(-1.0)));
         let hidden = |plate: Rect| {
             let points = self.curve.series.iter().flat_map(|series| &series.points);
             points.filter(|point| plate.grown(3.0).contains(self.point(**point))).count()
         };
-        if hidden(left) < hidden(usual) && !left.grown(7.0).contains((x, y)) { left } else { usual }
+        if hidden(left) < hidden(usual) && !left.grown(7.0).contains(Point::new(x, y)) { left } else { usual }
     }
 
     fn axes(&self, out: &mut Drawing) {
         let (plot, below) = (self.plot, self.plot.bottom() + 10.0);
-        out.line(&[(plot.x, plot.y), (plot.x, plot.bottom()), (plot.right(), plot.bottom())], stroke(Color::Cut, 1.0));
-        out.text((plot.x - 5.0, plot.y + 6.0), &self.curve.y_max.1, Font::SMALL, Anchor::End, Color::Mute);
-        out.text((plot.x, below), "0", Font::SMALL, Anchor::Middle, Color::Mute);
-        out.text((plot.right(), below), &self.curve.x_max.1, Font::SMALL, Anchor::End, Color::Mute);
+        out.line(
+            &[Point::new(plot.x, plot.y), Point::new(plot.x, plot.bottom()), Point::new(plot.right(), plot.bottom())],
+            stroke(Color::Cut, 1.0),
+        );
+        out.text(Point::new(plot.x - 5.0, plot.y + 6.0), &self.curve.y_max.1, Font::SMALL, Anchor::End, Color::Mute);
+        out.text(Point::new(plot.x, below), "0", Font::SMALL, Anchor::Middle, Color::Mute);
+        out.text(Point::new(plot.right(), below), &self.curve.x_max.1, Font::SMALL, Anchor::End, Color::Mute);
     }
 }
 
@@ -61,28 +64,28 @@ impl Picture for CurvePicture<'_> {
         let (mut x, y) = (self.body.x, self.body.y + 6.0);
         for series in &self.curve.series {
             let color = series.hue.map_or(Color::Mute, Color::Hue);
-            let mut points: Vec<Spot> = series.points.iter().map(|point| self.point(*point)).collect();
+            let mut points: Vec<Point> = series.points.iter().map(|point| self.point(*point)).collect();
             let width = Font::SMALL.width(series.label) + 18.0;
             let is_explained = !series.label.is_empty() && x + width <= self.body.right();
             if series.measured {
-                points.extend(is_explained.then_some((x + 7.0, y)));
+                points.extend(is_explained.then_some(Point::new(x + 7.0, y)));
                 points.iter().for_each(|point| out.circle(*point, 3.5, fill(color).stroke(Color::Frame, 1.0)));
             } else {
                 let style = stroke(color, 2.0).dashed_if(series.hue.is_none());
                 out.line(&points, style);
                 if is_explained {
-                    out.line(&[(x + 1.0, y), (x + 13.0, y)], style);
+                    out.line(&[Point::new(x + 1.0, y), Point::new(x + 13.0, y)], style);
                 }
             }
             if is_explained {
-                out.text((x + 18.0, y), series.label, Font::SMALL, Anchor::Start, Color::Mute);
+                out.text(Point::new(x + 18.0, y), series.label, Font::SMALL, Anchor::Start, Color::Mute);
                 x += width + 10.0;
             }
         }
         if let Some((point, label)) = &self.curve.current {
-            let (x, y) = self.point(*point);
-            out.circle((x, y), 6.5, stroke(Color::Ink, 2.0));
-            let plate = self.plate((x, y), label);
+            let Point { x, y } = self.point(*point);
+            out.circle(Point::new(x, y), 6.5, stroke(Color::Ink, 2.0));
+            let plate = self.plate(Point::new(x, y), label);
             out.rect(plate, 3.0, fill(Color::Panel));
             out.text(plate.center(), label, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
         }
@@ -105,7 +108,7 @@ mod tests {
         let is_left = |curve: &Curve| {
             let picture = CurvePicture::new(curve, Rect::new(0.0, 0.0, SIZE.width, SIZE.height));
             let current = picture.point((70, 50));
-            picture.plate(current, "100 ms").right() < current.0
+            picture.plate(current, "100 ms").right() < current.x
         };
         assert!(!is_left(&curve));
         curve.series.push(Series { points: vec![(70, 36)], measured: true, ..Series::default() });

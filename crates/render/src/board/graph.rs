@@ -1,10 +1,10 @@
 //! Tiles in a grid or a ring, joined by arrows.
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::scene::{Arrangement, Arrow, Cell, CellState, Graph, Tile};
 use view::shapes::{self, Anchor};
 
-use super::{Hotspot, Picture, Size, cell, column_width, controls};
+use super::{Hotspot, Picture, SizeRange, cell, column_width, controls};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
@@ -13,12 +13,12 @@ use crate::shapes::text::Font;
 const TILE_HEIGHT: f64 = 44.0;
 const TILE_HEIGHT_MIN: f64 = 38.0;
 /// The size of a small tile.
-const ITEM: Spot = (34.0, 24.0);
+const ITEM: Size = Size::new(34.0, 24.0);
 /// The most that a dot's diameter gets.
 const DOT: f64 = 13.0;
 /// The room for a tile in a dense grid, and the least.
-const DENSE_PITCH: Spot = (32.0, 28.0);
-const DENSE_PITCH_MIN: Spot = (20.0, 20.0);
+const DENSE_PITCH: Size = Size::new(32.0, 28.0);
+const DENSE_PITCH_MIN: Size = Size::new(20.0, 20.0);
 /// A dense grid of up to this many columns gives up some padding to fit the width of a phone.
 const PHONE_COLUMNS_MAX: f64 = 20.0;
 const PHONE_WIDTH: f64 = 368.0;
@@ -28,26 +28,31 @@ fn is_dense(graph: &Graph) -> bool {
     matches!(graph.chars, 1 | 2)
 }
 
-pub fn size(graph: &Graph) -> Size {
+pub fn size(graph: &Graph) -> SizeRange {
     let Arrangement::Grid { columns, rows, tile_columns } = graph.arrangement else {
-        return Size { width: 480.0, width_min: 350.0, height: 350.0, height_min: 260.0 };
+        return SizeRange { width: 480.0, width_min: 350.0, height: 350.0, height_min: 260.0 };
     };
     let (columns, rows) = (f64::from(columns), f64::from(rows));
     if graph.chars == 0 {
         let (width, width_min) = ((columns * 16.0).min(720.0), (columns * 8.0).min(330.0));
-        return Size { width, width_min, height: rows * 32.0, height_min: rows * 20.0 };
+        return SizeRange { width, width_min, height: rows * 32.0, height_min: rows * 20.0 };
     }
     if is_dense(graph) {
-        let (width, height) = (columns * DENSE_PITCH.0, rows * DENSE_PITCH.1);
-        let width_min = columns * DENSE_PITCH_MIN.0;
+        let (width, height) = (columns * DENSE_PITCH.width, rows * DENSE_PITCH.height);
+        let width_min = columns * DENSE_PITCH_MIN.width;
         let width_min = if columns <= PHONE_COLUMNS_MAX { width_min.min(PHONE_WIDTH) } else { width_min };
         // An empty grid may get buttons later, and must keep its size then.
         let has_buttons = graph.tiles.first().is_none_or(|tile| tile.press.is_some());
-        let pitch_min = if has_buttons { controls::TARGET_MIN + 0.5 } else { DENSE_PITCH_MIN.1 };
-        return Size { width, height, width_min, height_min: rows * pitch_min };
+        let pitch_min = if has_buttons { controls::TARGET_MIN + 0.5 } else { DENSE_PITCH_MIN.height };
+        return SizeRange { width, height, width_min, height_min: rows * pitch_min };
     }
     let width = |gap: f64| columns / f64::from(tile_columns.max(1)) * (column_width(graph.chars) + gap);
-    Size { width: width(30.0), width_min: width(3.0), height: rows * 60.0, height_min: rows * (TILE_HEIGHT_MIN + 4.0) }
+    SizeRange {
+        width: width(30.0),
+        width_min: width(3.0),
+        height: rows * 60.0,
+        height_min: rows * (TILE_HEIGHT_MIN + 4.0),
+    }
 }
 
 pub struct GraphPicture<'a> {
@@ -82,9 +87,9 @@ impl<'a> GraphPicture<'a> {
             CellState::Hollow => (Color::Line, 1.2),
             _ => (Color::Cut, 1.2),
         };
-        let length = (end.0 - start.0).hypot(end.1 - start.1).max(0.01);
-        let (dx, dy) = ((end.0 - start.0) / length, (end.1 - start.1) / length);
-        let back = |by: f64, aside: f64| (end.0 - dx * by - dy * aside, end.1 - dy * by + dx * aside);
+        let length = end.distance(start).max(0.01);
+        let (dx, dy) = ((end.x - start.x) / length, (end.y - start.y) / length);
+        let back = |by: f64, aside: f64| Point::new(end.x - dx * by - dy * aside, end.y - dy * by + dx * aside);
         let has_head = arrow.state != CellState::Hollow && self.graph.chars > 0 && length > 9.0;
         let head = if has_head { 5.0 + 2.0 * weight } else { 0.0 };
         out.line(&[start, back(head, 0.0)], stroke(color, weight).dashed_if(arrow.state == CellState::Waiting));
@@ -94,11 +99,11 @@ impl<'a> GraphPicture<'a> {
     }
 
     /// A tile's top right corner, or its bottom right one if a held tile covers that.
-    fn warning_center(&self, rect: Rect) -> Spot {
-        let top = (rect.right() - 3.0, rect.y + 2.0);
+    fn warning_center(&self, rect: Rect) -> Point {
+        let top = Point::new(rect.right() - 3.0, rect.y + 2.0);
         let mut tiles = self.graph.tiles.iter().zip(&self.tiles);
         let is_covered = tiles.any(|(tile, place)| tile.held_by.is_some() && place.grown(5.0).contains(top));
-        if is_covered { (top.0, rect.bottom() - 2.0) } else { top }
+        if is_covered { Point::new(top.x, rect.bottom() - 2.0) } else { top }
     }
 
     fn tile(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>, tile: &Tile, rect: Rect) {
@@ -116,7 +121,7 @@ impl<'a> GraphPicture<'a> {
             draw(out, &Cell::new(&*tile.title, tile.hue).state(tile.state), rect);
         } else if !is_placeholder {
             let ink = cell::ground(out, rect, 8.0, tile.hue, tile.state);
-            let ((x, y), room) = (rect.center(), rect.width - 3.0);
+            let (Point { x, y }, room) = (rect.center(), rect.width - 3.0);
             let above = if !tile.buttons.is_empty() {
                 12.0
             } else if tile.text.is_empty() {
@@ -125,17 +130,23 @@ impl<'a> GraphPicture<'a> {
                 8.0
             };
             out.text(
-                (x, y - above),
+                Point::new(x, y - above),
                 &Font::SMALL_BOLD.shorten(&tile.title, room),
                 Font::SMALL_BOLD,
                 Anchor::Middle,
                 ink,
             );
             if tile.buttons.is_empty() {
-                out.text((x, y + 8.0), &Font::SMALL.shorten(&tile.text, room), Font::SMALL, Anchor::Middle, ink);
+                out.text(
+                    Point::new(x, y + 8.0),
+                    &Font::SMALL.shorten(&tile.text, room),
+                    Font::SMALL,
+                    Anchor::Middle,
+                    ink,
+                );
             }
             let left = x - controls::buttons_width(&tile.buttons) / 2.0;
-            controls::buttons(out, hotspots, &tile.buttons, (left, y + 8.0));
+            controls::buttons(out, hotspots, &tile.buttons, Point::new(left, y + 8.0));
             if tile.state == CellState::AtRisk {
                 cell::warning(out, self.warning_center(rect));
             }
@@ -154,48 +165,48 @@ impl<'a> GraphPicture<'a> {
 fn home(graph: &Graph, index: usize, body: Rect) -> Rect {
     let tile = &graph.tiles[index];
     let wanted = match (graph.chars, tile.small) {
-        (0, _) => (DOT, DOT),
+        (0, _) => Size::new(DOT, DOT),
         (_, true) => ITEM,
-        (chars, false) => (column_width(chars) + 10.0, TILE_HEIGHT),
+        (chars, false) => Size::new(column_width(chars) + 10.0, TILE_HEIGHT),
     };
     match graph.arrangement {
         Arrangement::Ring => {
             let (sin, cos) = (index as f64 / graph.tiles.len() as f64 * std::f64::consts::TAU).sin_cos();
-            let (radius_x, radius_y) = ring_radii(graph, body);
-            let center = (body.center().0 + radius_x * sin, body.center().1 - radius_y * cos);
-            Rect::around(center, wanted.0, wanted.1)
+            let radii = ring_radii(graph, body);
+            let center = Point::new(body.center().x + radii.width * sin, body.center().y - radii.height * cos);
+            Rect::around(center, wanted.width, wanted.height)
         }
         Arrangement::Grid { columns, rows, tile_columns } => {
             let pitch = (body.width / f64::from(columns.max(1)), body.height / f64::from(rows.max(1)));
             let span = f64::from(if tile.small { 1 } else { tile_columns.max(1) }) * pitch.0;
             let x = body.x + f64::from(tile.at.0) * pitch.0 + span / 2.0;
-            let center = (x, body.y + (f64::from(tile.at.1) + 0.5) * pitch.1);
+            let center = Point::new(x, body.y + (f64::from(tile.at.1) + 0.5) * pitch.1);
             let gap = if is_dense(graph) { 2.0 } else { 4.0 };
-            let width = wanted.0.min(span - if graph.chars == 0 { 0.5 } else { f64::min(gap, 3.0) });
-            Rect::around(center, width, if graph.chars == 0 { width } else { wanted.1.min(pitch.1 - gap) })
+            let width = wanted.width.min(span - if graph.chars == 0 { 0.5 } else { f64::min(gap, 3.0) });
+            Rect::around(center, width, if graph.chars == 0 { width } else { wanted.height.min(pitch.1 - gap) })
         }
     }
 }
 
-fn ring_radii(graph: &Graph, body: Rect) -> Spot {
+fn ring_radii(graph: &Graph, body: Rect) -> Size {
     let radius_y = (body.height - TILE_HEIGHT) / 2.0 - 3.0;
-    (((body.width - column_width(graph.chars)) / 2.0 - 8.0).min(1.3 * radius_y), radius_y)
+    Size::new(((body.width - column_width(graph.chars)) / 2.0 - 8.0).min(1.3 * radius_y), radius_y)
 }
 
 /// The point at which the line from a rectangle's center toward `aim` leaves it.
-fn edge(rect: Rect, aim: Spot) -> Spot {
-    let (x, y) = rect.center();
-    let (dx, dy) = (aim.0 - x, aim.1 - y);
+fn edge(rect: Rect, aim: Point) -> Point {
+    let Point { x, y } = rect.center();
+    let (dx, dy) = (aim.x - x, aim.y - y);
     let share = (rect.width / 2.0 / dx.abs().max(0.01)).min(rect.height / 2.0 / dy.abs().max(0.01));
-    (x + dx * share, y + dy * share)
+    Point::new(x + dx * share, y + dy * share)
 }
 
 impl Picture for GraphPicture<'_> {
     fn draw(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>) {
         if self.graph.arrangement == Arrangement::Ring {
-            let ((x, y), (radius_x, radius_y)) = (self.body.center(), ring_radii(self.graph, self.body));
-            let half = |dx: f64| [radius_x, radius_y, 0.0, 1.0, 0.0, dx * radius_x, 0.0];
-            let table = [('M', &[x - radius_x, y][..]), ('a', &half(2.0)), ('a', &half(-2.0))];
+            let (Point { x, y }, radii) = (self.body.center(), ring_radii(self.graph, self.body));
+            let half = |dx: f64| [radii.width, radii.height, 0.0, 1.0, 0.0, dx * radii.width, 0.0];
+            let table = [('M', &[x - radii.width, y][..]), ('a', &half(2.0)), ('a', &half(-2.0))];
             out.path(&table, fill(Color::Chip).stroke(Color::Line, 1.0));
         }
         self.graph.arrows.iter().for_each(|arrow| self.arrow(out, arrow));

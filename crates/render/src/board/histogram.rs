@@ -1,15 +1,16 @@
 //! A histogram whose columns can be pressed.
 
+use view::geometry::Point;
 use view::scene::{Column, Verdict};
 use view::shapes::Anchor;
 
-use super::{Hotspot, Picture, Size, cell};
+use super::{Hotspot, Picture, SizeRange, cell};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
-pub const SIZE: Size = Size { width: 300.0, width_min: 240.0, height: 128.0, height_min: 84.0 };
+pub const SIZE: SizeRange = SizeRange { width: 300.0, width_min: 240.0, height: 128.0, height_min: 84.0 };
 /// The height of the labels below the columns.
 const FOOT_HEIGHT: f64 = 22.0;
 /// The height of the count above a column.
@@ -51,7 +52,7 @@ fn count_text(count: u64, room: f64) -> String {
 impl Picture for HistogramPicture<'_> {
     fn draw(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>) {
         let base = self.body.bottom() - FOOT_HEIGHT;
-        out.line(&[(self.body.x, base), (self.body.right(), base)], stroke(Color::Cut, 1.0));
+        out.line(&[Point::new(self.body.x, base), Point::new(self.body.right(), base)], stroke(Color::Cut, 1.0));
         for (index, column) in self.columns.iter().enumerate() {
             let (bar, y) = (self.bar(index), base + 12.0);
             let (ground, edge) = match column.verdict {
@@ -60,23 +61,23 @@ impl Picture for HistogramPicture<'_> {
                 Verdict::Bad => (Color::FaultGround, Color::Fault),
             };
             out.rect(bar, 2.0, fill(ground).stroke(edge, 1.0));
-            let (x, count) = (bar.center().0, count_text(column.count, self.pitch - 2.0));
+            let (x, count) = (bar.center().x, count_text(column.count, self.pitch - 2.0));
             // A neutral column without a height has not been measured.
             if Font::SMALL.width(&count) < self.pitch && (column.count > 0 || column.verdict != Verdict::Neutral) {
-                out.text((x, bar.y - 9.0), &count, Font::SMALL, Anchor::Middle, Color::Ink);
+                out.text(Point::new(x, bar.y - 9.0), &count, Font::SMALL, Anchor::Middle, Color::Ink);
             }
             let width = Font::SMALL_BOLD.width(&column.label);
             let is_marked = column.verdict == Verdict::Good && width + 20.0 < self.pitch;
             let left = x - width / 2.0 - if is_marked { 10.0 } else { 0.0 };
             if is_marked {
-                cell::verdict_mark(out, column.verdict, (left + width + 12.0, y));
+                cell::verdict_mark(out, column.verdict, Point::new(left + width + 12.0, y));
             }
             let ink = if column.press.is_some() { Color::Accent } else { Color::Ink };
             if width < self.pitch {
-                out.text((left, y), &column.label, Font::SMALL_BOLD, Anchor::Start, ink);
+                out.text(Point::new(left, y), &column.label, Font::SMALL_BOLD, Anchor::Start, ink);
             }
             if let Some(press) = &column.press {
-                out.line(&[(left - 1.0, y + 8.0), (left + width + 1.0, y + 8.0)], stroke(ink, 1.0));
+                out.line(&[Point::new(left - 1.0, y + 8.0), Point::new(left + width + 1.0, y + 8.0)], stroke(ink, 1.0));
                 hotspots.push(Hotspot::press(press, Rect { x: x - self.pitch / 2.0, width: self.pitch, ..self.body }));
             }
         }

@@ -1,9 +1,10 @@
 //! A Gantt chart.
 
+use view::geometry::Point;
 use view::scene::{Lanes, Marker, Span, SpanState};
 use view::shapes::Anchor;
 
-use super::{Hotspot, Picture, Size, cell, controls};
+use super::{Hotspot, Picture, SizeRange, cell, controls};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
@@ -18,10 +19,10 @@ const AXIS_HEIGHT: f64 = 20.0;
 /// The thinnest lane that has text.
 const TEXT_HEIGHT: f64 = 13.0;
 
-pub fn size(lanes: &Lanes) -> Size {
+pub fn size(lanes: &Lanes) -> SizeRange {
     let count = lanes.lanes.len().min(LANES_MAX) as f64;
     let (height, height_min) = (count * LANE_HEIGHT + AXIS_HEIGHT, count * LANE_HEIGHT_MIN + AXIS_HEIGHT);
-    Size { width: 480.0, width_min: 300.0, height, height_min }
+    SizeRange { width: 480.0, width_min: 300.0, height, height_min }
 }
 
 pub struct LanesPicture<'a> {
@@ -83,7 +84,7 @@ impl<'a> LanesPicture<'a> {
     }
 
     fn marker_flag(&self, marker: &Marker) -> Rect {
-        let center = (self.x(marker.at as f64), self.area.bottom() + AXIS_HEIGHT / 2.0 + 1.0);
+        let center = Point::new(self.x(marker.at as f64), self.area.bottom() + AXIS_HEIGHT / 2.0 + 1.0);
         Rect::around(center, Font::SMALL_BOLD.width(&marker.label) + 12.0, AXIS_HEIGHT - 3.0).within(&self.body)
     }
 
@@ -91,10 +92,10 @@ impl<'a> LanesPicture<'a> {
     fn axis(&self, out: &mut Drawing, flag: Option<Rect>) {
         let ((start, end), y) = (&self.lanes.axis, self.area.bottom() + AXIS_HEIGHT / 2.0 + 1.0);
         if flag.is_none_or(|flag| flag.x > self.area.x + Font::SMALL.width(start) + 4.0) {
-            out.text((self.area.x, y), start, Font::SMALL, Anchor::Start, Color::Mute);
+            out.text(Point::new(self.area.x, y), start, Font::SMALL, Anchor::Start, Color::Mute);
         }
         if flag.is_none_or(|flag| flag.right() < self.area.right() - Font::SMALL.width(end) - 4.0) {
-            out.text((self.area.right(), y), end, Font::SMALL, Anchor::End, Color::Mute);
+            out.text(Point::new(self.area.right(), y), end, Font::SMALL, Anchor::End, Color::Mute);
         }
     }
 }
@@ -103,13 +104,13 @@ impl Picture for LanesPicture<'_> {
     fn draw(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>) {
         let label_every = (TEXT_HEIGHT / self.pitch).ceil().max(1.0) as usize;
         for (row, lane) in self.lanes.lanes.iter().enumerate() {
-            let y = self.bar(row, 0.0, 0.0).center().1;
+            let y = self.bar(row, 0.0, 0.0).center().y;
             if row % label_every == label_every / 2 {
-                cell::label(out, &lane.label, (self.body.x, y), self.body.width);
+                cell::label(out, &lane.label, Point::new(self.body.x, y), self.body.width);
             }
             // The line shows through tints, so it starts after the last span.
             let end = lane.spans.iter().filter(|span| !span.running).map(|span| span.until).max().unwrap_or(0);
-            out.line(&[(self.x(end as f64), y), (self.area.right(), y)], stroke(Color::Line, 1.0));
+            out.line(&[Point::new(self.x(end as f64), y), Point::new(self.area.right(), y)], stroke(Color::Line, 1.0));
             for span in lane.spans.iter().filter(|span| !span.running) {
                 self.span(out, row, span, span.until as f64);
             }
@@ -138,9 +139,9 @@ impl Picture for LanesPicture<'_> {
         // The marker's line is drawn here so that it stays above the running spans.
         if let Some(marker) = &self.lanes.marker {
             let x = self.x(marker.at as f64);
-            out.line(&[(x, self.area.y), (x, self.area.bottom() + 2.0)], stroke(Color::Ink, 2.0));
+            out.line(&[Point::new(x, self.area.y), Point::new(x, self.area.bottom() + 2.0)], stroke(Color::Ink, 2.0));
             if marker.drag.is_some() {
-                controls::knob(out, (x, self.area.y + 6.0));
+                controls::knob(out, Point::new(x, self.area.y + 6.0));
             }
         }
     }

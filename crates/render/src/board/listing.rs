@@ -1,9 +1,10 @@
 //! Code with a program counter, above its values.
 
+use view::geometry::Point;
 use view::scene::Listing;
 use view::shapes::Anchor;
 
-use super::{Hotspot, Picture, Size};
+use super::{Hotspot, Picture, SizeRange};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::marks;
@@ -21,10 +22,10 @@ fn height(listing: &Listing, lines: usize) -> f64 {
     lines as f64 * LINE_HEIGHT + listing.rows.len() as f64 * VALUE_HEIGHT + STATUS_HEIGHT + 2.0 * PADDING
 }
 
-pub fn size(listing: &Listing) -> Size {
+pub fn size(listing: &Listing) -> SizeRange {
     let lines = listing.lines.len();
     let (width, width_min) = if lines == 0 { (140.0, 92.0) } else { (180.0, 126.0) };
-    Size { width, width_min, height: height(listing, lines), height_min: height(listing, lines.min(LINES_MIN)) }
+    SizeRange { width, width_min, height: height(listing, lines), height_min: height(listing, lines.min(LINES_MIN)) }
 }
 
 pub struct ListingPicture<'a> {
@@ -53,15 +54,22 @@ impl<'a> ListingPicture<'a> {
         for (row, line) in lines[first..first + self.count].iter().enumerate() {
             let top = frame.y + PADDING + row as f64 * LINE_HEIGHT;
             let strip = Rect::new(frame.x + 1.0, top, frame.width - 2.0, LINE_HEIGHT);
-            let (y, is_current) = (strip.center().1, *current == Some(first + row));
+            let (y, is_current) = (strip.center().y, *current == Some(first + row));
             if is_current {
                 out.rect(strip, 0.0, fill(hue.map_or(Color::Chip, Color::Tint)));
-                out.line(&[(frame.x + 6.0, y - 4.5), (frame.x + 13.0, y), (frame.x + 6.0, y + 4.5)], fill(Color::Ink));
+                out.line(
+                    &[
+                        Point::new(frame.x + 6.0, y - 4.5),
+                        Point::new(frame.x + 13.0, y),
+                        Point::new(frame.x + 6.0, y + 4.5),
+                    ],
+                    fill(Color::Ink),
+                );
             }
             let indent = 18.0 + 5.0 * (line.len() - line.trim_start().len()) as f64;
             let (font, ink) = if is_current { (Font::SMALL_BOLD, Color::Ink) } else { (Font::SMALL, Color::Mute) };
             let text = font.shorten(line.trim(), frame.width - indent - 4.0);
-            out.text((frame.x + indent, y), &text, font, Anchor::Start, ink);
+            out.text(Point::new(frame.x + indent, y), &text, font, Anchor::Start, ink);
         }
     }
 }
@@ -80,14 +88,17 @@ impl Picture for ListingPicture<'_> {
         for (index, row) in self.listing.rows.iter().enumerate() {
             let line = self.value_line(index);
             if index == 0 && self.count > 0 {
-                out.line(&[(frame.x + 1.0, line.y), (frame.right() - 1.0, line.y)], stroke(Color::Line, 1.0));
+                out.line(
+                    &[Point::new(frame.x + 1.0, line.y), Point::new(frame.right() - 1.0, line.y)],
+                    stroke(Color::Line, 1.0),
+                );
             }
-            let y = line.center().1 + 1.0;
+            let y = line.center().y + 1.0;
             // A value gives up its icon before the row gives up its label.
             let room = (line.width - Font::SMALL.width(&row.label) - 4.0).max(Font::BODY_BOLD.width(&row.value) + 12.0);
-            let used = marks::value(out, row, (line.right(), y), Anchor::End, room.min(line.width));
+            let used = marks::value(out, row, Point::new(line.right(), y), Anchor::End, room.min(line.width));
             let label = Font::SMALL.whole_or_first_word(&row.label, line.width - used - 3.0).unwrap_or_default();
-            out.text((line.x, y), label, Font::SMALL, Anchor::Start, Color::Mute);
+            out.text(Point::new(line.x, y), label, Font::SMALL, Anchor::Start, Color::Mute);
         }
     }
 

@@ -1,6 +1,6 @@
 //! Draws the board, and finds its items and controls.
 //!
-//! Each kind of content has a module with its [`Size`] and a [`Picture`], which adapts to the rectangle that it is given.
+//! Each kind of content has a module with its [`SizeRange`] and a [`Picture`], which adapts to the rectangle that it is given.
 
 mod cell;
 mod controls;
@@ -13,7 +13,7 @@ mod ranges;
 mod ruler;
 mod strips;
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{BoardPart, Content, Move, Place, Scene, Tie};
 use view::shapes::{self, Anchor};
 
@@ -31,7 +31,7 @@ const CHAR_WIDTH: f64 = 7.0;
 
 /// The room that a part wants, and the least in which it can be drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Size {
+pub(crate) struct SizeRange {
     pub width: f64,
     pub height: f64,
     pub width_min: f64,
@@ -63,7 +63,7 @@ trait Picture {
     fn locate(&self, row: usize, column: u64) -> Rect;
 
     /// The points at which lines to nodes start, and whether they lead downward instead of to the right.
-    fn ties(&self) -> Vec<(Tie, Spot, bool)> {
+    fn ties(&self) -> Vec<(Tie, Point, bool)> {
         Vec::new()
     }
 }
@@ -72,7 +72,7 @@ fn heading_height(part: &BoardPart) -> f64 {
     if part.title.is_empty() && part.buttons.is_empty() { 0.0 } else { HEADING_HEIGHT }
 }
 
-pub(crate) fn size(part: &BoardPart) -> Size {
+pub(crate) fn size(part: &BoardPart) -> SizeRange {
     let size = match &part.content {
         Content::Listing(it) => listing::size(it),
         Content::Strips(it) => strips::size(it),
@@ -84,7 +84,7 @@ pub(crate) fn size(part: &BoardPart) -> Size {
         Content::Ruler(it) => ruler::size(it),
     };
     let heading = heading_height(part);
-    Size { height: size.height + heading, height_min: size.height_min + heading, ..size }
+    SizeRange { height: size.height + heading, height_min: size.height_min + heading, ..size }
 }
 
 fn picture(part: &BoardPart, rect: Rect) -> Box<dyn Picture + '_> {
@@ -115,9 +115,9 @@ pub(crate) fn draw(out: &mut Drawing, scene: &Scene, around: &Surroundings) -> V
     for (part, rect) in placed(scene, around) {
         let y = rect.y + 11.0;
         let buttons_width = controls::buttons_width(&part.buttons);
-        controls::buttons(out, &mut hotspots, &part.buttons, (rect.right() - buttons_width, y));
+        controls::buttons(out, &mut hotspots, &part.buttons, Point::new(rect.right() - buttons_width, y));
         let heading = Font::BODY_BOLD.shorten(&part.title, rect.width - buttons_width);
-        out.text((rect.x, y), &heading, Font::BODY_BOLD, Anchor::Start, Color::Ink);
+        out.text(Point::new(rect.x, y), &heading, Font::BODY_BOLD, Anchor::Start, Color::Ink);
         let picture = picture(part, rect);
         for (tie, start, downward) in picture.ties() {
             let is_cut = part.owner.is_some_and(|it| around.cut_links.contains(&(it.min(tie.node), it.max(tie.node))));
@@ -133,16 +133,16 @@ pub(crate) fn draw(out: &mut Drawing, scene: &Scene, around: &Surroundings) -> V
 }
 
 /// Draws a line to a node, if that is on the side where the line starts.
-fn draw_tie(out: &mut Drawing, tie: Tie, is_cut: bool, (x, y): Spot, downward: bool, card: Rect) {
+fn draw_tie(out: &mut Drawing, tie: Tie, is_cut: bool, Point { x, y }: Point, downward: bool, card: Rect) {
     let style = stroke(tie.hue.map_or(Color::Cut, Color::Hue), 2.0);
     let style = if is_cut { style.dotted() } else { style };
-    let (center_x, center_y) = card.center();
+    let center = card.center();
     if downward && card.y > y + 8.0 {
         let middle = (y + card.y) / 2.0;
-        out.path(&[('M', &[x, y]), ('C', &[x, middle, center_x, middle, center_x, card.y])], style);
+        out.path(&[('M', &[x, y]), ('C', &[x, middle, center.x, middle, center.x, card.y])], style);
     } else if !downward && card.x > x + 8.0 {
         let middle = (x + card.x) / 2.0;
-        out.path(&[('M', &[x, y]), ('C', &[middle, y, middle, center_y, card.x, center_y])], style);
+        out.path(&[('M', &[x, y]), ('C', &[middle, y, middle, center.y, card.x, center.y])], style);
     }
 }
 

@@ -1,10 +1,10 @@
 //! Rows of key ranges, with a lookup that passes through them.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{Bar, BarRow, Cell, CellState, Ranges, Tie};
 use view::shapes::Anchor;
 
-use super::{Hotspot, Picture, Size, cell, column_width, controls};
+use super::{Hotspot, Picture, SizeRange, cell, column_width, controls};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, Figure, fill, stroke};
 use crate::shapes::icons;
@@ -25,9 +25,9 @@ fn head_height(ranges: &Ranges) -> f64 {
     PROBE_HEIGHT + if ranges.heat.is_empty() { 0.0 } else { HEAT_HEIGHT }
 }
 
-pub fn size(ranges: &Ranges) -> Size {
+pub fn size(ranges: &Ranges) -> SizeRange {
     let height = |row_height: f64| head_height(ranges) + ranges.rows.len() as f64 * row_height;
-    Size { width: 640.0, width_min: 330.0, height: height(ROW_HEIGHT), height_min: height(ROW_HEIGHT_MIN) }
+    SizeRange { width: 640.0, width_min: 330.0, height: height(ROW_HEIGHT), height_min: height(ROW_HEIGHT_MIN) }
 }
 
 pub struct RangesPicture<'a> {
@@ -64,8 +64,8 @@ impl<'a> RangesPicture<'a> {
         out.text(rect.center(), text, Font::SMALL_BOLD, Anchor::Middle, ink);
         let widest_key = Font::SMALL.width(&bar.low.0).max(Font::SMALL.width(&bar.high.0));
         if Font::SMALL_BOLD.width(text) + 2.0 * widest_key + 20.0 <= rect.width {
-            out.text((rect.x + 7.0, rect.center().1), &bar.low.0, Font::SMALL, Anchor::Start, ink);
-            out.text((rect.right() - 7.0, rect.center().1), &bar.high.0, Font::SMALL, Anchor::End, ink);
+            out.text(Point::new(rect.x + 7.0, rect.center().y), &bar.low.0, Font::SMALL, Anchor::Start, ink);
+            out.text(Point::new(rect.right() - 7.0, rect.center().y), &bar.high.0, Font::SMALL, Anchor::End, ink);
         } else if bar.state == CellState::Done && text.is_empty() && rect.width >= 16.0 {
             out.icon(icons::CHECK, rect.center(), 14.0, ink);
         }
@@ -108,12 +108,15 @@ impl<'a> RangesPicture<'a> {
         let crossed: Vec<Rect> = out.0.iter().filter_map(Figure::text_box).filter(|it| it.intersects(&line)).collect();
         let mut from = top;
         for text in crossed {
-            out.line(&[(x, from), (x, text.y - 2.0)], stroke(Color::Ink, 2.0));
+            out.line(&[Point::new(x, from), Point::new(x, text.y - 2.0)], stroke(Color::Ink, 2.0));
             from = text.bottom() + 2.0;
         }
-        out.line(&[(x, from), (x, bottom)], stroke(Color::Ink, 2.0));
-        out.line(&[(x - 5.0, bottom - 6.0), (x + 5.0, bottom - 6.0), (x, bottom + 3.0)], fill(Color::Ink));
-        let pill = Rect::around((x, top), Font::SMALL_BOLD.width(label) + 18.0, 21.0).within(&self.body);
+        out.line(&[Point::new(x, from), Point::new(x, bottom)], stroke(Color::Ink, 2.0));
+        out.line(
+            &[Point::new(x - 5.0, bottom - 6.0), Point::new(x + 5.0, bottom - 6.0), Point::new(x, bottom + 3.0)],
+            fill(Color::Ink),
+        );
+        let pill = Rect::around(Point::new(x, top), Font::SMALL_BOLD.width(label) + 18.0, 21.0).within(&self.body);
         out.rect(pill, 11.0, fill(Color::Hue(1)).stroke(Color::OnHue, 1.2));
         out.text(pill.center(), label, Font::SMALL_BOLD, Anchor::Middle, Color::OnHue);
     }
@@ -125,19 +128,25 @@ impl Picture for RangesPicture<'_> {
         // Single keys and knobs stay above the lookup's line.
         let mut above = Drawing::default();
         for (index, row) in self.ranges.rows.iter().enumerate() {
-            let y = self.span(index, 0, 0).center().1;
-            cell::label(out, &row.label, (self.body.x, y), self.area.x - self.body.x - 2.0);
-            out.line(&[(self.area.x, y), (self.area.right(), y)], stroke(Color::Line, 1.0));
+            let y = self.span(index, 0, 0).center().y;
+            cell::label(out, &row.label, Point::new(self.body.x, y), self.area.x - self.body.x - 2.0);
+            out.line(&[Point::new(self.area.x, y), Point::new(self.area.right(), y)], stroke(Color::Line, 1.0));
             row.bars.iter().for_each(|bar| self.bar(out, index, bar));
             self.keys(&mut above, index, row);
             for bar in &row.bars {
                 let Some(drag) = &bar.drag else { continue };
-                let (center, axis) = ((self.x(bar.high.1), y), (self.area.x, self.area.width / f64::from(KEY_MAX)));
+                let (center, axis) =
+                    (Point::new(self.x(bar.high.1), y), (self.area.x, self.area.width / f64::from(KEY_MAX)));
                 controls::knob(&mut above, center);
                 hotspots.push(Hotspot::drag(drag, Rect::around(center, 0.0, self.pitch), bar.high.1.into(), axis));
             }
             if let Some(result) = &row.result {
-                cell::note(out, result, (self.area.right() + 6.0, y), self.body.right() - self.area.right() - 6.0);
+                cell::note(
+                    out,
+                    result,
+                    Point::new(self.area.right() + 6.0, y),
+                    self.body.right() - self.area.right() - 6.0,
+                );
             }
         }
         if let Some(probe) = &self.ranges.probe {
@@ -155,12 +164,12 @@ impl Picture for RangesPicture<'_> {
         Rect::around(tick.center(), 10.0, tick.height)
     }
 
-    fn ties(&self) -> Vec<(Tie, Spot, bool)> {
+    fn ties(&self) -> Vec<(Tie, Point, bool)> {
         let mut ties = Vec::new();
         for (index, row) in self.ranges.rows.iter().enumerate() {
             for bar in &row.bars {
                 let rect = self.span(index, bar.low.1, bar.high.1);
-                ties.extend(bar.tie.map(|tie| (tie, (rect.center().0, rect.bottom()), true)));
+                ties.extend(bar.tie.map(|tie| (tie, Point::new(rect.center().x, rect.bottom()), true)));
             }
         }
         ties

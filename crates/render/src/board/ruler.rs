@@ -1,9 +1,10 @@
 //! Clocks on one scale, each with a bar for its error bound.
 
+use view::geometry::Point;
 use view::scene::{Ruler, RulerRow};
 use view::shapes::Anchor;
 
-use super::{Hotspot, Picture, Size};
+use super::{Hotspot, Picture, SizeRange};
 use crate::shapes::color::Color;
 use crate::shapes::dial::dial;
 use crate::shapes::figure::{Drawing, fill, stroke};
@@ -23,11 +24,11 @@ const NOTE_WIDTH: f64 = 186.0;
 /// The least width at which notes are shown.
 const WIDE: f64 = 620.0;
 
-pub fn size(ruler: &Ruler) -> Size {
+pub fn size(ruler: &Ruler) -> SizeRange {
     let height = |row_height: f64| SCALE_HEIGHT + LEGEND_HEIGHT + ruler.rows.len() as f64 * row_height;
     let (full, least) =
         if ruler.rows.len() > 4 { (DRAGGABLE_HEIGHT, CROWDED_HEIGHT) } else { (ROW_HEIGHT, DRAGGABLE_HEIGHT) };
-    Size { width: 760.0, width_min: 330.0, height: height(full), height_min: height(least) }
+    SizeRange { width: 760.0, width_min: 330.0, height: height(full), height_min: height(least) }
 }
 
 pub struct RulerPicture<'a> {
@@ -56,40 +57,43 @@ impl<'a> RulerPicture<'a> {
     }
 
     fn x(&self, error_us: i64) -> f64 {
-        self.area.center().0 + self.share(error_us) * self.area.width / 2.0
+        self.area.center().x + self.share(error_us) * self.area.width / 2.0
     }
 
     fn scale(&self, out: &mut Drawing) {
         let Self { area, body, .. } = *self;
         out.rect(area, 0.0, fill(Color::Panel).stroke(Color::Line, 1.0));
-        out.line(&[(area.x, area.y), (area.right(), area.y)], stroke(Color::Frame, 1.4));
+        out.line(&[Point::new(area.x, area.y), Point::new(area.right(), area.y)], stroke(Color::Frame, 1.4));
         for tick in -10..=10_i32 {
-            let x = area.center().0 + f64::from(tick) * area.width / 20.0;
-            out.line(&[(x, area.y), (x, area.y - if tick % 5 == 0 { 6.0 } else { 3.0 })], stroke(Color::Frame, 1.0));
+            let x = area.center().x + f64::from(tick) * area.width / 20.0;
+            out.line(
+                &[Point::new(x, area.y), Point::new(x, area.y - if tick % 5 == 0 { 6.0 } else { 3.0 })],
+                stroke(Color::Frame, 1.0),
+            );
             if tick.abs() == 10 || tick.abs() == 5 && area.width > 340.0 {
                 let ms = self.ruler.reach_ms / 10 * u64::from(tick.unsigned_abs());
                 let amount = if ms < 5_000 { format!("{ms} ms") } else { format!("{} s", ms / 1_000) };
                 let text = format!("{}{amount}", if tick < 0 { '−' } else { '+' });
-                out.text((x, body.y + 7.0), &text, Font::SMALL, Anchor::Middle, Color::Mute);
+                out.text(Point::new(x, body.y + 7.0), &text, Font::SMALL, Anchor::Middle, Color::Mute);
             }
         }
-        out.text((area.center().0, body.y + 7.0), "True time", Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
-        let (x, y) = (area.center().0 - Font::SMALL.width(self.ruler.legend) / 2.0 + 10.0, body.bottom() - 6.0);
-        bar(out, Rect::around((x - 18.0, y), 24.0, 8.0));
-        out.text((x, y), self.ruler.legend, Font::SMALL, Anchor::Start, Color::Mute);
+        out.text(Point::new(area.center().x, body.y + 7.0), "True time", Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
+        let (x, y) = (area.center().x - Font::SMALL.width(self.ruler.legend) / 2.0 + 10.0, body.bottom() - 6.0);
+        bar(out, Rect::around(Point::new(x - 18.0, y), 24.0, 8.0));
+        out.text(Point::new(x, y), self.ruler.legend, Font::SMALL, Anchor::Start, Color::Mute);
     }
 
     fn row(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>, row: &RulerRow, clock: Rect) {
-        let ((x, y), right) = (clock.center(), self.area.right() + ERROR_WIDTH);
+        let (Point { x, y }, right) = (clock.center(), self.area.right() + ERROR_WIDTH);
         let (face, ink) = if row.is_wrong { (Color::FaultGround, Color::Fault) } else { (Color::Panel, Color::Ink) };
-        out.text((self.body.x, y), &row.label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
-        out.text((right, y), &row.text, Font::SMALL_BOLD, Anchor::End, ink);
+        out.text(Point::new(self.body.x, y), &row.label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
+        out.text(Point::new(right, y), &row.text, Font::SMALL_BOLD, Anchor::End, ink);
         if self.body.width >= WIDE {
-            out.text((right + 12.0, y), &row.note, Font::SMALL, Anchor::Start, Color::Mute);
+            out.text(Point::new(right + 12.0, y), &row.note, Font::SMALL, Anchor::Start, Color::Mute);
         }
         let Some(error_us) = row.error_us else { return };
-        out.line(&[(self.x(0), y), (x, y)], stroke(ink, 2.5));
-        dial(out, (x, y), clock.width / 2.0, self.share(error_us), face, ink);
+        out.line(&[Point::new(self.x(0), y), Point::new(x, y)], stroke(ink, 2.5));
+        dial(out, Point::new(x, y), clock.width / 2.0, self.share(error_us), face, ink);
         if let Some(drag) = &row.drag
             && self.pitch >= DRAGGABLE_HEIGHT
         {
@@ -111,11 +115,14 @@ impl Picture for RulerPicture<'_> {
             if let Some((low_us, high_us)) = row.bounds_us {
                 // It is taller than the clock, so that a tight bound still shows.
                 let height = (self.pitch - 3.0).min(32.0);
-                let (left, y) = (self.x(low_us), self.locate(index, 0).center().1);
+                let (left, y) = (self.x(low_us), self.locate(index, 0).center().y);
                 bar(out, Rect::new(left - 2.0, y - height / 2.0, self.x(high_us) - left + 4.0, height));
             }
         }
-        out.line(&[(self.x(0), self.area.y - 6.0), (self.x(0), self.area.bottom())], stroke(Color::Ink, 1.8));
+        out.line(
+            &[Point::new(self.x(0), self.area.y - 6.0), Point::new(self.x(0), self.area.bottom())],
+            stroke(Color::Ink, 1.8),
+        );
         for (index, row) in self.ruler.rows.iter().enumerate() {
             self.row(out, hotspots, row, self.locate(index, 0));
         }
@@ -125,6 +132,6 @@ impl Picture for RulerPicture<'_> {
         let row = row.min(self.ruler.rows.len().saturating_sub(1));
         let x = self.x(self.ruler.rows.get(row).and_then(|row| row.error_us).unwrap_or(0));
         let size = (self.pitch * 0.7).min(22.0);
-        Rect::around((x, self.area.y + (row as f64 + 0.5) * self.pitch), size, size)
+        Rect::around(Point::new(x, self.area.y + (row as f64 + 0.5) * self.pitch), size, size)
     }
 }

@@ -1,10 +1,10 @@
 //! Rows of cells with cursors.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{CellState, Strip, StripCursor, Strips, Tie};
 use view::shapes::Anchor;
 
-use super::{CHAR_WIDTH, Hotspot, Picture, Size, cell, column_width, controls};
+use super::{CHAR_WIDTH, Hotspot, Picture, SizeRange, cell, column_width, controls};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
@@ -54,11 +54,11 @@ impl Measures {
     }
 }
 
-pub fn size(strips: &Strips) -> Size {
+pub fn size(strips: &Strips) -> SizeRange {
     let (it, rows) = (Measures::of(strips), strips.rows.len() as f64);
     let legend = if it.flags.1 > 0.0 { HEAD_HEIGHT } else { 0.0 };
     let height = it.head_height + rows * (ROW_HEIGHT + it.flags.0 + it.flags.1);
-    Size {
+    SizeRange {
         width: it.width(strips.columns, it.note_width),
         width_min: it.width(it.columns_min, it.note_width.min(NOTE_WIDTH_MIN)),
         height,
@@ -98,13 +98,13 @@ impl<'a> StripsPicture<'a> {
 
     fn window(&self, index: usize, row: &Strip) -> Window {
         let start = row.follow.map_or(row.first, |it| (it + 1).saturating_sub(self.count).max(row.first));
-        let cells = self.cells.moved((0.0, index as f64 * self.row_pitch));
+        let cells = self.cells.moved(Point::new(0.0, index as f64 * self.row_pitch));
         Window { cells, start, end: start + self.count, pitch: self.pitch() }
     }
 
     fn row(&self, out: &mut Drawing, row: &Strip, window: &Window) {
-        let y = window.cells.center().1;
-        cell::label(out, &row.label, (self.body.x, y), self.cells.x - self.body.x - 2.0);
+        let y = window.cells.center().y;
+        cell::label(out, &row.label, Point::new(self.body.x, y), self.cells.x - self.body.x - 2.0);
         let end = row.first + row.cells.len() as u64;
         match row.capacity {
             Some(slots) => {
@@ -134,10 +134,10 @@ impl<'a> StripsPicture<'a> {
         let more = row.more + end.saturating_sub(window.end);
         if more > 0 {
             let text = if more < 1_000 { format!("+{more}") } else { format!("+{}k", (more / 1_000).min(99)) };
-            out.text((window.cells.right() + 2.0, y), &text, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
+            out.text(Point::new(window.cells.right() + 2.0, y), &text, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
         }
         if let Some(note) = &row.note {
-            cell::note(out, note, (self.note_x, y), self.body.right() - self.note_x);
+            cell::note(out, note, Point::new(self.note_x, y), self.body.right() - self.note_x);
         }
     }
 
@@ -152,10 +152,10 @@ impl<'a> StripsPicture<'a> {
                 behind => format!("{} −{behind}", cursor.label),
             };
             let y = if is_above { window.cells.y - FLAG_HEIGHT } else { window.cells.bottom() + 2.0 };
-            let flag = self.place_flag(&label, (x, y), &flags).filter(|_| self.has_flags);
+            let flag = self.place_flag(&label, Point::new(x, y), &flags).filter(|_| self.has_flags);
             let bar = Rect { x, width: 0.0, ..window.cells };
             let reach = flag.map_or(bar, |flag| bar.union(&flag));
-            out.line(&[(x, reach.y), (x, reach.bottom())], stroke(Color::Ink, 2.2));
+            out.line(&[Point::new(x, reach.y), Point::new(x, reach.bottom())], stroke(Color::Ink, 2.2));
             match flag {
                 Some(flag) => {
                     let ink = cursor_ground(&mut above_bars, cursor, flag);
@@ -164,7 +164,7 @@ impl<'a> StripsPicture<'a> {
                 }
                 None => {
                     let y = window.cells.y + (index as f64 + 0.5) * window.cells.height / row.cursors.len() as f64;
-                    cursor_ground(&mut above_bars, cursor, Rect::around((x, y), 9.0, 7.0));
+                    cursor_ground(&mut above_bars, cursor, Rect::around(Point::new(x, y), 9.0, 7.0));
                 }
             }
             if let Some(drag) = &cursor.drag {
@@ -179,7 +179,7 @@ impl<'a> StripsPicture<'a> {
     }
 
     /// Places a flag to the left of its bar, to the right, or else beside another flag, as near to its bar as possible.
-    fn place_flag(&self, label: &str, (x, y): Spot, others: &[Rect]) -> Option<Rect> {
+    fn place_flag(&self, label: &str, Point { x, y }: Point, others: &[Rect]) -> Option<Rect> {
         let width = Font::SMALL_BOLD.width(label) + 10.0;
         let neighbors = others.iter().filter(|other| (other.y - y).abs() < 1.0);
         let beside = neighbors.flat_map(|other| [other.x - width, other.right()]);
@@ -209,8 +209,8 @@ impl<'a> StripsPicture<'a> {
         for cursor in cursors {
             let width = width_of(cursor);
             if x + width <= self.body.right() {
-                cursor_ground(out, cursor, Rect::around((x + 5.0, y), 9.0, 7.0));
-                out.text((x + 13.0, y), &cursor.label, Font::SMALL, Anchor::Start, Color::Mute);
+                cursor_ground(out, cursor, Rect::around(Point::new(x + 5.0, y), 9.0, 7.0));
+                out.text(Point::new(x + 13.0, y), &cursor.label, Font::SMALL, Anchor::Start, Color::Mute);
                 x += width + gap;
             }
         }
@@ -255,7 +255,7 @@ impl Picture for StripsPicture<'_> {
     fn draw(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>) {
         for (column, heading) in self.strips.headings.iter().enumerate() {
             let x = self.cells.x + (column as f64 + 0.5) * self.pitch();
-            out.text((x, self.body.y + 7.0), heading, Font::SMALL, Anchor::Middle, Color::Mute);
+            out.text(Point::new(x, self.body.y + 7.0), heading, Font::SMALL, Anchor::Middle, Color::Mute);
         }
         for (row, window) in self.windows() {
             self.row(out, row, &window);
@@ -273,7 +273,10 @@ impl Picture for StripsPicture<'_> {
                     let left = (until_us as f64 - time_us) / until_us.saturating_sub(from_us).max(1) as f64;
                     let rect = window.cell(position).grown(-3.0);
                     let right = rect.x + left.clamp(0.0, 1.0) * rect.width;
-                    out.line(&[(rect.x, rect.bottom()), (right, rect.bottom())], stroke(Color::Ink, 2.4));
+                    out.line(
+                        &[Point::new(rect.x, rect.bottom()), Point::new(right, rect.bottom())],
+                        stroke(Color::Ink, 2.4),
+                    );
                 }
             }
         }
@@ -283,10 +286,12 @@ impl Picture for StripsPicture<'_> {
         self.strips.rows.get(row).map_or(self.body, |it| self.window(row, it).cell(column))
     }
 
-    fn ties(&self) -> Vec<(Tie, Spot, bool)> {
+    fn ties(&self) -> Vec<(Tie, Point, bool)> {
         let mut ties = Vec::new();
         for (row, window) in self.windows() {
-            ties.extend(row.ties.iter().map(|tie| (*tie, (self.body.right(), window.cells.center().1), false)));
+            ties.extend(
+                row.ties.iter().map(|tie| (*tie, Point::new(self.body.right(), window.cells.center().y), false)),
+            );
         }
         ties
     }

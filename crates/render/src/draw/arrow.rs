@@ -1,6 +1,6 @@
 //! Draws the calls of an architecture diagram. An arrow is as thick as its traffic, and dashed while it is slow or failing.
 
-use view::geometry::{Spot, stroke_length};
+use view::geometry::{Point, stroke_length};
 use view::scene::StatusKind;
 use view::scene::architecture::{Call, CallHealth};
 use view::shapes::Anchor;
@@ -52,30 +52,30 @@ pub fn draw_labels(out: &mut Drawing, stage: &Stage, layout: &Layout) {
         let (edge, ink) =
             if call.health == CallHealth::Failing { (Color::Fault, Color::Fault) } else { (Color::Line, Color::Mute) };
         out.rect(label.rect, 9.0, fill(Color::Panel).stroke(edge, 1.0));
-        let (mut x, top) = (label.rect.center().0, label.rect.y + 2.0 + LINE_HEIGHT / 2.0);
+        let (mut x, top) = (label.rect.center().x, label.rect.y + 2.0 + LINE_HEIGHT / 2.0);
         if label.has_clock {
-            out.icon(icons::CLOCK, (label.rect.x + 9.5, top), 12.0, ink);
+            out.icon(icons::CLOCK, Point::new(label.rect.x + 9.5, top), 12.0, ink);
             x += CLOCK_WIDTH / 2.0 - 1.0;
         }
         for (index, line) in label.lines.iter().enumerate() {
-            out.text((x, top + index as f64 * LINE_HEIGHT), line, Font::SMALL, Anchor::Middle, ink);
+            out.text(Point::new(x, top + index as f64 * LINE_HEIGHT), line, Font::SMALL, Anchor::Middle, ink);
         }
     }
 }
 
 /// An arrow's points up to the callee's status or stack, which would hide its head.
-fn visible_part<'a>(stage: &Stage, layout: &Layout, arrow: &'a Arrow) -> &'a [Spot] {
+fn visible_part<'a>(stage: &Stage, layout: &Layout, arrow: &'a Arrow) -> &'a [Point] {
     let (callee, seat) = (arrow.ends.1, &layout.plan.seats[arrow.ends.1]);
     let has_status = stage.scene.as_ref().and_then(|scene| scene.card(callee)).is_some_and(|it| it.status.is_some());
     let mut card = if has_status { obstacle(seat) } else { seat.body };
     if stage.stack(callee).is_some() {
-        card = card.union(&card.moved((STACK_OFFSET, -STACK_OFFSET)));
+        card = card.union(&card.moved(Point::new(STACK_OFFSET, -STACK_OFFSET)));
     }
     let last = arrow.points.iter().rposition(|&point| !card.grown(-1.5).contains(point));
     &arrow.points[..=last.unwrap_or(0).max(2)]
 }
 
-fn draw(out: &mut Drawing, points: &[Spot], call: &Call, is_blocked: bool) {
+fn draw(out: &mut Drawing, points: &[Point], call: &Call, is_blocked: bool) {
     // One step for each factor of four, so that the noise in a rate seldom shows.
     let width = if is_blocked { 1.6 } else { 1.0 + 0.6 * f64::from((call.rate / 2).max(1).ilog(4).min(5)) };
     let (color, dash): (Color, &[f64]) = match call.health {
@@ -91,9 +91,13 @@ fn draw(out: &mut Drawing, points: &[Spot], call: &Call, is_blocked: bool) {
     out.line(&points[..last], if is_blocked { style.dotted() } else { style.dashed(dash) });
     let (tip, base) = (points[last], points[last - 2]);
     let size = (6.5 + width) / stroke_length(&[base, tip]).max(0.1);
-    let (dx, dy) = ((tip.0 - base.0) * size, (tip.1 - base.1) * size);
+    let (dx, dy) = ((tip.x - base.x) * size, (tip.y - base.y) * size);
     out.line(
-        &[tip, (tip.0 - dx - dy / 2.0, tip.1 - dy + dx / 2.0), (tip.0 - dx + dy / 2.0, tip.1 - dy - dx / 2.0)],
+        &[
+            tip,
+            Point::new(tip.x - dx - dy / 2.0, tip.y - dy + dx / 2.0),
+            Point::new(tip.x - dx + dy / 2.0, tip.y - dy - dx / 2.0),
+        ],
         fill(color),
     );
 }

@@ -1,6 +1,6 @@
 //! Draws a node as a card.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{Card, Row, StatusKind};
 use view::shapes::Anchor;
 use view::{Node, Renames};
@@ -35,8 +35,8 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
     let rows = &card.rows[..seat.detail.rows(card.rows.len())];
     match seat.detail {
         Detail::Compact(_) => compact_title(out, node, name, renames, body, ink),
-        Detail::Line => title(out, node, name, (body.x, body.center().1), ink),
-        _ => title(out, node, name, (body.x, body.y + TITLE_HEIGHT / 2.0 + 0.5), ink),
+        Detail::Line => title(out, node, name, Point::new(body.x, body.center().y), ink),
+        _ => title(out, node, name, Point::new(body.x, body.y + TITLE_HEIGHT / 2.0 + 0.5), ink),
     }
     if seat.detail == Detail::Line {
         if let Some(row) = rows.first() {
@@ -54,23 +54,27 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
 
 /// Draws the card that shows behind the top one of a stack.
 pub fn draw_stack(out: &mut Drawing, seat: &Seat) {
-    out.rect(seat.body.moved((STACK_OFFSET, -STACK_OFFSET)), RADIUS, fill(Color::Panel).stroke(Color::Frame, 1.0));
+    out.rect(
+        seat.body.moved(Point::new(STACK_OFFSET, -STACK_OFFSET)),
+        RADIUS,
+        fill(Color::Panel).stroke(Color::Frame, 1.0),
+    );
 }
 
 /// The center of a card's token.
-pub fn token_center(seat: &Seat) -> Spot {
+pub fn token_center(seat: &Seat) -> Point {
     let (inset, above) = if matches!(seat.detail, Detail::Full(_)) { (6.0, 4.0) } else { (0.0, 0.0) };
     let x = if seat.detail == Detail::Line { seat.body.x + 2.0 } else { seat.body.right() - TOKEN_RADIUS - inset };
-    (x, seat.body.y - above)
+    Point::new(x, seat.body.y - above)
 }
 
 /// The center of a row's value, roughly: messages leave from there and land there.
-pub fn value_center(seat: &Seat, row: usize) -> Option<Spot> {
+pub fn value_center(seat: &Seat, row: usize) -> Option<Point> {
     let body = seat.body;
     (row < seat.detail.rows(row + 1)).then(|| match seat.detail {
         Detail::Compact(_) => line_box(seat, row).center(),
-        Detail::Line => (body.right() - 32.0, body.center().1),
-        _ => (body.right() - 36.0, line_box(seat, row).center().1),
+        Detail::Line => Point::new(body.right() - 32.0, body.center().y),
+        _ => Point::new(body.right() - 36.0, line_box(seat, row).center().y),
     })
 }
 
@@ -82,28 +86,28 @@ fn line_box(seat: &Seat, index: usize) -> Rect {
     Rect::new(seat.body.x + inset, top, seat.body.width - 2.0 * inset, ROW_HEIGHT)
 }
 
-fn title(out: &mut Drawing, node: &Node, name: &str, (left, y): Spot, ink: Color) {
-    out.icon(node.identity.kind.icon(), (left + INSET + 10.0, y), 20.0, ink);
-    out.text((left + INSET + 26.0, y), name, Font::NAME, Anchor::Start, ink);
+fn title(out: &mut Drawing, node: &Node, name: &str, Point { x: left, y }: Point, ink: Color) {
+    out.icon(node.identity.kind.icon(), Point::new(left + INSET + 10.0, y), 20.0, ink);
+    out.text(Point::new(left + INSET + 26.0, y), name, Font::NAME, Anchor::Start, ink);
 }
 
 /// The name, after the icon if both fit. It stands low, clear of a token.
 fn compact_title(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, body: Rect, ink: Color) {
     const ICON_WIDTH: f64 = 19.0;
     let name = Font::SMALL_BOLD.shorten_name(name, renames, body.width - 4.0);
-    let (mut x, y, width) = (body.center().0, body.y + 18.0, Font::SMALL_BOLD.width(&name));
+    let (mut x, y, width) = (body.center().x, body.y + 18.0, Font::SMALL_BOLD.width(&name));
     if width + ICON_WIDTH + 10.0 <= body.width {
-        out.icon(node.identity.kind.icon(), (x - width / 2.0 - 2.0, y), 16.0, ink);
+        out.icon(node.identity.kind.icon(), Point::new(x - width / 2.0 - 2.0, y), 16.0, ink);
         x += ICON_WIDTH / 2.0;
     }
-    out.text((x, y), &name, Font::SMALL_BOLD, Anchor::Middle, ink);
+    out.text(Point::new(x, y), &name, Font::SMALL_BOLD, Anchor::Middle, ink);
 }
 
 /// A label at the left of a line, and its value at the right.
 fn labeled_value(out: &mut Drawing, row: &Row, line: Rect, font: Font) {
-    let (y, room) = (line.center().1, (line.width - font.width(&row.label) - 2.0).max(line.width / 2.0));
-    let width = marks::value(out, row, (line.right() + 2.0, y), Anchor::End, room);
-    out.text((line.x, y), &font.shorten(&row.label, line.width - width), font, Anchor::Start, Color::Mute);
+    let (y, room) = (line.center().y, (line.width - font.width(&row.label) - 2.0).max(line.width / 2.0));
+    let width = marks::value(out, row, Point::new(line.right() + 2.0, y), Anchor::End, room);
+    out.text(Point::new(line.x, y), &font.shorten(&row.label, line.width - width), font, Anchor::Start, Color::Mute);
 }
 
 /// The rows and outcomes below the title.
@@ -111,19 +115,23 @@ fn lines(out: &mut Drawing, card: &Card, rows: &[Row], seat: &Seat) {
     let outcomes = card.outcomes.as_ref().filter(|_| seat.detail.shows_outcomes());
     if !rows.is_empty() || outcomes.is_some() {
         let y = seat.body.y + seat.detail.title_height();
-        out.line(&[(seat.body.x + 1.0, y), (seat.body.right() - 1.0, y)], stroke(Color::Line, 1.0));
+        out.line(&[Point::new(seat.body.x + 1.0, y), Point::new(seat.body.right() - 1.0, y)], stroke(Color::Line, 1.0));
     }
     for (index, row) in rows.iter().enumerate() {
         let line = line_box(seat, index);
         if matches!(seat.detail, Detail::Compact(_)) {
             marks::value(out, row, line.center(), Anchor::Middle, line.width);
             let label = Font::SMALL.shorten(&row.label, line.width + 4.0);
-            out.text((line.center().0, line.y - 5.5), &label, Font::SMALL, Anchor::Middle, Color::Mute);
+            out.text(Point::new(line.center().x, line.y - 5.5), &label, Font::SMALL, Anchor::Middle, Color::Mute);
         } else {
             labeled_value(out, row, line, Font::BODY);
         }
     }
     if let Some(outcomes) = outcomes {
-        marks::outcomes(out, outcomes, line_box(seat, rows.len()).moved((0.0, -seat.detail.label_height())).grown(1.0));
+        marks::outcomes(
+            out,
+            outcomes,
+            line_box(seat, rows.len()).moved(Point::new(0.0, -seat.detail.label_height())).grown(1.0),
+        );
     }
 }

@@ -1,6 +1,7 @@
 //! A plate with the parts of a node's card that the layout had no room for.
 
 use view::Stage;
+use view::geometry::{Point, Size};
 use view::shapes::Anchor;
 
 use crate::draw;
@@ -42,9 +43,9 @@ pub fn plate(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
     let zoom = (1.0 / layout.scale).max(1.0);
     let width = (texts().map(|(text, font)| font.width(text)).fold(0.0, f64::max) + 2.0 * PADDING) * zoom;
     let height = (texts().count() as f64 * LINE_HEIGHT + PADDING) * zoom;
-    let (slot, (stage_width, stage_height)) = (layout.slot(index), stage.size());
-    let bounds = Rect::new(0.0, 0.0, stage_width, stage_height).grown(-2.0);
-    let mut plate = freest_side(slot, (width, height), bounds, &layout.taken());
+    let (slot, stage_size) = (layout.slot(index), stage.size());
+    let bounds = Rect::new(0.0, 0.0, stage_size.width, stage_size.height).grown(-2.0);
+    let mut plate = freest_side(slot, Size::new(width, height), bounds, &layout.taken());
     if stage.overlay().is_some() {
         // Beside its node, it would cover a neighbor on the ring.
         let ring = (0..stage.nodes.len()).fold(slot, |all, node| all.union(&layout.slot(node)));
@@ -54,19 +55,20 @@ pub fn plate(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
     let mut drawing = Drawing::default();
     drawing.rect(plate, 8.0, fill(Color::Panel).stroke(Color::Ink, 1.5));
     for (line, (text, font)) in texts().enumerate() {
-        let at = (plate.x + PADDING * zoom, plate.y + (PADDING / 2.0 + (line as f64 + 0.5) * LINE_HEIGHT) * zoom);
+        let at =
+            Point::new(plate.x + PADDING * zoom, plate.y + (PADDING / 2.0 + (line as f64 + 0.5) * LINE_HEIGHT) * zoom);
         drawing.text(at, text, Font { size: font.size * zoom, ..font }, Anchor::Start, Color::Ink);
     }
     drawing.0
 }
 
 /// The place above, below or beside a node at which a plate covers the least. Among equals, it is the first of those.
-fn freest_side(slot: Rect, (width, height): (f64, f64), bounds: Rect, taken: &[Rect]) -> Rect {
-    let (x, y) = slot.center();
+fn freest_side(slot: Rect, Size { width, height }: Size, bounds: Rect, taken: &[Rect]) -> Rect {
+    let Point { x, y } = slot.center();
     let dx = (slot.width + width) / 2.0 + GAP;
     let dy = (slot.height + height) / 2.0 + GAP;
-    let places =
-        [(x, y - dy), (x, y + dy), (x + dx, y), (x - dx, y)].map(|it| Rect::around(it, width, height).within(&bounds));
+    let places = [Point::new(x, y - dy), Point::new(x, y + dy), Point::new(x + dx, y), Point::new(x - dx, y)]
+        .map(|it| Rect::around(it, width, height).within(&bounds));
 
     let covered = |plate: &Rect| {
         let overlap = |other: &Rect| {
@@ -96,7 +98,7 @@ mod tests {
         let scene = Some(Scene { flow: Flow::Down, cards, ..Scene::default() });
         let mut stage = Stage { nodes: (0..count).map(node).collect(), scene, ..Stage::default() };
         let layout = Arranger::default().arrange(&mut stage, viewport).unwrap();
-        let bounds = Rect::new(0.0, 0.0, stage.size().0, stage.size().1);
+        let bounds = Rect::new(0.0, 0.0, stage.size().width, stage.size().height);
         let line = |figure: Figure| {
             assert!(bounds.encloses(&figure.text_box()?));
             if let Figure::Text { text, .. } = figure { Some(text) } else { None }

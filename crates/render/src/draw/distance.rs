@@ -1,6 +1,7 @@
 //! Draws a moved node's home, and the latencies of its links.
 
 use view::Stage;
+use view::geometry::Point;
 use view::placement::Outline;
 use view::shapes::{self, Anchor};
 
@@ -100,10 +101,10 @@ impl Placer {
         Self { bounds: layout.plan.bounds, solid, reserved: layout.taken(), bodies }
     }
 
-    fn place(&mut self, route: &[(f64, f64)], width: f64) -> Option<Rect> {
+    fn place(&mut self, route: &[Point], width: f64) -> Option<Rect> {
         let at = |share: f64, (dx, dy): (f64, f64)| {
             let rect = Rect::around(shapes::along(route, share), width, LABEL_HEIGHT);
-            rect.moved((dx * width, dy * LABEL_HEIGHT)).within(&self.bounds)
+            rect.moved(Point::new(dx * width, dy * LABEL_HEIGHT)).within(&self.bounds)
         };
         let is_clear = |rect: &Rect, rooms: &[Rect]| !rooms.iter().any(|room| room.intersects(rect));
 

@@ -1,5 +1,6 @@
 //! Draws groups behind their members.
 
+use view::geometry::Point;
 use view::scene::Scene;
 use view::shapes::Anchor;
 
@@ -20,6 +21,6 @@ pub fn draw(out: &mut Drawing, scene: &Scene, layout: &Layout) {
     for seat in &seats {
         let label =
             Font::SMALL_BOLD.shorten(&scene.groups[seat.group].label[..seat.label_bytes], seat.label.width + 0.5);
-        out.text((seat.label.x, seat.label.center().1), &label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
+        out.text(Point::new(seat.label.x, seat.label.center().y), &label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::f64::consts::FRAC_PI_2;
 
-use view::geometry::{Spot, evenly_spaced, stroke_length};
+use view::geometry::{Point, evenly_spaced, stroke_length};
 use view::placement::Outline;
 use view::scene::{Scene, Target};
 use view::{Stage, shapes};
@@ -71,7 +71,8 @@ impl Shape {
         }
         let has_status = scene.card(node).is_some_and(|card| card.status.is_some());
         let below = if has_status { layout.plan.seats[node].detail.status_height() } else { 0.0 };
-        let behind = if stage.stack(node).is_some() { rect.moved((STACK_OFFSET, -STACK_OFFSET)) } else { rect };
+        let behind =
+            if stage.stack(node).is_some() { rect.moved(Point::new(STACK_OFFSET, -STACK_OFFSET)) } else { rect };
         Self { rect: Rect { height: rect.height + below, ..rect }.union(&behind), radius: card::RADIUS, margin: 6.0 }
     }
 }
@@ -83,14 +84,14 @@ fn token_boxes(scene: &Scene, layout: &Layout) -> impl Iterator<Item = Rect> {
             if seat.detail.has_corners() { card::token_center(seat) } else { round::token_center(token, seat) };
         let badge = Rect::around(center, 1.7 * TOKEN_RADIUS, 1.7 * TOKEN_RADIUS);
         let label_width = if matches!(seat.detail, Detail::Full(_)) { token_label_width(token) } else { 0.0 };
-        Some(badge.union(&badge.moved((-label_width, 0.0))))
+        Some(badge.union(&badge.moved(Point::new(-label_width, 0.0))))
     })
 }
 
 /// Draws the stretches of a line that touch no obstacle.
-fn draw_clear_of(out: &mut Drawing, line: &[Spot], (color, width): (Color, f64), obstacles: &[Rect]) {
+fn draw_clear_of(out: &mut Drawing, line: &[Point], (color, width): (Color, f64), obstacles: &[Rect]) {
     let mut points = evenly_spaced(line, (stroke_length(line) / STEP) as usize + 1);
-    let is_blocked = |point: &Spot| obstacles.iter().any(|it| it.distance(*point) < width / 2.0 + 0.5);
+    let is_blocked = |point: &Point| obstacles.iter().any(|it| it.distance(*point) < width / 2.0 + 0.5);
     // A loop starts at a gap, so that two translucent ends do not overlap.
     if line.first() == line.last()
         && let Some(gap) = points.iter().position(is_blocked)
@@ -103,13 +104,13 @@ fn draw_clear_of(out: &mut Drawing, line: &[Spot], (color, width): (Color, f64),
 }
 
 /// The closed outline of a rectangle with round corners, kept within `bounds`.
-fn rounded(rect: Rect, radius: f64, bounds: Rect) -> Vec<Spot> {
+fn rounded(rect: Rect, radius: f64, bounds: Rect) -> Vec<Point> {
     let radius = radius.min(rect.width.min(rect.height) / 2.0);
     let mut points = Vec::new();
-    for (quarter, (x, y)) in (2..6).zip(rect.grown(-radius).corners()) {
+    for (quarter, Point { x, y }) in (2..6).zip(rect.grown(-radius).corners()) {
         for step in 0..=16 {
             let (sin, cos) = (FRAC_PI_2 * (f64::from(quarter) + f64::from(step) / 16.0)).sin_cos();
-            points.push(bounds.nearest((x + radius * cos, y + radius * sin)));
+            points.push(bounds.nearest(Point::new(x + radius * cos, y + radius * sin)));
         }
     }
     points.push(points[0]);
@@ -117,12 +118,12 @@ fn rounded(rect: Rect, radius: f64, bounds: Rect) -> Vec<Spot> {
 }
 
 /// The line at a distance beside a route.
-pub fn parallel(route: &[Spot], distance: f64) -> Vec<Spot> {
-    let shifted = |(index, (x, y)): (usize, &Spot)| {
+pub fn parallel(route: &[Point], distance: f64) -> Vec<Point> {
+    let shifted = |(index, Point { x, y }): (usize, &Point)| {
         let (before, after) = (route[index.saturating_sub(1)], route[(index + 1).min(route.len() - 1)]);
-        let (dx, dy) = (after.0 - before.0, after.1 - before.1);
+        let (dx, dy) = (after.x - before.x, after.y - before.y);
         let scale = distance / dx.hypot(dy).max(0.01);
-        (x - dy * scale, y + dx * scale)
+        Point::new(x - dy * scale, y + dx * scale)
     };
     route.iter().enumerate().map(shifted).collect()
 }

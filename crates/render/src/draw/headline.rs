@@ -1,5 +1,6 @@
 //! Draws a headline figure with its sparkline.
 
+use view::geometry::Point;
 use view::scene::Headline;
 use view::shapes::Anchor;
 
@@ -18,10 +19,10 @@ pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
     let (ink, ground) = if headline.warning { (Color::Fault, Color::FaultGround) } else { (Color::Ink, Color::Chip) };
     let left = if headline.warning { 17.0 } else { 0.0 };
     if headline.warning {
-        out.icon(icons::WARNING, (7.0, 10.0), 13.0, ink);
+        out.icon(icons::WARNING, Point::new(7.0, 10.0), 13.0, ink);
     }
     out.text(
-        (left, 10.0),
+        Point::new(left, 10.0),
         &Font::SMALL.shorten(&headline.label, width - left),
         Font::SMALL,
         Anchor::Start,
@@ -31,11 +32,11 @@ pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
     if let Some(before) = headline.before.as_ref().filter(|before| **before != headline.value)
         && let Some(start) = draw_before(&mut out, before, width - font.width(&headline.value))
     {
-        out.text((start, 33.0), &headline.value, font, Anchor::Start, ink);
+        out.text(Point::new(start, 33.0), &headline.value, font, Anchor::Start, ink);
         return out.0;
     }
 
-    out.text((0.0, 33.0), &font.shorten(&headline.value, width), font, Anchor::Start, ink);
+    out.text(Point::new(0.0, 33.0), &font.shorten(&headline.value, width), font, Anchor::Start, ink);
     // The sparkline's start moves in steps, so that it does not follow every digit.
     let (start, end) = ((((font.width(&headline.value) + 8.0) / 28.0).ceil() * 28.0).max(56.0), width - 4.0);
     if headline.history.len() >= 2 && end - start >= 28.0 {
@@ -43,10 +44,10 @@ pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
         let most = headline.history.iter().copied().max().unwrap_or(0).max(1) as f64;
         let pitch = (end - start) / (headline.history.len() - 1) as f64;
         let point = |(index, value): (usize, &u64)| {
-            (start + index as f64 * pitch, bottom - (bottom - top) * *value as f64 / most)
+            Point::new(start + index as f64 * pitch, bottom - (bottom - top) * *value as f64 / most)
         };
         let points: Vec<_> = headline.history.iter().enumerate().map(point).collect();
-        out.line(&[&points[..], &[(end, bottom), (start, bottom)]].concat(), fill(ground));
+        out.line(&[&points[..], &[Point::new(end, bottom), Point::new(start, bottom)]].concat(), fill(ground));
         out.line(&points, stroke(ink, 1.4));
         out.circle(points[points.len() - 1], 2.5, fill(ink));
     }
@@ -62,8 +63,11 @@ fn draw_before(out: &mut Drawing, before: &str, width: f64) -> Option<f64> {
         return None;
     }
 
-    out.text((0.0, 34.0), before, font, Anchor::Start, Color::Mute);
-    out.line(&[(tail, 34.0), (tip, 34.0)], stroke(Color::Mute, 1.4));
-    out.line(&[(tip - 4.0, 30.5), (tip, 34.0), (tip - 4.0, 37.5)], stroke(Color::Mute, 1.4));
+    out.text(Point::new(0.0, 34.0), before, font, Anchor::Start, Color::Mute);
+    out.line(&[Point::new(tail, 34.0), Point::new(tip, 34.0)], stroke(Color::Mute, 1.4));
+    out.line(
+        &[Point::new(tip - 4.0, 30.5), Point::new(tip, 34.0), Point::new(tip - 4.0, 37.5)],
+        stroke(Color::Mute, 1.4),
+    );
     Some(tip + 5.0)
 }

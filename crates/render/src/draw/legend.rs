@@ -1,5 +1,6 @@
 //! The key to a scene's small marks.
 
+use view::geometry::Point;
 use view::scene::{CallOutcome, Card, Status, StatusKind};
 use view::{Message, Node, Renames};
 
@@ -41,7 +42,7 @@ pub fn node_sign(sign: NodeSign, has_role: bool) -> Vec<Figure> {
             round::draw(out, &node, &node.id, &Renames::default(), &card, &seat);
         }
         if sign == NodeSign::Timer {
-            out.arc((0.0, 0.0), RADIUS + round::TIMER_GAP, 0.66, stroke(Color::Mute, 3.5));
+            out.arc(Point::new(0.0, 0.0), RADIUS + round::TIMER_GAP, 0.66, stroke(Color::Mute, 3.5));
         }
     })
 }
@@ -49,7 +50,7 @@ pub fn node_sign(sign: NodeSign, has_role: bool) -> Vec<Figure> {
 /// Draws a message's mark around the origin, as the stage does when it has no label.
 #[must_use]
 pub fn message_sign(message: &Message) -> Vec<Figure> {
-    drawn(|out| dot(out, Kind::of(message.shape), message.hue, (0.0, 0.0)))
+    drawn(|out| dot(out, Kind::of(message.shape), message.hue, Point::new(0.0, 0.0)))
 }
 
 /// Returns the marks of unlabeled messages, each drawn around the origin, with their meanings.
@@ -61,7 +62,7 @@ pub fn message_legend() -> Vec<(Vec<Figure>, &'static str)> {
         (Kind::Refusal, "a refusal"),
         (Kind::Lost, "a lost message"),
     ];
-    kinds.map(|(kind, meaning)| (drawn(|out| dot(out, kind, Some(0), (0.0, 0.0))), meaning)).into()
+    kinds.map(|(kind, meaning)| (drawn(|out| dot(out, kind, Some(0), Point::new(0.0, 0.0))), meaning)).into()
 }
 
 /// Returns the marks of a card's latest calls, each drawn around the origin, with their meanings.
@@ -73,7 +74,7 @@ pub fn outcome_legend() -> Vec<(Vec<Figure>, &'static str)> {
         (CallOutcome::TimedOut, "timed out"),
         (CallOutcome::Waiting, "still waiting"),
     ];
-    outcomes.map(|(outcome, meaning)| (drawn(|out| marks::outcome(out, outcome, (0.0, 0.0))), meaning)).into()
+    outcomes.map(|(outcome, meaning)| (drawn(|out| marks::outcome(out, outcome, Point::new(0.0, 0.0))), meaning)).into()
 }
 
 fn drawn(draw: impl FnOnce(&mut Drawing)) -> Vec<Figure> {

@@ -1,6 +1,6 @@
 //! Draws links and their gates.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{Gate, GateState, Scene, Wire};
 use view::shapes::{self, Anchor};
 use view::{Condition, Link, Stage};
@@ -52,7 +52,7 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, li
 }
 
 /// Marks a cut at a share of its link's route, if there is one.
-fn draw_cut(out: &mut Drawing, link: &Link, route: &[Spot], share: Option<f64>, weight: f64) {
+fn draw_cut(out: &mut Drawing, link: &Link, route: &[Point], share: Option<f64>, weight: f64) {
     let Some(share) = share else { return };
     for offset in [-3.5, 3.5] {
         let ends = [-1.0, 1.0].map(|side| beside(route, share, (offset + 3.0 * side, 8.0 * side)));
@@ -86,15 +86,15 @@ pub fn cut_box(stage: &Stage, link: &Link) -> Option<Rect> {
 }
 
 /// The point that lies `ahead` of a share of a route, and `left` of it.
-fn beside(route: &[Spot], share: f64, (ahead, left): Spot) -> Spot {
-    let ((x, y), next) = (shapes::along(route, share), shapes::along(route, share + 0.02));
-    let length = (next.0 - x).hypot(next.1 - y).max(0.01);
-    let (dx, dy) = ((next.0 - x) / length, (next.1 - y) / length);
-    (x + dx * ahead + dy * left, y + dy * ahead - dx * left)
+fn beside(route: &[Point], share: f64, (ahead, left): (f64, f64)) -> Point {
+    let (Point { x, y }, next) = (shapes::along(route, share), shapes::along(route, share + 0.02));
+    let length = (next.x - x).hypot(next.y - y).max(0.01);
+    let (dx, dy) = ((next.x - x) / length, (next.y - y) / length);
+    Point::new(x + dx * ahead + dy * left, y + dy * ahead - dx * left)
 }
 
 /// The parts of a wire before and behind its gate, if that is open.
-fn split_at_open_gate(stage: &Stage, layout: &Layout, wire: &Wire) -> Option<[Vec<Spot>; 2]> {
+fn split_at_open_gate(stage: &Stage, layout: &Layout, wire: &Wire) -> Option<[Vec<Point>; 2]> {
     wire.gate.as_ref().filter(|gate| gate.state == GateState::Open)?;
     let seat = layout.gates.iter().find(|seat| seat.ends == (wire.from, wire.to))?;
     let route = shapes::route(stage, wire.from, wire.to);
@@ -108,25 +108,31 @@ pub fn draw_gate(out: &mut Drawing, gate: &Gate, seat: &GateSeat) {
         GateState::Open => (Color::FaultGround, Color::Fault, (6.0, -14.0)),
         GateState::AwaitingProbe | GateState::HalfOpen => (Color::WaitGround, Color::Ink, (12.0, -7.0)),
     };
-    let (rect, (x, y)) = (seat.switch, seat.switch.center());
+    let (rect, Point { x, y }) = (seat.switch, seat.switch.center());
     out.rect(rect, 8.0, fill(ground).stroke(ink, 1.5));
     for side in [-1.0, 1.0] {
-        out.line(&[(x + side * rect.width / 2.0, y), (x + side * 13.0, y)], stroke(ink, 1.8));
+        out.line(&[Point::new(x + side * rect.width / 2.0, y), Point::new(x + side * 13.0, y)], stroke(ink, 1.8));
     }
-    out.line(&[(x - 13.0, y), (x + blade_end.0, y + blade_end.1)], stroke(ink, 2.6));
+    out.line(&[Point::new(x - 13.0, y), Point::new(x + blade_end.0, y + blade_end.1)], stroke(ink, 2.6));
     for side in [-1.0, 1.0] {
-        out.circle((x + side * 13.0, y), 3.0, fill(Color::Panel).stroke(ink, 1.6));
+        out.circle(Point::new(x + side * 13.0, y), 3.0, fill(Color::Panel).stroke(ink, 1.6));
     }
-    if let Some(room) = seat.text.filter(|room| room.height < GATE_TEXT.1) {
+    if let Some(room) = seat.text.filter(|room| room.height < GATE_TEXT.height) {
         let word = gate.title.rsplit(' ').next().unwrap_or_default();
         out.text(room.center(), word, Font::SMALL_BOLD, Anchor::Middle, ink);
     } else if let Some(room) = seat.text {
-        let (x, y) = room.center();
+        let Point { x, y } = room.center();
         let title = Font::SMALL_BOLD.shorten(&gate.title, room.width);
         // Another link may pass behind the text.
         let width = Font::SMALL_BOLD.width(&title).max(Font::SMALL.width(&gate.text)).min(room.width);
-        out.rect(Rect::around((x, y), width + 4.0, room.height - 4.0), 4.0, fill(Color::Ground));
-        out.text((x, y - 7.5), &title, Font::SMALL_BOLD, Anchor::Middle, ink);
-        out.text((x, y + 7.5), &Font::SMALL.shorten(&gate.text, room.width), Font::SMALL, Anchor::Middle, Color::Mute);
+        out.rect(Rect::around(Point::new(x, y), width + 4.0, room.height - 4.0), 4.0, fill(Color::Ground));
+        out.text(Point::new(x, y - 7.5), &title, Font::SMALL_BOLD, Anchor::Middle, ink);
+        out.text(
+            Point::new(x, y + 7.5),
+            &Font::SMALL.shorten(&gate.text, room.width),
+            Font::SMALL,
+            Anchor::Middle,
+            Color::Mute,
+        );
     }
 }

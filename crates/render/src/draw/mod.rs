@@ -16,6 +16,7 @@ mod shelf;
 mod sides;
 mod sites;
 
+use view::geometry::Point;
 use view::scene::{NodeKind, Target};
 use view::{Link, Stage};
 
@@ -59,9 +60,9 @@ pub fn fixed_backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 /// the node moves, so the page only translates them.
 #[must_use]
 pub fn carried(stage: &Stage, layout: &Layout) -> Vec<Figure> {
-    let Some((node, (x, y))) = layout.carrier.zip(layout.carried_origin()) else { return Vec::new() };
+    let Some((node, Point { x, y })) = layout.carrier.zip(layout.carried_origin()) else { return Vec::new() };
     let (seat, mut around) = (&layout.plan.seats[node], board_surroundings(stage, layout));
-    let relative = |rect: Rect| rect.moved((-x, -y));
+    let relative = |rect: Rect| rect.moved(Point::new(-x, -y));
     around.frames = seat.frame().map(relative).into_iter().collect();
     around.parts = around.parts.iter().map(|part| part.filter(|_| *part == seat.annex).map(relative)).collect();
     around.cards = around.cards.into_iter().map(relative).collect();

@@ -1,6 +1,6 @@
 //! Draws what moves between steps: timers, leases and messages.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{Flow, Scene, Slot, Target, TokenKind};
 use view::shapes::{self, Anchor};
 use view::stage::LossPhase;
@@ -47,7 +47,7 @@ struct Flight<'a> {
     hue: Option<u32>,
     label: Option<&'a str>,
     /// The points that it leaves from and lands at, if those are not the ends of its link.
-    cells: [Option<Spot>; 2],
+    cells: [Option<Point>; 2],
     /// The share of the way at which a refusal turned back.
     bar: f64,
     /// The share of the way beyond which it never gets.
@@ -104,7 +104,7 @@ pub fn message_places(
     layout: &Layout,
     time_us: f64,
     still: bool,
-) -> Vec<(Spot, Option<Rect>)> {
+) -> Vec<(Point, Option<Rect>)> {
     let flights = flights(stage, scene, layout, time_us, still);
     let place = |flight: &Flight<'_>| (dot_center(stage, scene, layout, flight), flight.pill);
     flights[..stage.messages.len()].iter().map(place).collect()
@@ -268,7 +268,7 @@ impl<'a> Flight<'a> {
         let ends = self.ends;
         let pill_at = |share: f64| {
             let [here, there] = [share, label.share].map(|share| shapes::point_on_link(stage, ends, share));
-            label.rect.moved((here.0 - there.0, here.1 - there.1))
+            label.rect.moved(Point::new(here.x - there.x, here.y - there.y))
         };
         let taken = layout.taken();
         let is_clear = |share: &f64| !taken.iter().any(|rect| rect.intersects(&pill_at(*share)));
@@ -282,7 +282,7 @@ impl<'a> Flight<'a> {
     }
 
     /// The cell that it is leaving or landing in, and how near it is to that, from 0 to 1.
-    fn hop(&self) -> Option<(Spot, f64)> {
+    fn hop(&self) -> Option<(Point, f64)> {
         match self.cells {
             [Some(cell), _] if self.share < HOP => Some((cell, 1.0 - self.share / HOP)),
             [_, Some(cell)] if self.share > 1.0 - HOP => Some((cell, 1.0 - (1.0 - self.share) / HOP)),
@@ -314,11 +314,11 @@ impl<'a> Flight<'a> {
 }
 
 /// The direction of a link at a share of its way, as a unit vector.
-fn direction(stage: &Stage, ends: (usize, usize), share: f64) -> Spot {
+fn direction(stage: &Stage, ends: (usize, usize), share: f64) -> Point {
     let (from, to) =
         (shapes::point_on_link(stage, ends, share - 0.03), shapes::point_on_link(stage, ends, share + 0.03));
-    let length = (to.0 - from.0).hypot(to.1 - from.1).max(0.01);
-    ((to.0 - from.0) / length, (to.1 - from.1) / length)
+    let length = to.distance(from).max(0.01);
+    Point::new((to.x - from.x) / length, (to.y - from.y) / length)
 }
 
 /// The first and last share of a link that is clear of its two cards, with their tokens and statuses. Moving things are drawn
@@ -333,7 +333,7 @@ fn open_span(stage: &Stage, layout: &Layout, ends: (usize, usize)) -> (f64, f64)
 }
 
 /// The place of a message on its link. Where the link runs behind a card's status, the message waits just outside it.
-fn dot_center(stage: &Stage, scene: &Scene, layout: &Layout, flight: &Flight<'_>) -> Spot {
+fn dot_center(stage: &Stage, scene: &Scene, layout: &Layout, flight: &Flight<'_>) -> Point {
     let center = shapes::point_on_link(stage, flight.ends, flight.share);
     let is_on_status = |node: usize| {
         let seat = &layout.plan.seats[node];
@@ -356,13 +356,19 @@ fn trail(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, fligh
     }
     let (open_from, end) = open_span(stage, layout, flight.ends);
     let start = flight.bar.max(open_from);
-    let way: Vec<Spot> =
+    let way: Vec<Point> =
         probes().map(|it| shapes::point_on_link(stage, flight.ends, start + it * (end - start))).collect();
     if flight.kind == Kind::Refusal {
-        let ((x, y), (dx, dy)) = (way[0], direction(stage, flight.ends, start));
+        let (Point { x, y }, heading) = (way[0], direction(stage, flight.ends, start));
         let reach = if scene.flow == Flow::Mesh { 9.0 } else { 14.0 };
         out.line(&way, stroke(Color::Fault, 1.6));
-        out.line(&[(x + dy * reach, y - dx * reach), (x - dy * reach, y + dx * reach)], stroke(Color::Fault, 4.0));
+        out.line(
+            &[
+                Point::new(x + heading.y * reach, y - heading.x * reach),
+                Point::new(x - heading.y * reach, y + heading.x * reach),
+            ],
+            stroke(Color::Fault, 4.0),
+        );
     } else if flight.kind != Kind::Lost && scene.wire(flight.ends.0, flight.ends.1).is_none() {
         out.line(&way, stroke(Color::Cut, 0.9));
     }
@@ -370,7 +376,7 @@ fn trail(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, fligh
 
 /// Draws messages as specks, with one path per color.
 fn crowd<'a>(out: &mut Drawing, stage: &Stage, flights: impl Iterator<Item = &'a Flight<'a>>) {
-    let mut by_color: Vec<(Color, Vec<Spot>)> = Vec::new();
+    let mut by_color: Vec<(Color, Vec<Point>)> = Vec::new();
     for flight in flights {
         let hue = flight.hue.map_or(Color::Mute, Color::Hue);
         let color = if flight.kind.is_failure() { Color::Fault } else { hue };
@@ -385,7 +391,7 @@ fn crowd<'a>(out: &mut Drawing, stage: &Stage, flights: impl Iterator<Item = &'a
     }
 }
 
-pub(super) fn dot(out: &mut Drawing, kind: Kind, hue: Option<u32>, center: Spot) {
+pub(super) fn dot(out: &mut Drawing, kind: Kind, hue: Option<u32>, center: Point) {
     let hue = hue.map_or(Color::Mute, Color::Hue);
     match kind {
         Kind::Request => out.circle(center, 5.0, fill(hue).stroke(Color::OnHue, 1.0)),
@@ -402,31 +408,36 @@ fn pill(out: &mut Drawing, stage: &Stage, flight: &Flight<'_>, rect: Rect, label
         (Kind::Reply, Some(hue)) => (Color::Tint(hue), Color::Ink, Color::Ink),
         (_, None) => (Color::Panel, Color::Ink, Color::Ink),
     };
-    let (x, y) = rect.center();
+    let Point { x, y } = rect.center();
     if flight.kind != Kind::Lost && flight.hop().is_none() {
-        let (dx, dy) = direction(stage, flight.ends, flight.share);
-        let edge_distance = (rect.width / 2.0 / dx.abs().max(0.01)).min(rect.height / 2.0 / dy.abs().max(0.01));
+        let heading = direction(stage, flight.ends, flight.share);
+        let edge_distance =
+            (rect.width / 2.0 / heading.x.abs().max(0.01)).min(rect.height / 2.0 / heading.y.abs().max(0.01));
         let point = |ahead: f64, aside: f64| {
-            (x + dx * (edge_distance + ahead) - dy * aside, y + dy * (edge_distance + ahead) + dx * aside)
+            Point::new(
+                x + heading.x * (edge_distance + ahead) - heading.y * aside,
+                y + heading.y * (edge_distance + ahead) + heading.x * aside,
+            )
         };
         let color = if flight.kind == Kind::Refusal { Color::Fault } else { Color::Ink };
         out.line(&[point(12.0, 0.0), point(3.0, 4.5), point(5.0, 0.0), point(3.0, -4.5)], fill(color));
     }
     let stacked = flight.stacked.filter(|&count| count > 0);
     if stacked.is_some() {
-        out.rect(rect.moved((3.0, -4.0)), PILL_HEIGHT, fill(Color::Panel).stroke(Color::Mute, 1.2));
+        out.rect(rect.moved(Point::new(3.0, -4.0)), PILL_HEIGHT, fill(Color::Panel).stroke(Color::Mute, 1.2));
     }
     if matches!(ground, Color::Tint(_)) {
         out.rect(rect, PILL_HEIGHT, fill(Color::Panel));
     }
     out.rect(rect, PILL_HEIGHT, fill(ground).stroke(edge, 1.2).dashed_if(flight.kind == Kind::Lost));
     if flight.kind.is_failure() {
-        out.icon(icons::CROSS, (rect.x + 13.0, y), 13.0, ink);
+        out.icon(icons::CROSS, Point::new(rect.x + 13.0, y), 13.0, ink);
     }
-    out.text((rect.right() - 8.0, y), label, Font::SMALL_BOLD, Anchor::End, ink);
+    out.text(Point::new(rect.right() - 8.0, y), label, Font::SMALL_BOLD, Anchor::End, ink);
     if let Some(count) = stacked {
         let text = format!("+{count}");
-        let badge = Rect::around((rect.right() + 2.0, rect.y - 4.0), Font::SMALL_BOLD.width(&text) + 8.0, 16.0);
+        let badge =
+            Rect::around(Point::new(rect.right() + 2.0, rect.y - 4.0), Font::SMALL_BOLD.width(&text) + 8.0, 16.0);
         out.rect(badge, 8.0, fill(Color::Ink));
         out.text(badge.center(), &text, Font::SMALL_BOLD, Anchor::Middle, Color::Panel);
     }

@@ -1,6 +1,6 @@
 //! Draws a peer with a role: a circle in the hue of its term with its name, and a note with its tally or state.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{Card, StatusKind, Tally};
 use view::shapes::Anchor;
 use view::{Node, Renames};
@@ -42,31 +42,31 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
 }
 
 fn draw_tally(out: &mut Drawing, tally: &Tally, hue: Option<u32>, note: Rect) {
-    let (x, y) = note.center();
+    let Point { x, y } = note.center();
     let text_width = Font::SMALL_BOLD.width(&tally.text) + 8.0;
     let pitch = ((note.width - 8.0) / tally.of.max(1) as f64).min(17.0);
     let dots_width = pitch * tally.of as f64 + 8.0;
     // Links may pass behind the note.
     if note.height > 30.0 && text_width <= note.width {
-        out.rect(Rect::around((x, y), text_width.max(dots_width), note.height), 7.0, fill(Color::Panel));
-        out.text((x, y - 8.5), &tally.text, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
-        draw_dots(out, tally, hue, (x, y + 8.5), pitch);
+        out.rect(Rect::around(Point::new(x, y), text_width.max(dots_width), note.height), 7.0, fill(Color::Panel));
+        out.text(Point::new(x, y - 8.5), &tally.text, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
+        draw_dots(out, tally, hue, Point::new(x, y + 8.5), pitch);
     } else if let Some((subject, _)) = tally.text.split_once(':')
         && let dots_width = COMPACT_PITCH * tally.of as f64
-        && let line = Rect::around((x, y), Font::SMALL_BOLD.width(subject) + dots_width + 10.0, 20.0)
+        && let line = Rect::around(Point::new(x, y), Font::SMALL_BOLD.width(subject) + dots_width + 10.0, 20.0)
         && line.width <= note.width
     {
         out.rect(line, 7.0, fill(Color::Panel));
-        out.text((line.x + 4.0, y), subject, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
-        draw_dots(out, tally, hue, (line.right() - 3.0 - dots_width / 2.0, y), COMPACT_PITCH);
+        out.text(Point::new(line.x + 4.0, y), subject, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
+        draw_dots(out, tally, hue, Point::new(line.right() - 3.0 - dots_width / 2.0, y), COMPACT_PITCH);
     } else {
-        out.rect(Rect::around((x, y), dots_width, 20.0), 7.0, fill(Color::Panel));
-        draw_dots(out, tally, hue, (x, y), pitch);
+        out.rect(Rect::around(Point::new(x, y), dots_width, 20.0), 7.0, fill(Color::Panel));
+        draw_dots(out, tally, hue, Point::new(x, y), pitch);
     }
 }
 
 /// Draws a dot for each voter, and a line after those that make a quorum.
-fn draw_dots(out: &mut Drawing, tally: &Tally, hue: Option<u32>, (x, y): Spot, pitch: f64) {
+fn draw_dots(out: &mut Drawing, tally: &Tally, hue: Option<u32>, Point { x, y }: Point, pitch: f64) {
     let left = x - pitch * tally.of as f64 / 2.0;
     for index in 0..tally.of {
         let style = if index < tally.count {
@@ -74,7 +74,7 @@ fn draw_dots(out: &mut Drawing, tally: &Tally, hue: Option<u32>, (x, y): Spot, p
         } else {
             fill(Color::Panel).stroke(Color::Cut, 0.9)
         };
-        out.circle((left + (index as f64 + 0.5) * pitch, y), 0.33 * pitch, style);
+        out.circle(Point::new(left + (index as f64 + 0.5) * pitch, y), 0.33 * pitch, style);
     }
-    out.rect(Rect::around((left + tally.needed as f64 * pitch, y), 1.6, 16.0), 0.0, fill(Color::Ink));
+    out.rect(Rect::around(Point::new(left + tally.needed as f64 * pitch, y), 1.6, 16.0), 0.0, fill(Color::Ink));
 }

@@ -1,6 +1,6 @@
 //! Draws a node as a circle: a peer in a mesh, or one of a crowd.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{Card, StatusKind, Token};
 use view::shapes::Anchor;
 use view::{Node, Renames};
@@ -39,7 +39,11 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
         marks::token(out, token, token_center(token, seat), is_labeled(token, seat));
     }
     if has_badges {
-        draw_state(out, card, Rect::around((center.0, center.1 + radius + BADGE_GAP), seat.badge_width, 20.0));
+        draw_state(
+            out,
+            card,
+            Rect::around(Point::new(center.x, center.y + radius + BADGE_GAP), seat.badge_width, 20.0),
+        );
     } else if let Some(note) = seat.note {
         draw_row(out, card, seat.note_line(note));
     }
@@ -48,10 +52,10 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
 /// Draws the icon of a node's status on its rim.
 pub fn draw_status_badge(out: &mut Drawing, card: &Card, seat: &Seat) {
     let Some(status) = &card.status else { return };
-    let ((x, y), offset) = (seat.body.center(), 0.4 * seat.body.width);
+    let (Point { x, y }, offset) = (seat.body.center(), 0.4 * seat.body.width);
     let (ground, ink) = marks::status_colors(status.kind);
-    out.circle((x + offset, y + offset), 8.0, fill(ground).stroke(Color::Frame, 1.0));
-    marks::status_icon(out, status.kind, (x + offset, y + offset), 11.0, ink);
+    out.circle(Point::new(x + offset, y + offset), 8.0, fill(ground).stroke(Color::Frame, 1.0));
+    marks::status_icon(out, status.kind, Point::new(x + offset, y + offset), 11.0, ink);
 }
 
 /// A dot shows its icon, unless only its id can tell whose part of the board hangs below it.
@@ -64,17 +68,17 @@ fn is_labeled(token: &Token, seat: &Seat) -> bool {
 }
 
 /// The center of a round node's token.
-pub fn token_center(token: &Token, seat: &Seat) -> Spot {
-    let ((x, y), radius) = (seat.body.center(), seat.body.width / 2.0);
+pub fn token_center(token: &Token, seat: &Seat) -> Point {
+    let (Point { x, y }, radius) = (seat.body.center(), seat.body.width / 2.0);
     if seat.badge_width == 0.0 {
-        return (x + 0.7 * radius + 6.0, y - 0.7 * radius - 6.0);
+        return Point::new(x + 0.7 * radius + 6.0, y - 0.7 * radius - 6.0);
     }
     let label_width = if is_labeled(token, seat) { marks::token_label_width(token) } else { 0.0 };
-    (x + label_width / 2.0, y - radius - BADGE_GAP)
+    Point::new(x + label_width / 2.0, y - radius - BADGE_GAP)
 }
 
 /// Draws the circle, and returns the color for what is inside it.
-fn disc(out: &mut Drawing, node: &Node, center: Spot, radius: f64, crashed: bool) -> Color {
+fn disc(out: &mut Drawing, node: &Node, center: Point, radius: f64, crashed: bool) -> Color {
     if crashed {
         out.circle(center, radius, fill(Color::FaultGround).stroke(Color::Fault, 1.6).dashed_if(true));
         return Color::Mute;
@@ -99,7 +103,7 @@ fn disc(out: &mut Drawing, node: &Node, center: Spot, radius: f64, crashed: bool
 
 /// Draws a name as large as its circle allows, or on a plate across the rim. Returns whether the label fits below it.
 pub fn draw_name(out: &mut Drawing, name: &str, renames: &Renames, label: &str, body: Rect, ink: Color) -> bool {
-    let ((x, y), diameter) = (body.center(), body.width);
+    let (Point { x, y }, diameter) = (body.center(), body.width);
     let (size_max, label_font) = match diameter {
         76.0.. => (17.0, Font::BODY),
         60.0.. => (14.0, Font::SMALL),
@@ -109,15 +113,15 @@ pub fn draw_name(out: &mut Drawing, name: &str, renames: &Renames, label: &str, 
     let offset = if shows_label { size_max / 2.0 + 1.0 } else { 0.0 };
     let mut fonts = [size_max, f64::min(size_max, 14.0), 12.0].into_iter().map(|size| Font { size, bold: true });
     if let Some(font) = fonts.find(|font| font.width(name) <= 0.87 * diameter) {
-        out.text((x, y - offset), name, font, Anchor::Middle, ink);
+        out.text(Point::new(x, y - offset), name, font, Anchor::Middle, ink);
     } else {
         let name = Font::SMALL.shorten_name(name, renames, diameter + 2.0 * PLATE_OVERHANG);
-        let plate = Rect::around((x, y - offset), Font::SMALL.width(&name) + 8.0, 16.0);
+        let plate = Rect::around(Point::new(x, y - offset), Font::SMALL.width(&name) + 8.0, 16.0);
         out.rect(plate, 6.0, fill(Color::Panel).stroke(Color::Frame, 1.0));
         out.text(plate.center(), &name, Font::SMALL, Anchor::Middle, Color::Ink);
     }
     if shows_label {
-        out.text((x, y + offset), label, label_font, Anchor::Middle, ink);
+        out.text(Point::new(x, y + offset), label, label_font, Anchor::Middle, ink);
     }
     shows_label
 }

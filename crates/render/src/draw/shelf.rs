@@ -1,6 +1,7 @@
 //! Draws logs and queues.
 
 use view::Stage;
+use view::geometry::Point;
 use view::scene::{Cell, CellState, Cursor, Scene, Shelf};
 use view::shapes::Anchor;
 
@@ -31,9 +32,21 @@ pub fn draw_all(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout
             }
             let room = seat.cells.x - seat.room.x;
             let label = &Font::SMALL_BOLD.shorten_name(stage.name(card.node), &stage.renames, room);
-            out.text((seat.room.x, seat.cells.center().1), label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
+            out.text(
+                Point::new(seat.room.x, seat.cells.center().y),
+                label,
+                Font::SMALL_BOLD,
+                Anchor::Start,
+                Color::Ink,
+            );
         } else if heading != Some(shelf.label) {
-            out.text((seat.room.x + 1.0, seat.room.y + 7.0), shelf.label, Font::SMALL_BOLD, Anchor::Start, Color::Mute);
+            out.text(
+                Point::new(seat.room.x + 1.0, seat.room.y + 7.0),
+                shelf.label,
+                Font::SMALL_BOLD,
+                Anchor::Start,
+                Color::Mute,
+            );
         }
         heading = Some(shelf.label);
         log(out, shelf, seat, &window);
@@ -43,13 +56,16 @@ pub fn draw_all(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout
 /// The heading of a table of logs, a key to cursors that have no flags, and the positions in use.
 fn table_head(out: &mut Drawing, shelf: &Shelf, seat: &ShelfSeat, window: &ShelfWindow, flags: bool) {
     let y = seat.room.y + 9.0;
-    out.text((seat.room.x, y), shelf.label, Font::SMALL_BOLD, Anchor::Start, Color::Mute);
+    out.text(Point::new(seat.room.x, y), shelf.label, Font::SMALL_BOLD, Anchor::Start, Color::Mute);
     let mut x = seat.room.right();
     for (index, cursor) in shelf.cursors.iter().enumerate().filter(|_| !flags) {
         let left = x - Font::SMALL.width(cursor.label) - 8.0;
         if left > seat.room.x + Font::SMALL_BOLD.width(shelf.label) + 8.0 {
-            out.text((x, y), cursor.label, Font::SMALL, Anchor::End, Color::Mute);
-            out.line(&[(left + 2.0, y - 6.0), (left + 2.0, y + 6.0)], stroke(Color::Ink, 2.5).dashed_if(index > 0));
+            out.text(Point::new(x, y), cursor.label, Font::SMALL, Anchor::End, Color::Mute);
+            out.line(
+                &[Point::new(left + 2.0, y - 6.0), Point::new(left + 2.0, y + 6.0)],
+                stroke(Color::Ink, 2.5).dashed_if(index > 0),
+            );
             x = left - 10.0;
         }
     }
@@ -58,8 +74,8 @@ fn table_head(out: &mut Drawing, shelf: &Shelf, seat: &ShelfSeat, window: &Shelf
     for position in
         (window.start..window.end.min(window.start + seat.count as u64)).filter(|position| position % every == 0)
     {
-        let x = window.cell(position).center().0;
-        out.text((x, y + 19.0), &position.to_string(), Font::SMALL, Anchor::Middle, Color::Mute);
+        let x = window.cell(position).center().x;
+        out.text(Point::new(x, y + 19.0), &position.to_string(), Font::SMALL, Anchor::Middle, Color::Mute);
     }
 }
 
@@ -91,7 +107,10 @@ fn log(out: &mut Drawing, shelf: &Shelf, seat: &ShelfSeat, window: &ShelfWindow)
             out.text(flag.center(), it.label, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
             flags.push(flag);
         }
-        out.line(&[(x, top), (x, bottom)], stroke(Color::Ink, 2.5).dashed_if(flag.is_none() && index > 0));
+        out.line(
+            &[Point::new(x, top), Point::new(x, bottom)],
+            stroke(Color::Ink, 2.5).dashed_if(flag.is_none() && index > 0),
+        );
     }
 }
 
@@ -117,10 +136,16 @@ fn log_cell(out: &mut Drawing, cell: &Cell, rect: Rect, headroom: bool) {
         ink,
     );
     if cell.state == CellState::Lost {
-        out.line(&[(rect.x + 3.0, rect.bottom() - 3.0), (rect.right() - 3.0, rect.y + 3.0)], stroke(ink, 1.4));
+        out.line(
+            &[Point::new(rect.x + 3.0, rect.bottom() - 3.0), Point::new(rect.right() - 3.0, rect.y + 3.0)],
+            stroke(ink, 1.4),
+        );
     } else if cell.state == CellState::AtRisk {
-        let (center, size) =
-            if headroom { ((rect.center().0, rect.y - 1.0), 13.0) } else { ((rect.right() - 4.0, rect.y + 3.0), 9.0) };
+        let (center, size) = if headroom {
+            (Point::new(rect.center().x, rect.y - 1.0), 13.0)
+        } else {
+            (Point::new(rect.right() - 4.0, rect.y + 3.0), 9.0)
+        };
         out.solid_icon(icons::WARNING, center, size, Color::FaultGround);
         out.icon(icons::WARNING, center, size, ink);
     }
@@ -147,7 +172,11 @@ fn queue(out: &mut Drawing, shelf: &Shelf, seat: &ShelfSeat) {
     let more = shelf.more + shelf.cells.len().saturating_sub(seat.count) as u64;
     if more > 0 {
         let text = if more < 1_000 { format!("+{more}") } else { format!("+{}k", more / 1_000) };
-        let at = if horizontal { (cells.x, cells.y - 10.0) } else { (cells.right() + 4.0, cells.y + 6.0) };
+        let at = if horizontal {
+            Point::new(cells.x, cells.y - 10.0)
+        } else {
+            Point::new(cells.right() + 4.0, cells.y + 6.0)
+        };
         out.text(at, &text, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
     }
 }

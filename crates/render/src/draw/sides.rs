@@ -1,7 +1,7 @@
 //! Draws a partition: tinted regions, a jagged border and headings.
 
 use view::Stage;
-use view::geometry::{Spot, evenly_spaced, stroke_length};
+use view::geometry::{Point, Size, evenly_spaced, stroke_length};
 use view::scene::CallOutcome;
 use view::shapes::Anchor;
 use view::side_summary::SideSummary;
@@ -13,7 +13,7 @@ use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::marks;
 
 /// The length of a tooth of the border, and its reach to either side.
-const TOOTH: Spot = (12.0, 3.0);
+const TOOTH: Size = Size::new(12.0, 3.0);
 /// The hues of sides in a lab without quorums. None of them suggests success or failure.
 const NEUTRAL_HUES: [u32; 4] = [0, 1, 3, 4];
 
@@ -47,19 +47,19 @@ fn leader_hue(stage: &Stage, side: usize) -> Option<u32> {
     nodes.find(|&(index, node)| node.in_charge && stage.sides.of(index) == Some(side))?.1.hue
 }
 
-fn zigzag(line: &[Spot]) -> Vec<Spot> {
-    let points = evenly_spaced(line, ((stroke_length(line) / TOOTH.0) as usize).max(2));
+fn zigzag(line: &[Point]) -> Vec<Point> {
+    let points = evenly_spaced(line, ((stroke_length(line) / TOOTH.width) as usize).max(2));
     let mut teeth = points.clone();
     for (index, around) in points.windows(3).enumerate() {
-        let (dx, dy) = (around[2].0 - around[0].0, around[2].1 - around[0].1);
-        let reach = if index % 2 == 0 { TOOTH.1 } else { -TOOTH.1 } / dx.hypot(dy).max(1.0);
-        teeth[index + 1] = (around[1].0 - dy * reach, around[1].1 + dx * reach);
+        let (dx, dy) = (around[2].x - around[0].x, around[2].y - around[0].y);
+        let reach = if index % 2 == 0 { TOOTH.height } else { -TOOTH.height } / dx.hypot(dy).max(1.0);
+        teeth[index + 1] = Point::new(around[1].x - dy * reach, around[1].y + dx * reach);
     }
     teeth
 }
 
 fn draw_heading(out: &mut Drawing, heading: &Heading) {
-    let (x, y) = (heading.rect.x, heading.rect.center().1);
-    marks::outcome(out, if heading.has_quorum { CallOutcome::Ok } else { CallOutcome::Failed }, (x + 8.0, y));
-    out.text((x + ICON_WIDTH, y), &heading.title, heading.font, Anchor::Start, Color::Ink);
+    let (x, y) = (heading.rect.x, heading.rect.center().y);
+    marks::outcome(out, if heading.has_quorum { CallOutcome::Ok } else { CallOutcome::Failed }, Point::new(x + 8.0, y));
+    out.text(Point::new(x + ICON_WIDTH, y), &heading.title, heading.font, Anchor::Start, Color::Ink);
 }

@@ -1,5 +1,6 @@
 //! Draws sites: their boxes, the links between them, and on a ring the mark of each server's site.
 
+use view::geometry::Point;
 use view::scene::{Card, NodeKind, Scene, StatusKind};
 use view::shapes::Anchor;
 use view::sites::SiteLink;
@@ -45,7 +46,7 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout) {
             title = Font::NAME.shorten(&site.name, room.width - 8.0);
         }
         let ink = if is_down { Color::Fault } else { Color::Ink };
-        out.text((room.x + 8.0, room.center().1), &title, Font::NAME, Anchor::Start, ink);
+        out.text(Point::new(room.x + 8.0, room.center().y), &title, Font::NAME, Anchor::Start, ink);
     }
 
     for (link, seat) in stage.sites.links.iter().zip(&layout.plan.site_links) {
@@ -112,7 +113,7 @@ pub fn draw_mark(out: &mut Drawing, stage: &Stage, layout: &Layout, node: usize)
         true => initials(name),
         false => Font::SMALL.shorten(name, seat.body.width.max(60.0)),
     };
-    let mark = Rect::around((seat.body.center().0, seat.body.y - 6.0), Font::SMALL.width(&name) + 10.0, 16.0);
+    let mark = Rect::around(Point::new(seat.body.center().x, seat.body.y - 6.0), Font::SMALL.width(&name) + 10.0, 16.0);
     // At the top of the picture it would be pushed onto the node's name.
     let mark = if mark.y < layout.plan.bounds.y { Rect { y: seat.body.bottom() - 2.0, ..mark } } else { mark };
     let mark = mark.within(&layout.plan.bounds);

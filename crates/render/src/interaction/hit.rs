@@ -1,7 +1,7 @@
 //! Finds the message or link under a pointer, as it is drawn. In a scene, a message's label counts as the message.
 
 use view::Stage;
-use view::geometry::{Spot, distance_to_segment};
+use view::geometry::{Point, distance_to_segment};
 use view::pointer::{self, MessageHit};
 use view::shapes;
 
@@ -25,7 +25,7 @@ pub struct Messages<'a> {
 
 impl<'a> Messages<'a> {
     /// The center of each message, and its label's box if that is shown.
-    fn places(self, time_us: f64) -> Vec<(Spot, Option<Rect>)> {
+    fn places(self, time_us: f64) -> Vec<(Point, Option<Rect>)> {
         let Self { stage, layout, still } = self;
         match stage.scene.as_ref().zip(layout) {
             Some((scene, layout)) => draw::message_places(stage, scene, layout, time_us, still),
@@ -43,13 +43,13 @@ impl<'a> Messages<'a> {
 
     /// Whether a spot is on a message's label.
     #[must_use]
-    pub fn on_label(self, spot: Spot, time_us: f64) -> bool {
+    pub fn on_label(self, spot: Point, time_us: f64) -> bool {
         self.layout.is_some() && self.places(time_us).iter().any(|(_, label)| label.is_some_and(|it| it.contains(spot)))
     }
 
     /// The message that comes within `reach` of a spot between two times, in simulated µs. Later times take precedence.
     #[must_use]
-    pub fn passing(self, spot: Spot, [from_us, until_us]: [f64; 2], reach: f64) -> Option<MessageHit<'a>> {
+    pub fn passing(self, spot: Point, [from_us, until_us]: [f64; 2], reach: f64) -> Option<MessageHit<'a>> {
         let on_path = || pointer::find_message(self.stage, spot, [from_us, until_us], reach);
         if self.layout.is_none() {
             return on_path();
@@ -61,9 +61,9 @@ impl<'a> Messages<'a> {
         at(until_us).or_else(on_path).or_else(|| at(f64::midpoint(from_us, until_us))).or_else(|| at(from_us))
     }
 
-    fn nearest(self, spot: Spot, at_us: f64, reach: f64) -> Option<MessageHit<'a>> {
-        let to = |(x, y): Spot| (x - spot.0).hypot(y - spot.1);
-        let distance = |(center, label): (Spot, Option<Rect>)| match label {
+    fn nearest(self, spot: Point, at_us: f64, reach: f64) -> Option<MessageHit<'a>> {
+        let to = |Point { x, y }: Point| (x - spot.x).hypot(y - spot.y);
+        let distance = |(center, label): (Point, Option<Rect>)| match label {
             Some(label) if label.contains(spot) => 0.0,
             Some(label) => to(label.nearest(spot)) + DOT_RADIUS,
             None => to(center),
@@ -76,7 +76,7 @@ impl<'a> Messages<'a> {
 
 /// The ends of the nearest link within `reach` of a spot, among those that a scene draws.
 #[must_use]
-pub fn nearest_wire(stage: &Stage, spot: Spot, reach: f64) -> Option<(usize, usize)> {
+pub fn nearest_wire(stage: &Stage, spot: Point, reach: f64) -> Option<(usize, usize)> {
     stage.scene.as_ref()?;
     let (mut nearest, mut least) = (None, reach);
     for link in stage.links.iter().filter(|link| stage.shows_link(link)) {
@@ -133,10 +133,10 @@ mod tests {
         let (stage, layout) = stage();
         let messages = Messages { stage: &stage, layout: Some(&layout), still: false };
         let label = messages.bounds("n1>n2#1", 5_000.0).unwrap();
-        let end = (label.right() - 1.0, label.center().1);
+        let end = Point::new(label.right() - 1.0, label.center().y);
         assert!(pointer::find_message(&stage, end, [5_000.0; 2], 16.0).is_none(), "it is out of the dot's reach");
         assert!(messages.on_label(end, 5_000.0) && messages.passing(end, [5_000.0; 2], 16.0).is_some());
-        assert!(messages.passing((end.0 + 12.0, end.1), [5_000.0; 2], 16.0).is_none());
+        assert!(messages.passing(Point::new(end.x + 12.0, end.y), [5_000.0; 2], 16.0).is_none());
     }
 
     #[test]
@@ -150,12 +150,12 @@ mod tests {
     #[test]
     fn only_a_drawn_link_is_a_wire() {
         let (mut stage, _) = stage();
-        let (x, y) = shapes::point_on_link(&stage, (0, 1), 0.5);
-        assert_eq!(nearest_wire(&stage, (x, y + 10.0), 13.0), Some((0, 1)));
-        assert_eq!(nearest_wire(&stage, (x, y + 40.0), 13.0), None);
+        let Point { x, y } = shapes::point_on_link(&stage, (0, 1), 0.5);
+        assert_eq!(nearest_wire(&stage, Point::new(x, y + 10.0), 13.0), Some((0, 1)));
+        assert_eq!(nearest_wire(&stage, Point::new(x, y + 40.0), 13.0), None);
         stage.scene.as_mut().unwrap().wires.clear();
-        assert_eq!(nearest_wire(&stage, (x, y), 13.0), None);
+        assert_eq!(nearest_wire(&stage, Point::new(x, y), 13.0), None);
         stage.links[0].forward = false;
-        assert_eq!(nearest_wire(&stage, (x, y), 13.0), Some((0, 1)));
+        assert_eq!(nearest_wire(&stage, Point::new(x, y), 13.0), Some((0, 1)));
     }
 }

@@ -3,7 +3,7 @@
 use view::scene::{Content, Lesson, Scene};
 
 use super::essentials::{DATA_WEIGHT, PENALTY, lesson_factor};
-use crate::board::Size;
+use crate::board::SizeRange;
 use crate::shapes::rect::Rect;
 
 /// The least space between parts.
@@ -22,7 +22,7 @@ const PART_SCORE: f64 = 260.0;
 /// The facts that decide a part's place.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct BoardSpec {
-    pub size: Size,
+    pub size: SizeRange,
     pub owner: Option<usize>,
     pub is_lesson: bool,
     starts_row: bool,
@@ -58,7 +58,7 @@ impl Fit {
     pub const CHOICES: [Self; 4] = [Self::Full, Self::Narrow, Self::Low, Self::Least];
 
     /// The width and height of a part that may be at most `room` wide, or `None` if it needs more.
-    pub fn size(self, size: Size, room: f64) -> Option<(f64, f64)> {
+    pub fn size(self, size: SizeRange, room: f64) -> Option<(f64, f64)> {
         let width = if matches!(self, Self::Full | Self::Low) { size.width.min(room) } else { size.width_min };
         let height = if matches!(self, Self::Full | Self::Narrow) { size.height } else { size.height_min };
         (size.width_min <= room).then_some((width, height))

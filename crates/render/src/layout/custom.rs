@@ -4,8 +4,7 @@
 use std::sync::Arc;
 
 use view::Stage;
-use view::geometry::Spot;
-use view::layout::Point;
+use view::geometry::{Point, Size};
 use view::placement::{Outline, Placement};
 use view::scene::Flow;
 
@@ -34,7 +33,7 @@ pub struct CustomPicture {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Sprite {
     /// Its place.
-    pub center: Spot,
+    pub center: Point,
     /// Its figures, drawn at that place.
     pub figures: Vec<Figure>,
 }
@@ -59,11 +58,12 @@ impl Layout {
         bounds: Rect,
         scale: f64,
         bodies: &[Rect],
-        routes: Vec<((usize, usize), Vec<Spot>)>,
+        routes: Vec<((usize, usize), Vec<Point>)>,
     ) -> Self {
         let seats = bodies.iter().map(|body| Seat::new(0, Detail::Round, *body)).collect();
         let plan = Plan { bounds, map: bounds, flow: Flow::Mesh, seats, ..Plan::default() };
-        let placement = Arc::new(Placement { size: (bounds.width, bounds.height), routes, ..Placement::default() });
+        let placement =
+            Arc::new(Placement { size: Size::new(bounds.width, bounds.height), routes, ..Placement::default() });
         Self {
             scale,
             custom: Some(picture),
@@ -79,8 +79,8 @@ impl Layout {
     /// Moves the stage's nodes to their places in a custom picture.
     pub(crate) fn place_custom(&self, stage: &mut Stage) {
         for (node, Seat { body, .. }) in stage.nodes.iter_mut().zip(&self.plan.seats) {
-            let (x, y) = body.center();
-            node.position = Point { x: x.round() as i32, y: y.round() as i32 };
+            let Point { x, y } = body.center();
+            node.position = view::layout::Point { x: x.round() as i32, y: y.round() as i32 };
             node.outline = Some(Outline::Card(body.width / 2.0, body.height / 2.0));
         }
         stage.placement = Some(Arc::clone(&self.placement));

@@ -1,5 +1,7 @@
 //! The levels of detail of a node, and their sizes.
 
+use view::geometry::Size;
+
 use super::spec::NodeSpec;
 
 /// The height of a full card's title.
@@ -76,7 +78,7 @@ impl Detail {
     }
 
     /// The least width and the height of a node, without its token and status.
-    pub fn size(self, node: &NodeSpec) -> (f64, f64) {
+    pub fn size(self, node: &NodeSpec) -> Size {
         let lines = self.rows(node.rows) + usize::from(node.outcomes && self.shows_outcomes());
         let below = if lines == 0 { 0.0 } else { lines as f64 * ROW_HEIGHT + 2.0 * ROW_PADDING };
         let below = below + self.rows(node.rows) as f64 * self.label_height();
@@ -84,10 +86,10 @@ impl Detail {
         let compact_width_min = if node.queue { QUEUE_COLUMN_WIDTH } else { 68.0 };
         let compact_width_min = (node.label_width + 5.0).ceil().clamp(compact_width_min, COMPACT_WIDTH_MAX);
         match self {
-            Self::Full(_) => (title.max(chars * 7.0 + 48.0).max(148.0), TITLE_HEIGHT + below),
-            Self::Compact(_) => ((chars * 4.0 + 4.0).max(compact_width_min), COMPACT_TITLE_HEIGHT + below),
-            Self::Line => ((title + if node.rows > 0 { chars * 6.6 + 18.0 } else { 0.0 }).max(148.0), 32.0),
-            Self::Dot | Self::Round => (28.0, 28.0),
+            Self::Full(_) => Size::new(title.max(chars * 7.0 + 48.0).max(148.0), TITLE_HEIGHT + below),
+            Self::Compact(_) => Size::new((chars * 4.0 + 4.0).max(compact_width_min), COMPACT_TITLE_HEIGHT + below),
+            Self::Line => Size::new((title + if node.rows > 0 { chars * 6.6 + 18.0 } else { 0.0 }).max(148.0), 32.0),
+            Self::Dot | Self::Round => Size::new(28.0, 28.0),
         }
     }
 

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use view::Stage;
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::placement::Placement;
 use view::scene::architecture::Component;
 
@@ -50,7 +50,7 @@ pub struct Arrow {
     pub call: usize,
     /// The caller's node and the callee's.
     pub ends: (usize, usize),
-    pub points: Vec<Spot>,
+    pub points: Vec<Point>,
     pub label: Option<Label>,
 }
 

@@ -4,7 +4,7 @@ use std::f64::consts::TAU;
 
 use view::Stage;
 use view::cut::CutPreview;
-use view::geometry::{Spot, evenly_spaced};
+use view::geometry::{Point, evenly_spaced};
 
 use crate::layout::Layout;
 use crate::layout::waiting::Waiting;
@@ -37,27 +37,27 @@ pub enum GestureHint {
 impl GestureHint {
     /// The points that the finger passes, in stage units. There are none if the picture does not allow the gesture.
     #[must_use]
-    pub fn path(&self, stage: &Stage, layout: &Layout) -> Vec<Spot> {
+    pub fn path(&self, stage: &Stage, layout: &Layout) -> Vec<Point> {
         let body = |id: &str| Some(layout.plan.seats[stage.shown_nodes().find(|&it| stage.nodes[it].id == id)?].body);
         match self {
             // Near the rim, so that the finger does not cover the name.
-            Self::Tap(id) => body(id).map(|body| vec![(body.center().0, body.bottom() - 0.14 * body.height)]),
+            Self::Tap(id) => body(id).map(|body| vec![Point::new(body.center().x, body.bottom() - 0.14 * body.height)]),
             Self::Drag(from, to) => body(from).zip(body(to)).map(|(from, to)| vec![from.center(), to.center()]),
             Self::Place(id, site) => {
                 let target = layout.sites().get(*site).map(|site| site.rect);
-                let free = |site: Rect| (site.right() - 0.18 * site.width, site.y + 0.62 * site.height);
+                let free = |site: Rect| Point::new(site.right() - 0.18 * site.width, site.y + 0.62 * site.height);
                 body(id).zip(target).map(|(from, to)| vec![from.center(), free(to)])
             }
             Self::Cut(ids) => cut_stroke(stage, layout, ids),
             Self::Message(id) => {
                 let label =
                     Waiting::new(stage, layout).labels.into_iter().find(|it| stage.messages[it.message].id == *id);
-                label.map(|label| vec![(label.rect.center().0, label.rect.bottom())])
+                label.map(|label| vec![Point::new(label.rect.center().x, label.rect.bottom())])
             }
             Self::Timer(id) => {
                 let timer =
                     Waiting::new(stage, layout).timers.into_iter().find(|(it, _)| stage.nodes[it.node].id == *id);
-                timer.map(|(_, rect)| vec![(rect.center().0, rect.bottom())])
+                timer.map(|(_, rect)| vec![Point::new(rect.center().x, rect.bottom())])
             }
         }
         .unwrap_or_default()
@@ -65,7 +65,7 @@ impl GestureHint {
 }
 
 /// The line through the widest gap between the nodes and the others, or else a loop around them.
-fn cut_stroke(stage: &Stage, layout: &Layout, ids: &[String]) -> Option<Vec<Spot>> {
+fn cut_stroke(stage: &Stage, layout: &Layout, ids: &[String]) -> Option<Vec<Point>> {
     let (inside, outside): (Vec<usize>, Vec<usize>) =
         stage.shown_nodes().partition(|&it| ids.contains(&stage.nodes[it].id));
     if outside.is_empty() {
@@ -75,11 +75,17 @@ fn cut_stroke(stage: &Stage, layout: &Layout, ids: &[String]) -> Option<Vec<Spot
         [&inside, &outside].map(|nodes| nodes.iter().map(|&it| layout.plan.seats[it].body).collect::<Vec<_>>());
     let around = near.iter().copied().reduce(|all, body| all.union(&body))?.grown(MARGIN);
     let angles = (0..DIRECTIONS).map(|step| TAU * f64::from(step) / f64::from(DIRECTIONS));
-    let mut lines: Vec<(f64, [Spot; 2])> = angles.filter_map(|angle| dividing_line(&near, &far, angle)).collect();
+    let mut lines: Vec<(f64, [Point; 2])> = angles.filter_map(|angle| dividing_line(&near, &far, angle)).collect();
     lines.sort_by(|a, b| b.0.total_cmp(&a.0));
 
     let (left, top, right, bottom) = (around.x, around.y, around.right(), around.bottom());
-    let lasso = vec![(left, top), (right, top), (right, bottom), (left, bottom), (left, top)];
+    let lasso = vec![
+        Point::new(left, top),
+        Point::new(right, top),
+        Point::new(right, bottom),
+        Point::new(left, bottom),
+        Point::new(left, top),
+    ];
     let bounds = layout.plan.bounds.grown(-MARGIN);
     let strokes = lines.into_iter().map(|(_, line)| line.to_vec()).chain([lasso]);
     strokes.map(|corners| evenly_spaced(&corners.iter().map(|&it| bounds.nearest(it)).collect::<Vec<_>>(), 32)).find(
@@ -91,21 +97,22 @@ fn cut_stroke(stage: &Stage, layout: &Layout, ids: &[String]) -> Option<Vec<Spot
 }
 
 /// The width of the gap between two groups in one direction, and a line down its middle that crosses every link between them.
-fn dividing_line(near: &[Rect], far: &[Rect], angle: f64) -> Option<(f64, [Spot; 2])> {
+fn dividing_line(near: &[Rect], far: &[Rect], angle: f64) -> Option<(f64, [Point; 2])> {
     let (sin, cos) = angle.sin_cos();
-    let across = |(x, y): Spot| x * cos + y * sin;
-    let along = |(x, y): Spot| y * cos - x * sin;
+    let across = |Point { x, y }: Point| x * cos + y * sin;
+    let along = |Point { x, y }: Point| y * cos - x * sin;
     let near_edge = near.iter().flat_map(Rect::corners).map(across).reduce(f64::max)?;
     let far_edge = far.iter().flat_map(Rect::corners).map(across).reduce(f64::min)?;
     if far_edge <= near_edge {
         return None;
     }
     let middle = f64::midpoint(near_edge, far_edge);
-    let crossing = |a: Spot, b: Spot| along(a) + (along(b) - along(a)) * (middle - across(a)) / (across(b) - across(a));
+    let crossing =
+        |a: Point, b: Point| along(a) + (along(b) - along(a)) * (middle - across(a)) / (across(b) - across(a));
     let crossings = || near.iter().flat_map(|a| far.iter().map(|b| crossing(a.center(), b.center())));
     let ends = [crossings().reduce(f64::min)? - OVERSHOOT, crossings().reduce(f64::max)? + OVERSHOOT];
-    let mut line = ends.map(|end| (middle * cos - end * sin, middle * sin + end * cos));
+    let mut line = ends.map(|end| Point::new(middle * cos - end * sin, middle * sin + end * cos));
     // People draw downward and to the right.
-    line.sort_by(|a, b| (a.0 + a.1).total_cmp(&(b.0 + b.1)));
+    line.sort_by(|a, b| (a.x + a.y).total_cmp(&(b.x + b.y)));
     Some((far_edge - near_edge, line))
 }

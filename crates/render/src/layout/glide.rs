@@ -4,6 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use view::Stage;
+use view::geometry::Point;
 use view::placement::Placement;
 use view::sides::Sides;
 
@@ -65,7 +66,7 @@ fn between(origin: &Layout, target: &Layout, share: f64) -> Layout {
     for (seat, old) in layout.plan.seats.iter_mut().zip(&origin.plan.seats) {
         let (from, to) = (old.body.center(), seat.body.center());
         let part = target.plan.board.iter().position(|part| part.is_some() && *part == seat.annex);
-        seat.shift(((from.0 * zoom - to.0) * (1.0 - share), (from.1 * zoom - to.1) * (1.0 - share)));
+        seat.shift(Point::new((from.x * zoom - to.x) * (1.0 - share), (from.y * zoom - to.y) * (1.0 - share)));
         if let Some(part) = part {
             layout.plan.board[part] = seat.annex;
         }

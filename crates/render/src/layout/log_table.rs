@@ -67,10 +67,10 @@ impl LogTable {
         }
         let width = owner_width + count as f64 * cell_pitch;
         let (table, nodes_area) = if beside {
-            let table = Rect::new(area.right() - width, area.center().1 - height / 2.0, width, height);
+            let table = Rect::new(area.right() - width, area.center().y - height / 2.0, width, height);
             (table, Rect { width: area.width - width - 16.0, ..area })
         } else {
-            let table = Rect::new(area.center().0 - width / 2.0, area.bottom() - height, width, height);
+            let table = Rect::new(area.center().x - width / 2.0, area.bottom() - height, width, height);
             (table, Rect { height: area.height - height - 4.0, ..area })
         };
         let rows = spec.log_owners().enumerate().map(|(row, node)| {

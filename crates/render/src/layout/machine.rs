@@ -1,5 +1,7 @@
 //! The plan for a lab on one machine. The board is the picture, and the machine is a small handle for its actions.
 
+use view::geometry::{Point, Size};
+
 use super::board::{self, Rows};
 use super::detail::Detail;
 use super::plan::{Plan, Seat};
@@ -17,8 +19,8 @@ pub fn plan(spec: &Spec, bounds: Rect, usable: Rect) -> Option<Plan> {
     let fitting = choices.into_iter().filter_map(|(area, y)| Some((best_rows(spec, area)?, y)));
     let (rows, y) = fitting.reduce(|best, it| if it.0.score > best.0.score { it } else { best })?;
     let node = spec.nodes.first()?;
-    let (width, height) = Detail::Dot.size(node);
-    let seat = Seat::new(node.tier, Detail::Dot, Rect::around((usable.x + width / 2.0, y), width, height));
+    let Size { width, height } = Detail::Dot.size(node);
+    let seat = Seat::new(node.tier, Detail::Dot, Rect::around(Point::new(usable.x + width / 2.0, y), width, height));
     Some(Plan { bounds, map: bounds, seats: vec![seat], board: rows.parts, score: rows.score, ..Plan::default() })
 }
 

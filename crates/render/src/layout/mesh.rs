@@ -1,5 +1,6 @@
 //! Places round nodes at the run's own positions.
 
+use view::geometry::Point;
 use view::layout::{HEIGHT, WIDTH};
 use view::scene::Flow;
 use view::shapes::NODE_RADIUS;
@@ -43,19 +44,19 @@ pub fn size_badges(seats: &mut [Seat], bounds: Rect) {
     let bodies: Vec<Rect> = seats.iter().map(|seat| seat.body).collect();
     let tables: Vec<Rect> = seats.iter().filter_map(|seat| Some(seat.shelf?.room)).collect();
     for (index, seat) in seats.iter_mut().enumerate() {
-        let ((x, y), bounds) = (seat.body.center(), seat.area.unwrap_or(bounds));
+        let (Point { x, y }, bounds) = (seat.body.center(), seat.area.unwrap_or(bounds));
         let mut width = BADGE_WIDTH_MAX.min(2.0 * (x - bounds.x).min(bounds.right() - x) - 4.0);
         for (_, other) in bodies.iter().enumerate().filter(|(other, _)| *other != index) {
-            if seat.body.gaps(other).1 < 68.0 {
-                width = width.min((other.center().0 - x).abs() - 4.0);
+            if seat.body.gaps(other).height < 68.0 {
+                width = width.min((other.center().x - x).abs() - 4.0);
             }
-            if seat.body.gaps(other).1 < 34.0 {
-                width = width.min(2.0 * (other.center().0 - x).abs() - other.width);
+            if seat.body.gaps(other).height < 34.0 {
+                width = width.min(2.0 * (other.center().x - x).abs() - other.width);
             }
         }
-        let tall = |width: f64| Rect::around((x, y), width, seat.body.height + 68.0);
-        for table in tables.iter().filter(|table| table.gaps(&tall(0.0)).1 < 0.0) {
-            width = width.min(2.0 * table.gaps(&tall(0.0)).0 - 4.0);
+        let tall = |width: f64| Rect::around(Point::new(x, y), width, seat.body.height + 68.0);
+        for table in tables.iter().filter(|table| table.gaps(&tall(0.0)).height < 0.0) {
+            width = width.min(2.0 * table.gaps(&tall(0.0)).width - 4.0);
         }
         let fits = width >= 44.0 && seat.body.width >= 28.0 && bounds.encloses(&tall(width));
         seat.badge_width = if fits { width } else { 0.0 };

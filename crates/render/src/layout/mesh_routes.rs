@@ -1,6 +1,6 @@
 //! Bends the links of a mesh around the nodes that stand in their way.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::shapes::along;
 
 use super::plan::{Plan, Seat};
@@ -13,10 +13,10 @@ const BENDS: [f64; 12] = [0.0, 18.0, 27.0, 36.0, 45.0, 54.0, 64.0, 74.0, 96.0, 1
 const CLEARANCE: f64 = 12.0;
 
 /// The least bent curve between two nodes that passes behind no other, or `None` for a straight line between two circles.
-pub fn between(plan: &Plan, a: usize, b: usize) -> Option<Vec<Spot>> {
+pub fn between(plan: &Plan, a: usize, b: usize) -> Option<Vec<Point>> {
     let (from, to) = (&plan.seats[a], &plan.seats[b]);
     let area = plan.shared_box(a, b).unwrap_or(plan.nodes_area);
-    let cost_at = |point: &Spot| {
+    let cost_at = |point: &Point| {
         let others = plan.seats.iter().enumerate().filter(|(node, _)| *node != a && *node != b);
         let nearest = others.map(|(_, seat)| seat.distance(*point)).fold(f64::MAX, f64::min);
         if nearest <= 2.0 || !area.contains(*point) { SAMPLES } else { u32::from(nearest < CLEARANCE) }
@@ -39,19 +39,19 @@ pub fn between(plan: &Plan, a: usize, b: usize) -> Option<Vec<Spot>> {
 }
 
 /// The sign of a bend toward `middle`.
-fn inward_sign(start: Spot, end: Spot, middle: Spot) -> f64 {
-    ((end.0 - start.0) * (middle.1 - start.1) - (end.1 - start.1) * (middle.0 - start.0)).signum()
+fn inward_sign(start: Point, end: Point, middle: Point) -> f64 {
+    ((end.x - start.x) * (middle.y - start.y) - (end.y - start.y) * (middle.x - start.x)).signum()
 }
 
 /// The points of a parabola between two nodes that lie outside both.
-fn curve(from: &Seat, to: &Seat, bend: f64) -> Vec<Spot> {
+fn curve(from: &Seat, to: &Seat, bend: f64) -> Vec<Point> {
     let ends @ [start, end] = [from.body.center(), to.body.center()];
-    let (dx, dy) = (end.0 - start.0, end.1 - start.1);
+    let (dx, dy) = (end.x - start.x, end.y - start.y);
     let bend = bend / dx.hypot(dy).max(1.0);
     let point = |step: u32| {
         let share = f64::from(step) / f64::from(SAMPLES);
-        let ((x, y), aside) = (along(&ends, share), 4.0 * share * (1.0 - share) * bend);
-        (x - dy * aside, y + dx * aside)
+        let (Point { x, y }, aside) = (along(&ends, share), 4.0 * share * (1.0 - share) * bend);
+        Point::new(x - dy * aside, y + dx * aside)
     };
     (0..=SAMPLES).map(point).filter(|&point| from.distance(point) > 0.0 && to.distance(point) > 0.0).collect()
 }

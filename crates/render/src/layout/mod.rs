@@ -35,8 +35,7 @@ pub mod waiting;
 
 use std::sync::Arc;
 
-use view::geometry::Spot;
-use view::layout::Point;
+use view::geometry::Point;
 use view::placement::{Outline, Placement};
 use view::scene::{Flow, Scene, Target};
 use view::{Stage, shapes};
@@ -84,8 +83,8 @@ impl Layout {
 
     /// The top left corner of the part of the board that the dragged node carries, if there is one.
     #[must_use]
-    pub fn carried_origin(&self) -> Option<Spot> {
-        self.plan.seats[self.carrier?].annex.map(|annex| (annex.x, annex.y))
+    pub fn carried_origin(&self) -> Option<Point> {
+        self.plan.seats[self.carrier?].annex.map(|annex| Point::new(annex.x, annex.y))
     }
 
     /// The height of the picture, in pixels. It may exceed that of a viewport that scrolls.
@@ -102,7 +101,7 @@ impl Layout {
 
     /// The side of the partition that a point is on, if any.
     #[must_use]
-    pub fn side_at(&self, point: Spot) -> Option<usize> {
+    pub fn side_at(&self, point: Point) -> Option<usize> {
         self.plan.regions.as_ref()?.side_at(point)
     }
 
@@ -120,13 +119,13 @@ impl Layout {
 
     /// The site whose box has a point.
     #[must_use]
-    pub fn site_at(&self, point: Spot) -> Option<usize> {
+    pub fn site_at(&self, point: Point) -> Option<usize> {
         self.plan.sites.iter().position(|site| site.rect.contains(point))
     }
 
     /// The free place that is nearest to a node, within a side's region if that has room.
     #[must_use]
-    pub fn free_spot(&self, node: usize, side: Option<usize>) -> Option<Spot> {
+    pub fn free_spot(&self, node: usize, side: Option<usize>) -> Option<Point> {
         let others = self.plan.seats.iter().enumerate().filter(|(other, _)| *other != node);
         let taken: Vec<Rect> = others.map(|(_, seat)| nudge::footprint(seat)).collect();
         let nearest = |accepts: &dyn Fn(Rect) -> bool| {
@@ -140,8 +139,8 @@ impl Layout {
     /// Moves the stage's nodes to their seats, and sets their outlines and the stage's placement.
     pub(crate) fn place_nodes(&self, stage: &mut Stage) {
         for (node, seat) in stage.nodes.iter_mut().zip(&self.plan.seats) {
-            let (x, y) = seat.body.center();
-            node.position = Point { x: x.round() as i32, y: y.round() as i32 };
+            let Point { x, y } = seat.body.center();
+            node.position = view::layout::Point { x: x.round() as i32, y: y.round() as i32 };
             node.outline = Some(if seat.detail.has_corners() {
                 Outline::Card(seat.body.width / 2.0, seat.body.height / 2.0)
             } else {
@@ -168,8 +167,8 @@ impl Layout {
         nudge::seat_all(&mut plan, wishes);
         for seat in &mut plan.seats {
             // A node's position is a whole number.
-            let (x, y) = seat.body.center();
-            seat.shift((x.round() - x, y.round() - y));
+            let Point { x, y } = seat.body.center();
+            seat.shift(Point::new(x.round() - x, y.round() - y));
         }
         for (rect, part) in plan.board.iter_mut().zip(&spec.board) {
             if let Some(owner) = part.owner {

@@ -4,7 +4,7 @@
 //! a window with no free place, cards return to their computed ones. When latency depends on distance, every scene is
 //! drawn as a mesh, so that the picture shows the real distances.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::Flow;
 
 use super::detail::Detail;
@@ -22,11 +22,11 @@ pub enum Wish {
     /// Its seat in the plan.
     Planned,
     /// Its default point in a mesh.
-    Default(Spot),
+    Default(Point),
     /// The point at which it was dropped.
-    Dropped(Spot),
+    Dropped(Point),
     /// The point at which the pointer holds it. It may cover other nodes.
-    Held(Spot),
+    Held(Point),
 }
 
 /// The rectangle around a node and everything that moves with it.
@@ -60,7 +60,7 @@ impl Room {
             return self.bounds.intersects(&other.bounds);
         }
         let (here, there) = (self.bounds.center(), other.bounds.center());
-        (here.0 - there.0).hypot(here.1 - there.1) < f64::midpoint(self.bounds.width, other.bounds.width)
+        here.distance(there) < f64::midpoint(self.bounds.width, other.bounds.width)
     }
 }
 
@@ -103,25 +103,25 @@ pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
 }
 
 /// Centers a node on a point, or as near to it as `area` allows.
-pub fn move_to(seat: &mut Seat, (x, y): Spot, area: Rect) {
+pub fn move_to(seat: &mut Seat, Point { x, y }: Point, area: Rect) {
     let (center, old) = (seat.body.center(), footprint(seat));
-    let new = old.moved((x - center.0, y - center.1)).within(&area);
-    seat.shift((new.x - old.x, new.y - old.y));
+    let new = old.moved(Point::new(x - center.x, y - center.y)).within(&area);
+    seat.shift(Point::new(new.x - old.x, new.y - old.y));
 }
 
 /// The nearest center for a node at which it covers nothing in `taken`, and `accepts` its footprint.
-pub fn nearest_free(seat: &Seat, area: Rect, taken: &[Rect], accepts: &dyn Fn(Rect) -> bool) -> Option<Spot> {
-    let (start, (x, y)) = (footprint(seat), seat.body.center());
+pub fn nearest_free(seat: &Seat, area: Rect, taken: &[Rect], accepts: &dyn Fn(Rect) -> bool) -> Option<Point> {
+    let (start, Point { x, y }) = (footprint(seat), seat.body.center());
     let fits = |rect: Rect| !taken.iter().any(|room| room.intersects(&rect)) && accepts(rect);
     if fits(start) {
-        return Some((x, y));
+        return Some(Point::new(x, y));
     }
     let (mut best, mut least) = (None, f64::MAX);
     for rect in start.positions_in(area, GRID) {
         let (dx, dy) = (rect.x - start.x, rect.y - start.y);
         // The margin survives the rounding to a run position.
         if dx * dx + dy * dy < least && fits(rect.grown(2.0)) {
-            (best, least) = (Some((x + dx, y + dy)), dx * dx + dy * dy);
+            (best, least) = (Some(Point::new(x + dx, y + dy)), dx * dx + dy * dy);
         }
     }
     best
@@ -135,8 +135,8 @@ mod tests {
     fn round_nodes_may_share_the_corners_of_their_bounds() {
         let room = |center, is_round| Room { bounds: Rect::around(center, 100.0, 100.0), is_round };
 
-        assert!(!room((0.0, 0.0), true).touches(room((75.0, 75.0), true)));
-        assert!(room((0.0, 0.0), true).touches(room((65.0, 65.0), true)));
-        assert!(room((0.0, 0.0), true).touches(room((75.0, 75.0), false)));
+        assert!(!room(Point::new(0.0, 0.0), true).touches(room(Point::new(75.0, 75.0), true)));
+        assert!(room(Point::new(0.0, 0.0), true).touches(room(Point::new(65.0, 65.0), true)));
+        assert!(room(Point::new(0.0, 0.0), true).touches(room(Point::new(75.0, 75.0), false)));
     }
 }

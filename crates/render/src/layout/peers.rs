@@ -1,7 +1,7 @@
 //! Lays out a mesh of peers with roles: large circles with a note beside each, and cards for their clients.
 
-use view::geometry::Spot;
-use view::layout::{self, HEIGHT, Point, WIDTH};
+use view::geometry::{Point, Size};
+use view::layout::{self, HEIGHT, WIDTH};
 use view::scene::Flow;
 
 use super::detail::Detail;
@@ -16,7 +16,7 @@ use crate::shapes::rect::Rect;
 pub const RADII: [(f64, f64); 7] =
     [(46.0, 90.0), (40.0, 66.0), (34.0, 40.0), (31.0, 24.0), (ROLE_RADIUS, 16.0), (19.0, 14.0), (14.0, 10.0)];
 /// The sizes of a note: with a tally's text and dots, with one line, and with only the dots.
-const NOTE_SIZES: [Spot; 3] = [(156.0, 36.0), (NOTE_LINE_WIDTH, 20.0), (70.0, 20.0)];
+const NOTE_SIZES: [Size; 3] = [Size::new(156.0, 36.0), Size::new(NOTE_LINE_WIDTH, 20.0), Size::new(70.0, 20.0)];
 /// The width of a client's card with room for a one-word status.
 pub const CARD_WIDTH_MIN: f64 = 74.0;
 /// In a narrower area, the tallies of more than three nodes go without their text.
@@ -44,13 +44,13 @@ fn plan_with_radius(spec: &Spec, area: Rect, (radius, link_min): (f64, f64), in_
     let (peers, added): (Vec<&NodeSpec>, Vec<_>) = peers.into_iter().partition(|peer| peer.node < in_circle);
     let circle = layout::circle(peers.len());
     let map = fit_map(area, radius, &circle, spec.to_scale)?;
-    let seat_at = |detail, (width, height): Spot, Point { x, y }| {
+    let seat_at = |detail, Size { width, height }: Size, view::layout::Point { x, y }| {
         let share = (f64::from(x) / f64::from(WIDTH), f64::from(y) / f64::from(HEIGHT));
         let mut seat = Seat::new(0, detail, Rect::new(0.0, 0.0, width, height));
-        move_to(&mut seat, (map.x + share.0 * map.width, map.y + share.1 * map.height), area);
+        move_to(&mut seat, Point::new(map.x + share.0 * map.width, map.y + share.1 * map.height), area);
         seat
     };
-    let disc_at = |at: Point| seat_at(Detail::Round, (2.0 * radius, 2.0 * radius), at);
+    let disc_at = |at: view::layout::Point| seat_at(Detail::Round, Size::new(2.0 * radius, 2.0 * radius), at);
     let discs: Vec<Seat> = circle.iter().copied().map(disc_at).collect();
     let is_cramped = |pair: &[Seat]| pair[0].distance(pair[1].body.center()) < radius + link_min;
     if discs.windows(2).any(is_cramped) {
@@ -60,9 +60,11 @@ fn plan_with_radius(spec: &Spec, area: Rect, (radius, link_min): (f64, f64), in_
     let mut score = 2.0 * radius + 130.0 * (map.height.min(map.width) / f64::from(HEIGHT)).min(0.9);
     for (client, at) in clients.iter().zip(layout::corners(clients.len())) {
         let is_clear = |seat: &Seat| discs.iter().all(|it| footprint(seat).distance(it.body.center()) > radius + 4.0);
-        let size = |detail: Detail| (detail.size(client).0.max(CARD_WIDTH_MIN), detail.size(client).1);
+        let size =
+            |detail: Detail| Size::new(detail.size(client).width.max(CARD_WIDTH_MIN), detail.size(client).height);
         let cards = [Detail::Full(1), Detail::Compact(1)].map(|detail| seat_at(detail, size(detail), at));
-        let seat = cards.into_iter().find(is_clear).unwrap_or_else(|| seat_at(Detail::Round, (28.0, 28.0), at));
+        let seat =
+            cards.into_iter().find(is_clear).unwrap_or_else(|| seat_at(Detail::Round, Size::new(28.0, 28.0), at));
         score += if seat.detail == Detail::Round { -PENALTY } else { 0.2 * seat.detail.score(client) };
         seats[client.node] = seat;
     }
@@ -86,7 +88,7 @@ fn plan_with_radius(spec: &Spec, area: Rect, (radius, link_min): (f64, f64), in_
 }
 
 /// Maps run positions to the stage so that the circle of peers fills `area`, with room for notes below it.
-fn fit_map(area: Rect, radius: f64, circle: &[Point], to_scale: bool) -> Option<Rect> {
+fn fit_map(area: Rect, radius: f64, circle: &[view::layout::Point], to_scale: bool) -> Option<Rect> {
     let top = f64::from(circle.first()?.y);
     let span = (f64::from(HEIGHT) - 2.0 * top).max(RING_RADIUS);
     let (above, below) = match area.height {
@@ -99,7 +101,7 @@ fn fit_map(area: Rect, radius: f64, circle: &[Point], to_scale: bool) -> Option<
     let across = (area.width / f64::from(WIDTH)).min((area.width / 2.0 - radius - 8.0) / RING_RADIUS);
     let down = (height / span).min(if to_scale { across } else { 1.4 * across });
     let across = if to_scale { down } else { across.min(STRETCH_MAX * down) };
-    let center = (area.center().0, area.center().1 + (above - below) / 2.0);
+    let center = Point::new(area.center().x, area.center().y + (above - below) / 2.0);
     (down > 0.1).then(|| Rect::around(center, across * f64::from(WIDTH), down * f64::from(HEIGHT)))
 }
 
@@ -110,12 +112,12 @@ pub fn place_notes(seats: &mut [Seat], area: Rect) {
     for seat in seats.iter_mut().filter(|seat| seat.detail == Detail::Round) {
         let area = seat.area.unwrap_or(area);
         let middle = area.center();
-        let ((x, y), reach) = (seat.body.center(), footprint(seat).width / 2.0 + 1.0);
-        let outward = (if x > middle.0 + 2.0 { 1.0 } else { -1.0 }, if y > middle.1 { 1.0 } else { -1.0 });
-        let places = |(width, height): Spot, sign: f64| {
-            let vertical = (x, y + sign * outward.1 * (reach + height / 2.0));
-            let beside = (x + sign * outward.0 * (reach + width / 2.0), y + outward.1 * reach / 2.0);
-            let shifted = (x + outward.0 * width / 3.0, vertical.1);
+        let (Point { x, y }, reach) = (seat.body.center(), footprint(seat).width / 2.0 + 1.0);
+        let outward = (if x > middle.x + 2.0 { 1.0 } else { -1.0 }, if y > middle.y { 1.0 } else { -1.0 });
+        let places = |Size { width, height }: Size, sign: f64| {
+            let vertical = Point::new(x, y + sign * outward.1 * (reach + height / 2.0));
+            let beside = Point::new(x + sign * outward.0 * (reach + width / 2.0), y + outward.1 * reach / 2.0);
+            let shifted = Point::new(x + outward.0 * width / 3.0, vertical.y);
             [vertical, shifted, beside].map(|center| Rect::around(center, width, height).within(&area))
         };
         let mut choices =

@@ -1,6 +1,6 @@
 //! The default places of a scene's parts, before any node is dragged.
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::layout::{HEIGHT, WIDTH};
 use view::placement::Placement;
 use view::scene::Flow;
@@ -72,9 +72,9 @@ impl Plan {
     /// The size of the stage and the mapping from run positions, without routes.
     pub fn placement(&self) -> Placement {
         Placement {
-            size: (self.bounds.width, self.bounds.height),
-            origin: (self.map.x, self.map.y),
-            stretch: (self.map.width / f64::from(WIDTH), self.map.height / f64::from(HEIGHT)),
+            size: Size::new(self.bounds.width, self.bounds.height),
+            origin: Point::new(self.map.x, self.map.y),
+            stretch: Size::new(self.map.width / f64::from(WIDTH), self.map.height / f64::from(HEIGHT)),
             ..Placement::default()
         }
     }
@@ -114,7 +114,7 @@ pub struct LinkSeat {
     /// The sites' indices, in ascending order.
     pub ends: (usize, usize),
     /// From the edge of the first box to the edge of the second.
-    pub points: Vec<Spot>,
+    pub points: Vec<Point>,
     pub label: Rect,
 }
 
@@ -178,7 +178,7 @@ impl Seat {
     }
 
     /// The distance from its outline to a point, which is not positive inside.
-    pub fn distance(&self, point: Spot) -> f64 {
+    pub fn distance(&self, point: Point) -> f64 {
         if self.detail.has_corners() {
             return self.body.distance(point);
         }
@@ -236,7 +236,7 @@ impl Seat {
     }
 
     /// Moves the node, with its shelf unless that is in a table.
-    pub fn shift(&mut self, by: Spot) {
+    pub fn shift(&mut self, by: Point) {
         self.body = self.body.moved(by);
         self.note = self.note.map(|note| note.moved(by));
         self.annex = self.annex.map(|annex| annex.moved(by));

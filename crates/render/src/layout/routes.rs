@@ -1,6 +1,6 @@
 //! Routes links between cards, around other cards and through gates.
 
-use view::geometry::{Spot, evenly_spaced};
+use view::geometry::{Point, Size, evenly_spaced};
 use view::scene::Flow;
 
 use super::mesh_routes;
@@ -16,11 +16,11 @@ const MESH_ROUTED_MAX: usize = 14;
 /// An edge that is longer than this belongs to a frame, not to a card.
 const FRAME_LENGTH_MIN: f64 = 300.0;
 /// The size of a gate's switch.
-const SWITCH: Spot = (52.0, 36.0);
+const SWITCH: Size = Size::new(52.0, 36.0);
 /// The size of a gate's two lines of text.
-pub const GATE_TEXT: Spot = (120.0, 34.0);
+pub const GATE_TEXT: Size = Size::new(120.0, 34.0);
 /// The size of the one word that replaces them where there is little room.
-const GATE_WORD: Spot = (60.0, 16.0);
+const GATE_WORD: Size = Size::new(60.0, 16.0);
 
 /// The place of a gate.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -35,13 +35,13 @@ pub struct GateSeat {
 pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
     let switch = |&(from, to): &(usize, usize)| {
         let (source, target) = (plan.seats[from].hull(), plan.seats[to].hull());
-        let (gap_x, gap_y) = source.gaps(&target);
+        let gaps = source.gaps(&target);
         let center = match plan.flow {
-            Flow::Right if target.x > source.x && gap_x >= 120.0 => (target.x - 62.0, target.center().1),
-            Flow::Down if target.y > source.y && gap_y >= 60.0 => (target.center().0, target.y - 42.0),
+            Flow::Right if target.x > source.x && gaps.width >= 120.0 => Point::new(target.x - 62.0, target.center().y),
+            Flow::Down if target.y > source.y && gaps.height >= 60.0 => Point::new(target.center().x, target.y - 42.0),
             _ => view::shapes::along(&[source.center(), target.center()], 0.55),
         };
-        GateSeat { ends: (from, to), switch: Rect::around(center, SWITCH.0, SWITCH.1), text: None }
+        GateSeat { ends: (from, to), switch: Rect::around(center, SWITCH.width, SWITCH.height), text: None }
     };
     let mut gates: Vec<GateSeat> = ends.iter().map(switch).collect();
     let mut taken: Vec<Rect> = plan.seats.iter().flat_map(Seat::rooms).collect();
@@ -51,17 +51,17 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
             let wanted = gate.switch.center();
             let places = gate.switch.positions_in(plan.nodes_area, 8.0);
             let free = places.filter(|rect| !taken.iter().any(|room| room.intersects(rect)));
-            let distance = |rect: &Rect| (rect.center().0 - wanted.0).hypot(rect.center().1 - wanted.1) as u32;
+            let distance = |rect: &Rect| (rect.center().x - wanted.x).hypot(rect.center().y - wanted.y) as u32;
             gate.switch = free.min_by_key(distance).unwrap_or(gate.switch);
         }
         taken.push(gate.switch);
     }
     for gate in &mut gates {
-        let (x, y) = gate.switch.center();
-        let mut places = [GATE_TEXT, GATE_WORD].into_iter().flat_map(|(width, height)| {
-            let (aside, below) = ((SWITCH.0 + width) / 2.0 + 2.0, (SWITCH.1 + height) / 2.0 + 2.0);
+        let Point { x, y } = gate.switch.center();
+        let mut places = [GATE_TEXT, GATE_WORD].into_iter().flat_map(|Size { width, height }| {
+            let (aside, below) = ((SWITCH.width + width) / 2.0 + 2.0, (SWITCH.height + height) / 2.0 + 2.0);
             let (dx, dy) = if plan.flow == Flow::Down { (aside, 0.0) } else { (0.0, below) };
-            [1.0, -1.0].map(|side| Rect::around((x + side * dx, y + side * dy), width, height))
+            [1.0, -1.0].map(|side| Rect::around(Point::new(x + side * dx, y + side * dy), width, height))
         });
         let is_free = |rect: &Rect| plan.bounds.encloses(rect) && !taken.iter().any(|room| room.intersects(rect));
         gate.text = places.find(is_free);
@@ -71,7 +71,7 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
 }
 
 /// Routes every pair of nodes, in the order of [`view::placement::Placement::routes`].
-pub fn all(plan: &Plan, gates: &[GateSeat]) -> Vec<((usize, usize), Vec<Spot>)> {
+pub fn all(plan: &Plan, gates: &[GateSeat]) -> Vec<((usize, usize), Vec<Point>)> {
     reusing(plan, gates, &|_, _| None)
 }
 
@@ -79,8 +79,8 @@ pub fn all(plan: &Plan, gates: &[GateSeat]) -> Vec<((usize, usize), Vec<Spot>)> 
 pub fn reusing<'a>(
     plan: &Plan,
     gates: &[GateSeat],
-    known: &dyn Fn(usize, usize) -> Option<&'a [Spot]>,
-) -> Vec<((usize, usize), Vec<Spot>)> {
+    known: &dyn Fn(usize, usize) -> Option<&'a [Point]>,
+) -> Vec<((usize, usize), Vec<Point>)> {
     let count = plan.seats.len();
     let mut routes = Vec::new();
     if plan.sites.is_empty() && count > if plan.flow == Flow::Mesh { MESH_ROUTED_MAX } else { ROUTED_MAX } {
@@ -122,21 +122,21 @@ pub fn reusing<'a>(
     routes
 }
 
-fn through_gate(plan: &Plan, gate: &GateSeat) -> Vec<Spot> {
+fn through_gate(plan: &Plan, gate: &GateSeat) -> Vec<Point> {
     let (source, target) = (plan.seats[gate.ends.0].hull(), plan.seats[gate.ends.1].hull());
-    let point = Rect::around(gate.switch.center(), if plan.flow == Flow::Right { SWITCH.0 } else { 0.0 }, 0.0);
+    let point = Rect::around(gate.switch.center(), if plan.flow == Flow::Right { SWITCH.width } else { 0.0 }, 0.0);
     let mut points = sample(direct(source, point, plan.flow));
     points.extend([gate.switch.center(), target.nearest(gate.switch.center())]);
     points
 }
 
 /// Returns the first candidate curve with the fewest points behind other cards, on the board or outside the stage.
-fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
+fn between(plan: &Plan, a: usize, b: usize) -> Vec<Point> {
     let (from, to) = (&plan.seats[a], &plan.seats[b]);
     let straight = direct(from.hull(), to.hull(), plan.flow);
     let mut candidates = Vec::new();
-    let (gap_x, gap_y) = from.body.gaps(&to.body);
-    let in_line = if plan.flow == Flow::Right { gap_x < 0.0 } else { gap_y < 0.0 };
+    let gaps = from.body.gaps(&to.body);
+    let in_line = if plan.flow == Flow::Right { gaps.width < 0.0 } else { gaps.height < 0.0 };
     if from.tier == to.tier && in_line {
         // Neighbors are too close for a labeled message, so the link bends out into the gap between the tiers.
         let side = if from.tier == 0 { 1.0 } else { -1.0 };
@@ -147,7 +147,7 @@ fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
         // A narrow stage has room only for a flatter bow.
         candidates.extend([-1.0, 1.0].map(|side| {
             let [start, first, second, end] = bow(from.hull(), to.hull(), plan.flow, side);
-            [start, mix(start, first, 0.5), mix(end, second, 0.5), end]
+            [start, start.lerp(first, 0.5), end.lerp(second, 0.5), end]
         }));
     }
     // Below a column there is only a narrow lane above the board.
@@ -158,8 +158,8 @@ fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
     {
         let (dx, dy) = if plan.flow == Flow::Right { (0.0, shift) } else { (shift, 0.0) };
         let [start, first, second, end] = straight;
-        let (first, second) = (mix(start, first, 0.3), mix(end, second, 0.3));
-        candidates.push([start, (first.0 + dx, first.1 + dy), (second.0 + dx, second.1 + dy), end]);
+        let (first, second) = (start.lerp(first, 0.3), end.lerp(second, 0.3));
+        candidates.push([start, Point::new(first.x + dx, first.y + dy), Point::new(second.x + dx, second.y + dy), end]);
     }
     if in_line {
         // A dragged node can stand in line with another tier, behind one of its cards. Wide frames leave only a slim margin.
@@ -167,7 +167,7 @@ fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
         for &depth in depths {
             candidates.extend([1.0, -1.0].map(|side| {
                 let [start, first, second, end] = bow(from.hull(), to.hull(), plan.flow, side);
-                [start, mix(start, first, depth), mix(end, second, depth), end]
+                [start, start.lerp(first, depth), end.lerp(second, depth), end]
             }));
         }
     }
@@ -176,7 +176,7 @@ fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
         others.flat_map(|(_, seat)| seat.frame().into_iter().chain([seat.slot().grown(2.0)])).collect();
     obstacles.extend(plan.board.iter().flatten());
     let bounds = plan.shared_box(a, b).unwrap_or(plan.bounds);
-    let is_hidden = |point: &&Spot| !bounds.contains(**point) || obstacles.iter().any(|it| it.contains(**point));
+    let is_hidden = |point: &&Point| !bounds.contains(**point) || obstacles.iter().any(|it| it.contains(**point));
     let mut best = (usize::MAX, Vec::new());
     for points in candidates.into_iter().map(sample) {
         let hidden = points.iter().filter(is_hidden).count();
@@ -191,57 +191,63 @@ fn between(plan: &Plan, a: usize, b: usize) -> Vec<Spot> {
 }
 
 /// A curve between the facing edges of two rectangles. Its ends are spread along the edges, toward the other rectangle.
-fn direct(from: Rect, to: Rect, flow: Flow) -> [Spot; 4] {
-    let (gap_x, gap_y) = from.gaps(&to);
-    let horizontal = if flow == Flow::Right { gap_x > 24.0 || gap_x > gap_y } else { gap_y <= 12.0 && gap_x > gap_y };
+fn direct(from: Rect, to: Rect, flow: Flow) -> [Point; 4] {
+    let gaps = from.gaps(&to);
+    let horizontal = if flow == Flow::Right {
+        gaps.width > 24.0 || gaps.width > gaps.height
+    } else {
+        gaps.height <= 12.0 && gaps.width > gaps.height
+    };
     let port = |rect: Rect, other: Rect| {
-        let ((x, y), (other_x, other_y)) = (rect.center(), other.center());
+        let (Point { x, y }, other_center) = (rect.center(), other.center());
         let spread = |offset: f64, length: f64| {
             let most = (length / 2.0 - 14.0).max(0.0);
             // A link leaves a wide frame opposite the other node, so that it runs beside that node's tie.
             (offset * if length > FRAME_LENGTH_MIN { 1.0 } else { 0.22 }).clamp(-most, most)
         };
         if horizontal {
-            (if other_x > x { rect.right() } else { rect.x }, y + spread(other_y - y, rect.height))
+            Point::new(
+                if other_center.x > x { rect.right() } else { rect.x },
+                y + spread(other_center.y - y, rect.height),
+            )
         } else {
-            (x + spread(other_x - x, rect.width), if other_y > y { rect.bottom() } else { rect.y })
+            Point::new(
+                x + spread(other_center.x - x, rect.width),
+                if other_center.y > y { rect.bottom() } else { rect.y },
+            )
         }
     };
     let (start, end) = (port(from, to), port(to, from));
     if horizontal {
-        let middle = (start.0 + end.0) / 2.0;
-        [start, (middle, start.1), (middle, end.1), end]
+        let middle = (start.x + end.x) / 2.0;
+        [start, Point::new(middle, start.y), Point::new(middle, end.y), end]
     } else {
-        [start, mix(start, end, 0.33), mix(start, end, 0.67), end]
+        [start, start.lerp(end, 0.33), start.lerp(end, 0.67), end]
     }
 }
 
 /// A curve that leaves and enters two rectangles on the same side: downstream for `side` 1, upstream for -1.
-fn bow(from: Rect, to: Rect, flow: Flow, side: f64) -> [Spot; 4] {
+fn bow(from: Rect, to: Rect, flow: Flow, side: f64) -> [Point; 4] {
     let port = |rect: Rect, other: Rect| {
-        let ((x, y), (other_x, other_y)) = (rect.center(), other.center());
+        let (Point { x, y }, other_center) = (rect.center(), other.center());
         if flow == Flow::Right {
-            (x + side * rect.width / 2.0, y + (other_y - y).signum() * rect.height / 5.0)
+            Point::new(x + side * rect.width / 2.0, y + (other_center.y - y).signum() * rect.height / 5.0)
         } else {
-            (x + (other_x - x).signum() * rect.width / 8.0, y + side * rect.height / 2.0)
+            Point::new(x + (other_center.x - x).signum() * rect.width / 8.0, y + side * rect.height / 2.0)
         }
     };
     let (start, end) = (port(from, to), port(to, from));
-    let length = (end.0 - start.0).hypot(end.1 - start.1);
+    let length = end.distance(start);
     let (dx, dy) = if flow == Flow::Right {
         (side * (62.0 + 0.12 * length).min(110.0), 0.0)
     } else {
         (0.0, side * (44.0 + 0.08 * length).min(90.0))
     };
-    [start, (start.0 + dx, start.1 + dy), (end.0 + dx, end.1 + dy), end]
-}
-
-fn mix(a: Spot, b: Spot, share: f64) -> Spot {
-    (a.0 + (b.0 - a.0) * share, a.1 + (b.1 - a.1) * share)
+    [start, Point::new(start.x + dx, start.y + dy), Point::new(end.x + dx, end.y + dy), end]
 }
 
 /// Points along a cubic Bézier curve.
-fn sample([a, b, c, d]: [Spot; 4]) -> Vec<Spot> {
-    let at = |t: f64| mix(mix(mix(a, b, t), mix(b, c, t), t), mix(mix(b, c, t), mix(c, d, t), t), t);
+fn sample([a, b, c, d]: [Point; 4]) -> Vec<Point> {
+    let at = |t: f64| a.lerp(b, t).lerp(b.lerp(c, t), t).lerp(b.lerp(c, t).lerp(c.lerp(d, t), t), t);
     (0..=SEGMENTS).map(|step| at(step as f64 / SEGMENTS as f64)).collect()
 }

@@ -1,6 +1,6 @@
 //! Lays out a cluster in its sites: a box for each, in two rows, and one link for each pair of boxes.
 
-use view::geometry::{Spot, evenly_spaced};
+use view::geometry::{Point, Size, evenly_spaced};
 use view::scene::Flow;
 use view::shapes::along;
 
@@ -12,8 +12,8 @@ use super::spec::{NodeSpec, Spec};
 use crate::shapes::rect::Rect;
 
 /// The size of the label that has a link's latency.
-const LABEL_SIZE: Spot = (56.0, 22.0);
-const BOX_MAX: Spot = (440.0, 230.0);
+const LABEL_SIZE: Size = Size::new(56.0, 22.0);
+const BOX_MAX: Size = Size::new(440.0, 230.0);
 /// The radii that are tried for round nodes.
 const RADII: [f64; 8] = [40.0, 34.0, 30.0, 26.0, 22.0, 18.0, 14.0, 10.0];
 /// The room for a timer around a round node.
@@ -25,7 +25,7 @@ const ROUTE_SEGMENTS: usize = 40;
 #[derive(Clone, Copy)]
 struct ServerSize {
     detail: Detail,
-    body: Spot,
+    body: Size,
     note_height: f64,
 }
 
@@ -40,11 +40,11 @@ pub fn plan(spec: &Spec, area: Rect) -> Option<Plan> {
     let (size, mut seats) = sizes(&servers).find_map(|size| Some((size, seat_servers(spec, &sites, size)?)))?;
     for client in spec.nodes.iter().filter(|node| is_client(node)) {
         let site = sites.iter().find(|site| site.nodes.contains(&client.node))?;
-        seats[client.node] = Seat::new(0, Detail::Round, site.button().moved((-SITE_BUTTON_SIZE - 8.0, 0.0)));
+        seats[client.node] = Seat::new(0, Detail::Round, site.button().moved(Point::new(-SITE_BUTTON_SIZE - 8.0, 0.0)));
     }
 
     let lacking = servers.iter().filter(|node| essentials::missing_label(node, &seats[node.node]).is_some()).count();
-    let score = size.body.0.min(90.0) + 2.0 * size.note_height - PENALTY * lacking as f64;
+    let score = size.body.width.min(90.0) + 2.0 * size.note_height - PENALTY * lacking as f64;
     let site_links = links(&sites);
     Some(Plan { flow: Flow::Mesh, seats, sites, site_links, map: area, score, ..Plan::default() })
 }
@@ -60,20 +60,22 @@ fn boxes(count: usize, area: Rect) -> Vec<Rect> {
         4 => &[2, 2],
         _ => &[2, 3],
     };
-    let gap_x = (0.14 * area.width).clamp(LABEL_SIZE.0 + 4.0, 150.0);
+    let gap_x = (0.14 * area.width).clamp(LABEL_SIZE.width + 4.0, 150.0);
     let gap_y = if count > 3 { (0.18 * area.height).max(62.0) } else { (0.13 * area.height).max(36.0) };
     let span = |room: f64, gap: f64, count: usize| (room - gap * (count - 1) as f64) / count as f64;
-    let height = span(area.height, gap_y, rows.len()).min(BOX_MAX.1);
+    let height = span(area.height, gap_y, rows.len()).min(BOX_MAX.height);
 
     let mut rects = Vec::new();
     for (row, &columns) in rows.iter().enumerate() {
         // On a phone, a lone box needs the whole width.
         let sharing = if is_narrow || count == 1 { columns } else { columns.max(2) };
-        let width = span(area.width, gap_x, sharing).min(BOX_MAX.0);
+        let width = span(area.width, gap_x, sharing).min(BOX_MAX.width);
         let offset = |index: usize, count: usize, pitch: f64| (index as f64 - (count - 1) as f64 / 2.0) * pitch;
-        let (x, y) = area.center();
+        let Point { x, y } = area.center();
         let y = y + offset(row, rows.len(), height + gap_y);
-        rects.extend((0..columns).map(|at| Rect::around((x + offset(at, columns, width + gap_x), y), width, height)));
+        rects.extend(
+            (0..columns).map(|at| Rect::around(Point::new(x + offset(at, columns, width + gap_x), y), width, height)),
+        );
     }
     rects
 }
@@ -83,7 +85,9 @@ fn sizes<'a>(servers: &'a [&NodeSpec]) -> impl Iterator<Item = ServerSize> + 'a 
     let has_roles = servers.iter().any(|node| node.has_role);
     let card = |detail: Detail| {
         let sizes = servers.iter().map(|node| detail.size(node));
-        let body = sizes.fold((0.0, 0.0), |(width, height): Spot, it| (width.max(it.0), height.max(it.1)));
+        let body = sizes.fold(Size::new(0.0, 0.0), |Size { width, height }: Size, it| {
+            Size::new(width.max(it.width), height.max(it.height))
+        });
         ServerSize { detail, body, note_height: detail.status_height() }
     };
     let cards = [Detail::Full(1), Detail::Compact(1)].into_iter().filter(move |_| !has_roles).map(card);
@@ -95,15 +99,15 @@ fn sizes<'a>(servers: &'a [&NodeSpec]) -> impl Iterator<Item = ServerSize> + 'a 
         } else {
             0.0
         };
-        ServerSize { detail: Detail::Round, body: (2.0 * radius, 2.0 * radius), note_height }
+        ServerSize { detail: Detail::Round, body: Size::new(2.0 * radius, 2.0 * radius), note_height }
     };
     cards.chain(RADII.into_iter().map(circle))
 }
 
 /// Seats the servers of all sites at one size, if they fit.
 fn seat_servers(spec: &Spec, sites: &[SiteSeat], size: ServerSize) -> Option<Vec<Seat>> {
-    let rim = if size.detail == Detail::Round { RIM.min(size.body.0 / 7.0) } else { 3.0 };
-    let cell = (size.body.0 + 2.0 * rim, size.body.1 + 2.0 * rim + size.note_height);
+    let rim = if size.detail == Detail::Round { RIM.min(size.body.width / 7.0) } else { 3.0 };
+    let cell = (size.body.width + 2.0 * rim, size.body.height + 2.0 * rim + size.note_height);
     let is_server = |index: &usize| spec.nodes.iter().any(|node| node.node == *index && !node.is_client);
 
     let mut seats = spec.blank_seats();
@@ -120,11 +124,11 @@ fn seat_servers(spec: &Spec, sites: &[SiteSeat], size: ServerSize) -> Option<Vec
             let pitch = (room.width / nodes.len() as f64).min(cell.0.max(164.0));
             let top = room.y + (row as f64 + 0.5) * room.height / rows as f64 - cell.1 / 2.0;
             for (column, &node) in nodes.iter().enumerate() {
-                let middle = room.center().0 + (column as f64 - (nodes.len() - 1) as f64 / 2.0) * pitch;
-                let mut seat = Seat::new(0, size.detail, Rect::new(0.0, 0.0, size.body.0, size.body.1));
-                move_to(&mut seat, (middle, top + rim + size.body.1 / 2.0), site.rect);
+                let middle = room.center().x + (column as f64 - (nodes.len() - 1) as f64 / 2.0) * pitch;
+                let mut seat = Seat::new(0, size.detail, Rect::new(0.0, 0.0, size.body.width, size.body.height));
+                move_to(&mut seat, Point::new(middle, top + rim + size.body.height / 2.0), site.rect);
                 if size.detail == Detail::Round && size.note_height > 0.0 {
-                    let center = (middle, top + cell.1 - size.note_height / 2.0);
+                    let center = Point::new(middle, top + cell.1 - size.note_height / 2.0);
                     seat.note = Some(Rect::around(center, pitch - 2.0, size.note_height));
                 }
                 seats[node] = seat;
@@ -141,7 +145,7 @@ fn links(sites: &[SiteSeat]) -> Vec<LinkSeat> {
         for b in a + 1..sites.len() {
             let points = link_points(sites, a, b);
             let even = evenly_spaced(&points, ROUTE_SEGMENTS);
-            let at = |share: f64| Rect::around(along(&even, share), LABEL_SIZE.0, LABEL_SIZE.1);
+            let at = |share: f64| Rect::around(along(&even, share), LABEL_SIZE.width, LABEL_SIZE.height);
             let is_free = |label: &Rect| seats.iter().all(|seat| !seat.label.intersects(label));
             let label = [0.5, 0.25, 0.75, 0.35, 0.65, 0.18, 0.82].map(at).into_iter().find(is_free);
             seats.push(LinkSeat { ends: (a, b), label: label.unwrap_or_else(|| at(0.5)), points });
@@ -150,24 +154,24 @@ fn links(sites: &[SiteSeat]) -> Vec<LinkSeat> {
     seats
 }
 
-fn link_points(sites: &[SiteSeat], a: usize, b: usize) -> Vec<Spot> {
+fn link_points(sites: &[SiteSeat], a: usize, b: usize) -> Vec<Point> {
     let (from, to) = (sites[a].rect, sites[b].rect);
-    let ((from_x, from_y), (to_x, _)) = (from.center(), to.center());
+    let (from_center, to_center) = (from.center(), to.center());
     if from.y < to.y {
-        let lean = 0.2 * (to_x - from_x);
+        let lean = 0.2 * (to_center.x - from_center.x);
         let [from_lean, to_lean] = [from, to].map(|rect| lean.clamp(-0.35 * rect.width, 0.35 * rect.width));
-        vec![(from_x + from_lean, from.bottom()), (to_x - to_lean, to.y)]
+        vec![Point::new(from_center.x + from_lean, from.bottom()), Point::new(to_center.x - to_lean, to.y)]
     } else if b == a + 1 {
-        vec![(from.right(), from_y), (to.x, from_y)]
+        vec![Point::new(from.right(), from_center.y), Point::new(to.x, from_center.y)]
     } else {
         // It passes above the box between them.
         let (start, end, y) = (from.right() - 8.0, to.x + 8.0, from.y - 13.0);
-        vec![(start, from.y), (start + 10.0, y), (end - 10.0, y), (end, to.y)]
+        vec![Point::new(start, from.y), Point::new(start + 10.0, y), Point::new(end - 10.0, y), Point::new(end, to.y)]
     }
 }
 
 /// The route between two nodes in different sites, which follows the link between those.
-pub fn route(plan: &Plan, from: usize, to: usize) -> Option<Vec<Spot>> {
+pub fn route(plan: &Plan, from: usize, to: usize) -> Option<Vec<Point>> {
     let site_of = |node| plan.sites.iter().position(|site| site.nodes.contains(&node));
     let (a, b) = (site_of(from)?, site_of(to)?);
     let mut points = plan.site_links.iter().find(|link| link.ends == (a.min(b), a.max(b)))?.points.clone();
@@ -182,11 +186,11 @@ pub fn route(plan: &Plan, from: usize, to: usize) -> Option<Vec<Spot>> {
 }
 
 /// The point of a node's outline that faces a spot.
-pub fn edge_toward(seat: &Seat, spot: Spot) -> Spot {
+pub fn edge_toward(seat: &Seat, spot: Point) -> Point {
     if seat.detail.has_corners() {
         return seat.body.nearest(spot);
     }
-    let (x, y) = seat.body.center();
-    let share = seat.body.width / 2.0 / (spot.0 - x).hypot(spot.1 - y).max(1.0);
-    (x + (spot.0 - x) * share, y + (spot.1 - y) * share)
+    let Point { x, y } = seat.body.center();
+    let share = seat.body.width / 2.0 / (spot.x - x).hypot(spot.y - y).max(1.0);
+    Point::new(x + (spot.x - x) * share, y + (spot.y - y) * share)
 }

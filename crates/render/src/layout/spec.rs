@@ -7,7 +7,7 @@ use super::board::BoardSpec;
 use super::detail::Detail;
 use super::plan::Seat;
 use super::regions::gather::SplitSpec;
-use crate::board::Size;
+use crate::board::SizeRange;
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -60,7 +60,7 @@ pub struct NodeSpec {
     /// Its radius in run positions, if it is one of a crowd.
     pub crowd: Option<u32>,
     /// The size of the part of the board that it owns.
-    pub annex: Option<Size>,
+    pub annex: Option<SizeRange>,
     /// Whether that part is the lesson.
     pub annex_is_lesson: bool,
     /// The row of its card that is the lesson, if any.

@@ -1,6 +1,6 @@
 //! Measures how far the links of a picture are from their usual lengths.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 
 use crate::shapes::rect::Rect;
 
@@ -11,7 +11,7 @@ pub struct Spread {
     pub homes: Vec<Rect>,
     /// The point to which each node has been dragged, or else the center of its home. A node that has been dragged onto
     /// another one, or beyond the edge, is drawn at the nearest free place instead.
-    pub points: Vec<Spot>,
+    pub points: Vec<Point>,
     /// The diagonal of the area that nodes stay within.
     pub diagonal: f64,
 }
@@ -20,22 +20,18 @@ impl Spread {
     /// The distance between the points of two nodes.
     #[must_use]
     pub fn length(&self, a: usize, b: usize) -> f64 {
-        distance(self.points[a], self.points[b])
+        self.points[a].distance(self.points[b])
     }
 
     /// The distance between their homes.
     #[must_use]
     pub fn usual_length(&self, a: usize, b: usize) -> f64 {
-        distance(self.homes[a].center(), self.homes[b].center())
+        self.homes[a].center().distance(self.homes[b].center())
     }
 
     /// The distance from a node's point to its home.
     #[must_use]
     pub fn displacement(&self, node: usize) -> f64 {
-        distance(self.points[node], self.homes[node].center())
+        self.points[node].distance(self.homes[node].center())
     }
-}
-
-fn distance(a: Spot, b: Spot) -> f64 {
-    (a.0 - b.0).hypot(a.1 - b.1)
 }

@@ -2,6 +2,7 @@
 //!
 //! *Depth* is measured along the flow, and *breadth* across it.
 
+use view::geometry::Point;
 use view::scene::{Flow, Shelf};
 
 use super::board::Fit;
@@ -145,7 +146,7 @@ impl Tiers<'_> {
     fn choice(&self, nodes: &[&NodeSpec], detail: Detail, cells: usize, annex: Option<(Fit, f64)>) -> Option<Choice> {
         let (tier, count) = (nodes[0].tier, nodes.len());
         let room = self.oriented(self.area.width, self.area.height).1;
-        let mut width = nodes.iter().map(|node| detail.size(node).0).fold(0.0, f64::max);
+        let mut width = nodes.iter().map(|node| detail.size(node).width).fold(0.0, f64::max);
         if matches!(detail, Detail::Compact(_)) {
             let share = (room + NEIGHBOR_GAP) / count as f64 - NEIGHBOR_GAP;
             // Above a board, three columns have to fit across a phone.
@@ -161,7 +162,7 @@ impl Tiers<'_> {
         let mut envelope = Rect::default();
         let (mut seats, mut annexes) = (Vec::new(), 0.0);
         for node in nodes {
-            let mut seat = Seat::new(tier, detail, Rect::new(0.0, 0.0, width, detail.size(node).1));
+            let mut seat = Seat::new(tier, detail, Rect::new(0.0, 0.0, width, detail.size(node).height));
             (seat.shelf, seat.group_height) = (self.shelf(node, seat.body, cells), group_height);
             if let (Some(size), Some((fit, share))) = (node.annex, annex) {
                 let sharers = if self.flow == Flow::Down { count as f64 } else { 1.0 };
@@ -180,7 +181,7 @@ impl Tiers<'_> {
             seats.push((node.node, seat));
         }
         for (_, seat) in &mut seats {
-            seat.shift((-envelope.x, -envelope.y));
+            seat.shift(Point::new(-envelope.x, -envelope.y));
         }
         let (depth, breadth) = self.oriented(envelope.width, envelope.height);
         let per_lane = ((room + NEIGHBOR_GAP) / (breadth + NEIGHBOR_GAP)) as usize;
@@ -221,7 +222,7 @@ impl Tiers<'_> {
         } else if node.queue {
             // The room includes the count of the items that do not fit.
             let (cells, room) = if self.flow == Flow::Right {
-                let cells = Rect::new(-cells * 11.0 - 4.0, body.center().1 - 12.0, cells * 11.0, 24.0);
+                let cells = Rect::new(-cells * 11.0 - 4.0, body.center().y - 12.0, cells * 11.0, 24.0);
                 (cells, Rect { y: cells.y - 16.0, height: 40.0, ..cells })
             } else {
                 let cells = Rect::new(4.0, -cells * 7.0 - 4.0, 24.0, cells * 7.0);
@@ -258,7 +259,8 @@ impl Tiers<'_> {
                 let lane = (index / per_lane) as f64 * (tier.depth + NEIGHBOR_GAP);
                 let across = first + (index % per_lane) as f64 * (tier.breadth + between);
                 seats[*node] = seat.clone();
-                seats[*node].shift(self.oriented(along + lane, across));
+                let (x, y) = self.oriented(along + lane, across);
+                seats[*node].shift(Point::new(x, y));
                 if seat.group_height > 0.0 {
                     // In a column, a group's sides have no neighbor to keep clear of.
                     let least = if self.flow == Flow::Right { NEIGHBOR_GAP } else { 0.0 };

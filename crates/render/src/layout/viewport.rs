@@ -1,11 +1,13 @@
 //! The room for a scene, and the scales at which it may be drawn there.
 
+use view::geometry::Size;
+
 use crate::layout::reveal::Reveal;
 
 /// An explainer's picture is enlarged until the stage has about this many units.
-const EXPLAINER_MIN: (f64, f64) = (640.0, 320.0);
+const EXPLAINER_MIN: Size = Size::new(640.0, 320.0);
 /// The smallest stage of a slide, in pixels: that of a 720p projector, below the words and beside a pane.
-const SLIDE_MIN: (f64, f64) = (880.0, 506.0);
+const SLIDE_MIN: Size = Size::new(880.0, 506.0);
 
 /// The room for a scene, in CSS pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -48,14 +50,14 @@ impl Viewport {
         if !reveal.is_partial() {
             return self;
         }
-        let scale = (self.width / EXPLAINER_MIN.0).min(self.height / EXPLAINER_MIN.1);
+        let scale = (self.width / EXPLAINER_MIN.width).min(self.height / EXPLAINER_MIN.height);
         Self { scale_wanted: scale.max(self.scale_wanted), scale_max: scale.max(self.scale_max), ..self }
     }
 
     /// The stage of a slide. Slides of the same shape get the same picture, whatever their resolution.
     #[must_use]
     pub const fn slide(width: f64, height: f64) -> Self {
-        let unit = (width / SLIDE_MIN.0).min(height / SLIDE_MIN.1).max(1.0);
+        let unit = (width / SLIDE_MIN.width).min(height / SLIDE_MIN.height).max(1.0);
         Self { width, height, scale_min: unit, scale_wanted: 1.25 * unit, scale_max: 1.5 * unit, scrolls: true }
     }
 }

@@ -1,7 +1,7 @@
 //! Places what waits during delivery by hand: each message in front of its receiver, and each timer beside its node.
 
 use view::by_hand::WaitingTimer;
-use view::geometry::{Spot, stroke_crosses};
+use view::geometry::{Point, Size, stroke_crosses};
 use view::shapes::point_on_link;
 use view::{MessageShape, Stage};
 
@@ -63,7 +63,7 @@ impl Waiting {
         let mut room = Room { stage, layout, taken };
 
         for timer in by_hand.timers.iter().filter(|timer| stage.nodes[timer.node].is_drawn()) {
-            let rect = room.beside(timer.node, (TIMER_SIZE, TIMER_SIZE), 3.0).unwrap_or_else(|corner| corner);
+            let rect = room.beside(timer.node, Size::new(TIMER_SIZE, TIMER_SIZE), 3.0).unwrap_or_else(|corner| corner);
             room.taken.push(rect);
             waiting.timers.push((*timer, rect));
         }
@@ -91,7 +91,7 @@ impl Waiting {
 
         let text = message.label.as_ref().map_or("", |label| &label.text);
         let icon_width = if message.shape == MessageShape::Square { 14.0 } else { 0.0 };
-        let size = (Font::SMALL_BOLD.width(text) + icon_width + 16.0, LABEL_HEIGHT);
+        let size = Size::new(Font::SMALL_BOLD.width(text) + icon_width + 16.0, LABEL_HEIGHT);
         // A later message queues up behind the earlier ones.
         let nearest = last.map_or(1.0, |last| self.labels[last].share);
         let found = if is_full { None } else { room.on_link(ends, size, nearest) };
@@ -108,7 +108,7 @@ impl Waiting {
     }
 
     /// The indices of the messages whose labels a stroke crosses.
-    pub fn crossed_by(&self, stroke: &[Spot]) -> impl Iterator<Item = usize> {
+    pub fn crossed_by(&self, stroke: &[Point]) -> impl Iterator<Item = usize> {
         let is_crossed = |label: &&Label| {
             let [a, b, c, d] = label.rect.corners();
             [[a, b], [b, c], [c, d], [d, a]].into_iter().any(|edge| stroke_crosses(stroke, edge))
@@ -130,22 +130,22 @@ impl Room<'_> {
         !self.taken.iter().any(|taken| taken.intersects(&grown))
     }
 
-    fn fit(&self, center: Spot, (width, height): (f64, f64)) -> Rect {
-        let (stage_width, stage_height) = self.stage.size();
-        Rect::around(center, width, height).within(&Rect::new(0.0, 0.0, stage_width, stage_height))
+    fn fit(&self, center: Point, Size { width, height }: Size) -> Rect {
+        let stage_size = self.stage.size();
+        Rect::around(center, width, height).within(&Rect::new(0.0, 0.0, stage_size.width, stage_size.height))
     }
 
     /// The free place nearest to a link's receiver, at a share of at most `nearest`. It leaves the link only if it must.
-    fn on_link(&self, ends: (usize, usize), size: (f64, f64), nearest: f64) -> Option<(Rect, f64)> {
+    fn on_link(&self, ends: (usize, usize), size: Size, nearest: f64) -> Option<(Rect, f64)> {
         let [from, to] = [0.0, 1.0].map(|share| point_on_link(self.stage, ends, share));
-        let length = (to.0 - from.0).hypot(to.1 - from.1).max(1.0);
-        let normal = ((from.1 - to.1) / length, (to.0 - from.0) / length);
+        let length = to.distance(from).max(1.0);
+        let normal = ((from.y - to.y) / length, (to.x - from.x) / length);
 
         let shares = (0..=PROBES).rev().map(|step| f64::from(step) / f64::from(PROBES));
-        let points: Vec<(Spot, f64)> =
+        let points: Vec<(Point, f64)> =
             shares.filter(|&share| share <= nearest).map(|it| (point_on_link(self.stage, ends, it), it)).collect();
-        let place = |(offset, clearance): (f64, f64), &((x, y), share): &(Spot, f64)| {
-            let rect = self.fit((x + offset * normal.0, y + offset * normal.1), size);
+        let place = |(offset, clearance): (f64, f64), &(Point { x, y }, share): &(Point, f64)| {
+            let rect = self.fit(Point::new(x + offset * normal.0, y + offset * normal.1), size);
             self.is_free(&rect, clearance).then_some((rect, share))
         };
         ATTEMPTS.into_iter().find_map(|attempt| points.iter().find_map(|point| place(attempt, point)))
@@ -153,25 +153,27 @@ impl Room<'_> {
 
     /// The free place on the stage that is nearest to one that is taken.
     fn nearest_free(&self, wanted: Rect) -> Option<Rect> {
-        let (width, height) = self.stage.size();
+        let Size { width, height } = self.stage.size();
         let distance = |rect: &Rect| (rect.x - wanted.x).hypot(rect.y - wanted.y);
         let places = wanted.positions_in(Rect::new(0.0, 0.0, width, height), SEARCH_GRID);
         places.filter(|rect| self.is_free(rect, 1.0)).min_by(|a, b| distance(a).total_cmp(&distance(b)))
     }
 
     /// A free place next to a node. The error is the place at its top right corner, which is not free.
-    fn beside(&self, node: usize, size: (f64, f64), clearance: f64) -> Result<Rect, Rect> {
+    fn beside(&self, node: usize, size: Size, clearance: f64) -> Result<Rect, Rect> {
         let slot = self.layout.slot(node);
         let around = slot.grown(clearance + 1.0);
-        let left = around.x - size.0 / 2.0;
-        let right = around.right() + size.0 / 2.0;
-        let above = around.y - size.1 / 2.0;
-        let below = around.bottom() + size.1 / 2.0;
-        let top = slot.y + size.1 / 2.0;
-        let (x, y) = slot.center();
+        let left = around.x - size.width / 2.0;
+        let right = around.right() + size.width / 2.0;
+        let above = around.y - size.height / 2.0;
+        let below = around.bottom() + size.height / 2.0;
+        let top = slot.y + size.height / 2.0;
+        let Point { x, y } = slot.center();
 
         let centers = [(right, top), (left, top), (right, y), (left, y), (x, above), (x, below)];
-        let mut places = centers.into_iter().map(|center| self.fit(center, size));
-        places.find(|rect| self.is_free(rect, clearance)).ok_or_else(|| self.fit((slot.right(), slot.y), size))
+        let mut places = centers.into_iter().map(|(x, y)| self.fit(Point::new(x, y), size));
+        places
+            .find(|rect| self.is_free(rect, clearance))
+            .ok_or_else(|| self.fit(Point::new(slot.right(), slot.y), size))
     }
 }

@@ -1,5 +1,6 @@
 //! The strip below an exported picture, with the author's caption and any violation.
 
+use view::geometry::Point;
 use view::shapes::Anchor;
 
 use crate::output::svg::portable_markup;
@@ -21,7 +22,7 @@ pub fn append(picture: &str, alert: &str, caption: &str) -> String {
     for (paragraph, font, color) in [(alert, ALERT_FONT, Color::Fault), (caption, FONT, Color::Ink)] {
         for line in wrap(paragraph, font, width - 2.0 * MARGIN) {
             let line_height = font.size + LEADING;
-            text.text((width / 2.0, bottom + line_height / 2.0), &line, font, Anchor::Middle, color);
+            text.text(Point::new(width / 2.0, bottom + line_height / 2.0), &line, font, Anchor::Middle, color);
             bottom += line_height;
         }
     }

@@ -1,6 +1,7 @@
 //! The strip above an exported picture: its caption and its headlines. Its height does not depend on their text, so that all frames of
 //! an animation have the same layout.
 
+use view::geometry::Point;
 use view::scene::Callout;
 use view::shapes::Anchor;
 
@@ -67,7 +68,7 @@ impl Header {
                 lines.push(font.shorten(&rest, self.caption_width));
             }
             for line in lines {
-                out.text((MARGIN, top + LINE_SPACING * font.size / 2.0), &line, font, Anchor::Start, color);
+                out.text(Point::new(MARGIN, top + LINE_SPACING * font.size / 2.0), &line, font, Anchor::Start, color);
                 top += LINE_SPACING * font.size;
             }
         }

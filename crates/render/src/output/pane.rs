@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use view::geometry::Size;
 use view::{Pane, Theme};
 
 use crate::diagrams::pane::{BlockDrawing, Draw};
@@ -35,7 +36,7 @@ pub fn picture(pane: &Pane, width: f64, theme: Theme, title: &str) -> String {
         &format!(".halo{{paint-order:stroke;stroke:{ground};stroke-width:4px;stroke-linejoin:round}}"),
         &format!(".fill-hatch{{fill:url(#{hatch})}}"),
     ];
-    let mut out = open_document((width.ceil(), height.ceil()), theme, title, &pane.spoken(), &rules);
+    let mut out = open_document(Size::new(width.ceil(), height.ceil()), theme, title, &pane.spoken(), &rules);
     let _ = writeln!(
         out,
         "<defs><pattern id=\"{hatch}\" width=\"6\" height=\"6\" patternUnits=\"userSpaceOnUse\" \

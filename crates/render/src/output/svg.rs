@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use view::geometry::Size;
 use view::scene::{Callout, Headline};
 use view::shapes::Anchor;
 use view::{Stage, Theme};
@@ -149,13 +150,13 @@ impl Sheet {
 
 impl From<Sheet> for Canvas {
     fn from(sheet: Sheet) -> Self {
-        Self::new(sheet.figures, (sheet.bounds.width, sheet.bounds.height), sheet.description)
+        Self::new(sheet.figures, Size::new(sheet.bounds.width, sheet.bounds.height), sheet.description)
     }
 }
 
 impl Canvas {
     /// A picture of figures whose unit is the pixel.
-    pub(crate) fn new(figures: Vec<Figure>, (width, height): (f64, f64), description: String) -> Self {
+    pub(crate) fn new(figures: Vec<Figure>, Size { width, height }: Size, description: String) -> Self {
         let area = Rect::new(0.0, 0.0, width.round(), height.round());
         Self { figures, scale: 1.0, area, caption: Caption::Hidden, callout: None, headlines: Vec::new(), description }
     }
@@ -187,7 +188,7 @@ impl Canvas {
 
         let custom = layout.custom.as_ref().map(|custom| format!("{} ", custom.description));
         let description = custom.unwrap_or_default() + &view::description::describe(stage);
-        let size = (stage.size().0 * layout.scale, layout.height_px());
+        let size = Size::new(stage.size().width * layout.scale, layout.height_px());
         Self { scale: layout.scale, caption, callout, ..Self::new(figures, size, description) }
     }
 
@@ -204,7 +205,7 @@ impl Canvas {
 
         let content = ink.grown(CROP_MARGIN);
         let width = content.width.max(CROP_WIDTH_MIN).max(HEADLINE_PITCH * self.headlines.len() as f64);
-        Rect { x: (content.center().0 - width / 2.0).round(), width, ..content }
+        Rect { x: (content.center().x - width / 2.0).round(), width, ..content }
     }
 
     /// Shows only an area such as [`Self::content`], and keeps no room for a callout that is not there.
@@ -226,7 +227,7 @@ impl Canvas {
     pub fn svg(&self, theme: Theme, title: &str) -> String {
         let Self { area, headlines, .. } = self;
         let header = Header::new(area.width, headlines.len(), self.caption);
-        let size = (area.width, (header.height + area.height).round());
+        let size = Size::new(area.width, (header.height + area.height).round());
         let mut out = open_document(size, theme, title, &self.description, &[]);
         let mut group = |x: f64, y: f64, scale: f64, figures: &[Figure]| {
             let place = format!("translate({x} {y}) scale({scale:.3})");
@@ -250,7 +251,7 @@ impl Canvas {
 
 /// Starts a standalone picture: its title, description, colors, further CSS rules and background.
 pub(crate) fn open_document(
-    (width, height): (f64, f64),
+    Size { width, height }: Size,
     theme: Theme,
     title: &str,
     description: &str,

@@ -1,6 +1,6 @@
 //! Measures the area that figures cover.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 
 use crate::shapes::color::Color;
 use crate::shapes::figure::Figure;
@@ -14,7 +14,7 @@ pub fn of(figures: &[Figure]) -> Option<Rect> {
             // A mask has the color of the background.
             Figure::Path { fill: Color::Ground, stroke: Color::None, .. } => {}
             Figure::Path { d, .. } => trace(d, &mut points),
-            Figure::Icon { x, y, size, .. } => points.extend([(*x, *y), (x + size, y + size)]),
+            Figure::Icon { x, y, size, .. } => points.extend([Point::new(*x, *y), Point::new(x + size, y + size)]),
             Figure::Text { .. } => points.extend(figure.text_box().iter().flat_map(Rect::corners)),
         }
     }
@@ -22,8 +22,8 @@ pub fn of(figures: &[Figure]) -> Option<Rect> {
 }
 
 /// Adds the outermost points of a path. It reads only the commands that this crate writes.
-fn trace(d: &str, points: &mut Vec<Spot>) {
-    let mut pen = (0.0, 0.0);
+fn trace(d: &str, points: &mut Vec<Point>) {
+    let mut pen = Point::new(0.0, 0.0);
     let mut start = pen;
 
     for (at, command) in d.match_indices(char::is_alphabetic) {
@@ -42,11 +42,11 @@ fn trace(d: &str, points: &mut Vec<Spot>) {
         };
 
         for arguments in numbers.chunks_exact(arity) {
-            let origin = if is_relative { pen } else { (0.0, 0.0) };
-            let place = |pair: &[f64]| (origin.0 + pair[0], origin.1 + pair[1]);
+            let origin = if is_relative { pen } else { Point::new(0.0, 0.0) };
+            let place = |pair: &[f64]| Point::new(origin.x + pair[0], origin.y + pair[1]);
             let end = match letter {
-                b'H' => (origin.0 + arguments[0], pen.1),
-                b'V' => (pen.0, origin.1 + arguments[0]),
+                b'H' => Point::new(origin.x + arguments[0], pen.y),
+                b'V' => Point::new(pen.x, origin.y + arguments[0]),
                 _ => place(&arguments[arity - 2..]),
             };
             match letter {
@@ -67,8 +67,8 @@ fn numbers(text: &str) -> Vec<f64> {
 }
 
 /// The leftmost, rightmost, highest and lowest points of a circle, as far as they are on an arc of it.
-fn arc_extremes(from: Spot, to: Spot, arguments: &[f64]) -> impl Iterator<Item = Spot> + use<> {
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+fn arc_extremes(from: Point, to: Point, arguments: &[f64]) -> impl Iterator<Item = Point> + use<> {
+    let (dx, dy) = (to.x - from.x, to.y - from.y);
     let chord = (dx * dx + dy * dy).sqrt();
     let radius = arguments[0].max(chord / 2.0);
     let is_large = arguments[3] > 0.0;
@@ -76,13 +76,13 @@ fn arc_extremes(from: Spot, to: Spot, arguments: &[f64]) -> impl Iterator<Item =
 
     // The arc bulges from the middle of its chord in this direction.
     let bulge = (clockwise * dy / chord, -clockwise * dx / chord);
-    let middle = (from.0 + dx / 2.0, from.1 + dy / 2.0);
+    let middle = (from.x + dx / 2.0, from.y + dy / 2.0);
     let offset = (radius * radius - chord * chord / 4.0).sqrt() * if is_large { 1.0 } else { -1.0 };
     let (x, y) = (middle.0 + offset * bulge.0, middle.1 + offset * bulge.1);
 
-    [(x - radius, y), (x + radius, y), (x, y - radius), (x, y + radius)]
+    [Point::new(x - radius, y), Point::new(x + radius, y), Point::new(x, y - radius), Point::new(x, y + radius)]
         .into_iter()
-        .filter(move |(x, y)| (x - middle.0) * bulge.0 + (y - middle.1) * bulge.1 > 0.0)
+        .filter(move |Point { x, y }| (x - middle.0) * bulge.0 + (y - middle.1) * bulge.1 > 0.0)
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The three kinds of figures that scenes and panes are drawn with, and a builder for them.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::shapes::Anchor;
 
 use crate::shapes::color::Color;
@@ -114,29 +114,29 @@ impl Drawing {
     }
 
     /// Adds a line through the points.
-    pub fn line(&mut self, points: &[Spot], style: Style) {
+    pub fn line(&mut self, points: &[Point], style: Style) {
         let mut d = String::new();
-        for (index, (x, y)) in points.iter().enumerate() {
+        for (index, Point { x, y }) in points.iter().enumerate() {
             push_command(&mut d, if index == 0 { 'M' } else { 'L' }, &[*x, *y]);
         }
         self.push(d, style);
     }
 
     /// Adds separate straight lines as one path.
-    pub fn segments(&mut self, segments: &[[Spot; 2]], style: Style) {
+    pub fn segments(&mut self, segments: &[[Point; 2]], style: Style) {
         let mut d = String::new();
         for [from, to] in segments {
-            push_command(&mut d, 'M', &[from.0, from.1]);
-            push_command(&mut d, 'L', &[to.0, to.1]);
+            push_command(&mut d, 'M', &[from.x, from.y]);
+            push_command(&mut d, 'L', &[to.x, to.y]);
         }
         self.push(d, style);
     }
 
     /// Adds closed outlines as one path. An outline that winds the other way is a hole.
-    pub fn polygons(&mut self, outlines: &[Vec<Spot>], style: Style) {
+    pub fn polygons(&mut self, outlines: &[Vec<Point>], style: Style) {
         let mut d = String::new();
         for outline in outlines {
-            for (index, (x, y)) in outline.iter().enumerate() {
+            for (index, Point { x, y }) in outline.iter().enumerate() {
                 push_command(&mut d, if index == 0 { 'M' } else { 'L' }, &[*x, *y]);
             }
             d.push('z');
@@ -168,19 +168,19 @@ impl Drawing {
         self.path(&commands, style);
     }
 
-    pub fn circle(&mut self, (x, y): Spot, radius: f64, style: Style) {
+    pub fn circle(&mut self, Point { x, y }: Point, radius: f64, style: Style) {
         let half = |dx: f64| [radius, radius, 0.0, 1.0, 0.0, dx * radius, 0.0];
         self.path(&[('M', &[x - radius, y]), ('a', &half(2.0)), ('a', &half(-2.0)), ('z', &[])], style);
     }
 
     /// Adds many small squares as one path, which a browser fills much faster than separate outlines.
-    pub fn squares(&mut self, centers: &[Spot], side: f64, color: Color) {
+    pub fn squares(&mut self, centers: &[Point], side: f64, color: Color) {
         let mut d = String::new();
         let mut sides = String::new();
         for (command, length) in [('h', side), ('v', side), ('h', -side)] {
             push_command(&mut sides, command, &[length]);
         }
-        for (x, y) in centers {
+        for Point { x, y } in centers {
             push_command(&mut d, 'M', &[(x - side / 2.0).round(), (y - side / 2.0).round()]);
             d.push_str(&sides);
         }
@@ -188,7 +188,7 @@ impl Drawing {
     }
 
     /// Adds a share of a circle, clockwise from the top.
-    pub fn arc(&mut self, (x, y): Spot, radius: f64, share: f64, style: Style) {
+    pub fn arc(&mut self, Point { x, y }: Point, radius: f64, share: f64, style: Style) {
         let (sin, cos) = (share.min(0.995) * std::f64::consts::TAU).sin_cos();
         let large = if share > 0.5 { 1.0 } else { 0.0 };
         let arc = [radius, radius, 0.0, large, 1.0, x + radius * sin, y - radius * cos];
@@ -214,7 +214,7 @@ impl Drawing {
     }
 
     /// Adds a line of text whose capitals are centered on `y`.
-    pub fn text(&mut self, (x, y): Spot, text: &str, font: Font, anchor: Anchor, fill: Color) {
+    pub fn text(&mut self, Point { x, y }: Point, text: &str, font: Font, anchor: Anchor, fill: Color) {
         if !text.is_empty() {
             let (size, weight) = (font.size, if font.bold { 600 } else { 400 });
             self.0.push(Figure::Text {
@@ -231,13 +231,13 @@ impl Drawing {
     }
 
     /// Adds a stroked icon, with lines of the same weight at any size.
-    pub fn icon(&mut self, d: &'static str, center: Spot, size: f64, color: Color) {
+    pub fn icon(&mut self, d: &'static str, center: Point, size: f64, color: Color) {
         let Rect { x, y, .. } = Rect::around(center, size, size);
         self.0.push(Figure::Icon { d, x, y, size, stroke: color, fill: Color::None, width: 1.5 * 24.0 / size });
     }
 
     /// Adds a filled icon.
-    pub fn solid_icon(&mut self, d: &'static str, center: Spot, size: f64, color: Color) {
+    pub fn solid_icon(&mut self, d: &'static str, center: Point, size: f64, color: Color) {
         let Rect { x, y, .. } = Rect::around(center, size, size);
         self.0.push(Figure::Icon { d, x, y, size, stroke: color, fill: color, width: 1.0 });
     }

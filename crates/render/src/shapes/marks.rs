@@ -1,6 +1,6 @@
 //! The small parts that cards and round nodes share: values, cells, outcomes, tokens and statuses.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::{CallOutcome, CellState, Mark, Row, Status, StatusKind, Token, TokenKind};
 use view::shapes::Anchor;
 
@@ -17,7 +17,7 @@ const CHIP_HEIGHT: f64 = 20.0;
 const ICON_WIDTH: f64 = 17.0;
 
 /// Draws a row's value in at most `room`, and returns its width. `anchor` says which of its points is at `(x, y)`.
-pub fn value(out: &mut Drawing, row: &Row, (x, y): Spot, anchor: Anchor, room: f64) -> f64 {
+pub fn value(out: &mut Drawing, row: &Row, Point { x, y }: Point, anchor: Anchor, room: f64) -> f64 {
     let text = if row.value.is_empty() { "–" } else { &row.value };
     let font = if Font::BODY_BOLD.width(text) + 12.0 <= room { Font::BODY_BOLD } else { Font::SMALL_BOLD };
     let text = font.shorten(text, room - 4.0);
@@ -30,7 +30,7 @@ pub fn value(out: &mut Drawing, row: &Row, (x, y): Spot, anchor: Anchor, room: f
     let icon_width = if icon.is_some() { ICON_WIDTH } else { 0.0 };
     let width = (font.width(&text) + icon_width + 12.0).min(room);
     let center = if anchor == Anchor::End { x - width / 2.0 } else { x };
-    let chip = Rect::around((center, y), width, CHIP_HEIGHT);
+    let chip = Rect::around(Point::new(center, y), width, CHIP_HEIGHT);
     let ground = fill(row.hue.map_or(Color::Chip, Color::Tint));
     let ink = match row.mark {
         _ if row.value.is_empty() => Color::Mute,
@@ -40,7 +40,7 @@ pub fn value(out: &mut Drawing, row: &Row, (x, y): Spot, anchor: Anchor, room: f
         }
         Mark::Changed => {
             out.rect(chip, 5.0, ground.stroke(Color::Ink, 1.8));
-            out.circle((chip.right() - 1.0, chip.y + 1.0), 3.2, fill(Color::Ink).stroke(Color::Panel, 1.0));
+            out.circle(Point::new(chip.right() - 1.0, chip.y + 1.0), 3.2, fill(Color::Ink).stroke(Color::Panel, 1.0));
             Color::Ink
         }
         Mark::Stale => {
@@ -53,9 +53,9 @@ pub fn value(out: &mut Drawing, row: &Row, (x, y): Spot, anchor: Anchor, room: f
         }
     };
     if let Some(icon) = icon {
-        out.icon(icon, (chip.x + 11.5, y), 13.0, ink);
+        out.icon(icon, Point::new(chip.x + 11.5, y), 13.0, ink);
     }
-    out.text((center + icon_width / 2.0, y), &text, font, Anchor::Middle, ink);
+    out.text(Point::new(center + icon_width / 2.0, y), &text, font, Anchor::Middle, ink);
     width
 }
 
@@ -82,13 +82,13 @@ pub fn outcomes(out: &mut Drawing, outcomes: &[CallOutcome], line: Rect) {
     const PITCH: f64 = 18.0;
     let count = ((line.width / PITCH) as usize).min(7);
     for (index, outcome) in outcomes[outcomes.len().saturating_sub(count)..].iter().enumerate() {
-        let center = (line.x + (index as f64 + 0.5) * PITCH, line.center().1);
+        let center = Point::new(line.x + (index as f64 + 0.5) * PITCH, line.center().y);
         self::outcome(out, *outcome, center);
     }
 }
 
 /// Draws one outcome. Each has its own shape as well as its own color.
-pub fn outcome(out: &mut Drawing, outcome: CallOutcome, center: Spot) {
+pub fn outcome(out: &mut Drawing, outcome: CallOutcome, center: Point) {
     match outcome {
         CallOutcome::Ok => {
             out.circle(center, 8.0, fill(Color::Ok));
@@ -112,7 +112,7 @@ pub fn token_label_width(token: &Token) -> f64 {
 }
 
 /// Draws a token's badge, with its label on the left if `labeled`.
-pub fn token(out: &mut Drawing, token: &Token, center: Spot, labeled: bool) {
+pub fn token(out: &mut Drawing, token: &Token, center: Point, labeled: bool) {
     let (ground, edge, ink) = if token.valid {
         (Color::Panel, Color::Frame, Color::Ink)
     } else {
@@ -120,9 +120,9 @@ pub fn token(out: &mut Drawing, token: &Token, center: Spot, labeled: bool) {
     };
     if labeled && !token.label.is_empty() {
         let width = token_label_width(token) + TOKEN_RADIUS;
-        let plate = Rect::new(center.0 - width, center.1 - 9.5, width, 19.0);
+        let plate = Rect::new(center.x - width, center.y - 9.5, width, 19.0);
         out.rect(plate, 4.0, fill(ground).stroke(edge, 1.2));
-        out.text((plate.x + 6.0, center.1), &token.label, Font::SMALL_BOLD, Anchor::Start, ink);
+        out.text(Point::new(plate.x + 6.0, center.y), &token.label, Font::SMALL_BOLD, Anchor::Start, ink);
     }
     let is_crown = token.kind == TokenKind::Crown;
     if token.valid {
@@ -162,15 +162,15 @@ pub fn fit_status(status: &Status, room: f64) -> (&str, bool, f64) {
 /// Draws a status's icon and text in the middle of a strip.
 pub fn status_text(out: &mut Drawing, status: &Status, strip: Rect) {
     let (text, with_icon, width) = fit_status(status, strip.width - 6.0);
-    let ((x, y), ink) = (strip.center(), status_colors(status.kind).1);
+    let (Point { x, y }, ink) = (strip.center(), status_colors(status.kind).1);
     if with_icon {
-        status_icon(out, status.kind, (x - width / 2.0 + 7.0, y), 13.0, ink);
+        status_icon(out, status.kind, Point::new(x - width / 2.0 + 7.0, y), 13.0, ink);
     }
-    out.text((x + width / 2.0, y), text, Font::SMALL_BOLD, Anchor::End, ink);
+    out.text(Point::new(x + width / 2.0, y), text, Font::SMALL_BOLD, Anchor::End, ink);
 }
 
 /// Draws the icon of a status.
-pub fn status_icon(out: &mut Drawing, kind: StatusKind, center: Spot, size: f64, color: Color) {
+pub fn status_icon(out: &mut Drawing, kind: StatusKind, center: Point, size: f64, color: Color) {
     if kind == StatusKind::Crashed {
         out.solid_icon(icons::BOLT, center, size, color);
     } else {

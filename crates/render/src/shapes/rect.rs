@@ -1,6 +1,6 @@
 //! Rectangles in stage units.
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 
 /// A rectangle with sides parallel to the axes.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -24,7 +24,7 @@ impl Rect {
 
     /// Creates a rectangle from its center.
     #[must_use]
-    pub fn around((x, y): Spot, width: f64, height: f64) -> Self {
+    pub fn around(Point { x, y }: Point, width: f64, height: f64) -> Self {
         Self::new(x - width / 2.0, y - height / 2.0, width, height)
     }
 
@@ -42,14 +42,19 @@ impl Rect {
 
     /// The center.
     #[must_use]
-    pub fn center(&self) -> Spot {
-        (self.x + self.width / 2.0, self.y + self.height / 2.0)
+    pub fn center(&self) -> Point {
+        Point::new(self.x + self.width / 2.0, self.y + self.height / 2.0)
     }
 
     /// The corners, clockwise from the top left.
     #[must_use]
-    pub fn corners(&self) -> [Spot; 4] {
-        [(self.x, self.y), (self.right(), self.y), (self.right(), self.bottom()), (self.x, self.bottom())]
+    pub fn corners(&self) -> [Point; 4] {
+        [
+            Point::new(self.x, self.y),
+            Point::new(self.right(), self.y),
+            Point::new(self.right(), self.bottom()),
+            Point::new(self.x, self.bottom()),
+        ]
     }
 
     /// Moves every edge outward, or inward for a negative amount.
@@ -60,8 +65,8 @@ impl Rect {
 
     /// Moves the rectangle.
     #[must_use]
-    pub fn moved(&self, (dx, dy): Spot) -> Self {
-        Self { x: self.x + dx, y: self.y + dy, ..*self }
+    pub fn moved(&self, by: Point) -> Self {
+        Self { x: self.x + by.x, y: self.y + by.y, ..*self }
     }
 
     /// The smallest rectangle that contains both.
@@ -79,27 +84,27 @@ impl Rect {
 
     /// Whether a point is inside or on the edge.
     #[must_use]
-    pub fn contains(&self, point: Spot) -> bool {
+    pub fn contains(&self, point: Point) -> bool {
         self.nearest(point) == point
     }
 
     /// Whether another rectangle is completely inside.
     #[must_use]
     pub fn encloses(&self, other: &Self) -> bool {
-        self.contains((other.x, other.y)) && self.contains((other.right(), other.bottom()))
+        self.contains(Point::new(other.x, other.y)) && self.contains(Point::new(other.right(), other.bottom()))
     }
 
     /// The point of the rectangle that is nearest to `(x, y)`.
     #[must_use]
-    pub fn nearest(&self, (x, y): Spot) -> Spot {
-        (x.min(self.right()).max(self.x), y.min(self.bottom()).max(self.y))
+    pub fn nearest(&self, Point { x, y }: Point) -> Point {
+        Point::new(x.min(self.right()).max(self.x), y.min(self.bottom()).max(self.y))
     }
 
     /// The distance to a point, which is 0 inside.
     #[must_use]
-    pub fn distance(&self, point: Spot) -> f64 {
-        let (x, y) = self.nearest(point);
-        ((x - point.0).powi(2) + (y - point.1).powi(2)).sqrt()
+    pub fn distance(&self, point: Point) -> f64 {
+        let Point { x, y } = self.nearest(point);
+        ((x - point.x).powi(2) + (y - point.y).powi(2)).sqrt()
     }
 
     /// The positions of a rectangle of this size on a grid within `bounds`, in reading order.
@@ -115,8 +120,11 @@ impl Rect {
 
     /// The horizontal and vertical gap to another rectangle. A gap is negative where their extents overlap.
     #[must_use]
-    pub fn gaps(&self, other: &Self) -> Spot {
-        ((other.x - self.right()).max(self.x - other.right()), (other.y - self.bottom()).max(self.y - other.bottom()))
+    pub fn gaps(&self, other: &Self) -> Size {
+        Size::new(
+            (other.x - self.right()).max(self.x - other.right()),
+            (other.y - self.bottom()).max(self.y - other.bottom()),
+        )
     }
 
     /// Moves the rectangle as little as possible to lie within `bounds`.

@@ -440,9 +440,11 @@ fn assert_plot_is_finite(block: Block, width: f64) {
     let inside = Rect::new(1.0, 1.0, 10_000.0, 10_000.0);
     for figure in drawing.parts.iter().flat_map(|part| part.figures()) {
         let is_finite = match figure {
-            Figure::Path { d, .. } => {
-                d.split(['M', 'L']).skip(1).map(numbers).all(|at| inside.contains((at[0], at[1])))
-            }
+            Figure::Path { d, .. } => d
+                .split(['M', 'L'])
+                .skip(1)
+                .map(numbers)
+                .all(|at| inside.contains(view::geometry::Point::new(at[0], at[1]))),
             Figure::Text { x, y, .. } | Figure::Icon { x, y, .. } => x.is_finite() && y.is_finite(),
         };
         assert!(is_finite, "{figure:?} in {block:?}");

@@ -66,7 +66,7 @@ fn a_dragged_cursor_snaps_to_the_nearest_position_in_its_range() {
     for viewport in [DESKTOP, PHONE] {
         let handle = controls(board_examples::partitions(), viewport).into_iter().find(|it| it.id == 2).unwrap();
         let HotspotKind::Drag(track) = handle.kind else { panic!("{handle:?}") };
-        assert_eq!(track.value_at(handle.rect.center().0), 111);
+        assert_eq!(track.value_at(handle.rect.center().x), 111);
         assert_eq!(track.value_at(track.x_of(109) + 5.0), 109);
         assert_eq!([track.value_at(-1e6), track.value_at(1e6)], [0, 114]);
     }

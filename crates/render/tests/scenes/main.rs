@@ -7,7 +7,7 @@ mod examples;
 use netsplit_render::output::audit;
 use netsplit_render::output::svg;
 use netsplit_render::{Arranger, Figure, Viewport, draw};
-use view::layout::Point;
+use view::geometry::Point;
 use view::scene::{Lesson, MessageLabel, Row, Slot, Target};
 use view::{MessageShape, Stage, Theme, shapes};
 
@@ -102,10 +102,11 @@ fn a_dragged_card_stays_where_it_was_put_and_the_others_do_not_move() {
     let mut arranger = Arranger::default();
     let (mut before, mut after) = (examples::commit(4), examples::commit(4));
     arranger.arrange(&mut before, DESKTOP);
-    let (x, y) = before.placement.as_ref().unwrap().to_run((120.0, 110.0));
-    (after.nodes[1].position, after.nodes[1].moved) = (Point { x: x.round() as i32, y: y.round() as i32 }, true);
+    let Point { x, y } = before.placement.as_ref().unwrap().to_run(Point::new(120.0, 110.0));
+    (after.nodes[1].position, after.nodes[1].moved) =
+        (view::layout::Point { x: x.round() as i32, y: y.round() as i32 }, true);
     let layout = arranger.arrange(&mut after, DESKTOP).unwrap();
-    let Point { x, y } = after.nodes[1].position;
+    let view::layout::Point { x, y } = after.nodes[1].position;
     assert!((x - 120).abs() <= 1 && (y - 110).abs() <= 1, "{x}, {y}");
     assert_eq!(after.nodes[2..], before.nodes[2..]);
     assert!(shapes::hits(&after.nodes[1], shapes::point_on_link(&after, (0, 1), 1.0)), "its link follows");
@@ -134,8 +135,8 @@ fn a_link_to_a_dragged_card_goes_around_one_in_its_row() {
     arranger.arrange(&mut before, DESKTOP);
     let row = f64::from(before.nodes[0].position.y);
     for (node, x) in [(0, 130.0), (1, 860.0), (2, 640.0)] {
-        let (x, y) = before.placement.as_ref().unwrap().to_run((x, row));
-        stage.nodes[node].position = Point { x: x.round() as i32, y: y.round() as i32 };
+        let Point { x, y } = before.placement.as_ref().unwrap().to_run(Point::new(x, row));
+        stage.nodes[node].position = view::layout::Point { x: x.round() as i32, y: y.round() as i32 };
         stage.nodes[node].moved = true;
     }
 
@@ -181,7 +182,7 @@ fn every_target_has_a_halo_that_touches_no_text() {
                 for figure in halo {
                     let Figure::Path { d, width, .. } = figure else { panic!("{figure:?}") };
                     for (x, y) in d[1..].split('L').map(|point| point.split_once(' ').unwrap()) {
-                        let point = (x.parse().unwrap(), y.parse().unwrap());
+                        let point = Point::new(x.parse().unwrap(), y.parse().unwrap());
                         assert!(boxes.iter().all(|text| text.distance(point) > width / 2.0), "{name}: {target:?}");
                     }
                 }
@@ -228,7 +229,7 @@ fn the_audit_finds_shortened_text_and_overlapping_cards() {
     let mut stage = examples::commit(4);
     stage.scene.as_mut().unwrap().cards[1].rows[0] = Row::new("Balance", "far too long to fit on a card");
     for node in &mut stage.nodes[2..4] {
-        (node.position, node.moved) = (Point { x: 100, y: 100 }, true);
+        (node.position, node.moved) = (view::layout::Point { x: 100, y: 100 }, true);
     }
     assert_eq!(problems(stage.clone(), DESKTOP).len(), 1, "dropped cards are nudged clear");
     // Only a card that is still held may cover another.

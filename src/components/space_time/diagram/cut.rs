@@ -3,7 +3,7 @@
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::prelude::*;
 use render::diagrams::space_time::{Plot, Viewport};
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::global_state::Cut;
 
 use super::DiagramView;
@@ -25,7 +25,7 @@ struct Grip {
 struct CutControl {
     picture: DiagramView,
     grip: StoredValue<Option<Grip>>,
-    spots: Memo<Vec<Spot>>,
+    spots: Memo<Vec<Point>>,
 }
 
 pub(super) fn handles(picture: DiagramView) -> AnyView {
@@ -38,7 +38,8 @@ pub(super) fn handles(picture: DiagramView) -> AnyView {
     });
     let control = CutControl { picture, grip: StoredValue::new(None), spots };
     let count = Memo::new(move |_| spots.with(Vec::len));
-    let points = move || spots.get().iter().map(|(x, y)| format!("{x:.1},{y:.1}")).collect::<Vec<_>>().join(" ");
+    let points =
+        move || spots.get().iter().map(|Point { x, y }| format!("{x:.1},{y:.1}")).collect::<Vec<_>>().join(" ");
     view! {
         <g
             class="st-cut"
@@ -71,14 +72,14 @@ impl CutControl {
             && let Some(cut) = self.picture.state.cut.get_untracked()
         {
             events::capture_pointer(event);
-            self.grip.set_value(Some(Grip { cut, x: self.picture.spot(event).0, process }));
+            self.grip.set_value(Some(Grip { cut, x: self.picture.spot(event).x, process }));
         }
     }
 
     fn moved(self, event: &PointerEvent) {
         event.stop_propagation();
         if let Some(Grip { cut, x, process }) = self.grip.get_value() {
-            let pixels = self.picture.spot(event).0 - x;
+            let pixels = self.picture.spot(event).x - x;
             self.change(|plot, viewport| Plot { cut: Some(&cut), ..*plot }.dragged_cut(viewport, process, pixels));
         }
     }
@@ -110,8 +111,8 @@ impl CutControl {
                 role="slider"
                 tabindex="0"
                 r="20"
-                cx=move || spot().0
-                cy=move || spot().1
+                cx=move || spot().x
+                cy=move || spot().y
                 aria-label=label
                 aria-valuemin="0"
                 aria-valuemax=move || (state.playground.time_us.get() / 1_000).max(time_ms()).to_string()

@@ -2,7 +2,7 @@
 
 use lab::commands::NamedCommand;
 use render::diagrams::space_time::{Axis, Preview};
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::lens::space_time::DotId;
 use view::seconds;
 
@@ -19,8 +19,8 @@ const CUT_LENGTH: f64 = 30.0;
 /// A pointer that is down.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Drag {
-    pub from: Spot,
-    pub to: Spot,
+    pub from: Point,
+    pub to: Point,
     pub intent: Intent,
 }
 
@@ -42,7 +42,7 @@ pub(super) enum Intent {
 }
 
 impl DiagramView {
-    pub(super) fn intent(self, from: Spot, to: Spot) -> Intent {
+    pub(super) fn intent(self, from: Point, to: Point) -> Intent {
         let viewport = self.viewport_now();
         let ((along, across), (to_along, to_across)) = (viewport.along_across(from), viewport.along_across(to));
         let (event, lane, is_between) = self.state.with_plot(&viewport, |plot| {
@@ -107,8 +107,8 @@ impl DiagramView {
         self.state.with_plot(&viewport, |plot| (moment < plot.now.0).then(|| plot.scale.time_us(moment) as u64))
     }
 
-    fn receiver(self, sender: u32, to: Spot) -> Option<u32> {
-        let (receiver, _) = self.state.with_plot(&self.viewport_now(), |plot| plot.nearest_lane(to.1))?;
+    fn receiver(self, sender: u32, to: Point) -> Option<u32> {
+        let (receiver, _) = self.state.with_plot(&self.viewport_now(), |plot| plot.nearest_lane(to.y))?;
         (receiver != sender).then_some(receiver)
     }
 
@@ -117,10 +117,10 @@ impl DiagramView {
         let mut groups = vec![Vec::new(); 2];
         let lanes = self.state.with_plot(&self.viewport_now(), |plot| plot.lanes.to_vec());
         for (header, lane) in self.headers.get_untracked().into_iter().zip(lanes) {
-            groups[usize::from(lane > drag.from.1)].extend(header.id);
+            groups[usize::from(lane > drag.from.y)].extend(header.id);
         }
         let separates = groups.iter().all(|group| !group.is_empty());
-        (separates && (drag.to.0 - drag.from.0).abs() >= CUT_LENGTH).then_some(NamedCommand::Partition(groups))
+        (separates && (drag.to.x - drag.from.x).abs() >= CUT_LENGTH).then_some(NamedCommand::Partition(groups))
     }
 
     fn pixels_along(self, drag: Drag) -> f64 {
@@ -147,11 +147,15 @@ impl DiagramView {
                 let caption = |receiver: u32| {
                     self.state.with(|diagram| format!("Send to {}", diagram.processes[receiver as usize]))
                 };
-                ((drag.from.0, lane), drag.to, self.receiver(sender, drag.to).map(caption).unwrap_or_default())
+                (
+                    Point::new(drag.from.x, lane),
+                    drag.to,
+                    self.receiver(sender, drag.to).map(caption).unwrap_or_default(),
+                )
             }
             Intent::Cut => (
                 drag.from,
-                (drag.to.0, drag.from.1),
+                Point::new(drag.to.x, drag.from.y),
                 self.partition(drag).map_or("", |_| "Cut the network here").to_owned(),
             ),
         };
@@ -168,14 +172,14 @@ impl DiagramView {
             Intent::Send(sender) => playground.send(Event::SendMessage {
                 sender,
                 receiver: self.receiver(sender, drag.to)?,
-                at_us: self.past_us(drag.from.0),
+                at_us: self.past_us(drag.from.x),
             }),
             Intent::SendNow(sender) => {
                 playground.send(Event::SendMessage { sender, receiver: self.receiver(sender, drag.to)?, at_us: None });
             }
             Intent::Cut => playground.send(Event::ExecuteAt {
                 command: self.partition(drag)?,
-                at_us: self.past_us(drag.from.0.min(drag.to.0)),
+                at_us: self.past_us(drag.from.x.min(drag.to.x)),
             }),
         }
         Some(())

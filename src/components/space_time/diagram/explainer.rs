@@ -4,6 +4,7 @@ use leptos::ev::PointerEvent;
 use leptos::prelude::*;
 use render::diagrams::space_time::{Axis, ExplainerDiagram, Preview};
 use session::{Session, diagram_sheet};
+use view::geometry::{Point, Size};
 
 use super::super::use_space_time;
 use super::DiagramView;
@@ -43,7 +44,7 @@ pub(super) fn ExplainerView() -> impl IntoView {
     let scrolls = Memo::new(move |_| drawn.with(|it| it.focus.is_some()));
     let sheet_size = Memo::new(move |_| drawn.with(|it| it.sheet.size()));
     let extent = move || {
-        let ((width, height), scale) = (sheet_size.get(), picture.scale.get());
+        let (Size { width, height }, scale) = (sheet_size.get(), picture.scale.get());
         [width, height].map(|length| if scrolls.get() { format!("{}px", length * scale) } else { "100%".to_owned() })
     };
     follow_focus(picture, drawn);
@@ -81,7 +82,7 @@ pub(super) fn ExplainerView() -> impl IntoView {
                     aria-label=move || drawn.with(|it| it.sheet.description().to_owned())
                     style:width=move || extent()[0].clone()
                     style:height=move || extent()[1].clone()
-                    viewBox=move || sheet_size.with(|(width, height)| format!("0 0 {width} {height}"))
+                    viewBox=move || sheet_size.with(|Size { width, height }| format!("0 0 {width} {height}"))
                 >
                     {drawing("st-sheet", Box::new(move || drawn.with(|it| it.sheet.figures().to_vec())))}
                     {name_buttons(picture, drawn)}
@@ -102,8 +103,8 @@ pub(super) fn ExplainerView() -> impl IntoView {
 fn follow_focus(picture: DiagramView, drawn: Memo<ExplainerDiagram>) {
     let focus = Memo::new(move |_| drawn.with(|it| it.focus));
     Effect::new(move |_| {
-        if let (Some((x, y)), Some(area)) = (focus.get(), picture.area.get()) {
-            let ((width, height), scale) = (picture.size.get_untracked(), picture.scale.get_untracked());
+        if let (Some(Point { x, y }), Some(area)) = (focus.get(), picture.area.get()) {
+            let (Size { width, height }, scale) = (picture.size.get_untracked(), picture.scale.get_untracked());
             // The picture gets its size after this effect.
             request_animation_frame(move || {
                 area.scroll_to_with_x_and_y((x - width / 2.0) * scale, (y - 0.75 * height) * scale)
@@ -117,7 +118,7 @@ fn pinned_names(drawn: Memo<ExplainerDiagram>) -> AnyView {
     let band = Memo::new(move |_| {
         drawn.with(|it| {
             let badge = it.lanes.first().map(|lane| lane.badge.grown(4.0)).unwrap_or_default();
-            render::Rect { x: 0.0, width: it.sheet.size().0, ..badge }
+            render::Rect { x: 0.0, width: it.sheet.size().width, ..badge }
         })
     });
     view! {
@@ -164,12 +165,12 @@ impl Sender {
         let Some(mut drag) = self.picture.drag.get_untracked() else { return };
         drag.to = self.picture.spot(event);
         if matches!(drag.intent, Intent::Click(_))
-            && (drag.to.0 - drag.from.0).hypot(drag.to.1 - drag.from.1) > SLIP
+            && drag.to.distance(drag.from) > SLIP
             && let Some(lane) = self.drawn.with_untracked(|it| it.nearest_lane(drag.from).cloned())
         {
             // An earlier capture would take the click away from a name.
             events::capture_pointer(event);
-            (drag.intent, drag.from.1) = (Intent::Send(lane.process), lane.badge.center().1);
+            (drag.intent, drag.from.y) = (Intent::Send(lane.process), lane.badge.center().y);
         }
         self.picture.drag.set(Some(drag));
     }

@@ -3,6 +3,7 @@
 use leptos::ev::{MouseEvent, PointerEvent, WheelEvent};
 use leptos::prelude::GetUntracked;
 use render::diagrams::space_time::{SPAN_MIN, Viewport};
+use view::geometry::Point;
 use view::lens::space_time::DotId;
 
 use crate::platform::{events, measure};
@@ -23,7 +24,7 @@ fn is_finger(event: &PointerEvent) -> bool {
 }
 
 impl DiagramView {
-    fn event_at(self, spot: (f64, f64), finger: bool) -> Option<DotId> {
+    fn event_at(self, spot: Point, finger: bool) -> Option<DotId> {
         let viewport = self.viewport_now();
         let event =
             self.state.with_plot(&viewport, |plot| plot.nearest(&viewport, spot, REACH[usize::from(finger)]))?;
@@ -31,11 +32,11 @@ impl DiagramView {
     }
 
     /// The position of an event, in the diagram's units.
-    pub(super) fn spot(self, event: &MouseEvent) -> (f64, f64) {
-        let Some(area) = self.area.get_untracked() else { return (0.0, 0.0) };
-        let (x, y) = measure::element_spot(&area, event.client_x().into(), event.client_y().into());
+    pub(super) fn spot(self, event: &MouseEvent) -> Point {
+        let Some(area) = self.area.get_untracked() else { return Point::new(0.0, 0.0) };
+        let Point { x, y } = measure::element_spot(&area, event.client_x().into(), event.client_y().into());
         let scale = self.scale.get_untracked();
-        (x / scale, y / scale)
+        Point::new(x / scale, y / scale)
     }
 
     /// Zooms with Ctrl, and otherwise pans. In the panel, a vertical turn is left to scroll the lenses.
@@ -88,9 +89,9 @@ impl DiagramView {
     }
 
     /// Starts a drag that may send a message. Capturing the pointer now would take the click away from the name.
-    fn press_name(self, spot: (f64, f64)) {
+    fn press_name(self, spot: Point) {
         if self.is_editable()
-            && let Some((process, _)) = self.state.with_plot(&self.viewport_now(), |plot| plot.nearest_lane(spot.1))
+            && let Some((process, _)) = self.state.with_plot(&self.viewport_now(), |plot| plot.nearest_lane(spot.y))
         {
             self.drag.set(Some(Drag { from: spot, to: spot, intent: Intent::Name(process) }));
         }
@@ -106,7 +107,7 @@ impl DiagramView {
         });
         if let ([(_, a), (_, b)], Some(now)) = (&before[..], self.pinch()) {
             let viewport = self.viewport_now();
-            let along = |spot: &(f64, f64)| viewport.along_across(*spot).0;
+            let along = |spot: &Point| viewport.along_across(*spot).0;
             let was = ((along(a) - along(b)).abs().max(8.0), (along(a) + along(b)) / 2.0);
             let viewport = viewport.moved(was.1 - now.1).zoomed(was.0 / now.0, now.1);
             self.set(viewport);
@@ -115,7 +116,7 @@ impl DiagramView {
         match self.drag.get_untracked() {
             Some(Drag { from, to, mut intent }) => {
                 match intent {
-                    Intent::Click(_) | Intent::Name(_) if (spot.0 - from.0).hypot(spot.1 - from.1) <= SLIP => return,
+                    Intent::Click(_) | Intent::Name(_) if spot.distance(from) <= SLIP => return,
                     Intent::Click(_) => intent = self.intent(from, spot),
                     Intent::Name(process) => {
                         events::capture_pointer(event);
@@ -152,7 +153,7 @@ impl DiagramView {
         let upright = self.upright.get_untracked();
         self.fingers.with_untracked(|fingers| match fingers[..] {
             [(_, a), (_, b)] => {
-                let along = |spot: (f64, f64)| if upright { spot.1 } else { spot.0 };
+                let along = |spot: Point| if upright { spot.y } else { spot.x };
                 Some(((along(a) - along(b)).abs().max(8.0), (along(a) + along(b)) / 2.0))
             }
             _ => None,

@@ -8,6 +8,7 @@ use render::diagrams::space_time::{Header, Viewport, skew_text};
 use render::layout::reveal::Reveal;
 use render::output::svg::markup;
 use view::Condition;
+use view::geometry::Point;
 
 use super::super::SpaceTimeState;
 use super::DiagramView;
@@ -46,7 +47,7 @@ pub(super) fn headers(picture: DiagramView) -> AnyView {
             count.track();
             let viewport = frame.get();
             let lane = viewport.lanes(&state.aside_by_number()).get(index).copied().unwrap_or(0.0);
-            let (x, y) = viewport.spot(viewport.names(), lane);
+            let Point { x, y } = viewport.spot(viewport.names(), lane);
             format!("translate({x:.1} {y:.1})")
         };
         let clock = ClockHandle {
@@ -59,7 +60,7 @@ pub(super) fn headers(picture: DiagramView) -> AnyView {
         let drawn = move || {
             let mut header = header.get();
             header.skew_ms = clock.draft.get().or(header.skew_ms);
-            markup(&header.draw(&frame.get().badge, (0.0, 0.0)))
+            markup(&header.draw(&frame.get().badge, Point::new(0.0, 0.0)))
         };
         let areas = Memo::new(move |_| header.with(|header| header.areas(&frame.get().badge)));
         let has_clock = Memo::new(move |_| areas.get().0.is_some());

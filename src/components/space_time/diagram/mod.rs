@@ -21,6 +21,7 @@ use leptos::prelude::*;
 
 use render::diagrams::space_time::Header;
 use view::Theme;
+use view::geometry::{Point, Size};
 
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
@@ -38,7 +39,7 @@ struct DiagramView {
     in_panel: bool,
     area: NodeRef<Div>,
     /// The area's size in pixels, divided by `scale`.
-    size: RwSignal<(f64, f64)>,
+    size: RwSignal<Size>,
     /// The magnification on a slide, and otherwise 1.
     scale: RwSignal<f64>,
     /// Whether time runs downward.
@@ -54,7 +55,7 @@ struct DiagramView {
     drag: RwSignal<Option<Drag>>,
     headers: Memo<Vec<Header>>,
     /// The id and the position of each pointer that is down.
-    fingers: RwSignal<Vec<(i32, (f64, f64))>>,
+    fingers: RwSignal<Vec<(i32, Point)>>,
     /// The index of the message under the pointer.
     message: RwSignal<Option<u32>>,
 }
@@ -65,7 +66,7 @@ impl DiagramView {
             state,
             in_panel,
             area: NodeRef::new(),
-            size: RwSignal::new((0.0, 0.0)),
+            size: RwSignal::new(Size::new(0.0, 0.0)),
             scale: RwSignal::new(1.0),
             // Speech bubbles need the stage's width, even on a phone.
             upright: Memo::new(move |_| upright.get() && (in_panel || !state.is_conversation.get())),

@@ -19,7 +19,7 @@ pub(super) fn Overview(picture: DiagramView) -> impl IntoView {
     let state = picture.state;
     let strip = NodeRef::<Div>::new();
     let held = RwSignal::new(false);
-    let width = Memo::new(move |_| (picture.size.get().0 - 2.0 * MARGIN).max(1.0));
+    let width = Memo::new(move |_| (picture.size.get().width - 2.0 * MARGIN).max(1.0));
     // The same for as long as this execution is shown.
     let extent = Memo::new(move |_| {
         state.version.track();
@@ -39,7 +39,7 @@ pub(super) fn Overview(picture: DiagramView) -> impl IntoView {
     };
     let go = move |event: &leptos::ev::PointerEvent| {
         let Some(strip) = strip.get_untracked() else { return };
-        let x = measure::element_spot(&strip, f64::from(event.client_x()), f64::from(event.client_y())).0 - MARGIN;
+        let x = measure::element_spot(&strip, f64::from(event.client_x()), f64::from(event.client_y())).x - MARGIN;
         let ((from, until), span) = (extent.get_untracked(), picture.window.get_untracked().1);
         picture.look_at(from + x / width.get_untracked() * (until - from) - span / 2.0);
     };

@@ -6,6 +6,7 @@ use render::diagrams::space_time::CutSum;
 use render::diagrams::space_time::panel::{Content, Panel, clock_name};
 use render::output::svg::markup;
 use session::sorting::sortings;
+use view::geometry::Size;
 use view::lens::comparison::Clock;
 use view::lens::sorting::CLOCKS;
 
@@ -13,7 +14,7 @@ use super::DiagramView;
 use crate::reactive::{Memo, RwSignal};
 
 /// The panel's layout, if the diagram has something for it and `room` suffices for both.
-pub(super) fn layout(picture: DiagramView, room: RwSignal<(f64, f64)>) -> Memo<Option<Panel>> {
+pub(super) fn layout(picture: DiagramView, room: RwSignal<Size>) -> Memo<Option<Panel>> {
     let state = picture.state;
     Memo::new(move |_| {
         let is_explaining = state.playground.explanation.with(Option::is_some);

@@ -2,6 +2,7 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
+use view::geometry::Size;
 
 use super::DiagramView;
 use crate::app::{Router, use_router};
@@ -14,7 +15,7 @@ impl DiagramView {
         let router = use_router();
         let resize = move || {
             let Some(size) = self.measure(self.area, router) else { return };
-            let is_first = self.size.get_untracked() == (0.0, 0.0);
+            let is_first = self.size.get_untracked() == Size::new(0.0, 0.0);
             self.size.set(size);
             if is_first { self.open() } else { self.catch_up() }
         };
@@ -26,8 +27,8 @@ impl DiagramView {
     }
 
     /// The size of the element that a diagram on the stage shares with the panel below it.
-    pub(super) fn track_room(self, body: NodeRef<Div>) -> RwSignal<(f64, f64)> {
-        let (router, room) = (use_router(), RwSignal::new((0.0, 0.0)));
+    pub(super) fn track_room(self, body: NodeRef<Div>) -> RwSignal<Size> {
+        let (router, room) = (use_router(), RwSignal::new(Size::default()));
         let resize = move || room.set(self.measure(body, router).unwrap_or_default());
         Effect::new(move |_| {
             if let Some(body) = body.get()
@@ -41,10 +42,10 @@ impl DiagramView {
     }
 
     /// Updates `scale`, and returns an element's size in the diagram's units.
-    fn measure(self, element: NodeRef<Div>, router: Router) -> Option<(f64, f64)> {
+    fn measure(self, element: NodeRef<Div>, router: Router) -> Option<Size> {
         let element = element.get_untracked()?;
         let scale = if router.present.get_untracked() && !self.in_panel { measure::slide_scale() } else { 1.0 };
         self.scale.set(scale);
-        Some((f64::from(element.client_width()) / scale, f64::from(element.client_height()) / scale))
+        Some(Size::new(f64::from(element.client_width()) / scale, f64::from(element.client_height()) / scale))
     }
 }

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 use render::diagrams::space_time::{SPAN_MIN, Viewport};
+use view::geometry::Point;
 
 use crate::reactive::{Effect, Memo};
 
@@ -45,20 +46,20 @@ pub(super) fn StoryMarks(picture: DiagramView) -> impl IntoView {
         let mut steps = steps.get();
         let violation = steps.pop().and_then(|step| state.first_of(step)).map(spot);
         let mark = |(place, step): (usize, u64)| {
-            let (x, y) = spot(state.first_of(step)?);
+            let Point { x, y } = spot(state.first_of(step)?);
             Some(view! {
                 <circle cx=x cy=y r="9"></circle>
                 <text x=x y=y + 4.0>{place + 1}</text>
             })
         };
         view! {
-            {violation.map(|(x, y)| view! { <circle class="violation" cx=x cy=y r="14"></circle> })}
+            {violation.map(|Point { x, y }| view! { <circle class="violation" cx=x cy=y r="14"></circle> })}
             {steps.into_iter().enumerate().filter_map(mark).collect_view()}
         }
     };
     let pointed = move || {
         state.version.track();
-        let (x, y) = spot(state.number(state.hovered.get()?)?);
+        let Point { x, y } = spot(state.number(state.hovered.get()?)?);
         Some(view! { <circle class="pointed" cx=x cy=y r="12"></circle> })
     };
     let question = move || {
@@ -66,8 +67,8 @@ pub(super) fn StoryMarks(picture: DiagramView) -> impl IntoView {
         let number = picture.message.get()? as usize;
         let (from, to) = state.with(|diagram| diagram.messages.get(number).and_then(|one| one.from.zip(one.to)))?;
         state.step_in_cone(to)?;
-        let ((x, y), (x2, y2)) = (spot(from), spot(to));
-        let middle = f64::midpoint(x, x2).min(picture.size.get().0 - QUESTION_HALF).max(QUESTION_HALF);
+        let (Point { x, y }, Point { x: x2, y: y2 }) = (spot(from), spot(to));
+        let middle = f64::midpoint(x, x2).min(picture.size.get().width - QUESTION_HALF).max(QUESTION_HALF);
         let top = f64::midpoint(y, y2) - 36.0;
         Some(view! {
             <path d=format!("M{x:.1} {y:.1}L{x2:.1} {y2:.1}")></path>

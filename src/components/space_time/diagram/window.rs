@@ -1,6 +1,7 @@
 //! The visible range of the diagram. It scrolls with the run until the user pans or zooms.
 
 use render::diagrams::space_time::{Axis, SPAN_MIN, Viewport};
+use view::geometry::Size;
 use view::lens::space_time::DotId;
 
 use super::DiagramView;
@@ -66,7 +67,7 @@ impl DiagramView {
         // A window that the user has chosen survives a change of the run's past.
         Effect::new(move |_| {
             state.beginnings.track();
-            if self.whole.get_untracked() && self.size.get_untracked() != (0.0, 0.0) {
+            if self.whole.get_untracked() && self.size.get_untracked() != Size::new(0.0, 0.0) {
                 self.open();
             }
         });
@@ -81,13 +82,13 @@ impl DiagramView {
 
     pub(super) fn viewport(self) -> Viewport {
         self.upright.track();
-        let (width, height) = self.size.get();
+        let Size { width, height } = self.size.get();
         let (from, span) = self.window.get();
         self.box_of(width, height, from, span)
     }
 
     pub(super) fn viewport_now(self) -> Viewport {
-        let (width, height) = self.size.get_untracked();
+        let Size { width, height } = self.size.get_untracked();
         let (from, span) = self.window.get_untracked();
         self.box_of(width, height, from, span)
     }
@@ -95,8 +96,9 @@ impl DiagramView {
     pub(super) fn box_of(self, width: f64, height: f64, from: f64, span: f64) -> Viewport {
         let upright = self.upright.get_untracked();
         let is_conversation = self.state.is_conversation.get_untracked();
-        let empty =
-            self.state.with(|diagram| Viewport::new((width, height), upright, &diagram.processes, is_conversation));
+        let empty = self
+            .state
+            .with(|diagram| Viewport::new(Size::new(width, height), upright, &diagram.processes, is_conversation));
         Viewport { from, until: from + span, ..empty }
     }
 

@@ -6,6 +6,7 @@ use player::gesture::CLICK_SLACK;
 use render::Rect;
 use render::board::{Hotspot, HotspotKind, Track};
 use view::Stage;
+use view::geometry::{Point, Size};
 use view::scene::{Content, Scene};
 
 use super::super::gesture::Gestures;
@@ -43,17 +44,19 @@ struct Handle {
 
 impl Handle {
     fn down(self, event: &PointerEvent) {
-        let (Some((x, _)), Some(rect)) = (self.gestures.spot(event), self.rect.get_untracked()) else { return };
+        let (Some(Point { x, .. }), Some(rect)) = (self.gestures.spot(event), self.rect.get_untracked()) else {
+            return;
+        };
         if event.is_primary() && event.button() == 0 {
             self.cancel();
             events::capture_pointer(event);
-            self.grip.set_value(Some(Grip { start_x: x, offset: x - rect.center().0 }));
+            self.grip.set_value(Some(Grip { start_x: x, offset: x - rect.center().x }));
         }
     }
 
     fn moved(self, event: &PointerEvent) {
         let (Some(grip), Some(track)) = (self.grip.get_value(), self.track.get_untracked()) else { return };
-        let Some((x, _)) = self.gestures.spot(event) else { return };
+        let Some(Point { x, .. }) = self.gestures.spot(event) else { return };
         if self.draft.get_untracked().is_some() || (x - grip.start_x).abs() >= CLICK_SLACK {
             self.draft.set(Some(track.value_at(x - grip.offset)));
         }
@@ -106,7 +109,7 @@ impl Handle {
     /// The rectangle of the preview, which stays on the stage even if its position is out of view. Tracked.
     fn preview(self) -> Option<Rect> {
         let (value, rect, track) = (self.draft.get()?, self.rect.get()?, self.track.get()?);
-        let (width, _) = self.playground.stage.with_untracked(Stage::size);
+        let Size { width, .. } = self.playground.stage.with_untracked(Stage::size);
         let x = (track.x_of(value) - rect.width / 2.0).min(width - rect.width).max(0.0);
         Some(Rect { x, ..rect })
     }

@@ -9,6 +9,7 @@ use render::Rect;
 use render::board::{Hotspot, HotspotKind};
 use render::hotspots;
 use view::Stage;
+use view::geometry::Size;
 use view::scene::Scene;
 
 use crate::components::list::For;
@@ -100,7 +101,7 @@ fn inset_of(rect: Memo<Option<Rect>>) -> impl Fn() -> String + Copy + Send + Syn
     let playground = use_playground();
     let size = Memo::new(move |_| playground.stage.with(Stage::size));
     move || {
-        let (Some(rect), (width, height)) = (rect.get(), size.get()) else { return String::new() };
+        let (Some(rect), Size { width, height }) = (rect.get(), size.get()) else { return String::new() };
         let shares = [rect.y / height, 1.0 - rect.right() / width, 1.0 - rect.bottom() / height, rect.x / width];
         shares.map(|share| format!("{:.3}%", 100.0 * share)).join(" ")
     }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use player::menu_placement::{Place, Surroundings};
 use render::Rect;
 use view::Stage;
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 
 use crate::app::use_router;
 use crate::components::space_time;
@@ -42,7 +42,7 @@ pub fn follow(element: NodeRef<Div>) -> Signal<Placement> {
         }
     });
 
-    Effect::new(move |corner: Option<Option<Spot>>| {
+    Effect::new(move |corner: Option<Option<Point>>| {
         if !may_float.get() || placement.get_untracked() == Placement::Docked {
             return None;
         }
@@ -78,23 +78,23 @@ fn may_float(playground: Playground) -> Memo<bool> {
 }
 
 /// Moves the element to its place, and returns its top left corner in stage units.
-fn place(playground: Playground, framing: Framing, element: NodeRef<Div>, corner: Option<Spot>) -> Option<Spot> {
+fn place(playground: Playground, framing: Framing, element: NodeRef<Div>, corner: Option<Point>) -> Option<Point> {
     let element = element.get()?;
     let viewport = framing.element.get()?;
     let window = measure::client_box(&viewport);
 
     let size = playground.stage.with_untracked(Stage::size);
-    let (left, top) = measure::stage_spot(&viewport, size, window.x, window.y);
-    let (right, bottom) = measure::stage_spot(&viewport, size, window.right(), window.bottom());
+    let Point { x: left, y: top } = measure::stage_spot(&viewport, size, window.x, window.y);
+    let Point { x: right, y: bottom } = measure::stage_spot(&viewport, size, window.right(), window.bottom());
     let bounds = Rect::new(left, top, right - left, bottom - top);
     let px_per_unit = window.width / bounds.width;
     let own_size = || {
         let own = measure::client_box(&element);
-        (own.width / px_per_unit, own.height / px_per_unit)
+        Size::new(own.width / px_per_unit, own.height / px_per_unit)
     };
 
-    let (width, height) = own_size();
-    let shown = corner.map(|(x, y)| Rect::new(x, y, width, height));
+    let Size { width, height } = own_size();
+    let shown = corner.map(|Point { x, y }| Rect::new(x, y, width, height));
     let rect = match shown {
         Some(shown)
             if playground.query(|player| Surroundings::new(player, bounds).is_some_and(|it| it.keeps(shown))) =>
@@ -114,7 +114,7 @@ fn place(playground: Playground, framing: Framing, element: NodeRef<Div>, corner
         }
     };
 
-    let target = (window.x + (rect.x - left) * px_per_unit, window.y + (rect.y - top) * px_per_unit);
+    let target = Point::new(window.x + (rect.x - left) * px_per_unit, window.y + (rect.y - top) * px_per_unit);
     measure::move_to(&element, target, window);
-    Some((rect.x, rect.y))
+    Some(Point::new(rect.x, rect.y))
 }

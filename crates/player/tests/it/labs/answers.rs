@@ -5,6 +5,7 @@
 use lab::Entry;
 use netsplit_player::{CaptionSource, Event, Selection};
 use serde_json::Value;
+use view::geometry::Point;
 
 use super::moves::{Moves, repair};
 use super::{entries, entry};
@@ -182,7 +183,7 @@ fn transcript_of_given_moves() {
                 (Some("next"), _) => _ = reader.page.send(Event::TakeNextStep),
                 (Some("ask"), _) => reader.ask_nodes(),
                 (_, Some(node)) => {
-                    let spot = (item["to"][0].as_f64().unwrap(), item["to"][1].as_f64().unwrap());
+                    let spot = Point::new(item["to"][0].as_f64().unwrap(), item["to"][1].as_f64().unwrap());
                     reader.page.drag(node, spot);
                 }
                 _ => _ = reader.page.send(Event::ExecuteJson(item.clone())),

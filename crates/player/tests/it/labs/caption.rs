@@ -34,7 +34,7 @@ fn assert_caption(page: &Page) {
         return assert_ne!(caption.source, CaptionSource::Callout, "{}", place());
     };
     let (stage, layout) = (run.stage(), run.layout().unwrap());
-    let bounds = Rect::new(0.0, 0.0, stage.size().0, stage.size().1);
+    let bounds = Rect::new(0.0, 0.0, stage.size().width, stage.size().height);
     assert!(bounds.contains(layout.target_box(stage, stage.scene.as_ref().unwrap(), subject).center()), "{}", place());
     assert!(!draw::halo(stage, layout, subject).is_empty(), "{}", place());
 }

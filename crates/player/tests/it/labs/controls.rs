@@ -6,7 +6,7 @@ use netsplit_player::{CaptionSource, Event, PressKind, QuickRequest, Selection};
 use render::Rect;
 use render::interaction::hit;
 use serde_json::{Value, json};
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::lens::inspector::Field;
 use view::{pointer, shapes};
 
@@ -15,18 +15,18 @@ use crate::page::{Page, crash};
 
 impl Page {
     /// A spot on a link that has a message in flight, as near to the message as no node is.
-    fn spot_on_busy_link(&self) -> Option<Spot> {
+    fn spot_on_busy_link(&self) -> Option<Point> {
         let stage = self.stage();
         let mut spots = stage.messages.iter().map(|it| shapes::message_position(stage, it, self.time_us() as f64));
         spots.find(|&spot| !pointer::on_node(stage, spot) && self.link_at(spot).is_some())
     }
 
-    fn link_at(&self, spot: Spot) -> Option<(usize, usize)> {
+    fn link_at(&self, spot: Point) -> Option<(usize, usize)> {
         hit::nearest_wire(self.stage(), spot, netsplit_player::gesture::LINK_REACH)
     }
 
     /// Points and clicks as the stage does: a message that takes the press is caught, and otherwise the link is toggled.
-    fn click(&mut self, spot: Spot) {
+    fn click(&mut self, spot: Point) {
         self.send(Event::Hover(Some(spot)));
         assert!(self.player.hovered_message().is_none());
         self.send(Event::AimAtMessage { spot, kind: PressKind::Click });
@@ -42,14 +42,14 @@ impl Page {
     }
 
     fn surroundings(&self) -> Surroundings<'_> {
-        let (width, height) = self.stage().size();
+        let Size { width, height } = self.stage().size();
         Surroundings::new(&self.player, Rect::new(0.0, 0.0, width, height)).unwrap()
     }
 
     /// A place for the selection's menu as a panel, or else as a row.
     fn menu_place(&self) -> Option<Rect> {
         let place = |size| self.surroundings().find_place(size, None);
-        place((228.0, 114.0)).or_else(|| place((430.0, 40.0))).map(|place| place.rect)
+        place(Size::new(228.0, 114.0)).or_else(|| place(Size::new(430.0, 40.0))).map(|place| place.rect)
     }
 
     /// Submits a text to a node's quick request, and returns the operation that the run got.
@@ -122,7 +122,7 @@ fn a_menu_gives_way_to_a_node_and_has_no_place_on_a_full_stage() {
     let menu = page.send(Event::Select(Some(Selection::Node("n1".into())))).menu_place().unwrap();
     page.send(Event::DragNode { node: "n2".into(), spot: menu.center() }).send(Event::DropNode);
     assert!(!page.surroundings().keeps(menu));
-    assert_eq!(page.surroundings().find_place((900.0, 300.0), None), None);
+    assert_eq!(page.surroundings().find_place(Size::new(900.0, 300.0), None), None);
 }
 
 #[test]

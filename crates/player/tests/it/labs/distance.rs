@@ -9,7 +9,7 @@ use lab::runtime::summary::Severity;
 use netsplit_player::{Event, Output, Selection};
 use render::{Figure, Rect, Viewport};
 use serde_json::{Value, json};
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::timeline::MarkKind;
 
 use super::{entries, entry};
@@ -26,15 +26,15 @@ impl Page {
         page
     }
 
-    fn hold(&mut self, node: &str, spot: Spot) -> &mut Self {
+    fn hold(&mut self, node: &str, spot: Point) -> &mut Self {
         self.send(Event::DragNode { node: node.to_owned(), spot })
     }
 
     /// The point on the left or right edge of the stage that is nearer to a node.
-    fn edge_beside(&self, node: &str) -> Spot {
-        let (x, y) = self.center(node);
-        let width = self.stage().size().0;
-        (if x < width / 2.0 { 0.0 } else { width }, y)
+    fn edge_beside(&self, node: &str) -> Point {
+        let Point { x, y } = self.center(node);
+        let width = self.stage().size().width;
+        Point::new(if x < width / 2.0 { 0.0 } else { width }, y)
     }
 
     fn drag_to_edge(&mut self, node: &str) -> &mut Self {
@@ -75,9 +75,9 @@ fn delayed(low_ms: u64, high_ms: u64, stretch: u64) -> String {
 fn a_drag_is_one_move_with_one_mark_one_line_and_one_undo() {
     let mut page = Page::paused_at("raft-election", 1_000_000);
     let size = page.stage().size();
-    let (x, y) = page.edge_beside("n3");
-    page.hold("n3", (x - 80.0, y));
-    assert!((page.center("n3").0 - (x - 80.0)).abs() < 2.0 && page.commands().is_empty());
+    let Point { x, y } = page.edge_beside("n3");
+    page.hold("n3", Point::new(x - 80.0, y));
+    assert!((page.center("n3").x - (x - 80.0)).abs() < 2.0 && page.commands().is_empty());
     let previewed = page.run().distance_marks().unwrap().latencies_us.clone();
 
     page.send(Event::DropNode);
@@ -108,10 +108,10 @@ fn a_drag_is_one_move_with_one_mark_one_line_and_one_undo() {
 fn a_node_that_is_dropped_near_its_home_gets_the_labs_latency_back() {
     for lab in ["raft-election", "quorum"] {
         let mut page = Page::paused_at(lab, 1_000_000);
-        let (x, y) = page.center("n2");
-        page.drag_to_edge("n2").wait(100).send(Event::Seek(1_200_000)).drag("n2", (x + 9.0, y - 9.0));
+        let Point { x, y } = page.center("n2");
+        page.drag_to_edge("n2").wait(100).send(Event::Seek(1_200_000)).drag("n2", Point::new(x + 9.0, y - 9.0));
 
-        assert_eq!(page.center("n2"), (x, y), "{lab}");
+        assert_eq!(page.center("n2"), Point::new(x, y), "{lab}");
         assert!(page.caption().title.ends_with(" back."), "{:?}", page.caption());
         let resets = page.commands().into_iter().filter(|it| it["at_us"] == 1_200_000 && it["do"] == "link");
         assert_eq!(resets.filter(|it| it["latency_us"].is_null()).count(), page.stage().nodes.len() - 1);
@@ -121,19 +121,19 @@ fn a_node_that_is_dropped_near_its_home_gets_the_labs_latency_back() {
 #[test]
 fn the_caption_gives_the_latencies_that_the_stage_shows() {
     let mut page = Page::paused_at("two-phase-commit", 1_000_000);
-    page.drag("n2", (page.stage().size().0, 0.0));
+    page.drag("n2", Point::new(page.stage().size().width, 0.0));
     let [(_, latency_us)] = page.run().distance_marks().unwrap().latencies_us[..] else { panic!("one link") };
     assert_eq!(page.caption().text, format!("Its messages now take {}.", view::duration(latency_us)));
 
     let mut page = Page::paused_at("quorum", 1_000_000);
-    assert_eq!(page.hold("c1", (0.0, 0.0)).run().distance_marks().unwrap().latencies_us.len(), 5);
+    assert_eq!(page.hold("c1", Point::new(0.0, 0.0)).run().distance_marks().unwrap().latencies_us.len(), 5);
 }
 
 #[test]
 fn a_shorter_link_is_faster() {
     let mut page = Page::paused_at("raft-election", 1_000_000);
-    let (x, y) = page.center("n1");
-    page.drag("n1", (x, y + 110.0));
+    let Point { x, y } = page.center("n1");
+    page.drag("n1", Point::new(x, y + 110.0));
     assert!((Stretch::MIN.0..100).contains(&page.stretch("n1", "n3")));
     assert!(page.caption().title.ends_with(" closer."), "{:?}", page.caption());
 }
@@ -209,11 +209,11 @@ fn restarts_keep_drag_latency_and_other_runs_lack_it() {
 fn key_presses_in_quick_succession_are_one_announced_drag() {
     let mut page = Page::paused_at("raft-election", 1_000_000);
     let nudge = || Event::NudgeNode { node: "n2".to_owned(), dx: 16, dy: 0 };
-    let (x, _) = page.center("n2");
+    let Point { x, .. } = page.center("n2");
     for _ in 0..10 {
         page.send(nudge()).wait(200);
     }
-    assert!(page.commands().is_empty() && (page.center("n2").0 - x - 160.0).abs() < 12.0);
+    assert!(page.commands().is_empty() && (page.center("n2").x - x - 160.0).abs() < 12.0);
 
     page.wait(600);
     assert_eq!(page.commands().iter().filter(|it| it["do"] == "move").count(), 1);
@@ -227,10 +227,13 @@ fn key_presses_in_quick_succession_are_one_announced_drag() {
 #[test]
 fn during_playback_a_drag_is_drawn_once_in_each_frame() {
     let mut page = Page::of_lab(entry("paxos"));
-    let (x, y) = page.center("n1");
-    assert_eq!(page.hold("n1", (x + 50.0, y)).hold("n1", (x + 100.0, y)).center("n1"), (x, y));
+    let Point { x, y } = page.center("n1");
+    assert_eq!(
+        page.hold("n1", Point::new(x + 50.0, y)).hold("n1", Point::new(x + 100.0, y)).center("n1"),
+        Point::new(x, y)
+    );
     assert_eq!(page.frame().first.stage, netsplit_player::StageChange::Everything);
-    assert!((page.center("n1").0 - x - 100.0).abs() < 2.0);
+    assert!((page.center("n1").x - x - 100.0).abs() < 2.0);
 }
 
 #[test]
@@ -272,7 +275,7 @@ fn a_far_follower_costs_nothing_and_a_far_leader_slows_every_write() {
         let mut page = Page::paused_at("raft-election", 2_000_000);
         let leader = page.leader();
         if let Some(node) = pick(&page) {
-            page.drag(&node, (-300.0, -300.0));
+            page.drag(&node, Point::new(-300.0, -300.0));
         }
         // The first write may have to find the leader.
         for time_us in [5_000_000, 10_000_000] {

@@ -6,6 +6,7 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use serde_json::{Value, json};
+use view::geometry::{Point, Size};
 
 use crate::page::Page;
 
@@ -72,11 +73,11 @@ impl Moves {
 
     fn drag(&mut self, page: &mut Page) -> Option<String> {
         let node = self.node(page);
-        let (width, height) = page.stage().size();
-        let spot = ([0.0, width][self.below(2)], height * self.below(5) as f64 / 4.0);
+        let Size { width, height } = page.stage().size();
+        let spot = Point::new([0.0, width][self.below(2)], height * self.below(5) as f64 / 4.0);
         let applied = page.session().applied();
         page.drag(&node, spot);
-        (page.session().applied() > applied).then(|| json!({"drag": node, "to": [spot.0, spot.1]}).to_string())
+        (page.session().applied() > applied).then(|| json!({"drag": node, "to": [spot.x, spot.y]}).to_string())
     }
 
     fn node(&mut self, page: &Page) -> String {

@@ -3,6 +3,7 @@
 use netsplit_player::ring::RingEvent;
 use netsplit_player::{Event, Selection};
 use serde_json::{Value, json};
+use view::geometry::{Point, Size};
 
 use super::entry;
 use crate::page::{Page, crash};
@@ -125,8 +126,8 @@ fn new_names_are_not_said_to_place_a_server_that_was_moved_by_hand() {
 fn the_answer_to_a_drag_counts_the_keys_of_its_preview() {
     let mut page = open("hash-ring");
     let grab = RingEvent::Grab { node: Some("n1".into()), spot: page.center("n1") };
-    let (width, height) = page.stage().size();
-    page.send(Event::Ring(grab)).send(Event::Ring(RingEvent::Drag((width / 2.0, height))));
+    let Size { width, height } = page.stage().size();
+    page.send(Event::Ring(grab)).send(Event::Ring(RingEvent::Drag(Point::new(width / 2.0, height))));
     let preview = description(&page).split("would move: ").nth(1).unwrap().split('.').next().unwrap().to_owned();
     assert_ne!(preview, "0 of 24");
 

@@ -1,6 +1,6 @@
 //! Routes an edge that cannot use the layers, usually because a card has been moved.
 
-use view::geometry::{Spot, evenly_spaced, segments_cross, stroke_length};
+use view::geometry::{Point, evenly_spaced, segments_cross, stroke_length};
 use view::scene::Flow;
 use view::shapes::along;
 
@@ -18,15 +18,15 @@ fn shares() -> impl Iterator<Item = f64> {
 }
 
 /// A cubic curve that starts and ends parallel to the first axis.
-pub fn s_curve(from: Spot, to: Spot) -> impl Iterator<Item = Spot> {
+pub fn s_curve(from: Point, to: Point) -> impl Iterator<Item = Point> {
     shares().map(move |t| {
         let (ahead, aside) = (1.5 * t * (1.0 - t) + t * t * t, t * t * (3.0 - 2.0 * t));
-        (from.0 + (to.0 - from.0) * ahead, from.1 + (to.1 - from.1) * aside)
+        Point::new(from.x + (to.x - from.x) * ahead, from.y + (to.y - from.y) * aside)
     })
 }
 
 /// Whether a line touches any of the rectangles.
-pub fn is_blocked(points: &[Spot], obstacles: &[Rect]) -> bool {
+pub fn is_blocked(points: &[Point], obstacles: &[Rect]) -> bool {
     points.windows(2).any(|pair| {
         let (line, bounds) =
             ([pair[0], pair[1]], Rect::around(pair[0], 0.1, 0.1).union(&Rect::around(pair[1], 0.1, 0.1)));
@@ -38,12 +38,13 @@ pub fn is_blocked(points: &[Spot], obstacles: &[Rect]) -> bool {
 }
 
 /// A curve between the facing sides of two cards, or else the shortest way around the others.
-pub fn route(plan: &Plan, (from, to): (usize, usize), edge: usize) -> Vec<Spot> {
+pub fn route(plan: &Plan, (from, to): (usize, usize), edge: usize) -> Vec<Point> {
     let (start, end) = (plan.seats[from].body, plan.seats[to].body);
     let others = (0..plan.seats.len()).filter(|&card| card != from && card != to);
     let obstacles: Vec<Rect> = others.map(|card| obstacle(&plan.seats[card]).grown(2.0)).collect();
     let flip = |rect: Rect| Rect::new(rect.y, rect.x, rect.height, rect.width);
-    let upright = level_curve(flip(start), flip(end)).map(|points| points.into_iter().map(|(y, x)| (x, y)).collect());
+    let upright = level_curve(flip(start), flip(end))
+        .map(|points| points.into_iter().map(|point| Point::new(point.y, point.x)).collect());
     let curves =
         if plan.flow == Flow::Down { [upright, level_curve(start, end)] } else { [level_curve(start, end), upright] };
     if let Some(curve) = curves.into_iter().flatten().find(|curve| !is_blocked(curve, &obstacles)) {
@@ -60,24 +61,24 @@ pub fn route(plan: &Plan, (from, to): (usize, usize), edge: usize) -> Vec<Spot> 
 }
 
 /// A curve between two cards that stand side by side. Each end leans toward the other, which keeps a card's edges apart.
-fn level_curve(start: Rect, end: Rect) -> Option<Vec<Spot>> {
+fn level_curve(start: Rect, end: Rect) -> Option<Vec<Point>> {
     let port = |own: Rect, other: Rect| {
-        let rise = other.center().1 - own.center().1;
-        (
+        let rise = other.center().y - own.center().y;
+        Point::new(
             if own.x < other.x { own.right() } else { own.x },
-            own.center().1 + 0.45 * own.height * rise / (rise.abs() + 100.0),
+            own.center().y + 0.45 * own.height * rise / (rise.abs() + 100.0),
         )
     };
     let (from, to) = (port(start, end), port(end, start));
-    let before_tip = (to.0 - 8.0_f64.copysign(to.0 - from.0), to.1);
-    (start.gaps(&end).0 >= CURVE_GAP_MIN).then(|| s_curve(from, before_tip).chain([to]).collect())
+    let before_tip = Point::new(to.x - 8.0_f64.copysign(to.x - from.x), to.y);
+    (start.gaps(&end).width >= CURVE_GAP_MIN).then(|| s_curve(from, before_tip).chain([to]).collect())
 }
 
 /// A* over the points at a distance from the obstacles' corners.
-fn shortest_path([start, end]: [Spot; 2], obstacles: &[Rect], distance: f64, bounds: Rect) -> Option<Vec<Spot>> {
+fn shortest_path([start, end]: [Point; 2], obstacles: &[Rect], distance: f64, bounds: Rect) -> Option<Vec<Point>> {
     let corners = obstacles.iter().flat_map(|rect| rect.grown(distance).corners()).filter(|&it| bounds.contains(it));
     // It searches from the end, so that following `next` gives the path in order.
-    let points: Vec<Spot> = [start, end].into_iter().chain(corners).collect();
+    let points: Vec<Point> = [start, end].into_iter().chain(corners).collect();
     let length = |a: usize, b: usize| stroke_length(&[points[a], points[b]]);
     let (mut cost, mut next) = (vec![f64::INFINITY; points.len()], vec![None; points.len()]);
     let mut open: Vec<usize> = (0..points.len()).collect();
@@ -99,12 +100,12 @@ fn shortest_path([start, end]: [Spot; 2], obstacles: &[Rect], distance: f64, bou
 }
 
 /// Rounds a path's corners where there is room.
-fn rounded(path: &[Spot], obstacles: &[Rect]) -> Vec<Spot> {
+fn rounded(path: &[Point], obstacles: &[Rect]) -> Vec<Point> {
     let mut points = vec![path[0]];
     for corner in path.windows(3) {
-        let toward = |end: Spot| along(&[corner[1], end], (CORNER_RADIUS / stroke_length(&[corner[1], end])).min(0.5));
+        let toward = |end: Point| along(&[corner[1], end], (CORNER_RADIUS / stroke_length(&[corner[1], end])).min(0.5));
         let legs = [[toward(corner[0]), corner[1]], [corner[1], toward(corner[2])]];
-        let arc: Vec<Spot> = shares().map(|t| along(&legs.map(|leg| along(&leg, t)), t)).collect();
+        let arc: Vec<Point> = shares().map(|t| along(&legs.map(|leg| along(&leg, t)), t)).collect();
         points.extend(if is_blocked(&arc, obstacles) { vec![corner[1]] } else { arc });
     }
     points.extend(path.last());

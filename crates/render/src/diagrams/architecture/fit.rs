@@ -1,6 +1,6 @@
 //! Chooses the direction, the level of detail and the scale that show the most in a viewport.
 
-use view::geometry::Spot;
+use view::geometry::Size;
 use view::scene::Flow;
 
 use super::graph::Graph;
@@ -46,9 +46,9 @@ pub fn best(graph: &Graph, viewport: Viewport, may_grow: bool) -> Fitted {
         .iter()
         .flat_map(|&(detail, labels)| [Flow::Right, Flow::Down].map(|flow| Style { detail, labels, flow }));
     let choices: Vec<Sizes<'_>> = styles.map(|style| Sizes::new(graph, &layers, style)).collect();
-    let zoom_to_fit = |sizes: &Sizes<'_>| (window.0 / sizes.least().0).min(window.1 / sizes.least().1);
+    let zoom_to_fit = |sizes: &Sizes<'_>| (window.0 / sizes.least().width).min(window.1 / sizes.least().height);
     let has_values = |sizes: &Sizes<'_>| sizes.style.detail != Detail::Compact(0);
-    let fitted = |sizes: &Sizes<'_>, size: Spot, zoom: f64| {
+    let fitted = |sizes: &Sizes<'_>, size: Size, zoom: f64| {
         let (plan, routes) = sizes.place(size);
         Fitted {
             plan,
@@ -58,8 +58,8 @@ pub fn best(graph: &Graph, viewport: Viewport, may_grow: bool) -> Fitted {
             is_overview: zoom < 1.0 || !has_values(sizes),
         }
     };
-    let grown = |sizes: &Sizes<'_>, (width, height): Spot| {
-        fitted(sizes, (width.max(window.0).ceil(), height.max(window.1).ceil()), 1.0)
+    let grown = |sizes: &Sizes<'_>, Size { width, height }: Size| {
+        fitted(sizes, Size::new(width.max(window.0).ceil(), height.max(window.1).ceil()), 1.0)
     };
 
     // The picture gives up detail, and in a narrow window scrolls, before it turns. So a new label seldom turns it, and the two
@@ -69,20 +69,20 @@ pub fn best(graph: &Graph, viewport: Viewport, may_grow: bool) -> Fitted {
     let fitting = choices.iter().filter(|it| zoom_to_fit(it) >= 1.0).min_by_key(|it| (!has_values(it), is_turned(it)));
     let is_small = graph.cards.len() <= SCROLLED_CARDS_MAX;
     let scrolled =
-        choices.iter().filter(|it| is_small && viewport.scrolls && has_values(it) && it.least().0 <= window.0);
-    if let Some(lowest) = scrolled.min_by_key(|it| (is_turned(it), it.least().1 as u32))
+        choices.iter().filter(|it| is_small && viewport.scrolls && has_values(it) && it.least().width <= window.0);
+    if let Some(lowest) = scrolled.min_by_key(|it| (is_turned(it), it.least().height as u32))
         && fitting.is_none_or(|it| !has_values(it) || flow == Flow::Down && is_turned(it) && !is_turned(lowest))
     {
         return grown(lowest, lowest.least());
     }
     if may_grow && (!is_small || fitting.is_none()) {
-        let (width, height) = choices[0].least();
-        return grown(&choices[0], (1.1 * width, height));
+        let Size { width, height } = choices[0].least();
+        return grown(&choices[0], Size::new(1.1 * width, height));
     }
     let largest = || choices.iter().rev().max_by_key(|sizes| (1e3 * zoom_to_fit(sizes)) as u32);
     let sizes = fitting.or_else(largest).expect("there are levels");
     // Arrows get a share of any spare room before the cards are enlarged.
     let most = zoom_to_fit(sizes);
     let zoom = if most < 1.0 { most } else { (0.9 * most).min(viewport.scale_max / unit).max(1.0) };
-    fitted(sizes, (window.0 / zoom, window.1 / zoom), zoom)
+    fitted(sizes, Size::new(window.0 / zoom, window.1 / zoom), zoom)
 }

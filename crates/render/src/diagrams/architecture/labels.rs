@@ -1,6 +1,6 @@
 //! Makes an arrow of each call, and finds a place on it for its label.
 
-use view::geometry::{Spot, stroke_length};
+use view::geometry::{Point, Size, stroke_length};
 use view::scene::Flow;
 use view::scene::architecture::Protection;
 
@@ -38,17 +38,17 @@ fn label(protections: &[Protection], size: LabelSize) -> Label {
     let has_clock = size != LabelSize::Full && protections[0].limit.is_some();
     let width = lines.iter().map(|line| Font::SMALL.width(line)).fold(0.0, f64::max);
     let width = width + if has_clock { CLOCK_WIDTH + 8.0 } else { 12.0 };
-    Label { rect: Rect::around((0.0, 0.0), width, lines.len() as f64 * LINE_HEIGHT + 4.0), lines, has_clock }
+    Label { rect: Rect::around(Point::new(0.0, 0.0), width, lines.len() as f64 * LINE_HEIGHT + 4.0), lines, has_clock }
 }
 
 /// The width and height to reserve for an edge's labels. Those of opposite calls lie on either side of it.
-pub fn room(edge: &Edge, size: LabelSize, flow: Flow) -> Option<Spot> {
+pub fn room(edge: &Edge, size: LabelSize, flow: Flow) -> Option<Size> {
     let rects = edge.calls.iter().filter_map(|call| Some(label(call.label.as_ref()?, size).rect));
     let Rect { width, height, .. } = rects.reduce(|a, b| a.union(&b))?;
     Some(match (edge.calls.len(), flow) {
-        (1, _) => (width, height),
-        (_, Flow::Down) => (2.0 * (width + OPPOSITE_OFFSET), height),
-        _ => (width, 2.0 * (height + OPPOSITE_OFFSET)),
+        (1, _) => Size::new(width, height),
+        (_, Flow::Down) => Size::new(2.0 * (width + OPPOSITE_OFFSET), height),
+        _ => Size::new(width, 2.0 * (height + OPPOSITE_OFFSET)),
     })
 }
 
@@ -83,13 +83,16 @@ pub fn arrows(graph: &Graph, plan: &Plan, routes: &[Route], size: LabelSize) -> 
 }
 
 /// The center of a box that touches `point` on the side away from `origin`.
-fn beyond(origin: Spot, point: Spot, rect: Rect) -> Spot {
+fn beyond(origin: Point, point: Point, rect: Rect) -> Point {
     let length = 2.0 * stroke_length(&[origin, point]).max(0.1);
-    (point.0 + (point.0 - origin.0) * rect.width / length, point.1 + (point.1 - origin.1) * rect.height / length)
+    Point::new(
+        point.x + (point.x - origin.x) * rect.width / length,
+        point.y + (point.y - origin.y) * rect.height / length,
+    )
 }
 
 /// The place that is near `wish` and covers little of the other routes.
-fn clearest(mut places: Vec<Rect>, wish: Spot, routes: &[Route], own: usize) -> Option<Rect> {
+fn clearest(mut places: Vec<Rect>, wish: Point, routes: &[Route], own: usize) -> Option<Rect> {
     let distance = |rect: &Rect| stroke_length(&[rect.center(), wish]);
     places.sort_by_key(|rect| distance(rect) as u32);
     let (mut best, mut least) = (None, f64::INFINITY);

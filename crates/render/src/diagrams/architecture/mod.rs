@@ -17,8 +17,7 @@ mod place;
 use std::rc::Rc;
 
 use view::Stage;
-use view::geometry::{Spot, evenly_spaced, stroke_length};
-use view::layout::Point;
+use view::geometry::{Size, evenly_spaced, stroke_length};
 use view::placement::Placement;
 use view::scene::architecture::LayoutHandle;
 use view::sides::Sides;
@@ -37,7 +36,7 @@ pub static LAYOUT: LayoutHandle = LayoutHandle(&NewArranger(|| Box::new(Cache::d
 /// The distance between the points of a route.
 const ROUTE_STEP: f64 = 5.0;
 /// The room for arrows that a moved card leaves to other cards, horizontally and vertically.
-const CLEARANCE: Spot = (22.0, 6.0);
+const CLEARANCE: Size = Size::new(22.0, 6.0);
 
 #[derive(Default)]
 struct Cache {
@@ -49,7 +48,7 @@ struct Cache {
 #[derive(PartialEq)]
 struct Input {
     /// The moved cards, with their positions in the run.
-    moved: Vec<(usize, Point)>,
+    moved: Vec<(usize, view::layout::Point)>,
     held: Option<usize>,
     sides: Sides,
     partly_cut: Vec<(usize, usize)>,
@@ -114,8 +113,9 @@ fn finish(graph: &Graph, fitted: &Fitted, input: &Input, stack_tops: Vec<usize>)
 /// Seats each moved card at the nearest free place. If one finds none, only a held card leaves its default seat.
 fn move_cards(plan: &mut Plan, input: &Input) {
     let (placement, area) = (plan.placement(), plan.nodes_area);
-    let room =
-        |rect: Rect| Rect::around(rect.center(), rect.width + 2.0 * CLEARANCE.0, rect.height + 2.0 * CLEARANCE.1);
+    let room = |rect: Rect| {
+        Rect::around(rect.center(), rect.width + 2.0 * CLEARANCE.width, rect.height + 2.0 * CLEARANCE.height)
+    };
     let unmoved = (0..plan.seats.len()).filter(|card| input.moved.iter().all(|(moved, _)| moved != card));
     let mut taken: Vec<Rect> = unmoved.map(|card| room(obstacle(&plan.seats[card]))).collect();
     let (mut seats, mut has_room) = (plan.seats.clone(), true);

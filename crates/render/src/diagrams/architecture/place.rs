@@ -3,7 +3,7 @@
 //! The *main* axis is the direction of the calls, and the *cross* axis runs along a layer. Edges are straight within a layer and
 //! bend only in the gaps between layers, so none can pass behind a card.
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::scene::Flow;
 
 use super::detour::s_curve;
@@ -37,16 +37,25 @@ pub struct Style {
 
 impl Style {
     /// Converts between (x, y) and (main, cross).
-    fn turn(self, (a, b): Spot) -> Spot {
-        if self.flow == Flow::Down { (b, a) } else { (a, b) }
+    fn turn(self, point: Point) -> Point {
+        if self.flow == Flow::Down { Point::new(point.y, point.x) } else { point }
     }
 
-    fn card_size(self, card: &NodeSpec) -> Spot {
-        let (width, height) = self.detail.size(card);
+    /// The extent on the main axis and on the cross axis.
+    fn main_cross(self, Size { width, height }: Size) -> (f64, f64) {
+        if self.flow == Flow::Down { (height, width) } else { (width, height) }
+    }
+
+    fn size(self, main: f64, cross: f64) -> Size {
+        if self.flow == Flow::Down { Size::new(cross, main) } else { Size::new(main, cross) }
+    }
+
+    fn card_size(self, card: &NodeSpec) -> Size {
+        let Size { width, height } = self.detail.size(card);
         match self.detail {
-            Detail::Compact(0) => ((card.label_width + 12.0).max(60.0), height + 4.0),
-            Detail::Compact(_) => ((card.label_width + 12.0).max(86.0), height),
-            _ => (width, height),
+            Detail::Compact(0) => Size::new((card.label_width + 12.0).max(60.0), height + 4.0),
+            Detail::Compact(_) => Size::new((card.label_width + 12.0).max(86.0), height),
+            _ => Size::new(width, height),
         }
     }
 }
@@ -54,8 +63,8 @@ impl Style {
 /// The line of an edge, and the center of the room for its label.
 #[derive(Clone, Default)]
 pub struct Route {
-    pub points: Vec<Spot>,
-    pub label: Option<Spot>,
+    pub points: Vec<Point>,
+    pub label: Option<Point>,
 }
 
 /// The room that something takes on the cross axis, on either side of its center line.
@@ -81,7 +90,7 @@ struct Segment {
     edge: usize,
     ends: [usize; 2],
     /// The size of the label that it carries.
-    label: Option<Spot>,
+    label: Option<(f64, f64)>,
 }
 
 impl Segment {
@@ -104,7 +113,7 @@ pub struct Sizes<'a> {
     pub style: Style,
     graph: &'a Graph,
     layers: &'a Layers,
-    bodies: Vec<Spot>,
+    bodies: Vec<(f64, f64)>,
     /// By vertex.
     spans: Vec<Span>,
     /// The length of each layer on the main axis.
@@ -118,7 +127,7 @@ impl<'a> Sizes<'a> {
             style,
             graph,
             layers,
-            bodies: graph.cards.iter().map(|card| style.turn(style.card_size(card))).collect(),
+            bodies: graph.cards.iter().map(|card| style.main_cross(style.card_size(card))).collect(),
             spans: vec![Span::centered(LANE); layers.layer_of.len()],
             depths: vec![0.0; layers.rows.len()],
             gaps: vec![Gap::default(); layers.rows.len() - 1],
@@ -129,7 +138,7 @@ impl<'a> Sizes<'a> {
     }
 
     fn measure_cards(&mut self) {
-        let (status_main, status_cross) = self.style.turn((0.0, self.style.detail.status_height()));
+        let (status_main, status_cross) = self.style.main_cross(Size::new(0.0, self.style.detail.status_height()));
         for (card, &(main, cross)) in self.bodies.iter().enumerate() {
             let after = cross / 2.0 + status_cross.max(STACK_OFFSET + 2.0);
             self.spans[card] = Span { before: cross / 2.0 + STACK_OFFSET, after };
@@ -145,7 +154,8 @@ impl<'a> Sizes<'a> {
 
     fn measure_edges(&mut self) {
         for (index, (edge, chain)) in self.graph.edges.iter().zip(&self.layers.chains).enumerate() {
-            let mut label = labels::room(edge, self.style.labels, self.style.flow).map(|size| self.style.turn(size));
+            let mut label =
+                labels::room(edge, self.style.labels, self.style.flow).map(|size| self.style.main_cross(size));
             // A long edge has its label in its first lane.
             if let Some((main, cross)) = label.take_if(|_| chain.len() > 2) {
                 self.spans[chain[1]] = Span::centered(cross + 5.0);
@@ -175,21 +185,22 @@ impl<'a> Sizes<'a> {
     }
 
     /// The least width and height of the picture.
-    pub fn least(&self) -> Spot {
+    pub fn least(&self) -> Size {
         let main = self.depths.iter().sum::<f64>() + self.gaps.iter().map(|gap| gap.least).sum::<f64>();
         let labeled = self.gaps.iter().filter(|gap| gap.straight > 0.0);
         let gaps = labeled.map(|gap| gap.segments.iter().map(|segment| segment.span().width()).sum());
         let cross = self.layers.rows.iter().map(|row| self.row_width(row)).chain(gaps).fold(0.0, f64::max);
-        self.style.turn((main + 2.0 * MARGIN, cross + 2.0 * MARGIN))
+        self.style.size(main + 2.0 * MARGIN, cross + 2.0 * MARGIN)
     }
 
     /// Fills a picture of this size, which is at least [`Self::least`].
-    pub fn place(&self, size: Spot) -> (Plan, Vec<Route>) {
-        let (main, cross) = self.style.turn(size);
+    pub fn place(&self, size: Size) -> (Plan, Vec<Route>) {
+        let (main, cross) = self.style.main_cross(size);
         let (starts, centers) = (self.layer_starts(main), self.centers(cross));
-        let seat = |(card, &body): (usize, &Spot)| {
+        let seat = |(card, &body): (usize, &(f64, f64))| {
             let layer = self.layers.layer_of[card];
-            let (center, (width, height)) = ((starts[layer] + body.0 / 2.0, centers[card]), self.style.turn(body));
+            let center = Point::new(starts[layer] + body.0 / 2.0, centers[card]);
+            let Size { width, height } = self.style.size(body.0, body.1);
             Seat::new(layer, self.style.detail, Rect::around(self.style.turn(center), width, height))
         };
         let mut routes = vec![Route::default(); self.graph.edges.len()];
@@ -199,7 +210,7 @@ impl<'a> Sizes<'a> {
         for ((route, edge), chain) in routes.iter_mut().zip(&self.graph.edges).zip(&self.layers.chains) {
             if let [_, lane, _, ..] = chain[..] {
                 let layer = self.layers.layer_of[lane];
-                route.label = Some((starts[layer] + self.depths[layer] / 2.0, centers[lane]));
+                route.label = Some(Point::new(starts[layer] + self.depths[layer] / 2.0, centers[lane]));
             }
             for point in route.points.iter_mut().chain(&mut route.label) {
                 *point = self.style.turn(*point);
@@ -208,14 +219,15 @@ impl<'a> Sizes<'a> {
                 route.points.reverse();
             }
         }
-        let (bounds, seats) = (Rect::new(0.0, 0.0, size.0, size.1), self.bodies.iter().enumerate().map(seat).collect());
+        let (bounds, seats) =
+            (Rect::new(0.0, 0.0, size.width, size.height), self.bodies.iter().enumerate().map(seat).collect());
         let nodes_area = bounds.grown(-STACK_OFFSET - 1.0);
         (Plan { bounds, map: bounds, nodes_area, flow: self.style.flow, seats, ..Plan::default() }, routes)
     }
 
     /// The start of each layer on the main axis. A short gap with many edges gets more of the spare room.
     fn layer_starts(&self, length: f64) -> Vec<f64> {
-        let spare = (length - self.style.turn(self.least()).0).max(0.0);
+        let spare = (length - self.style.main_cross(self.least()).0).max(0.0);
         let slack = (spare - (spare / 3.0).min(24.0)).min(GAP_SLACK_MAX * self.gaps.len() as f64);
         let weight = |gap: &Gap| gap.segments.len() as f64 / gap.least.sqrt();
         let total: f64 = self.gaps.iter().map(weight).sum();
@@ -283,15 +295,15 @@ impl<'a> Sizes<'a> {
         let straight_from = start + (end - start - gap.straight) * travel(0) / (travel(0) + travel(1));
         for (&(segment, [from, to]), &lane) in segments.iter().zip(&lanes) {
             let route = &mut routes[segment.edge];
-            route.points.extend(self.bodies.get(segment.ends[0]).map(|body| (starts[layer] + body.0, from)));
+            route.points.extend(self.bodies.get(segment.ends[0]).map(|body| Point::new(starts[layer] + body.0, from)));
             if gap.straight > 0.0 {
-                route.points.extend(s_curve((start, from), (straight_from, lane)));
-                route.points.extend(s_curve((straight_from + gap.straight, lane), (end, to)));
-                route.label = Some((straight_from + gap.straight / 2.0, lane));
+                route.points.extend(s_curve(Point::new(start, from), Point::new(straight_from, lane)));
+                route.points.extend(s_curve(Point::new(straight_from + gap.straight, lane), Point::new(end, to)));
+                route.label = Some(Point::new(straight_from + gap.straight / 2.0, lane));
             } else {
-                route.points.extend(s_curve((start, from), (end, to)));
+                route.points.extend(s_curve(Point::new(start, from), Point::new(end, to)));
             }
-            route.points.push((end + TIP, to));
+            route.points.push(Point::new(end + TIP, to));
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Draws cumulative distributions as step lines.
 
+use view::geometry::Point;
 use view::pane::{Cdf, Scale, axis_fraction, format_value, ticks};
 use view::shapes::Anchor;
 
@@ -27,11 +28,11 @@ impl Draw for Cdf {
         let grid = stroke(Color::Mute, 0.3);
         let mut drawing = BlockDrawing::default();
         let out = drawing.decoration("plot");
-        label(out, (0.0, LINE_HEIGHT / 2.0), &self.caption, Anchor::Start);
+        label(out, Point::new(0.0, LINE_HEIGHT / 2.0), &self.caption, Anchor::Start);
         for percent in [0, 25, 50, 75, 100] {
             let y = y(f64::from(percent) / 100.0);
-            out.line(&[(LEFT, y), (right, y)], grid);
-            label(out, (LEFT - 6.0, y), &format!("{percent} %"), Anchor::End);
+            out.line(&[Point::new(LEFT, y), Point::new(right, y)], grid);
+            label(out, Point::new(LEFT - 6.0, y), &format!("{percent} %"), Anchor::End);
         }
         let marks = match self.scale {
             Scale::Log => log_ticks(low, high),
@@ -40,26 +41,27 @@ impl Draw for Cdf {
         for value in marks {
             let name = format_value(value, self.decimals, false);
             let middle = x(value).min(width - text_width(&name, false) / 2.0);
-            out.line(&[(x(value), top), (x(value), bottom + 4.0)], grid);
-            label(out, (middle, bottom + 14.0), &name, Anchor::Middle);
+            out.line(&[Point::new(x(value), top), Point::new(x(value), bottom + 4.0)], grid);
+            label(out, Point::new(middle, bottom + 14.0), &name, Anchor::Middle);
         }
-        label(out, (f64::midpoint(LEFT, right), bottom + 32.0), &self.axis, Anchor::Middle);
+        label(out, Point::new(f64::midpoint(LEFT, right), bottom + 32.0), &self.axis, Anchor::Middle);
         // A curve whose samples all lack a value stays at zero for as far as anything was measured.
         let furthest = self.curves.iter().filter_map(|curve| Some(curve.counts.last()?.0)).max().unwrap_or(low);
         for (index, curve) in self.curves.iter().enumerate().filter(|(_, curve)| curve.total > 0) {
             let (mut points, mut below) = (Vec::new(), 0);
             for &(value, count) in &curve.counts {
-                points.extend([below, below + count].map(|sum| (x(value), y(sum as f64 / curve.total as f64))));
+                points
+                    .extend([below, below + count].map(|sum| Point::new(x(value), y(sum as f64 / curve.total as f64))));
                 below += count;
             }
             if below == 0 {
-                points = vec![(LEFT, bottom), (x(furthest), bottom)];
+                points = vec![Point::new(LEFT, bottom), Point::new(x(furthest), bottom)];
             }
             series_line(out, &points, Color::Hue(index as u32), index, 2.0);
         }
         for (index, curve) in (0..).zip(&self.curves) {
             let Some(median) = curve.reference else { continue };
-            diamond(out, (x(median), y(0.5)), Color::Hue(index));
+            diamond(out, Point::new(x(median), y(0.5)), Color::Hue(index));
         }
         drawing.grow_to(width, bottom + 44.0);
         if self.curves.len() > 1 {
@@ -85,8 +87,8 @@ fn add_legend(cdf: &Cdf, drawing: &mut BlockDrawing) {
     for (index, curve) in cdf.curves.iter().enumerate() {
         let (x, y) = ((index % columns) as f64 * step, top + ((index / columns) as f64 + 0.5) * LINE_HEIGHT);
         let out = drawing.decoration("legend");
-        series_line(out, &[(x, y), (x + SWATCH, y)], Color::Hue(index as u32), index, 2.0);
-        text(out, (x + SWATCH + 6.0, y), &curve.label, TextStyle::Plain, Anchor::Start, Color::Ink);
+        series_line(out, &[Point::new(x, y), Point::new(x + SWATCH, y)], Color::Hue(index as u32), index, 2.0);
+        text(out, Point::new(x + SWATCH + 6.0, y), &curve.label, TextStyle::Plain, Anchor::Start, Color::Ink);
         drawing.grow_to(0.0, y + LINE_HEIGHT / 2.0);
     }
 }

@@ -1,5 +1,6 @@
 //! Draws charts: axes, lines, bands, and a label at the end of each series.
 
+use view::geometry::Point;
 use view::pane::{Chart, Pattern, Pieces, Scale, axis_fraction, format_value, ticks, time};
 use view::shapes::Anchor;
 
@@ -58,7 +59,7 @@ impl Draw for Chart {
         let top = FLAG_HEIGHT * caption.len() as f64 + if named { 28.0 } else { 14.0 };
         let out = drawing.decoration("caption");
         for (index, line) in caption.iter().enumerate() {
-            label(out, (0.0, LINE_HEIGHT / 2.0 + FLAG_HEIGHT * index as f64), line, Anchor::Start);
+            label(out, Point::new(0.0, LINE_HEIGHT / 2.0 + FLAG_HEIGHT * index as f64), line, Anchor::Start);
         }
         let names = self.series.iter().zip(&visible).filter(|(_, (line, band))| !line.is_empty() || !band.is_empty());
         let room = names.map(|(series, _)| LEADER + item_width(&series.item) + 5.0).fold(10.0, f64::max);
@@ -71,20 +72,20 @@ impl Draw for Chart {
         for (value, tick_label) in &marks {
             let y = plot.y(*value as f64);
             let out = drawing.decoration(&format!("value {tick_label}"));
-            out.line(&[(left, y), (right, y)], stroke(Color::Mute, 0.3));
-            label(out, (left - 6.0, y), tick_label, Anchor::End);
+            out.line(&[Point::new(left, y), Point::new(right, y)], stroke(Color::Mute, 0.3));
+            label(out, Point::new(left - 6.0, y), tick_label, Anchor::End);
         }
         let most = ((right - left) / 52.0).clamp(2.0, 12.0) as u32;
         let signed = |at: u64| i64::try_from(at).unwrap_or(i64::MAX);
         for at in ticks(signed(from), signed(until), most).into_iter().map(i64::unsigned_abs) {
             let out = drawing.decoration(&format!("time {at}"));
-            out.line(&[(plot.x(at), bottom), (plot.x(at), bottom + 4.0)], stroke(Color::Mute, 1.0));
-            label(out, (plot.x(at), bottom + 14.0), &time(at), Anchor::Middle);
+            out.line(&[Point::new(plot.x(at), bottom), Point::new(plot.x(at), bottom + 4.0)], stroke(Color::Mute, 1.0));
+            label(out, Point::new(plot.x(at), bottom + 14.0), &time(at), Anchor::Middle);
         }
         for limit in &self.limits {
             let y = plot.y(limit.value as f64);
             let out = drawing.decoration(&format!("limit {}", limit.value));
-            out.line(&[(left, y), (right, y)], stroke(Color::Mute, 1.2));
+            out.line(&[Point::new(left, y), Point::new(right, y)], stroke(Color::Mute, 1.2));
         }
         let ends = ends(&plot, &visible);
         for (index, ((series, (line, band)), end)) in self.series.iter().zip(&visible).zip(ends).enumerate() {
@@ -104,22 +105,22 @@ impl Draw for Chart {
             }
             if let Some((end, y)) = end {
                 // The leader is thin and dashed so that it does not look like data.
-                out.segments(&dashes(end, (right + LEADER - 2.0, y)), stroke(Color::Mute, 0.6));
-                draw_item(out, &series.item, (right + LEADER, y));
+                out.segments(&dashes(end, Point::new(right + LEADER - 2.0, y)), stroke(Color::Mute, 0.6));
+                draw_item(out, &series.item, Point::new(right + LEADER, y));
             }
         }
         for limit in self.limits.iter().filter(|limit| !limit.item.text.is_empty()) {
             let y = plot.y(limit.value as f64) - 8.0;
             let out = drawing.decoration(&format!("limit {} name", limit.value));
-            text(out, (left + 4.0, y), &limit.item.text, TextStyle::Halo, Anchor::Start, Color::Ink);
+            text(out, Point::new(left + 4.0, y), &limit.item.text, TextStyle::Halo, Anchor::Start, Color::Ink);
         }
         drawing.playhead(self.now, (from, until), plot.area);
         for point in &self.points {
             let x = plot.x(point.at);
             let key = format!("{}@{}", item_key(&point.item), point.at);
-            let out = drawing.part(key, Some(point.item.clone()), Rect::around((x, bottom), 24.0, 24.0));
-            out.line(&[(x, top), (x, bottom)], stroke(Color::Mute, 1.0));
-            diamond(out, (x, bottom), point.item.style.hue.map_or(Color::Panel, Color::Hue));
+            let out = drawing.part(key, Some(point.item.clone()), Rect::around(Point::new(x, bottom), 24.0, 24.0));
+            out.line(&[Point::new(x, top), Point::new(x, bottom)], stroke(Color::Mute, 1.0));
+            diamond(out, Point::new(x, bottom), point.item.style.hue.map_or(Color::Panel, Color::Hue));
         }
         drawing.grow_to(right + room, bottom + AXIS_HEIGHT);
         drawing
@@ -127,11 +128,11 @@ impl Draw for Chart {
 }
 
 /// Returns each visible series' end point and the y of its label, spread so that labels do not overlap.
-fn ends(plot: &Plot, visible: &[(Pieces, Pieces)]) -> Vec<Option<((f64, f64), f64)>> {
+fn ends(plot: &Plot, visible: &[(Pieces, Pieces)]) -> Vec<Option<(Point, f64)>> {
     let end = |(line, band): &(Pieces, Pieces)| {
         let (at, (low, high)) = line.last().or(band.last())?.last()?;
         let y = plot.y(low / 2.0 + high / 2.0);
-        Some(((plot.x(*at), y), y))
+        Some((Point::new(plot.x(*at), y), y))
     };
     let mut ends: Vec<_> = visible.iter().map(end).collect();
     let [_, top, _, bottom] = plot.area;
@@ -159,14 +160,14 @@ fn ends(plot: &Plot, visible: &[(Pieces, Pieces)]) -> Vec<Option<((f64, f64), f6
 
 /// Draws one piece of a band. It is translucent, so that lines and other bands show through.
 fn draw_band(out: &mut Drawing, plot: &Plot, piece: &[(u64, (f64, f64))], color: Color) {
-    let upper = piece.iter().map(|(at, (_, high))| (plot.x(*at), plot.y(*high)));
-    let lower = piece.iter().rev().map(|(at, (low, _))| (plot.x(*at), plot.y(*low)));
+    let upper = piece.iter().map(|(at, (_, high))| Point::new(plot.x(*at), plot.y(*high)));
+    let lower = piece.iter().rev().map(|(at, (low, _))| Point::new(plot.x(*at), plot.y(*low)));
     out.polygons(&[upper.chain(lower).collect()], fill(color).class(StyleClass::Area));
 }
 
 /// Draws one piece of a series, or a dot for a single sample.
 fn draw_line(out: &mut Drawing, plot: &Plot, piece: &[(u64, (f64, f64))], color: Color, index: usize, width: f64) {
-    let points: Vec<(f64, f64)> = piece.iter().map(|(at, (value, _))| (plot.x(*at), plot.y(*value))).collect();
+    let points: Vec<Point> = piece.iter().map(|(at, (value, _))| Point::new(plot.x(*at), plot.y(*value))).collect();
     match points[..] {
         [point] => out.circle(point, 3.0, fill(color).stroke(Color::Ink, 1.0)),
         _ => series_line(out, &points, color, index, width),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use view::geometry::Point;
 use view::pane::Item;
 use view::shapes::Anchor;
 
@@ -105,7 +106,7 @@ impl BlockDrawing {
         if caption.is_empty() {
             return 0.0;
         }
-        label(self.decoration("caption"), (0.0, LINE_HEIGHT / 2.0), caption, Anchor::Start);
+        label(self.decoration("caption"), Point::new(0.0, LINE_HEIGHT / 2.0), caption, Anchor::Start);
         LINE_HEIGHT
     }
 
@@ -120,8 +121,8 @@ impl BlockDrawing {
         let [left, top, right, bottom] = area;
         let x = left + (now - from) as f64 / (until - from).max(1) as f64 * (right - left);
         let out = self.decoration("now");
-        out.line(&[(x, top), (x, bottom)], stroke(Color::Ink, 1.5));
-        out.circle((x, bottom), 5.0, fill(Color::Ink).stroke(Color::Panel, 1.5));
+        out.line(&[Point::new(x, top), Point::new(x, bottom)], stroke(Color::Ink, 1.5));
+        out.circle(Point::new(x, bottom), 5.0, fill(Color::Ink).stroke(Color::Panel, 1.5));
         self.times = Some(TimeAxis { area, from, until, now });
     }
 
@@ -141,8 +142,8 @@ impl BlockDrawing {
             let y = top - FLAG_HEIGHT * (last + 1 - line) as f64;
             let (beside, anchor) = if before { (x - 5.0, Anchor::End) } else { (x + 5.0, Anchor::Start) };
             let out = self.decoration(&format!("flag {name}"));
-            out.segments(&dashes((*x, y + 2.0), (*x, bottom)), stroke(Color::Ink, 1.5));
-            text(out, (beside, y + FLAG_HEIGHT / 2.0), name, TextStyle::Halo, anchor, Color::Ink);
+            out.segments(&dashes(Point::new(*x, y + 2.0), Point::new(*x, bottom)), stroke(Color::Ink, 1.5));
+            text(out, Point::new(beside, y + FLAG_HEIGHT / 2.0), name, TextStyle::Halo, anchor, Color::Ink);
         }
     }
 
@@ -150,7 +151,7 @@ impl BlockDrawing {
     pub(super) fn cell(&mut self, key: &str, items: &[Item], mut x: f64, y: f64) {
         for item in items {
             let area = Rect::new(x, y - LINE_HEIGHT / 2.0, item_width(item), LINE_HEIGHT);
-            draw_item(self.part(format!("{key}/{}", item_key(item)), Some(item.clone()), area), item, (x, y));
+            draw_item(self.part(format!("{key}/{}", item_key(item)), Some(item.clone()), area), item, Point::new(x, y));
             x += area.width + ITEM_GAP;
         }
     }

@@ -1,5 +1,6 @@
 //! Draws name-value lists and wrapped text.
 
+use view::geometry::Point;
 use view::pane::{Facts, Item, Text};
 use view::shapes::Anchor;
 
@@ -21,12 +22,19 @@ impl Draw for Facts {
         for group in &self.groups {
             if !group.title.is_empty() {
                 let out = drawing.decoration(&group.title);
-                text(out, (0.0, y + LINE_HEIGHT / 2.0), &group.title, TextStyle::Bold, Anchor::Start, Color::Mute);
+                text(
+                    out,
+                    Point::new(0.0, y + LINE_HEIGHT / 2.0),
+                    &group.title,
+                    TextStyle::Bold,
+                    Anchor::Start,
+                    Color::Mute,
+                );
                 y += LINE_HEIGHT;
             }
             for fact in &group.facts {
                 let key = format!("{}/{}", group.title, fact.name);
-                label(drawing.decoration(&key), (0.0, y + LINE_HEIGHT / 2.0), &fact.name, Anchor::Start);
+                label(drawing.decoration(&key), Point::new(0.0, y + LINE_HEIGHT / 2.0), &fact.name, Anchor::Start);
                 if !beside {
                     y += LINE_HEIGHT;
                 }
@@ -53,10 +61,10 @@ impl Draw for Text {
             let first = Item { text: rows.first().cloned().unwrap_or_default(), ..line.clone() };
             let mut right = cell_width(std::slice::from_ref(&first));
             let mut out = Drawing::default();
-            draw_item(&mut out, &first, (0.0, y + LINE_HEIGHT / 2.0));
+            draw_item(&mut out, &first, Point::new(0.0, y + LINE_HEIGHT / 2.0));
             for row in rows.iter().skip(1) {
                 y += 18.0;
-                text(&mut out, (lead, y + LINE_HEIGHT / 2.0), row, style, Anchor::Start, Color::Ink);
+                text(&mut out, Point::new(lead, y + LINE_HEIGHT / 2.0), row, style, Anchor::Start, Color::Ink);
                 right = right.max(lead + text_width(row, false));
             }
             y += LINE_HEIGHT;

@@ -1,5 +1,6 @@
 //! Draws grids of equal cells, with their legend.
 
+use view::geometry::Point;
 use view::pane::{Cell, Grid, Pattern, Sign};
 use view::shapes::Anchor;
 
@@ -27,10 +28,10 @@ impl Draw for Grid {
         let pitch = ((width - left) / count).max(MIN_CELL_WIDTH);
         let mut y = drawing.caption(&self.caption);
         let out = drawing.decoration("columns");
-        label(out, (0.0, y + LINE_HEIGHT / 2.0), &self.corner, Anchor::Start);
+        label(out, Point::new(0.0, y + LINE_HEIGHT / 2.0), &self.corner, Anchor::Start);
         for (index, title) in self.columns.iter().enumerate() {
             let x = left + pitch * (index as f64 + 0.5) - GAP / 2.0;
-            label(out, (x, y + LINE_HEIGHT / 2.0), title, Anchor::Middle);
+            label(out, Point::new(x, y + LINE_HEIGHT / 2.0), title, Anchor::Middle);
         }
         y += LINE_HEIGHT;
         for row in &self.rows {
@@ -57,7 +58,7 @@ impl Draw for Grid {
                 (x, y) = (0.0, y + LINE_HEIGHT);
             }
             draw_cell(&mut legend, sample, Rect::new(x, y + 5.0, SAMPLE, LINE_HEIGHT - 10.0), "");
-            label(&mut legend, (x + SAMPLE + 6.0, y + LINE_HEIGHT / 2.0), &sample.item.text, Anchor::Start);
+            label(&mut legend, Point::new(x + SAMPLE + 6.0, y + LINE_HEIGHT / 2.0), &sample.item.text, Anchor::Start);
             x += room;
         }
         if !self.legend.is_empty() {
@@ -78,15 +79,17 @@ fn draw_cell(out: &mut Drawing, cell: &Cell, area: Rect, content: &str) {
         Pattern::Fault => out.polygons(&outline, fill(hue).stroke(Color::Ink, 1.5)),
         _ => out.polygons(&outline, background_style(&cell.item)),
     }
-    let (x, y) = area.center();
+    let Point { x, y } = area.center();
     let (right, below) = (area.right() - 2.0, area.bottom() - 2.5);
     for sign in &cell.signs {
         match sign {
-            Sign::Before => text(out, (area.x - 1.0, y), "›", TextStyle::Plain, Anchor::Start, Color::Ink),
-            Sign::Below => out.line(&[(x - 5.0, below), (x + 5.0, below)], stroke(Color::Ink, 1.5)),
-            Sign::After => out.line(&[(right, area.y), (right, area.bottom())], stroke(Color::Ink, 4.0)),
+            Sign::Before => text(out, Point::new(area.x - 1.0, y), "›", TextStyle::Plain, Anchor::Start, Color::Ink),
+            Sign::Below => out.line(&[Point::new(x - 5.0, below), Point::new(x + 5.0, below)], stroke(Color::Ink, 1.5)),
+            Sign::After => {
+                out.line(&[Point::new(right, area.y), Point::new(right, area.bottom())], stroke(Color::Ink, 4.0))
+            }
         }
     }
     let (color, style) = text_style(&cell.item);
-    text(out, (x, y), &ellipsize(content, area.width), style, Anchor::Middle, color);
+    text(out, Point::new(x, y), &ellipsize(content, area.width), style, Anchor::Middle, color);
 }

@@ -1,5 +1,6 @@
 //! Draws histograms, with a flag for each percentile.
 
+use view::geometry::Point;
 use view::pane::{Histogram, Limit, Scale, format_value, ticks};
 use view::shapes::Anchor;
 
@@ -23,7 +24,7 @@ impl Draw for Histogram {
         let caption = wrap_text(&format!("{}{comma}{}", self.caption, self.unit), width);
         let out = drawing.decoration("caption");
         for (index, line) in caption.iter().enumerate() {
-            label(out, (0.0, LINE_HEIGHT * (index as f64 + 0.5)), line, Anchor::Start);
+            label(out, Point::new(0.0, LINE_HEIGHT * (index as f64 + 0.5)), line, Anchor::Start);
         }
         let top = LINE_HEIGHT * caption.len() as f64 + FLAG_HEIGHT * self.marks.len() as f64 + 4.0;
         let bottom = top + PLOT_HEIGHT;
@@ -36,16 +37,16 @@ impl Draw for Histogram {
         for count in ticks(0, most as i64, 3) {
             let y = bottom - count as f64 / most * PLOT_HEIGHT;
             let out = drawing.decoration(&format!("count {count}"));
-            out.line(&[(left, y), (right, y)], stroke(Color::Mute, 0.3));
-            label(out, (left - 6.0, y), &count.to_string(), Anchor::End);
+            out.line(&[Point::new(left, y), Point::new(right, y)], stroke(Color::Mute, 0.3));
+            label(out, Point::new(left - 6.0, y), &count.to_string(), Anchor::End);
         }
         let step = (right - left) / bars.counts.len() as f64;
         let bar = |(place, count): (usize, &f64)| {
             let (from, y) = (left + step * place as f64, bottom - count / most * PLOT_HEIGHT);
             let until = from + step - (step / 4.0).min(1.0);
-            [(from, bottom), (from, y), (until, y), (until, bottom)]
+            [Point::new(from, bottom), Point::new(from, y), Point::new(until, y), Point::new(until, bottom)]
         };
-        let points: Vec<(f64, f64)> = bars.counts.iter().enumerate().flat_map(bar).collect();
+        let points: Vec<Point> = bars.counts.iter().enumerate().flat_map(bar).collect();
         drawing.decoration("bars").polygons(&[points], fill(Color::Mute));
         let marks = match self.scale {
             Scale::Log => log_ticks(bars.low, bars.high),
@@ -56,10 +57,10 @@ impl Draw for Histogram {
             let (at, content) = (x(self.position(value, &bars)), format_value(value, self.decimals, false));
             let half = text_width(&content, false) / 2.0;
             let out = drawing.decoration(&format!("value {value}"));
-            out.line(&[(at, bottom), (at, bottom + 4.0)], stroke(Color::Mute, 1.0));
+            out.line(&[Point::new(at, bottom), Point::new(at, bottom + 4.0)], stroke(Color::Mute, 1.0));
             // Skip a label that would overlap the previous one.
             if at - half >= free {
-                label(out, (at.min(wide - half), bottom + 13.0), &content, Anchor::Middle);
+                label(out, Point::new(at.min(wide - half), bottom + 13.0), &content, Anchor::Middle);
                 free = at + half + 5.0;
             }
         }

@@ -1,6 +1,6 @@
 //! Measures and draws an item: its bar, background, mark and text.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::pane::{Item, Mark, Pattern};
 use view::shapes::Anchor;
 
@@ -97,10 +97,10 @@ pub(super) fn background_style(item: &Item) -> Style {
 }
 
 /// Draws an item that starts at `x` and is centered on `y`.
-pub(super) fn draw_item(out: &mut Drawing, item: &Item, (mut x, y): Spot) {
+pub(super) fn draw_item(out: &mut Drawing, item: &Item, Point { mut x, y }: Point) {
     let (mut color, style) = text_style(item);
     if let Some(filled_ppm) = item.filled_ppm {
-        draw_bar(out, item, filled_ppm, (x, y));
+        draw_bar(out, item, filled_ppm, Point::new(x, y));
         x += bar_width(item) + 6.0;
         // The bar has the hue, so the text has no background.
         color = match item.style.pattern {
@@ -115,13 +115,13 @@ pub(super) fn draw_item(out: &mut Drawing, item: &Item, (mut x, y): Spot) {
         x += PAD;
     }
     if let Some(mark) = item.style.mark {
-        draw_mark(out, mark, (x, y), color);
+        draw_mark(out, mark, Point::new(x, y), color);
         x += MARK_SIZE + 4.0;
     }
-    text(out, (x, y), &item.text, style, Anchor::Start, color);
+    text(out, Point::new(x, y), &item.text, style, Anchor::Start, color);
 }
 
-fn draw_bar(out: &mut Drawing, item: &Item, filled_ppm: u32, (x, y): Spot) {
+fn draw_bar(out: &mut Drawing, item: &Item, filled_ppm: u32, Point { x, y }: Point) {
     let bar = Rect::new(x, y - BAR_HEIGHT / 2.0, bar_width(item), BAR_HEIGHT);
     let length = |ppm: u32| bar.width * f64::from(ppm.min(1_000_000)) / 1e6;
     out.rect(bar, PILL_RADIUS, fill(Color::Panel));
@@ -132,7 +132,7 @@ fn draw_bar(out: &mut Drawing, item: &Item, filled_ppm: u32, (x, y): Spot) {
     out.rect(bar, PILL_RADIUS, stroke(Color::Ink, 1.5));
     if let Some(due_ppm) = item.due_ppm {
         let x = x + length(due_ppm);
-        out.line(&[(x, y - 8.0), (x, y + 6.0)], stroke(Color::Ink, 2.0).dashed(&[4.0, 1.0]));
+        out.line(&[Point::new(x, y - 8.0), Point::new(x, y + 6.0)], stroke(Color::Ink, 2.0).dashed(&[4.0, 1.0]));
     }
 }
 
@@ -140,13 +140,13 @@ fn draw_bar(out: &mut Drawing, item: &Item, filled_ppm: u32, (x, y): Spot) {
 #[must_use]
 pub fn mark_figures(mark: Mark) -> Vec<Figure> {
     let mut out = Drawing::default();
-    draw_mark(&mut out, mark, (0.0, MARK_SIZE / 2.0), Color::Ink);
+    draw_mark(&mut out, mark, Point::new(0.0, MARK_SIZE / 2.0), Color::Ink);
     out.0
 }
 
 /// Draws a mark that starts at `x` and is centered on `y`.
-pub(super) fn draw_mark(out: &mut Drawing, mark: Mark, (x, y): Spot, color: Color) {
-    let at = |dx: f64, dy: f64| (x + dx, y - MARK_SIZE / 2.0 + dy);
+pub(super) fn draw_mark(out: &mut Drawing, mark: Mark, Point { x, y }: Point, color: Color) {
+    let at = |dx: f64, dy: f64| Point::new(x + dx, y - MARK_SIZE / 2.0 + dy);
     let line = stroke(color, 2.0);
     match mark {
         Mark::Leads => {

@@ -1,5 +1,6 @@
 //! Draws lanes: spans, points and arrows along one axis.
 
+use view::geometry::Point;
 use view::pane::{Axis, Lane, Lanes, Pattern, Span, ticks};
 use view::shapes::Anchor;
 
@@ -49,8 +50,8 @@ impl Draw for Lanes {
             // At the right edge a label ends where the axis does.
             let anchor = if x(at) > right - 20.0 { Anchor::End } else { Anchor::Middle };
             let out = drawing.decoration(&format!("tick {at}"));
-            out.line(&[(x(at), top), (x(at), bottom)], stroke(Color::Mute, 0.5));
-            label(out, (x(at), bottom + 14.0), &self.axis_label(at), anchor);
+            out.line(&[Point::new(x(at), top), Point::new(x(at), bottom)], stroke(Color::Mute, 0.5));
+            label(out, Point::new(x(at), bottom + 14.0), &self.axis_label(at), anchor);
         }
         // Lane headings come first, so that the arrow keys move from span to span.
         let middle = |count: usize, top: f64| top + LINE_HEIGHT * count as f64 / 2.0;
@@ -58,7 +59,9 @@ impl Draw for Lanes {
             let key = item_key(&lane.head);
             let y = middle(*count, top);
             drawing.cell(&format!("{key}/head"), std::slice::from_ref(&lane.head), indent(lane), y);
-            drawing.decoration(&format!("{key}/line")).line(&[(left, y), (right, y)], stroke(Color::Mute, 1.0));
+            drawing
+                .decoration(&format!("{key}/line"))
+                .line(&[Point::new(left, y), Point::new(right, y)], stroke(Color::Mute, 1.0));
         }
         let marks: Vec<_> = self.marks.iter().map(|mark| (x(mark.at), mark.item.text.clone())).collect();
         drawing.flags(&marks, right + 12.0, top, bottom);
@@ -79,21 +82,26 @@ impl Draw for Lanes {
             for point in &lane.points {
                 let (x, radius) = (x(point.at), 6.0);
                 let key = format!("{key}/{}@{}", item_key(&point.item), point.at);
-                let out = drawing.part(key, Some(point.item.clone()), Rect::around((x, middle), 24.0, 24.0));
+                let out = drawing.part(key, Some(point.item.clone()), Rect::around(Point::new(x, middle), 24.0, 24.0));
                 let color = point.item.style.hue.map_or(Color::Panel, Color::Hue);
-                out.circle((x, middle), radius, fill(color).stroke(Color::Ink, 1.5));
+                out.circle(Point::new(x, middle), radius, fill(color).stroke(Color::Ink, 1.5));
                 if let Some(mark) = point.item.style.mark {
-                    draw_mark(out, mark, (x - MARK_SIZE / 2.0, middle - radius - MARK_SIZE / 2.0), Color::Ink);
+                    draw_mark(
+                        out,
+                        mark,
+                        Point::new(x - MARK_SIZE / 2.0, middle - radius - MARK_SIZE / 2.0),
+                        Color::Ink,
+                    );
                 }
             }
         }
         for link in &self.arrows {
             let end = |(lane, at): (usize, u64)| {
-                Some((x(at), tops.get(lane)? + LINE_HEIGHT * rows.get(lane)?.1 as f64 / 2.0))
+                Some(Point::new(x(at), tops.get(lane)? + LINE_HEIGHT * rows.get(lane)?.1 as f64 / 2.0))
             };
             let (Some(from), Some(to)) = (end(link.from), end(link.to)) else { continue };
-            let (x, y) = (f64::midpoint(from.0, to.0), f64::midpoint(from.1, to.1));
-            let area = Rect::around((x, y), (from.0 - to.0).abs() + 8.0, (from.1 - to.1).abs());
+            let (x, y) = (f64::midpoint(from.x, to.x), f64::midpoint(from.y, to.y));
+            let area = Rect::around(Point::new(x, y), (from.x - to.x).abs() + 8.0, (from.y - to.y).abs());
             let key = format!("{}@{}-{}", item_key(&link.item), link.from.1, link.to.1);
             let out = drawing.part(key, Some(link.item.clone()), area);
             let dashed = link.item.style.pattern == Pattern::Tentative;
@@ -102,7 +110,7 @@ impl Draw for Lanes {
                 arrow(out, &[from, to], Color::Ink, 3.5, dashed);
             }
             arrow(out, &[from, to], link.item.style.hue.map_or(Color::Ink, Color::Hue), 2.0, dashed);
-            text(out, (x + 6.0, y), &link.item.text, TextStyle::Halo, Anchor::Start, Color::Ink);
+            text(out, Point::new(x + 6.0, y), &link.item.text, TextStyle::Halo, Anchor::Start, Color::Ink);
         }
         drawing.playhead(self.now, (self.from, self.until.max(self.from)), [left, top, right, bottom]);
         drawing.times = drawing.times.filter(|_| self.axis == Axis::Time);
@@ -114,12 +122,18 @@ impl Draw for Lanes {
 /// Draws a finished span as a box and an open one with a pointed end. The mark and label go inside, or into the
 /// `gap` pixels after it. A mark that fits neither goes before it.
 fn draw_span(out: &mut Drawing, span: &Span, area: Rect, gap: f64) {
-    let (left, right, y) = (area.x, area.right(), area.center().1);
+    let (left, right, y) = (area.x, area.right(), area.center().y);
     if span.until.is_some() && span.item.style.pattern == Pattern::Tentative {
         background(out, &span.item, area);
     } else {
         let end = if span.until.is_some() { right } else { right - (area.width / 2.0).min(8.0) };
-        let outline = vec![(left, area.y), (end, area.y), (right, y), (end, area.bottom()), (left, area.bottom())];
+        let outline = vec![
+            Point::new(left, area.y),
+            Point::new(end, area.y),
+            Point::new(right, y),
+            Point::new(end, area.bottom()),
+            Point::new(left, area.bottom()),
+        ];
         out.polygons(&[outline], background_style(&span.item));
     }
     let (mut color, mut style) = text_style(&span.item);
@@ -134,7 +148,7 @@ fn draw_span(out: &mut Drawing, span: &Span, area: Rect, gap: f64) {
     if let Some(mark) = span.item.style.mark {
         let fits = room >= MARK_SIZE;
         let at = if fits { x } else { left - MARK_SIZE - 2.0 };
-        draw_mark(out, mark, (at, y), color);
+        draw_mark(out, mark, Point::new(at, y), color);
         if fits {
             (x, room) = (x + MARK_SIZE + 4.0, room - MARK_SIZE - 4.0);
         }
@@ -143,7 +157,7 @@ fn draw_span(out: &mut Drawing, span: &Span, area: Rect, gap: f64) {
     // A stub such as "re…" says nothing.
     let is_stub = fits != span.item.text && fits.chars().count() < 6;
     if !is_stub {
-        text(out, (x, y), &fits, style, Anchor::Start, color);
+        text(out, Point::new(x, y), &fits, style, Anchor::Start, color);
     }
 }
 

@@ -1,6 +1,6 @@
 //! Draws dashed lines, arrows, and the lines and markers of series.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 
 use crate::shapes::figure::{Drawing, StyleClass, fill, stroke};
 use crate::{Color, Rect};
@@ -10,22 +10,25 @@ const SERIES_DASHES: [&[f64]; 7] =
     [&[], &[12.0, 3.0], &[5.0, 3.0], &[2.0, 3.0], &[10.0, 3.0, 2.0, 3.0], &[7.0, 3.0, 2.0, 3.0, 2.0, 3.0], &[2.0, 6.0]];
 
 /// Draws the line of the series with this index, with an ink outline for contrast.
-pub(super) fn series_line(out: &mut Drawing, points: &[Spot], color: Color, index: usize, width: f64) {
+pub(super) fn series_line(out: &mut Drawing, points: &[Point], color: Color, index: usize, width: f64) {
     if color != Color::Ink {
         out.line(points, stroke(Color::Ink, width * 1.6 + 0.4).class(StyleClass::Line));
     }
     out.line(points, stroke(color, width).dashed(SERIES_DASHES[index % SERIES_DASHES.len()]).class(StyleClass::Line));
 }
 
-pub(super) fn diamond(out: &mut Drawing, (x, y): Spot, color: Color) {
-    out.polygons(&[vec![(x, y - 6.0), (x + 6.0, y), (x, y + 6.0), (x - 6.0, y)]], fill(color).stroke(Color::Ink, 1.5));
+pub(super) fn diamond(out: &mut Drawing, Point { x, y }: Point, color: Color) {
+    out.polygons(
+        &[vec![Point::new(x, y - 6.0), Point::new(x + 6.0, y), Point::new(x, y + 6.0), Point::new(x - 6.0, y)]],
+        fill(color).stroke(Color::Ink, 1.5),
+    );
 }
 
 /// Divides a line into a whole number of dashes, at most a hundred.
-pub(super) fn dashes(from: Spot, to: Spot) -> Vec<[Spot; 2]> {
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+pub(super) fn dashes(from: Point, to: Point) -> Vec<[Point; 2]> {
+    let (dx, dy) = (to.x - from.x, to.y - from.y);
     let count = ((dx.hypot(dy) / 7.0) as usize).clamp(1, 100);
-    let at = |share: f64| (from.0 + dx * share, from.1 + dy * share);
+    let at = |share: f64| Point::new(from.x + dx * share, from.y + dy * share);
     (0..count).map(|dash| [at(dash as f64 / count as f64), at((dash as f64 + 0.6) / count as f64)]).collect()
 }
 
@@ -38,13 +41,14 @@ pub(super) fn dashed_box(out: &mut Drawing, area: Rect, color: Color) {
 }
 
 /// Draws a line through the points, with a head at the last one.
-pub(super) fn arrow(out: &mut Drawing, points: &[Spot], color: Color, width: f64, dashed: bool) {
+pub(super) fn arrow(out: &mut Drawing, points: &[Point], color: Color, width: f64, dashed: bool) {
     let [.., before, tip] = points else { return };
-    let angle = (tip.1 - before.1).atan2(tip.0 - before.0);
-    let back =
-        |turn: f64, distance: f64| (tip.0 - distance * (angle + turn).cos(), tip.1 - distance * (angle + turn).sin());
+    let angle = (tip.y - before.y).atan2(tip.x - before.x);
+    let back = |turn: f64, distance: f64| {
+        Point::new(tip.x - distance * (angle + turn).cos(), tip.y - distance * (angle + turn).sin())
+    };
     let head = vec![*tip, back(0.45, 10.0), back(-0.45, 10.0)];
-    let mut lines: Vec<[Spot; 2]> = points.windows(2).map(|pair| [pair[0], pair[1]]).collect();
+    let mut lines: Vec<[Point; 2]> = points.windows(2).map(|pair| [pair[0], pair[1]]).collect();
     if let Some(last) = lines.last_mut() {
         // The line ends within the head, which would be blunt otherwise.
         last[1] = back(0.0, 6.0);

@@ -1,5 +1,6 @@
 //! Draws tables.
 
+use view::geometry::Point;
 use view::pane::{Align, Row, Table};
 use view::shapes::Anchor;
 
@@ -41,10 +42,10 @@ impl Draw for Table {
                 Align::Start => (*left, Anchor::Start),
                 Align::End => (left + width, Anchor::End),
             };
-            text(heads, (x, y + LINE_HEIGHT / 2.0), title, TextStyle::Bold, anchor, Color::Mute);
+            text(heads, Point::new(x, y + LINE_HEIGHT / 2.0), title, TextStyle::Bold, anchor, Color::Mute);
         }
         y += LINE_HEIGHT;
-        heads.line(&[(0.0, y), (right, y)], stroke(Color::Mute, 1.0));
+        heads.line(&[Point::new(0.0, y), Point::new(right, y)], stroke(Color::Mute, 1.0));
         for (row, inner) in self.lines() {
             let (middle, indent) = (y + 2.0 + LINE_HEIGHT / 2.0, if inner { INDENT } else { 0.0 });
             let key = item_key(&row.head);
@@ -58,7 +59,7 @@ impl Draw for Table {
                 drawing.cell(&format!("{key}/{place}"), items, x, middle);
             }
             y += LINE_HEIGHT + 4.0;
-            drawing.decoration("rule").line(&[(0.0, y), (right, y)], stroke(Color::Mute, 0.5));
+            drawing.decoration("rule").line(&[Point::new(0.0, y), Point::new(right, y)], stroke(Color::Mute, 0.5));
         }
         drawing.grow_to(right, y + 1.0);
         drawing

@@ -1,6 +1,6 @@
 //! Measures and draws the text of panes.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::shapes::Anchor;
 
 use crate::Color;
@@ -17,7 +17,14 @@ pub(super) enum TextStyle {
 }
 
 /// Draws a line of text centered on `y`.
-pub(super) fn text(out: &mut Drawing, (x, y): Spot, text: &str, style: TextStyle, anchor: Anchor, fill: Color) {
+pub(super) fn text(
+    out: &mut Drawing,
+    Point { x, y }: Point,
+    text: &str,
+    style: TextStyle,
+    anchor: Anchor,
+    fill: Color,
+) {
     let weight = if style == TextStyle::Bold { 600 } else { 400 };
     let class = (style == TextStyle::Halo).then_some(StyleClass::Halo);
     if !text.is_empty() {
@@ -26,7 +33,7 @@ pub(super) fn text(out: &mut Drawing, (x, y): Spot, text: &str, style: TextStyle
 }
 
 /// Draws secondary text, such as a caption or an axis label.
-pub(super) fn label(out: &mut Drawing, at: Spot, content: &str, anchor: Anchor) {
+pub(super) fn label(out: &mut Drawing, at: Point, content: &str, anchor: Anchor) {
     text(out, at, content, TextStyle::Plain, anchor, Color::Mute);
 }
 

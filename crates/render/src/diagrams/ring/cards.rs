@@ -1,5 +1,6 @@
 //! Draws the cards beside the ring: the keys per server and the keys that moved.
 
+use view::geometry::Point;
 use view::lens::ring::{Scheme, grouped};
 use view::shapes::Anchor;
 
@@ -26,7 +27,7 @@ fn open(out: &mut Drawing, card: Rect, titles: &[&str]) -> Rect {
         (Rect::around(card.center(), card.width - 8.0, card.height), Font::SMALL_BOLD, LINE)
     };
     if let Some(title) = titles.iter().find(|title| font.width(title) <= inner.width) {
-        out.text((inner.x, inner.y + LINE / 2.0), title, font, Anchor::Start, Color::Ink);
+        out.text(Point::new(inner.x, inner.y + LINE / 2.0), title, font, Anchor::Start, Color::Ink);
     }
     Rect { y: inner.y + title_height, height: inner.height - title_height, ..inner }
 }
@@ -66,26 +67,26 @@ fn load_rows(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loa
         let bar = |from: usize, to: usize| {
             Rect::new(left + unit * from as f64, y - 0.33 * pitch, unit * (to - from) as f64, 0.66 * pitch)
         };
-        out.text((room.x, y), &name(load), font, Anchor::Start, name_color(model, load));
-        out.text((room.right(), y), &grouped(load.keys), font, Anchor::End, Color::Ink);
+        out.text(Point::new(room.x, y), &name(load), font, Anchor::Start, name_color(model, load));
+        out.text(Point::new(room.right(), y), &grouped(load.keys), font, Anchor::End, Color::Ink);
         out.rect(bar(0, load.keys), 4.0, fill(keys::color(model.ring, Some(load.server))).stroke(Color::Frame, 1.0));
         if load.keys_before > load.keys {
             let (lost, text) =
                 (bar(load.keys, load.keys_before), format!("−{}", grouped(load.keys_before - load.keys)));
             out.rect(lost, 4.0, stroke(Color::Mute, 1.0).dashed_if(true));
             let width = Font::SMALL.width(&text) + 6.0;
-            let is_on_mark = (left + unit * load.fair - lost.center().0).abs() < width / 2.0;
+            let is_on_mark = (left + unit * load.fair - lost.center().x).abs() < width / 2.0;
             if lost.height >= LINE && width <= lost.width && !is_on_mark {
                 out.text(lost.center(), &text, Font::SMALL, Anchor::Middle, Color::Mute);
             }
         }
         if load.fair > 0.0 {
             fair_x = left + unit * load.fair;
-            let ends = [(fair_x, y - pitch / 2.0 + 2.0), (fair_x, y + pitch / 2.0 - 2.0)];
+            let ends = [Point::new(fair_x, y - pitch / 2.0 + 2.0), Point::new(fair_x, y + pitch / 2.0 - 2.0)];
             fair_marks.line(&ends, stroke(Color::Ink, 1.3).dashed_if(true));
         }
     }
-    let caption = (fair_x.max(room.x + 28.0), room.y + pitch * loads.len() as f64 + 9.0);
+    let caption = Point::new(fair_x.max(room.x + 28.0), room.y + pitch * loads.len() as f64 + 9.0);
     out.text(caption, "fair share", Font::SMALL, Anchor::Middle, Color::Mute);
 }
 
@@ -100,18 +101,26 @@ fn load_columns(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, 
         let bar = Rect::new(x - 0.38 * pitch, floor - height, 0.76 * pitch, height);
         out.rect(bar, 2.0, fill(keys::color(model.ring, Some(load.server))));
         let fair_y = floor - unit * load.fair;
-        fair_marks
-            .line(&[(x - pitch / 2.0, fair_y), (x + pitch / 2.0, fair_y)], stroke(Color::Ink, 1.0).dashed_if(true));
+        fair_marks.line(
+            &[Point::new(x - pitch / 2.0, fair_y), Point::new(x + pitch / 2.0, fair_y)],
+            stroke(Color::Ink, 1.0).dashed_if(true),
+        );
         if is_labeled {
             let [name, keys] = texts(load);
-            out.text((x, floor + 8.0), &name, Font::SMALL, Anchor::Middle, name_color(model, load));
-            out.text((x, bar.y.min(fair_y) - 7.0), &keys, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
+            out.text(Point::new(x, floor + 8.0), &name, Font::SMALL, Anchor::Middle, name_color(model, load));
+            out.text(Point::new(x, bar.y.min(fair_y) - 7.0), &keys, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
         }
     }
     if !is_labeled {
         let counts = || loads.iter().map(|load| load.keys);
         let [least, most] = [counts().min(), counts().max()].map(|keys| grouped(keys.unwrap_or(0)));
-        out.text((room.x, floor + 8.0), &format!("{least} to {most} each"), Font::SMALL, Anchor::Start, Color::Mute);
+        out.text(
+            Point::new(room.x, floor + 8.0),
+            &format!("{least} to {most} each"),
+            Font::SMALL,
+            Anchor::Start,
+            Color::Mute,
+        );
     }
 }
 
@@ -136,7 +145,7 @@ pub fn moves(model: &Model<'_>) -> Drawing {
     // Only a join or a leave has a counterpart under modulo hashing.
     if ring.scheme != Scheme::Modulo && (heading.is_none() || tally.by_modulo.is_some()) {
         let moved = tally.by_modulo.as_ref().map(|keys| keys.iter().map(|it| it.then_some(Color::Fault)).collect());
-        move_row(&mut out, model, upper.moved((0.0, upper.height)), MODULO, moved, Color::Fault);
+        move_row(&mut out, model, upper.moved(Point::new(0.0, upper.height)), MODULO, moved, Color::Fault);
     }
     out
 }
@@ -161,8 +170,14 @@ fn move_row(
         if moved.is_some() { (model.tally.fraction(count), ink) } else { ("–".to_owned(), Color::Mute) };
     let fits = |name: &&str| name_font.width(name) + count_font.width(&figure) + 4.0 <= room.width;
     let y = room.y + line / 2.0;
-    out.text((room.x, y), names.into_iter().find(fits).unwrap_or_default(), name_font, Anchor::Start, Color::Ink);
-    out.text((room.right(), y), &figure, count_font, Anchor::End, ink);
+    out.text(
+        Point::new(room.x, y),
+        names.into_iter().find(fits).unwrap_or_default(),
+        name_font,
+        Anchor::Start,
+        Color::Ink,
+    );
+    out.text(Point::new(room.right(), y), &figure, count_font, Anchor::End, ink);
 
     let room = Rect { y: room.y + line, height: room.height - line, ..room };
     let grid = |rows: usize| {
@@ -181,7 +196,7 @@ fn move_row(
         let (column, row) = ((index % columns) as f64, (index / columns) as f64);
         let color = moved.as_ref().and_then(|moved| moved[index]);
         let style = color.map_or(stroke(Color::Cut, 0.8), |color| fill(color).stroke(Color::Frame, 1.0));
-        dots.circle((room.x + (column + 0.5) * pitch, room.y + (row + 0.5) * pitch), 0.39 * pitch, style);
+        dots.circle(Point::new(room.x + (column + 0.5) * pitch, room.y + (row + 0.5) * pitch), 0.39 * pitch, style);
     }
     out.0.extend(merged(dots));
 }

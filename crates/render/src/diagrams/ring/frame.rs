@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 
 use crate::layout::Viewport;
 use crate::layout::reveal::Reveal;
@@ -11,7 +11,7 @@ use crate::shapes::rect::Rect;
 /// The number of positions on the ring.
 pub const POSITIONS: f64 = 4_294_967_296.0;
 /// A larger viewport than this enlarges the picture.
-const FULL_SIZE: Spot = (972.0, 600.0);
+const FULL_SIZE: Size = Size::new(972.0, 600.0);
 /// The space between cards.
 const GAP: f64 = 8.0;
 /// The smallest ring that has room for the lookup field.
@@ -24,7 +24,7 @@ pub struct Frame {
     /// The whole stage.
     pub bounds: Rect,
     /// The center of the ring.
-    pub center: Spot,
+    pub center: Point,
     /// The radius of the middle of the band.
     pub radius: f64,
     /// The width of the band.
@@ -43,8 +43,8 @@ impl Frame {
     #[must_use]
     pub fn new(viewport: Viewport, reveal: &Reveal) -> Self {
         let viewport = viewport.for_reveal(reveal);
-        let scale = (viewport.width / FULL_SIZE.0)
-            .min(viewport.height / FULL_SIZE.1)
+        let scale = (viewport.width / FULL_SIZE.width)
+            .min(viewport.height / FULL_SIZE.height)
             .clamp(viewport.scale_wanted, viewport.scale_max);
         let bounds = Rect::new(0.0, 0.0, viewport.width / scale, viewport.height / scale);
         let mut frame = Self { bounds, scale, area: bounds, ..Self::default() };
@@ -64,7 +64,7 @@ impl Frame {
         frame.radius = (0.44 * width - 25.0).min(0.47 * height - 18.0).max(24.0).floor();
         frame.band = (0.1 * frame.radius).clamp(12.0, 22.0).round();
         if frame.radius >= FIELD_RADIUS_MIN {
-            let center = (frame.center.0, frame.center.1 - (0.1 * frame.radius).max(16.0));
+            let center = Point::new(frame.center.x, frame.center.y - (0.1 * frame.radius).max(16.0));
             let height = (0.17 * frame.radius).clamp(28.0, 38.0);
             frame.field = Some(Rect::around(center, (0.72 * frame.radius).clamp(76.0, 160.0), height));
         }
@@ -79,7 +79,8 @@ impl Frame {
             let room = width - side - GAP;
             let ring_width = room.min(height + 60.0);
             self.area = Rect::new(((width - ring_width) / 2.0).min(room - ring_width), 0.0, ring_width, height);
-            self.loads = Some(Rect::around((self.area.right() + side / 2.0, height / 2.0), side, height.min(190.0)));
+            self.loads =
+                Some(Rect::around(Point::new(self.area.right() + side / 2.0, height / 2.0), side, height.min(190.0)));
         } else {
             self.area.height -= 2.0;
             let strip = take_bottom(&mut self.area, (height - width).clamp(94.0, 190.0).min(0.3 * height));
@@ -99,7 +100,7 @@ impl Frame {
         let used = (width - 24.0).min(height + 190.0 + columns * side);
         let mut rest = Rect::around(self.bounds.center(), used, height);
         let column_height = (height - 12.0).min(if columns > 1.0 { 320.0 } else { 580.0 });
-        let column = |x: f64| Rect::around((x + side / 2.0, height / 2.0), side, column_height);
+        let column = |x: f64| Rect::around(Point::new(x + side / 2.0, height / 2.0), side, column_height);
         let mut right = column(rest.right() - side);
         rest.width -= side + GAP;
         if columns > 1.0 {
@@ -129,21 +130,21 @@ impl Frame {
         let mut rest = Rect::new(GAP, 0.0, width - 2.0 * GAP, height - 2.0);
         let row = take_bottom(&mut rest, if height < 580.0 { 62.0 } else { 140.0 });
         let half = Rect { width: (row.width - GAP) / 2.0, ..row };
-        (self.loads, self.moves) = (Some(half), Some(half.moved((half.width + GAP, 0.0))));
+        (self.loads, self.moves) = (Some(half), Some(half.moved(Point::new(half.width + GAP, 0.0))));
         self.area = Rect { height: row.y - 2.0, ..rest };
     }
 
     /// The stage point of a position, `offset` outside the middle of the band. Positions run clockwise from the top.
     #[must_use]
-    pub fn point(&self, position: u32, offset: f64) -> Spot {
-        let ((dx, dy), radius) = (outward(position), self.radius + offset);
-        (self.center.0 + radius * dx, self.center.1 + radius * dy)
+    pub fn point(&self, position: u32, offset: f64) -> Point {
+        let (heading, radius) = (outward(position), self.radius + offset);
+        Point::new(self.center.x + radius * heading.x, self.center.y + radius * heading.y)
     }
 
     /// The position and offset of a stage point: the inverse of [`Frame::point`].
     #[must_use]
-    pub fn locate(&self, (x, y): Spot) -> (u32, f64) {
-        let (dx, dy) = (x - self.center.0, y - self.center.1);
+    pub fn locate(&self, Point { x, y }: Point) -> (u32, f64) {
+        let (dx, dy) = (x - self.center.x, y - self.center.y);
         ((dx.atan2(-dy) / TAU * POSITIONS) as i64 as u32, dx.hypot(dy) - self.radius)
     }
 
@@ -163,25 +164,25 @@ impl Frame {
     }
 
     /// Finds room for a label of this width beside something of size `reach` at a stage point: outside the ring, or else inside.
-    pub(super) fn place_label(&self, at: Spot, reach: f64, width: f64, taken: &[Rect]) -> Option<Rect> {
+    pub(super) fn place_label(&self, at: Point, reach: f64, width: f64, taken: &[Rect]) -> Option<Rect> {
         let height = self.label_size() + 2.0;
         let (position, offset) = self.locate(at);
-        let (dx, dy) = outward(position);
-        let extent = (dx.abs() * width + dy.abs() * height) / 2.0 + 3.0;
+        let heading = outward(position);
+        let extent = (heading.x.abs() * width + heading.y.abs() * height) / 2.0 + 3.0;
         let sides = if offset < -self.band { [-1.0, 1.0] } else { [1.0, -1.0] };
         let mut places = sides.into_iter().flat_map(|side: f64| {
             let distance = side * ((side * offset + reach).max(self.band / 2.0) + extent);
             [0.0, 5.0, -5.0, 10.0, -10.0].map(|slide| self.point(self.advance(position, slide), distance))
         });
-        let rect = |center: Spot| Rect::around(center, width + 4.0, height);
+        let rect = |center: Point| Rect::around(center, width + 4.0, height);
         places.find(|center| self.is_free(rect(*center), taken)).map(rect)
     }
 }
 
 /// The unit vector from the center toward a position.
-fn outward(position: u32) -> Spot {
+fn outward(position: u32) -> Point {
     let (sin, cos) = (f64::from(position) / POSITIONS * TAU).sin_cos();
-    (sin, -cos)
+    Point::new(sin, -cos)
 }
 
 /// Cuts a strip and a gap off the bottom of a rectangle, and returns the strip.

@@ -1,6 +1,6 @@
 //! Draws the keys in their owners' colors: a few as dots on the band, many as specks inside it.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::lens::ring::{Key, Ring};
 use view::shapes::Anchor;
 
@@ -34,7 +34,7 @@ pub fn dot_radius(frame: &Frame) -> f64 {
 }
 
 /// Places the dots. One that a server or another dot would hide keeps its angle and steps off the band.
-pub fn place(Model { frame, ring, .. }: &Model<'_>, taken: &mut Vec<Rect>) -> Vec<Spot> {
+pub fn place(Model { frame, ring, .. }: &Model<'_>, taken: &mut Vec<Rect>) -> Vec<Point> {
     if !has_dots(ring) {
         return Vec::new();
     }
@@ -66,7 +66,7 @@ pub fn is_lost(ring: &Ring, key: &Key) -> bool {
 }
 
 /// Draws the dots. Those of keys that move have a heavy outline, keys that are out of reach are crosses, and lost keys are hollow.
-pub fn draw_dots(model: &Model<'_>, dots: &[Spot]) -> Drawing {
+pub fn draw_dots(model: &Model<'_>, dots: &[Point]) -> Drawing {
     let Model { frame, ring, tally, input, reveal, .. } = model;
     let mut out = Drawing::default();
     for ((dot, owner), key) in dots.iter().zip(&tally.keys).zip(ring.keys.iter()) {
@@ -75,7 +75,8 @@ pub fn draw_dots(model: &Model<'_>, dots: &[Spot]) -> Drawing {
         }
         if is_unreachable(model, key) {
             let arm = 0.8 * dot_radius(frame);
-            let strokes = [arm, -arm].map(|rise| [(dot.0 - arm, dot.1 - rise), (dot.0 + arm, dot.1 + rise)]);
+            let strokes =
+                [arm, -arm].map(|rise| [Point::new(dot.x - arm, dot.y - rise), Point::new(dot.x + arm, dot.y + rise)]);
             out.segments(&strokes, stroke(Color::Fault, 2.6));
             continue;
         }
@@ -98,7 +99,7 @@ pub fn draw_dots(model: &Model<'_>, dots: &[Spot]) -> Drawing {
 pub fn draw_specks(out: &mut Drawing, frame: &Frame, total: usize, keys: impl Iterator<Item = (usize, (u32, Color))>) {
     let side = (0.35 * frame.radius / (total as f64).sqrt()).clamp(1.0, 5.0).ceil();
     let lanes = ((0.12 * frame.radius / side) as usize).max(1);
-    let mut by_color: Vec<(Color, Vec<Spot>)> = Vec::new();
+    let mut by_color: Vec<(Color, Vec<Point>)> = Vec::new();
     for (index, (position, color)) in keys {
         let center = frame.point(position, -frame.band / 2.0 - 5.0 - side * (index % lanes) as f64);
         match by_color.iter_mut().find(|(known, _)| *known == color) {
@@ -112,10 +113,10 @@ pub fn draw_specks(out: &mut Drawing, frame: &Frame, total: usize, keys: impl It
 }
 
 /// Names the key that is looked up, and the keys that move if they are few.
-pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Spot], taken: &mut Vec<Rect>) {
+pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Point], taken: &mut Vec<Rect>) {
     let Model { frame, ring, tally, .. } = model;
     let size = frame.label_size();
-    let mut label = |name: &str, dot: Spot, bold: bool| {
+    let mut label = |name: &str, dot: Point, bold: bool| {
         let font = Font { size, bold };
         if let Some(rect) = frame.place_label(dot, 1.5 * dot_radius(frame), font.width(name), taken) {
             if frame.locate(rect.center()).1 < 0.0 {

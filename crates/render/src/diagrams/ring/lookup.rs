@@ -1,5 +1,6 @@
 //! Draws the lookup of a key: the field and its answer in the middle, and the walk to the key's owner.
 
+use view::geometry::Point;
 use view::lens::ring::Scheme;
 use view::shapes::{Anchor, along};
 
@@ -93,7 +94,7 @@ pub fn draw_hub(model: &Model<'_>, taken: &mut Vec<Rect>) -> Drawing {
 
     let mut write = |Line { forms, color }: Line, y: f64| {
         let font = Font { size, bold: color != Color::Mute };
-        let rect = |text: &str| Rect::around((frame.center.0, y), font.width(text), size + 2.0);
+        let rect = |text: &str| Rect::around(Point::new(frame.center.x, y), font.width(text), size + 2.0);
         let fits = |text: &&String| font.width(text) <= 1.1 * frame.radius && frame.is_free(rect(text), taken);
         if let Some(text) = forms.iter().find(fits) {
             out.text(rect(text).center(), text, font, Anchor::Middle, color);
@@ -132,7 +133,7 @@ pub fn draw_walk(model: &Model<'_>, bodies: &[Rect]) -> Drawing {
 fn from_zero(out: &mut Drawing, frame: &Frame, position: u32) {
     let lane = -frame.band / 2.0 - 12.0;
     let [a, b, c] = thirds(0, position.into()).map(|end| arc_to(frame, end, lane, true));
-    let [mark, start] = [frame.band / 2.0, lane].map(|offset| <[f64; 2]>::from(frame.point(0, offset)));
+    let [mark, start] = [frame.band / 2.0, lane].map(|offset| frame.point(0, offset).to_array());
     out.path(&[('M', &mark), ('L', &start), ('A', &a), ('A', &b), ('A', &c)], stroke(Color::Accent, 2.4));
     arrowhead(out, frame.point(frame.advance(position, -8.0), lane), frame.point(position, lane), Color::Accent);
     out.text(frame.point(0, frame.band / 2.0 + 7.0), "0", Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
@@ -142,7 +143,7 @@ fn from_zero(out: &mut Drawing, frame: &Frame, position: u32) {
 fn clockwise(out: &mut Drawing, model: &Model<'_>, start: u32, halo: f64) {
     let (frame, tile) = (&model.frame, seats::tile_size(model));
     let lane = -0.65 * tile - (0.07 * frame.radius).max(10.0);
-    let point = |position: u32, offset: f64| <[f64; 2]>::from(frame.point(position, offset));
+    let point = |position: u32, offset: f64| frame.point(position, offset).to_array();
     let (mut from, mut is_owner) = (start, true);
     for (token, _) in model.circle.walk(start, shown_replicas(model).len()).into_iter().filter(|(_, is_new)| *is_new) {
         let to = token.position;

@@ -1,5 +1,6 @@
 //! Draws the nodes as tiles, with their faults.
 
+use view::geometry::Point;
 use view::scene::StatusKind;
 use view::shapes::Anchor;
 use view::{Condition, Node};
@@ -28,15 +29,15 @@ pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) ->
     out.rect(body, corner, style);
     let name = model.stage.name(index);
     if position.is_none() && body.height >= 36.0 && !node.small && !model.reveal.is_partial() {
-        let (x, y) = body.center();
-        draw_name(&mut out, model, node, name, Rect::around((x, y - 8.0), body.width, 28.0), ink);
-        out.text((x, y + 8.0), "Spare", Font::SMALL, Anchor::Middle, ink);
+        let Point { x, y } = body.center();
+        draw_name(&mut out, model, node, name, Rect::around(Point::new(x, y - 8.0), body.width, 28.0), ink);
+        out.text(Point::new(x, y + 8.0), "Spare", Font::SMALL, Anchor::Middle, ink);
     } else {
         draw_name(&mut out, model, node, name, body, ink);
     }
     if node.condition != Condition::Up {
         let kind = if node.condition == Condition::Crashed { StatusKind::Crashed } else { StatusKind::Paused };
-        let ((ground, ink), center) = (marks::status_colors(kind), (body.right() - 2.0, body.y + 2.0));
+        let ((ground, ink), center) = (marks::status_colors(kind), Point::new(body.right() - 2.0, body.y + 2.0));
         let radius = (0.28 * body.height).min(8.0);
         out.circle(center, radius, fill(ground).stroke(Color::Frame, 1.0));
         marks::status_icon(&mut out, kind, center, 1.4 * radius, ink);
@@ -116,13 +117,13 @@ pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -
             }
             Condition::Up => continue,
         };
-        let (width, (x, y)) = (Font::SMALL_BOLD.width(&text), body.center());
+        let (width, Point { x, y }) = (Font::SMALL_BOLD.width(&text), body.center());
         let margin = if *side > 0 { ISLAND_MARGIN + 5.0 } else { 0.2 * body.height };
         let room = if position.is_some() {
-            model.frame.place_label((x, y), body.width / 2.0 + margin, width, taken)
+            model.frame.place_label(Point::new(x, y), body.width / 2.0 + margin, width, taken)
         } else {
-            let places =
-                [1.0, -1.0].map(|side| Rect::around((x, y + side * (body.width / 2.0 + margin + 7.0)), width, 14.0));
+            let places = [1.0, -1.0]
+                .map(|side| Rect::around(Point::new(x, y + side * (body.width / 2.0 + margin + 7.0)), width, 14.0));
             places.into_iter().find(|rect| model.frame.is_free(*rect, taken))
         };
         if let Some(rect) = room {

@@ -1,6 +1,6 @@
 //! Path helpers for the ring.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::lens::ring::Piece;
 
 use super::frame::Frame;
@@ -28,7 +28,7 @@ pub fn merged(drawing: Drawing) -> Vec<Figure> {
 
 /// The arguments of an SVG arc of at most half a turn that ends at a position.
 pub fn arc_to(frame: &Frame, position: u32, offset: f64, clockwise: bool) -> [f64; 7] {
-    let ((x, y), radius) = (frame.point(position, offset), frame.radius + offset);
+    let (Point { x, y }, radius) = (frame.point(position, offset), frame.radius + offset);
     [radius, radius, 0.0, 0.0, f64::from(u8::from(clockwise)), x, y]
 }
 
@@ -47,14 +47,14 @@ pub fn sector(out: &mut Drawing, frame: &Frame, piece: Piece, style: Style) {
     let [first, second, _] = thirds(from, piece.length());
     let [a, b, c] = [first, second, to].map(|end| arc_to(frame, end, half, true));
     let [d, e, f] = [second, first, from].map(|end| arc_to(frame, end, -half, false));
-    let (start, turn) = ([start.0, start.1], [turn.0, turn.1]);
+    let (start, turn) = ([start.x, start.y], [turn.x, turn.y]);
     out.path(&[('M', &start), ('A', &a), ('A', &b), ('A', &c), ('L', &turn), ('A', &d), ('A', &e), ('A', &f)], style);
 }
 
 /// Adds an arrowhead at `tip` that points away from `tail`.
-pub fn arrowhead(out: &mut Drawing, tail: Spot, tip: Spot, color: Color) {
-    let length = (tip.0 - tail.0).hypot(tip.1 - tail.1).max(0.01);
-    let (dx, dy) = ((tip.0 - tail.0) / length, (tip.1 - tail.1) / length);
-    let point = |back: f64, aside: f64| (tip.0 - dx * back - dy * aside, tip.1 - dy * back + dx * aside);
+pub fn arrowhead(out: &mut Drawing, tail: Point, tip: Point, color: Color) {
+    let length = tip.distance(tail).max(0.01);
+    let (dx, dy) = ((tip.x - tail.x) / length, (tip.y - tail.y) / length);
+    let point = |back: f64, aside: f64| Point::new(tip.x - dx * back - dy * aside, tip.y - dy * back + dx * aside);
     out.line(&[point(-3.0, 0.0), point(9.0, 5.5), point(6.0, 0.0), point(9.0, -5.5)], fill(color));
 }

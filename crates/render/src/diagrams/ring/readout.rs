@@ -1,6 +1,6 @@
 //! The few lines that an explainer writes in place of the lookup field and the card of moved keys.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::lens::ring::{Scheme, grouped};
 use view::shapes::Anchor;
 
@@ -74,14 +74,14 @@ pub fn height(model: &Model<'_>) -> f64 {
 }
 
 /// Writes the lines around a center. One that is wider than `width` gets the smallest font.
-pub fn draw(model: &Model<'_>, center: Spot, width: f64, taken: &mut Vec<Rect>) -> Drawing {
-    let (mut out, mut top) = (Drawing::default(), center.1 - height(model) / 2.0);
+pub fn draw(model: &Model<'_>, center: Point, width: f64, taken: &mut Vec<Rect>) -> Drawing {
+    let (mut out, mut top) = (Drawing::default(), center.y - height(model) / 2.0);
     for Line { text, mut font, color } in lines(model) {
         let pitch = LEADING * font.size;
         if font.width(&text) > width {
             font.size = Font::SMALL.size;
         }
-        let rect = Rect::around((center.0, top + pitch / 2.0), font.width(&text), pitch);
+        let rect = Rect::around(Point::new(center.x, top + pitch / 2.0), font.width(&text), pitch);
         out.text(rect.center(), &text, font, Anchor::Middle, color);
         taken.push(rect);
         top += pitch;

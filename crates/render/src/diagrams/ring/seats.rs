@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::lens::ring::Circle;
 use view::shapes::along;
 
@@ -66,8 +66,13 @@ pub fn place(model: &Model<'_>) -> Vec<Seat> {
         let lanes = if has_left(index) { &LANES_OFF_BAND[..] } else { &LANES };
         let (node, side) = (&stage.nodes[index], tile_size(model));
         let name_width = if node.is_renamed { (Font::SMALL_BOLD.width(node.short_name()) + 10.0).round() } else { 0.0 };
-        seat.body =
-            tile(frame, seat.position.unwrap_or_default(), (name_width.clamp(side, 3.0 * side), side), lanes, &taken);
+        seat.body = tile(
+            frame,
+            seat.position.unwrap_or_default(),
+            Size::new(name_width.clamp(side, 3.0 * side), side),
+            lanes,
+            &taken,
+        );
         taken.push(seat.body.grown(1.0));
     }
     seats
@@ -83,10 +88,10 @@ fn first_positions(circle: &Circle) -> Vec<(&str, u32)> {
 }
 
 /// The free tile nearest to a position. It leaves the band before it changes its angle.
-fn tile(frame: &Frame, position: u32, (width, size): Spot, lanes: &[f64], taken: &[Rect]) -> Rect {
+fn tile(frame: &Frame, position: u32, Size { width, height: size }: Size, lanes: &[f64], taken: &[Rect]) -> Rect {
     let at = |slide: f64, lane: f64| {
-        let (x, y) = frame.point(frame.advance(position, slide * size), lane * size);
-        Rect::around((x.round(), y.round()), width, size)
+        let Point { x, y } = frame.point(frame.advance(position, slide * size), lane * size);
+        Rect::around(Point::new(x.round(), y.round()), width, size)
     };
     let slides = (0..60).flat_map(|step| [0.5, -0.5].map(|pitch| pitch * f64::from(step))).skip(1);
     let mut tiles = slides.flat_map(|slide| lanes.iter().map(move |lane| at(slide, *lane)));
@@ -106,17 +111,18 @@ fn corners(frame: &Frame, count: usize) -> Vec<Rect> {
         (0..((room / 2.0 / (size + 6.0)) as u32).max(1))
             .map(move |it| (room - size) / 2.0 - f64::from(it) * (size + 6.0))
     };
-    let mut offsets: Vec<Spot> =
+    let mut offsets: Vec<(f64, f64)> =
         steps(room.width, width).flat_map(|dx| steps(room.height, height).map(move |dy| (dx, dy))).collect();
     offsets.sort_by_key(|(dx, dy)| -(dx * dx + dy * dy) as i64);
     let mirrored = offsets.into_iter().flat_map(|(dx, dy)| [(-dx, -dy), (-dx, dy), (dx, dy), (dx, -dy)]);
-    let body =
-        |(dx, dy): Spot| Rect::around(((frame.center.0 + dx).round(), (frame.center.1 + dy).round()), width, height);
+    let body = |(dx, dy): (f64, f64)| {
+        Rect::around(Point::new((frame.center.x + dx).round(), (frame.center.y + dy).round()), width, height)
+    };
     mirrored.take(count).map(body).collect()
 }
 
 /// Routes every pair of nodes, in the order of [`view::placement::Placement::routes`].
-pub fn routes(frame: &Frame, bodies: &[Rect]) -> Vec<((usize, usize), Vec<Spot>)> {
+pub fn routes(frame: &Frame, bodies: &[Rect]) -> Vec<((usize, usize), Vec<Point>)> {
     if bodies.len() > ROUTED_MAX {
         return Vec::new();
     }
@@ -125,21 +131,21 @@ pub fn routes(frame: &Frame, bodies: &[Rect]) -> Vec<((usize, usize), Vec<Spot>)
 }
 
 /// A curve between two nodes that passes around the lookup field. Between neighbors it bows inward, off the band.
-pub fn route(frame: &Frame, from: Rect, to: Rect) -> Vec<Spot> {
+pub fn route(frame: &Frame, from: Rect, to: Rect) -> Vec<Point> {
     let (a, b) = (from.center(), to.center());
-    let length = (b.0 - a.0).hypot(b.1 - a.1).max(1.0);
-    let (middle, normal) = (along(&[a, b], 0.5), ((a.1 - b.1) / length, (b.0 - a.0) / length));
-    let distance = (middle.0 - frame.center.0) * normal.0 + (middle.1 - frame.center.1) * normal.1;
+    let length = b.distance(a).max(1.0);
+    let (middle, normal) = (along(&[a, b], 0.5), ((a.y - b.y) / length, (b.x - a.x) / length));
+    let distance = (middle.x - frame.center.x) * normal.0 + (middle.y - frame.center.y) * normal.1;
     let is_chord = [a, b].iter().all(|end| frame.locate(*end).1 < frame.band);
     let is_bent = is_chord || view::geometry::distance_to_segment(frame.center, [a, b]) < 0.5 * frame.radius;
     let wanted = distance.abs().clamp(0.52 * frame.radius, 0.72 * frame.radius).copysign(distance);
     let bend = if is_bent { 2.0 * (wanted - distance).clamp(-0.8 * length, 0.8 * length) } else { 0.0 };
-    let control = (middle.0 + bend * normal.0, middle.1 + bend * normal.1);
+    let control = Point::new(middle.x + bend * normal.0, middle.y + bend * normal.1);
     let rim = |body: Rect| {
-        let (x, y) = body.center();
+        let Point { x, y } = body.center();
         let reach =
-            ((control.0 - x).abs() / (body.width / 2.0 + 5.0)).max((control.1 - y).abs() / (body.height / 2.0 + 5.0));
-        along(&[(x, y), control], 1.0 / reach.max(1.0))
+            ((control.x - x).abs() / (body.width / 2.0 + 5.0)).max((control.y - y).abs() / (body.height / 2.0 + 5.0));
+        along(&[Point::new(x, y), control], 1.0 / reach.max(1.0))
     };
     let (start, end) = (rim(from), rim(to));
     let point = |share: f64| along(&[along(&[start, control], share), along(&[control, end], share)], share);

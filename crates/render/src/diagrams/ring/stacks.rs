@@ -1,5 +1,6 @@
 //! The picture without a ring: the servers in a row, each below a stack of its keys. Until their owners are shown, the keys lie in a pile.
 
+use view::geometry::Point;
 use view::lens::ring::{Key, Scheme, count};
 use view::shapes::Anchor;
 
@@ -32,7 +33,7 @@ pub fn lay_out(model: &Model<'_>) -> Layout {
     let room = Rect { y: top, height, ..bounds };
     let bodies = place_nodes(model, room);
     let mut taken = bodies.clone();
-    let hub = readout::draw(model, (room.center().0, 2.0 + readout_height / 2.0), room.width, &mut taken);
+    let hub = readout::draw(model, Point::new(room.center().x, 2.0 + readout_height / 2.0), room.width, &mut taken);
     let sprites = draw_keys(model, room, &bodies, &mut taken);
     let layers = [("ring-names", draw_labels(model, &bodies, &mut taken)), ("ring-hub", hub)];
     let node = |(index, &body)| nodes::draw(model, index, &Seat { body, position: None }).0;
@@ -52,12 +53,13 @@ fn place_nodes(Model { stage, .. }: &Model<'_>, room: Rect) -> Vec<Rect> {
     let mut bodies = vec![Rect::default(); stage.nodes.len()];
     let pitch = ((room.width - 12.0) / servers.len().max(1) as f64).min(124.0);
     for (column, &node) in servers.iter().enumerate() {
-        let x = room.center().0 + (column as f64 + 0.5 - servers.len() as f64 / 2.0) * pitch;
-        bodies[node] = Rect::around((x, room.bottom() + 4.0 + SERVER_HEIGHT / 2.0), 0.84 * pitch, SERVER_HEIGHT);
+        let x = room.center().x + (column as f64 + 0.5 - servers.len() as f64 / 2.0) * pitch;
+        bodies[node] =
+            Rect::around(Point::new(x, room.bottom() + 4.0 + SERVER_HEIGHT / 2.0), 0.84 * pitch, SERVER_HEIGHT);
     }
     for (corner, &node) in others.iter().enumerate() {
         let x = if corner % 2 == 0 { 30.0 } else { room.right() - 30.0 };
-        bodies[node] = Rect::around((x, 18.0 + 30.0 * (corner / 2) as f64), 48.0, 24.0);
+        bodies[node] = Rect::around(Point::new(x, 18.0 + 30.0 * (corner / 2) as f64), 48.0, 24.0);
     }
     bodies
 }
@@ -111,8 +113,11 @@ fn draw_keys(model: &Model<'_>, room: Rect, bodies: &[Rect], taken: &mut Vec<Rec
         sprites[index] = Sprite { center: rect.center(), figures: draw_key(model, key, owner, rect).0 };
         taken.push(rect);
     };
-    let pile_room =
-        Rect::around((room.center().0, room.y + 0.3 * room.height), room.width.min(380.0) - 16.0, 0.6 * room.height);
+    let pile_room = Rect::around(
+        Point::new(room.center().x, room.y + 0.3 * room.height),
+        room.width.min(380.0) - 16.0,
+        0.6 * room.height,
+    );
     for &index in &pile {
         put(index, cell(pile_room, PILE_COLUMNS, sample.len(), index).grown(-1.0));
     }

@@ -1,6 +1,6 @@
 //! Places a sequence diagram's texts where they cover no other text, and the fewest arrows.
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::lens::sequence::Arrow;
 use view::shapes::Anchor;
 
@@ -18,23 +18,28 @@ const SHARES: [f64; 7] = [0.5, 0.38, 0.62, 0.26, 0.74, 0.14, 0.86];
 const OVERLAP_COST: usize = 100;
 
 pub struct Labels<'a> {
-    routes: &'a [[Spot; 2]],
+    routes: &'a [[Point; 2]],
     bounds: Rect,
     placed: Vec<Rect>,
     out: Drawing,
 }
 
 impl<'a> Labels<'a> {
-    pub fn new(routes: &'a [[Spot; 2]], (width, height): (f64, f64)) -> Self {
+    pub fn new(routes: &'a [[Point; 2]], Size { width, height }: Size) -> Self {
         let bounds = Rect::new(1.0, 30.0, width - 2.0, height - 31.0);
         Self { routes, bounds, placed: Vec::new(), out: Drawing::default() }
     }
 
     /// Puts a text beside or above a point.
-    pub fn place_note(&mut self, text: &str, (x, y): Spot, color: Color) {
+    pub fn place_note(&mut self, text: &str, Point { x, y }: Point, color: Color) {
         let text = Font::SMALL.shorten(text, WIDTH_MAX);
-        let beside = plate((x, y), &text, Font::SMALL).width / 2.0 + 6.0;
-        let spots = [(x + beside, y - 3.0), (x - beside, y - 3.0), (x, y - 12.0), (x, y + 12.0)];
+        let beside = plate(Point::new(x, y), &text, Font::SMALL).width / 2.0 + 6.0;
+        let spots = [
+            Point::new(x + beside, y - 3.0),
+            Point::new(x - beside, y - 3.0),
+            Point::new(x, y - 12.0),
+            Point::new(x, y + 12.0),
+        ];
         self.place(&text, Font::SMALL, color, &spots);
     }
 
@@ -49,7 +54,7 @@ impl<'a> Labels<'a> {
             }
 
             let text = Font::SMALL_BOLD.shorten(&arrow.look.text, WIDTH_MAX);
-            let width = plate((0.0, 0.0), &text, Font::SMALL_BOLD).width;
+            let width = plate(Point::new(0.0, 0.0), &text, Font::SMALL_BOLD).width;
             let routes = arrows.iter().zip(self.routes).filter(|(other, _)| is_sibling(other));
             let spots: Vec<_> = routes.flat_map(|(_, &route)| spots_along(route, width)).collect();
             self.place(&text, Font::SMALL_BOLD, Color::Ink, &spots);
@@ -61,7 +66,7 @@ impl<'a> Labels<'a> {
     }
 
     /// Draws a text at the first of the spots that cost least.
-    fn place(&mut self, text: &str, font: Font, color: Color, spots: &[Spot]) {
+    fn place(&mut self, text: &str, font: Font, color: Color, spots: &[Point]) {
         let cost = |rect: &Rect| {
             let overlaps = self.placed.iter().filter(|other| other.intersects(rect)).count();
             OVERLAP_COST * overlaps + self.routes.iter().filter(|&&route| crosses(route, rect)).count()
@@ -74,33 +79,33 @@ impl<'a> Labels<'a> {
 }
 
 /// Draws a text on a plate that hides the lines behind it.
-pub fn draw_on_plate(out: &mut Drawing, center: Spot, text: &str, font: Font, color: Color) {
+pub fn draw_on_plate(out: &mut Drawing, center: Point, text: &str, font: Font, color: Color) {
     out.rect(plate(center, text, font), 3.0, fill(Color::Ground));
     out.text(center, text, font, Anchor::Middle, color);
 }
 
-fn plate(center: Spot, text: &str, font: Font) -> Rect {
+fn plate(center: Point, text: &str, font: Font) -> Rect {
     Rect::around(center, font.width(text) + 4.0, HEIGHT)
 }
 
 /// The centers at which a label of this width touches an arrow with one corner, above it and below it.
-fn spots_along([from, to]: [Spot; 2], width: f64) -> impl Iterator<Item = Spot> {
-    let side = if to.0 < from.0 { -1.0 } else { 1.0 };
+fn spots_along([from, to]: [Point; 2], width: f64) -> impl Iterator<Item = Point> {
+    let side = if to.x < from.x { -1.0 } else { 1.0 };
     let spot = move |share: f64, away: f64| {
-        let x = from.0 + (to.0 - from.0) * share;
-        let y = from.1 + (to.1 - from.1) * share;
-        (x + away * side * (width / 2.0 + 1.0), y - away * (HEIGHT / 2.0 + 1.0))
+        let x = from.x + (to.x - from.x) * share;
+        let y = from.y + (to.y - from.y) * share;
+        Point::new(x + away * side * (width / 2.0 + 1.0), y - away * (HEIGHT / 2.0 + 1.0))
     };
     // The label's center, and not its corner, is to be near the given share of the way.
-    let shift = (width / 2.0 / (to.0 - from.0).abs().max(1.0)).min(0.4);
+    let shift = (width / 2.0 / (to.x - from.x).abs().max(1.0)).min(0.4);
     let spots = move |share: f64| [spot((share - shift).max(0.05), 1.0), spot((share + shift).min(0.95), -1.0)];
     SHARES.into_iter().flat_map(spots)
 }
 
 /// Whether an arrow, which never points upward, passes through a rectangle.
-fn crosses([from, to]: [Spot; 2], rect: &Rect) -> bool {
-    let top = rect.y.max(from.1);
-    let bottom = rect.bottom().min(to.1);
-    let x_at = |y: f64| from.0 + (to.0 - from.0) * (y - from.1) / (to.1 - from.1);
+fn crosses([from, to]: [Point; 2], rect: &Rect) -> bool {
+    let top = rect.y.max(from.y);
+    let bottom = rect.bottom().min(to.y);
+    let x_at = |y: f64| from.x + (to.x - from.x) * (y - from.y) / (to.y - from.y);
     top < bottom && x_at(top).min(x_at(bottom)) < rect.right() && x_at(top).max(x_at(bottom)) > rect.x
 }

@@ -2,7 +2,7 @@
 
 mod labels;
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::lens::sequence::{Arrow, Sequence};
 use view::lens::space_time::ProcessChange;
 use view::shapes::Anchor;
@@ -25,7 +25,7 @@ const HEAD_LENGTH: f64 = 9.0;
 
 /// Draws a diagram of this width. It gets taller than the given height if its rows need that. Without a size, it takes the room that it needs.
 #[must_use]
-pub fn draw(sequence: &Sequence, size: Option<(f64, f64)>) -> Sheet {
+pub fn draw(sequence: &Sequence, size: Option<Size>) -> Sheet {
     let grid = Grid::new(sequence, size);
     let mut out = Drawing::default();
     grid.draw_lines(&mut out);
@@ -34,7 +34,7 @@ pub fn draw(sequence: &Sequence, size: Option<(f64, f64)>) -> Sheet {
     for (arrow, &route) in sequence.arrows.iter().zip(&routes) {
         draw_arrow(&mut out, arrow, route);
     }
-    let mut labels = Labels::new(&routes, (grid.width, grid.height));
+    let mut labels = Labels::new(&routes, Size::new(grid.width, grid.height));
     for (index, point) in sequence.points.iter().enumerate().filter(|(_, point)| !point.note.is_empty()) {
         let color = if point.process_change == ProcessChange::Down { Color::Fault } else { Color::Mute };
         out.circle(grid.spot(index), 3.5, fill(color));
@@ -43,7 +43,7 @@ pub fn draw(sequence: &Sequence, size: Option<(f64, f64)>) -> Sheet {
     labels.place_arrow_labels(&sequence.arrows);
 
     let figures: Vec<Figure> = [out.0, labels.into_figures()].concat();
-    Sheet::of_figures(figures, (grid.width, grid.height), sequence.description())
+    Sheet::of_figures(figures, Size::new(grid.width, grid.height), sequence.description())
 }
 
 /// The positions of lines and points.
@@ -57,10 +57,11 @@ struct Grid<'a> {
 }
 
 impl<'a> Grid<'a> {
-    fn new(sequence: &'a Sequence, size: Option<(f64, f64)>) -> Self {
+    fn new(sequence: &'a Sequence, size: Option<Size>) -> Self {
         let rows = rows(sequence);
         let count = f64::from(rows.last().map_or(0, |last| last + 1));
-        let (width, height) = size.unwrap_or((LINE_PITCH * sequence.processes.len().max(3) as f64, 0.0));
+        let Size { width, height } =
+            size.unwrap_or(Size::new(LINE_PITCH * sequence.processes.len().max(3) as f64, 0.0));
         let room = size.map_or(ROW_HEIGHTS.1, |_| (height - HEAD_HEIGHT - FOOT_HEIGHT) / count.max(1.0));
         let row_height = room.clamp(ROW_HEIGHTS.0, ROW_HEIGHTS.1);
         let height = height.max(HEAD_HEIGHT + row_height * count + FOOT_HEIGHT).round();
@@ -84,15 +85,15 @@ impl<'a> Grid<'a> {
         HEAD_HEIGHT + self.row_height * f64::from(row)
     }
 
-    fn spot(&self, point: usize) -> Spot {
-        (self.x(self.sequence.points[point].process), self.y(self.rows[point]))
+    fn spot(&self, point: usize) -> Point {
+        Point::new(self.x(self.sequence.points[point].process), self.y(self.rows[point]))
     }
 
-    fn route(&self, arrow: &Arrow) -> [Spot; 2] {
-        let from = arrow.from.map_or_else(|| (self.x(arrow.sender), self.y(0)), |point| self.spot(point));
-        let distance = self.x(arrow.receiver) - from.0;
+    fn route(&self, arrow: &Arrow) -> [Point; 2] {
+        let from = arrow.from.map_or_else(|| Point::new(self.x(arrow.sender), self.y(0)), |point| self.spot(point));
+        let distance = self.x(arrow.receiver) - from.x;
         let gap = ((1.0 - STUB) * distance.abs().min(self.pitch())).copysign(distance);
-        let lost_at = (from.0 + distance - gap, from.1 + self.row_height * STUB);
+        let lost_at = Point::new(from.x + distance - gap, from.y + self.row_height * STUB);
         [from, arrow.to.map_or(lost_at, |point| self.spot(point))]
     }
 
@@ -101,11 +102,11 @@ impl<'a> Grid<'a> {
         for (process, name) in (0..).zip(&self.sequence.processes) {
             let x = self.x(process);
             let name = Font::BODY_BOLD.shorten(name, self.pitch() - 4.0);
-            out.text((x, 20.0), &name, Font::BODY_BOLD, Anchor::Middle, Color::Ink);
+            out.text(Point::new(x, 20.0), &name, Font::BODY_BOLD, Anchor::Middle, Color::Ink);
 
             let mut segment = |from: f64, until: f64, is_down: bool| {
                 let style = if is_down { stroke(Color::Fault, 1.8).dotted() } else { stroke(Color::Cut, 1.2) };
-                out.line(&[(x, from), (x, until)], style);
+                out.line(&[Point::new(x, from), Point::new(x, until)], style);
             };
             let mut from = HEAD_HEIGHT - 6.0;
             let mut is_down = false;
@@ -119,7 +120,7 @@ impl<'a> Grid<'a> {
             segment(from, self.height - 10.0, is_down);
         }
         if self.sequence.is_shortened {
-            let spot = (self.width / 2.0, self.height - 10.0);
+            let spot = Point::new(self.width / 2.0, self.height - 10.0);
             labels::draw_on_plate(out, spot, "Earlier messages are left out", Font::SMALL, Color::Mute);
         }
     }
@@ -152,11 +153,12 @@ fn rows(sequence: &Sequence) -> Vec<u32> {
     rows
 }
 
-fn draw_arrow(out: &mut Drawing, arrow: &Arrow, [from, to]: [Spot; 2]) {
+fn draw_arrow(out: &mut Drawing, arrow: &Arrow, [from, to]: [Point; 2]) {
     let color = arrow.look.hue.map_or(Color::Frame, Color::Hue);
     if arrow.to.is_none() {
         out.line(&[from, to], stroke(color, 1.6).dashed_if(true));
-        let diagonal = |slope: f64| [(to.0 - 4.0, to.1 - 4.0 * slope), (to.0 + 4.0, to.1 + 4.0 * slope)];
+        let diagonal =
+            |slope: f64| [Point::new(to.x - 4.0, to.y - 4.0 * slope), Point::new(to.x + 4.0, to.y + 4.0 * slope)];
         if !arrow.is_in_flight {
             out.segments(&[diagonal(1.0), diagonal(-1.0)], stroke(Color::Fault, 2.0));
         }
@@ -164,11 +166,12 @@ fn draw_arrow(out: &mut Drawing, arrow: &Arrow, [from, to]: [Spot; 2]) {
     }
 
     // A message to oneself makes a detour, or the line would hide it.
-    let bend = if arrow.sender == arrow.receiver { (from.0 + 18.0, f64::midpoint(from.1, to.1)) } else { from };
-    let length = (to.0 - bend.0).hypot(to.1 - bend.1);
-    let along = ((to.0 - bend.0) / length, (to.1 - bend.1) / length);
-    let base = (to.0 - along.0 * HEAD_LENGTH, to.1 - along.1 * HEAD_LENGTH);
-    let corner = |side: f64| (base.0 - along.1 * side, base.1 + along.0 * side);
+    let bend =
+        if arrow.sender == arrow.receiver { Point::new(from.x + 18.0, f64::midpoint(from.y, to.y)) } else { from };
+    let length = to.distance(bend);
+    let along = ((to.x - bend.x) / length, (to.y - bend.y) / length);
+    let base = Point::new(to.x - along.0 * HEAD_LENGTH, to.y - along.1 * HEAD_LENGTH);
+    let corner = |side: f64| Point::new(base.x - along.1 * side, base.y + along.0 * side);
     out.line(&[from, bend, base], stroke(color, 1.8));
     out.polygons(&[vec![to, corner(4.0), corner(-4.0)]], fill(color));
 }

@@ -27,7 +27,7 @@ impl Plot<'_> {
                 continue;
             }
             let is_own = |other: &u32| *other != event && self.event(*other).process == self.event(event).process;
-            let distance = |other: u32| (self.spot(viewport, other).0 - self.spot(viewport, event).0).abs();
+            let distance = |other: u32| (self.spot(viewport, other).x - self.spot(viewport, event).x).abs();
             let own = || self.bubbles().filter(is_own);
             if own().any(|other| other > event) && own().any(|other| distance(other) < BURST_GAP) {
                 continue;

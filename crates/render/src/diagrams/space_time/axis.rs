@@ -1,5 +1,6 @@
 //! Draws the long axis: ticks, shortened pauses and the present moment.
 
+use view::geometry::Point;
 use view::shapes::Anchor;
 
 use super::{Plot, Viewport};
@@ -25,20 +26,32 @@ impl Plot<'_> {
         };
         let mut end = viewport.along - 24.0;
         if has_ruler {
-            out.line(&[(viewport.head(), edge), (viewport.along - 12.0, edge)], stroke(Color::Line, 1.0));
+            out.line(
+                &[Point::new(viewport.head(), edge), Point::new(viewport.along - 12.0, edge)],
+                stroke(Color::Line, 1.0),
+            );
             end -= 84.0;
         }
         for (at, text) in self.ticks(viewport, end) {
             out.line(&[viewport.spot(at, edge), viewport.spot(at, far)], stroke(color, 0.8));
-            let (spot, anchor) =
-                if viewport.upright { ((4.0, at), Anchor::Start) } else { ((at, edge + 12.0), Anchor::Middle) };
+            let (spot, anchor) = if viewport.upright {
+                (Point::new(4.0, at), Anchor::Start)
+            } else {
+                (Point::new(at, edge + 12.0), Anchor::Middle)
+            };
             out.text(spot, &text, Font::SMALL, anchor, Color::Mute);
         }
         if !self.columns.is_empty() {
             return out.0;
         }
         if has_ruler {
-            out.text((viewport.along - 12.0, edge + 12.0), "real time →", Font::SMALL, Anchor::End, Color::Mute);
+            out.text(
+                Point::new(viewport.along - 12.0, edge + 12.0),
+                "real time →",
+                Font::SMALL,
+                Anchor::End,
+                Color::Mute,
+            );
         }
         for moment in self.scale.breaks_within(viewport.from, viewport.until).take(TICKS_MAX as usize) {
             for at in [viewport.place(moment) - 2.5, viewport.place(moment) + 2.5] {

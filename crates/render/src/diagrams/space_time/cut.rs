@@ -1,6 +1,6 @@
 //! Draws a cut across the lines of a conversation, and moves it.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::global_state::{Cut, CutPoint};
 
 use super::labels::Labeler;
@@ -14,7 +14,7 @@ const HANDLE: f64 = 16.0;
 
 impl Plot<'_> {
     /// The place where the cut meets each line, which may be out of view.
-    fn cut_spots(&self, viewport: &Viewport) -> Vec<Option<Spot>> {
+    fn cut_spots(&self, viewport: &Viewport) -> Vec<Option<Point>> {
         let Some(cut) = self.cut else { return Vec::new() };
         if !self.is_annotated(viewport) {
             return Vec::new();
@@ -26,13 +26,13 @@ impl Plot<'_> {
         cut.points
             .iter()
             .zip(self.lanes)
-            .map(|(point, &lane)| Some((viewport.place(moment((*point)?)), lane)))
+            .map(|(point, &lane)| Some(Point::new(viewport.place(moment((*point)?)), lane)))
             .collect()
     }
 
     /// The handle on each line, once the cut crosses all of them. One that has scrolled out of view waits at the edge.
     #[must_use]
-    pub fn cut_handles(&self, viewport: &Viewport) -> Vec<Spot> {
+    pub fn cut_handles(&self, viewport: &Viewport) -> Vec<Point> {
         let handles = self.cut_spots(viewport).into_iter().map(|spot| Some(in_view(viewport, spot?)));
         handles.collect::<Option<_>>().unwrap_or_default()
     }
@@ -42,9 +42,10 @@ impl Plot<'_> {
     pub fn dragged_cut(&self, viewport: &Viewport, process: Option<usize>, pixels: f64) -> Option<Cut> {
         let mut cut = Cut { recorded: None, ..self.cut?.clone() };
         for (index, spot) in self.cut_spots(viewport).into_iter().enumerate() {
-            let ((x, y), is_dragged) = (in_view(viewport, spot?), process.is_none_or(|process| process == index));
-            if is_dragged || Some((x, y)) != spot {
-                let (x, _) = in_view(viewport, (if is_dragged { x + pixels } else { x }, y));
+            let (Point { x, y }, is_dragged) =
+                (in_view(viewport, spot?), process.is_none_or(|process| process == index));
+            if is_dragged || Some(Point::new(x, y)) != spot {
+                let Point { x, .. } = in_view(viewport, Point::new(if is_dragged { x + pixels } else { x }, y));
                 cut.points[index] =
                     Some(CutPoint::after(self.scale.time_us(viewport.moment(x).min(self.now.0)) as u64));
             }
@@ -77,27 +78,34 @@ impl Plot<'_> {
         labeler: &mut Labeler<'_>,
     ) {
         let (Some(cut), spots) = (self.cut, self.cut_spots(viewport)) else { return };
-        let mut line: Vec<Spot> =
-            spots.iter().flatten().map(|&(x, y)| (x.clamp(-viewport.along, 2.0 * viewport.along), y)).collect();
-        let (Some(&(top_x, top)), Some(&(bottom_x, bottom))) = (line.first(), line.last()) else { return };
+        let mut line: Vec<Point> = spots
+            .iter()
+            .flatten()
+            .map(|&Point { x, y }| Point::new(x.clamp(-viewport.along, 2.0 * viewport.along), y))
+            .collect();
+        let (Some(&top_end), Some(&bottom_end)) = (line.first(), line.last()) else { return };
         let sum = CutSum::new(self.diagram, cut);
         self.draw_crossings(out, &sum, routes, labeler);
         let overhang = (self.gap(viewport) * 0.35).min(30.0);
-        line.insert(0, (top_x, top - overhang));
-        line.push((bottom_x, bottom + overhang));
+        line.insert(0, Point::new(top_end.x, top_end.y - overhang));
+        line.push(Point::new(bottom_end.x, bottom_end.y + overhang));
         out.line(&line, stroke(Color::Accent, 2.5).dashed_if(true));
         for (spot, balance) in spots.into_iter().zip(sum.state.balances) {
             let Some(spot) = spot else { continue };
-            let (x, y) = in_view(viewport, spot);
-            let is_in_view = (x, y) == spot;
+            let Point { x, y } = in_view(viewport, spot);
+            let is_in_view = Point::new(x, y) == spot;
             out.rect(
-                Rect::around((x, y), HANDLE, HANDLE),
+                Rect::around(Point::new(x, y), HANDLE, HANDLE),
                 3.0,
                 fill(if is_in_view { Color::Accent } else { Color::Panel }).stroke(Color::Accent, 2.0),
             );
             if is_in_view && let Some(balance) = balance {
                 let places = [(24.0, -18.0), (-24.0, -18.0), (24.0, 18.0), (-24.0, 18.0)];
-                labeler.note(&format!("${balance}"), Color::Accent, places.map(|(dx, dy)| (x + dx, y + dy)).to_vec());
+                labeler.note(
+                    &format!("${balance}"),
+                    Color::Accent,
+                    places.map(|(dx, dy)| Point::new(x + dx, y + dy)).to_vec(),
+                );
             }
         }
     }
@@ -108,8 +116,8 @@ impl Plot<'_> {
             let Some(crossing) = sum.crossings.iter().find(|it| Some(it.send) == send) else { continue };
             let (text, color) =
                 if crossing.is_from_future { ("from the future", Color::Fault) } else { ("in flight", Color::Ok) };
-            let along = |share: f64| (from.0 + (until.0 - from.0) * share, from.1 + (until.1 - from.1) * share);
-            let length = (until.0 - from.0).hypot(until.1 - from.1);
+            let along = |share: f64| from.lerp(*until, share);
+            let length = until.distance(*from);
             if length > 2.0 * HANDLE {
                 out.line(&[along(10.0 / length), along(1.0 - HANDLE / length)], stroke(color, 3.5));
                 labeler.note(text, color, [0.35, 0.65, 0.5].map(along).to_vec());
@@ -118,6 +126,6 @@ impl Plot<'_> {
     }
 }
 
-fn in_view(viewport: &Viewport, (x, y): Spot) -> Spot {
-    (x.max(viewport.head()).min(viewport.along - HANDLE), y)
+fn in_view(viewport: &Viewport, Point { x, y }: Point) -> Point {
+    Point::new(x.max(viewport.head()).min(viewport.along - HANDLE), y)
 }

@@ -12,7 +12,7 @@ use crate::shapes::figure::{Drawing, fill};
 use crate::shapes::marks;
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::lens::annotation::Dot;
 use view::narration::Weight;
 use view::scene::CallOutcome;
@@ -38,7 +38,7 @@ impl Plot<'_> {
                 .concat();
         self.draw_cut(&mut dots, viewport, &routes, &mut labeler);
         // Arrows and dots scroll out of sight behind the headers.
-        let (width, height) = viewport.spot(viewport.line_start(), viewport.across);
+        let Point { x: width, y: height } = viewport.spot(viewport.line_start(), viewport.across);
         dots.rect(Rect::new(0.0, 0.0, width, height), 0.0, fill(Color::Ground));
 
         let [labels, dim_labels] = labeler.finish(highlight, requests);
@@ -286,7 +286,7 @@ impl Plot<'_> {
 }
 
 /// Draws a dot that has a color or an icon, and returns whether it is one.
-pub(super) fn draw_marked_dot(out: &mut Drawing, look: Dot, spot: Spot) -> bool {
+pub(super) fn draw_marked_dot(out: &mut Drawing, look: Dot, spot: Point) -> bool {
     match look {
         Dot::From(process) => out.circle(spot, 8.0, fill(Color::Hue(process)).stroke(Color::Ink, 1.6)),
         Dot::Done => marks::outcome(out, CallOutcome::Ok, spot),

@@ -1,5 +1,6 @@
 //! Draws the start of a process's line: a badge with its name, or a person's card with a clock.
 
+use view::geometry::Point;
 use view::shapes::Anchor;
 use view::{Condition, Stage};
 
@@ -83,7 +84,7 @@ impl Header {
     /// The area of the clock, if there is one, and of the name. Both are relative to the header's center.
     #[must_use]
     pub fn areas(&self, badge: &Badge) -> (Option<Rect>, Rect) {
-        let body = Rect::around((0.0, 0.0), badge.width, badge.height);
+        let body = Rect::around(Point::new(0.0, 0.0), badge.width, badge.height);
         if !badge.is_card || self.skew_ms.is_none() {
             return (None, body);
         }
@@ -93,7 +94,7 @@ impl Header {
 
     /// Draws the header around a center.
     #[must_use]
-    pub fn draw(&self, badge: &Badge, center: (f64, f64)) -> Vec<Figure> {
+    pub fn draw(&self, badge: &Badge, center: Point) -> Vec<Figure> {
         let mut out = Drawing::default();
         let body = Rect::around(center, badge.width, badge.height);
         let is_down = self.condition == Condition::Crashed;
@@ -127,8 +128,8 @@ impl Header {
             (clock.height / 2.0 - 3.0).min(if is_wide { 13.0 } else { 11.0 }),
             self.hue.map_or(Color::Chip, Color::Tint),
         );
-        let ((x, y), ink) = (clock.center(), if skew_ms == 0 { Color::Ink } else { Color::Fault });
-        dial(out, (x, y), radius, skew_ms as f64 / self.skew_max_ms as f64, face, ink);
+        let (Point { x, y }, ink) = (clock.center(), if skew_ms == 0 { Color::Ink } else { Color::Fault });
+        dial(out, Point::new(x, y), radius, skew_ms as f64 / self.skew_max_ms as f64, face, ink);
         let state = match self.condition {
             Condition::Crashed => "crashed".to_owned(),
             Condition::Paused => "paused".to_owned(),
@@ -139,14 +140,14 @@ impl Header {
         let font = if font.width(&self.name) <= text.width - 3.0 { font } else { Font::SMALL_BOLD };
         let ink = if skew_ms == 0 && self.condition == Condition::Up { Color::Mute } else { Color::Fault };
         out.text(
-            (text.x + 1.0, y - spread),
+            Point::new(text.x + 1.0, y - spread),
             &font.shorten_name(&self.name, &self.renames, text.width - 3.0),
             font,
             Anchor::Start,
             Color::Ink,
         );
         out.text(
-            (text.x + 1.0, y + spread),
+            Point::new(text.x + 1.0, y + spread),
             &Font::SMALL_BOLD.shorten(&state, text.width - 3.0),
             Font::SMALL_BOLD,
             Anchor::Start,
@@ -156,7 +157,10 @@ impl Header {
             // Chevrons show that the clock can be dragged.
             for side in [-1.0, 1.0] {
                 let base = x + side * (radius + 3.5);
-                out.line(&[(base, y - 3.0), (base + side * 2.5, y), (base, y + 3.0)], stroke(Color::Accent, 1.4));
+                out.line(
+                    &[Point::new(base, y - 3.0), Point::new(base + side * 2.5, y), Point::new(base, y + 3.0)],
+                    stroke(Color::Accent, 1.4),
+                );
             }
         }
     }

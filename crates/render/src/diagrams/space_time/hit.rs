@@ -2,7 +2,7 @@
 
 use super::Plot;
 use super::viewport::Viewport;
-use view::geometry::{Spot, distance_to_segment};
+use view::geometry::{Point, distance_to_segment};
 
 impl Plot<'_> {
     /// The process whose line is nearest to a position across the axis, and its distance in pixels.
@@ -13,7 +13,7 @@ impl Plot<'_> {
 
     /// The event nearest to a spot, at most `reach` pixels away.
     #[must_use]
-    pub fn nearest(&self, viewport: &Viewport, spot: Spot, reach: f64) -> Option<u32> {
+    pub fn nearest(&self, viewport: &Viewport, spot: Point, reach: f64) -> Option<u32> {
         let (along, across) = viewport.along_across(spot);
         let (from, until) = (viewport.moment(along - reach), viewport.moment(along + reach));
         let mut best: Option<(f64, u32)> = None;
@@ -53,7 +53,7 @@ impl Plot<'_> {
 
     /// The message whose arrow comes nearest to a spot, at most `reach` pixels away, by number.
     #[must_use]
-    pub fn message_at(&self, viewport: &Viewport, spot: Spot, reach: f64) -> Option<u32> {
+    pub fn message_at(&self, viewport: &Viewport, spot: Point, reach: f64) -> Option<u32> {
         let mut best: Option<(f64, u32)> = None;
         for (number, message) in (0u32..).zip(&self.diagram.messages) {
             let Some(route) = self.route(viewport, message) else { continue };

@@ -1,6 +1,6 @@
 //! Places labels, speech bubbles and timestamps beside events, as far as there is room.
 
-use view::geometry::{Spot, distance_to_segment};
+use view::geometry::{Point, Size, distance_to_segment};
 use view::lens::comparison::Clock;
 use view::lens::space_time::SpaceTime;
 use view::shapes::Anchor;
@@ -46,7 +46,7 @@ pub(super) struct LabelRequest {
 pub(super) struct Note {
     pub text: String,
     pub ink: Color,
-    pub places: Vec<Spot>,
+    pub places: Vec<Point>,
 }
 
 /// Places texts so that none overlaps another.
@@ -66,8 +66,8 @@ pub(super) struct Labeler<'a> {
 impl<'a> Labeler<'a> {
     pub fn new(plot: &'a Plot<'a>, viewport: &'a Viewport, routes: &'a [(u32, Route)]) -> Self {
         let head = viewport.head() - 14.0;
-        let (x, y) = viewport.spot(head, 0.0);
-        let (width, height) =
+        let Point { x, y } = viewport.spot(head, 0.0);
+        let Point { x: width, y: height } =
             viewport.spot(viewport.along - head, viewport.across - if viewport.upright { 0.0 } else { 15.0 });
         Self {
             plot,
@@ -84,11 +84,11 @@ impl<'a> Labeler<'a> {
 
     /// Names a cut, just before its barrier starts, or beside the barrier if that covers fewer arrows.
     pub fn label_cut(&mut self, text: &str, from: f64, across: f64) {
-        let size = (Font::SMALL_BOLD.width(text) + 12.0, 18.0);
+        let size = Point::new(Font::SMALL_BOLD.width(text) + 12.0, 18.0);
         let (length, thickness) = self.viewport.along_across(size);
         let places =
             [(from - length / 2.0, across), (from + length / 2.0, across + thickness)].map(|(along, across)| {
-                Rect::around(self.viewport.spot(along, across), size.0, size.1).within(&self.bounds)
+                Rect::around(self.viewport.spot(along, across), size.x, size.y).within(&self.bounds)
             });
         if let Some(rect) =
             places.into_iter().filter(|rect| self.is_free(rect)).min_by_key(|rect| self.arrows_under(rect))
@@ -107,7 +107,7 @@ impl<'a> Labeler<'a> {
     }
 
     /// Adds a text at one of these places, if the bubbles leave room.
-    pub fn note(&mut self, text: &str, ink: Color, places: Vec<Spot>) {
+    pub fn note(&mut self, text: &str, ink: Color, places: Vec<Point>) {
         self.notes.push(Note { text: text.to_owned(), ink, places });
     }
 
@@ -185,7 +185,8 @@ impl<'a> Labeler<'a> {
         }
         let (font, lane) = (Font::SMALL_BOLD, self.plot.lane(self.plot.event(request.event).process));
         let (near, width) = (CLEARANCE + TEXT_HEIGHT / 2.0, font.width(&text) + 4.0);
-        let place = |row: f64| Rect::around((request.at, lane + row), width, TEXT_HEIGHT).within(&self.bounds);
+        let place =
+            |row: f64| Rect::around(Point::new(request.at, lane + row), width, TEXT_HEIGHT).within(&self.bounds);
         // A bubble needs the room above its dot. A receipt's timestamp must not hide the head of its arrow.
         let side = if !self.has_bubble(request) && self.arrows_under(&place(near)) > 0 { -1.0 } else { 1.0 };
         let places = [near, near + ROW_PITCH, -near, -near - ROW_PITCH].map(|row| place(side * row));
@@ -243,7 +244,9 @@ impl<'a> Labeler<'a> {
         };
         let text = shorten(font, &event.label, TEXT_WIDTH_MAX);
         let side = if event.annotation.as_ref().is_some_and(|it| it.interval.is_some()) { 1.0 } else { -1.0 };
-        let Some(rect) = self.place(request, (font.width(&text) + BUBBLE_PADDING, height), side) else { return false };
+        let Some(rect) = self.place(request, Size::new(font.width(&text) + BUBBLE_PADDING, height), side) else {
+            return false;
+        };
         bubble(&mut self.layers[usize::from(is_dim)], rect, &text, font, event.process);
         true
     }
@@ -267,7 +270,9 @@ impl<'a> Labeler<'a> {
             return false;
         }
         let text = shorten(font, text, room);
-        let Some(rect) = self.place(request, (font.width(&text) + 4.0, TEXT_HEIGHT), side) else { return false };
+        let Some(rect) = self.place(request, Size::new(font.width(&text) + 4.0, TEXT_HEIGHT), side) else {
+            return false;
+        };
         let out = &mut self.layers[usize::from(is_dim)];
         out.path(
             &[('M', &[rect.x, rect.y]), ('h', &[rect.width]), ('v', &[rect.height]), ('H', &[rect.x])],
@@ -278,16 +283,16 @@ impl<'a> Labeler<'a> {
     }
 
     /// Reserves a free box beside an event, off the arrows if possible. `side` is −1 to prefer one above the line, and 1 below.
-    fn place(&mut self, request: &LabelRequest, (width, height): Spot, side: f64) -> Option<Rect> {
+    fn place(&mut self, request: &LabelRequest, Size { width, height }: Size, side: f64) -> Option<Rect> {
         let lane = self.plot.lane(self.plot.event(request.event).process);
         let stacked = self.plot.stacked(self.viewport, request.event);
         let clearance = CLEARANCE + stacked.reach;
         let side = if stacked.reach > 0.0 { stacked.offset.signum() } else { side };
         let candidate = |&(shift, side): &(f64, f64)| {
             let center = if self.viewport.upright {
-                (lane + clearance + width / 2.0, request.at)
+                Point::new(lane + clearance + width / 2.0, request.at)
             } else {
-                (request.at + shift * (width / 2.0 + 2.0), lane + side * (clearance + height / 2.0))
+                Point::new(request.at + shift * (width / 2.0 + 2.0), lane + side * (clearance + height / 2.0))
             };
             let rect = Rect::around(center, width, height);
             Rect { y: rect.y, ..rect.within(&self.bounds) }
@@ -298,7 +303,7 @@ impl<'a> Labeler<'a> {
         let nearest = if self.is_crowded { free.next() } else { free.min_by_key(|rect| self.arrows_under(rect)) };
         // A bubble's texts may go into a second row, if that is still on their own side of the gap.
         let has_second_row = !self.is_crowded && self.has_bubble(request) && self.gap >= SECOND_ROW_GAP;
-        let outer = |place: &(f64, f64)| candidate(place).moved((0.0, place.1 * ROW_PITCH));
+        let outer = |place: &(f64, f64)| candidate(place).moved(Point::new(0.0, place.1 * ROW_PITCH));
         let mut second_row = places.iter().filter(|_| has_second_row).map(outer);
         let rect = nearest.or_else(|| second_row.find(|rect| self.is_free(rect)))?;
         if self.is_minor(request) && (self.is_crowded || self.arrows_under(&rect) > 0) {
@@ -316,7 +321,8 @@ impl<'a> Labeler<'a> {
     fn arrows_under(&self, rect: &Rect) -> usize {
         let is_under = |route: &Route| {
             let ends = [route.from, route.expected.unwrap_or(route.until)];
-            let mut samples = (0..6).map(|step| (rect.x + rect.width * (f64::from(step) + 0.5) / 6.0, rect.center().1));
+            let mut samples =
+                (0..6).map(|step| Point::new(rect.x + rect.width * (f64::from(step) + 0.5) / 6.0, rect.center().y));
             let reach = Rect::around(ends[0], 8.0, 8.0).union(&Rect::around(ends[1], 8.0, 8.0));
             reach.intersects(rect) && samples.any(|spot| distance_to_segment(spot, ends) < rect.height / 2.0 + 1.0)
         };

@@ -1,5 +1,6 @@
 //! Draws the lines of the processes, their downtime, and the cuts between them.
 
+use view::geometry::Point;
 use view::lens::space_time::{Message, Outage, ProcessChange};
 
 use super::labels::Labeler;
@@ -57,7 +58,7 @@ impl Plot<'_> {
             }
             let barriers = self.barriers(outage);
             for &across in &barriers {
-                let (width, height) = viewport.spot(until - from, 12.0);
+                let Point { x: width, y: height } = viewport.spot(until - from, 12.0);
                 out.rect(
                     Rect::around(viewport.spot(f64::midpoint(from, until), across), width, height),
                     3.0,

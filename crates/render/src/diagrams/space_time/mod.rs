@@ -29,7 +29,7 @@ mod viewport;
 
 use std::fmt::Write as _;
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::global_state::Cut;
 use view::lens::comparison::Clock;
 use view::lens::space_time::{Event, Folded, Index, Message, ProcessChange, SpaceTime};
@@ -138,7 +138,7 @@ impl Plot<'_> {
 
     /// Where an event is in the box.
     #[must_use]
-    pub fn spot(&self, viewport: &Viewport, event: u32) -> Spot {
+    pub fn spot(&self, viewport: &Viewport, event: u32) -> Point {
         viewport.spot(viewport.place(self.moment(event)), self.across(viewport, event))
     }
 
@@ -283,9 +283,9 @@ impl Plot<'_> {
 
 /// The ends of an arrow, and the destination of a message in flight.
 struct Route {
-    from: Spot,
-    until: Spot,
-    expected: Option<Spot>,
+    from: Point,
+    until: Point,
+    expected: Option<Point>,
 }
 
 #[cfg(test)]

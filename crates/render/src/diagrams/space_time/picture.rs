@@ -1,5 +1,7 @@
 //! A whole space-time diagram with its panel, for exports and audits.
 
+use view::geometry::{Point, Size};
+
 use super::panel::{Content, Panel};
 use super::{Class, Header, Highlight, Layers, Plot, Viewport};
 use crate::shapes::figure::Figure;
@@ -30,7 +32,8 @@ impl Sheet {
         for (header, &lane) in headers.iter().zip(plot.lanes) {
             figures.extend(header.draw(&viewport.badge, viewport.spot(viewport.names(), lane)));
         }
-        let (diagram, (width, mut height)) = (plot.diagram, viewport.spot(viewport.along, viewport.across));
+        let (diagram, Point { x: width, y: mut height }) =
+            (plot.diagram, viewport.spot(viewport.along, viewport.across));
         let mut description = format!(
             "Processes {}; {} events, {} messages",
             diagram.processes.join(", "),
@@ -39,7 +42,8 @@ impl Sheet {
         );
         if let Some((panel, content)) = panel {
             figures.extend(
-                Panel { bounds: panel.bounds.moved((0.0, height)), ..panel }.draw(diagram, content, plot.clock),
+                Panel { bounds: panel.bounds.moved(Point::new(0.0, height)), ..panel }
+                    .draw(diagram, content, plot.clock),
             );
             description += &format!(". {}", content.spoken(diagram));
             height += panel.bounds.height;
@@ -47,7 +51,7 @@ impl Sheet {
         Self { figures, bounds: Rect::new(0.0, 0.0, width, height), description }
     }
 
-    pub(crate) const fn of_figures(figures: Vec<Figure>, (width, height): (f64, f64), description: String) -> Self {
+    pub(crate) const fn of_figures(figures: Vec<Figure>, Size { width, height }: Size, description: String) -> Self {
         Self { figures, bounds: Rect::new(0.0, 0.0, width, height), description }
     }
 
@@ -59,8 +63,8 @@ impl Sheet {
 
     /// The width and height, in pixels.
     #[must_use]
-    pub const fn size(&self) -> (f64, f64) {
-        (self.bounds.width, self.bounds.height)
+    pub const fn size(&self) -> Size {
+        Size::new(self.bounds.width, self.bounds.height)
     }
 
     /// The picture in words.

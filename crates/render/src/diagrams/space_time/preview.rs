@@ -1,6 +1,6 @@
 //! Draws the effect that a drag will have when it is released.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::shapes::Anchor;
 
 use super::Viewport;
@@ -13,9 +13,9 @@ use crate::shapes::text::Font;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Preview {
     /// The start of the line.
-    pub from: Spot,
+    pub from: Point,
     /// Its end.
-    pub to: Spot,
+    pub to: Point,
     /// The effect, or nothing if there would be none.
     pub text: String,
     /// Whether the effect is a fault.
@@ -30,9 +30,10 @@ impl Preview {
         out.line(&[self.from, self.to], stroke(color, 2.2).dashed_if(true));
         out.circle(self.to, 6.0, fill(Color::Panel).stroke(color, 2.2));
         if !self.text.is_empty() {
-            let (width, height) = viewport.spot(viewport.along, viewport.across);
-            let plate = Rect::around((self.to.0, self.to.1 - 28.0), Font::SMALL_BOLD.width(&self.text) + 16.0, 22.0)
-                .within(&Rect::new(0.0, 0.0, width, height));
+            let Point { x: width, y: height } = viewport.spot(viewport.along, viewport.across);
+            let plate =
+                Rect::around(Point::new(self.to.x, self.to.y - 28.0), Font::SMALL_BOLD.width(&self.text) + 16.0, 22.0)
+                    .within(&Rect::new(0.0, 0.0, width, height));
             out.rect(plate, 6.0, fill(color));
             out.text(plate.center(), &self.text, Font::SMALL_BOLD, Anchor::Middle, Color::Panel);
         }

@@ -1,5 +1,6 @@
 //! Draws the spans on a conversation's lines: intervals of time, waits, and messages that are held back.
 
+use view::geometry::Point;
 use view::lens::annotation::{Interval, Wait};
 use view::shapes::Anchor;
 
@@ -70,7 +71,7 @@ impl Plot<'_> {
         interval: Interval,
     ) -> Vec<Figure> {
         let mut out = Drawing::default();
-        let ((x, lane), process) = (self.spot(viewport, event), self.event(event).process);
+        let (Point { x, y: lane }, process) = (self.spot(viewport, event), self.event(event).process);
         let [from, until] =
             [interval.from_us, interval.until_us].map(|us| viewport.place(self.scale.moment(us as f64)));
         // An interval of zero length stays visible.
@@ -83,7 +84,10 @@ impl Plot<'_> {
         let is_true = (interval.from_us..=interval.until_us).contains(&self.event(event).time_us);
         let (ground, edge) =
             if is_true { (Color::Tint(process), Color::Frame) } else { (Color::FaultGround, Color::Fault) };
-        out.line(&[(x, lane - BAR / 2.0), (x.clamp(from, until), bar.bottom())], stroke(edge, 1.2).dashed_if(true));
+        out.line(
+            &[Point::new(x, lane - BAR / 2.0), Point::new(x.clamp(from, until), bar.bottom())],
+            stroke(edge, 1.2).dashed_if(true),
+        );
         out.rect(bar, BAR.min(bar.width) / 2.0, fill(Color::Panel));
         out.rect(bar, BAR.min(bar.width) / 2.0, fill(ground).stroke(edge, 1.0));
         if labeler.reserve(bar) && Font::SMALL.width(interval.label) + 6.0 <= bar.width {
@@ -92,7 +96,7 @@ impl Plot<'_> {
             labeler.note(
                 interval.label,
                 if is_true { Color::Mute } else { Color::Fault },
-                [0.0, BAR].map(|dx| (bar.center().0 + dx, y - BAR)).to_vec(),
+                [0.0, BAR].map(|dx| Point::new(bar.center().x + dx, y - BAR)).to_vec(),
             );
         }
         out.0
@@ -106,7 +110,7 @@ impl Plot<'_> {
         (wait, start): (Wait, u32),
         end: f64,
     ) {
-        let (from, lane) = self.spot(viewport, start);
+        let Point { x: from, y: lane } = self.spot(viewport, start);
         let (from, until) = (from.max(0.0), viewport.place(end).min(viewport.along));
         if until < from.max(viewport.line_start()) + 3.0 {
             return;
@@ -123,7 +127,7 @@ impl Plot<'_> {
             BAR / 2.0 + 3.0
         };
         let from = from.max(viewport.head());
-        let places = [0.5, 0.7, 0.9, 1.1].map(|share| (from + (until - from) * share, lane + depth + 10.0));
+        let places = [0.5, 0.7, 0.9, 1.1].map(|share| Point::new(from + (until - from) * share, lane + depth + 10.0));
         labeler.note(wait.label, Color::Ink, places.to_vec());
     }
 }

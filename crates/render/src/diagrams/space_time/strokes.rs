@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 
 use super::ink::Class;
 use super::viewport::Viewport;
-use view::geometry::Spot;
+use view::geometry::Point;
 
 /// A line, with a head at its end unless it is too short for one.
-pub(super) fn arrow(path: &mut String, (x, y): Spot, (x2, y2): Spot, head: bool) {
+pub(super) fn arrow(path: &mut String, Point { x, y }: Point, Point { x: x2, y: y2 }: Point, head: bool) {
     let length = (x2 - x).hypot(y2 - y);
     let (ux, uy) = if length > 0.0 { ((x2 - x) / length, (y2 - y) / length) } else { (1.0, 0.0) };
     if !head || length < 16.0 {
@@ -28,10 +28,10 @@ pub(super) fn arrow(path: &mut String, (x, y): Spot, (x2, y2): Spot, head: bool)
 }
 
 /// A line with a small head, for a faint message or one among many.
-pub(super) fn fine_arrow(path: &mut String, (x, y): Spot, (x2, y2): Spot, head: bool) {
+pub(super) fn fine_arrow(path: &mut String, Point { x, y }: Point, Point { x: x2, y: y2 }: Point, head: bool) {
     let length = (x2 - x).hypot(y2 - y);
     if !head || length < 16.0 {
-        return arrow(path, (x, y), (x2, y2), false);
+        return arrow(path, Point::new(x, y), Point::new(x2, y2), false);
     }
     let (ux, uy) = ((x2 - x) / length, (y2 - y) / length);
     let (tip_x, tip_y) = (x2 - ux * 4.0, y2 - uy * 4.0);
@@ -47,18 +47,18 @@ pub(super) fn fine_arrow(path: &mut String, (x, y): Spot, (x2, y2): Spot, head: 
     );
 }
 
-pub(super) fn cross(path: &mut String, (x, y): Spot, r: f64) {
+pub(super) fn cross(path: &mut String, Point { x, y }: Point, r: f64) {
     let _ =
         write!(path, "M{:.1} {:.1}l{s:.1} {s:.1}m0 {:.1}l{:.1} {s:.1}", x - r, y - r, -2.0 * r, -2.0 * r, s = 2.0 * r,);
 }
 
-pub(super) fn ring(path: &mut String, (x, y): Spot, r: f64) {
+pub(super) fn ring(path: &mut String, Point { x, y }: Point, r: f64) {
     let d = 2.0 * r;
     let _ = write!(path, "M{:.1} {y:.1}a{r:.1} {r:.1} 0 1 0 {d:.1} 0a{r:.1} {r:.1} 0 1 0-{d:.1} 0z", x - r);
 }
 
-pub(super) fn dot(path: &mut String, class: Class, spot: Spot, size: f64) {
-    let (x, y) = spot;
+pub(super) fn dot(path: &mut String, class: Class, spot: Point, size: f64) {
+    let Point { x, y } = spot;
     match class {
         Class::Beside => {
             let r = 6.5 * size;
@@ -76,7 +76,7 @@ pub(super) fn dot(path: &mut String, class: Class, spot: Spot, size: f64) {
 
 pub(super) fn capsule(path: &mut String, viewport: &Viewport, from: f64, until: f64, lane: f64, r: f64) {
     let until = until.max(from + 0.1);
-    let ((x, y), (x2, y2)) = (viewport.spot(from, lane), viewport.spot(until, lane));
+    let (Point { x, y }, Point { x: x2, y: y2 }) = (viewport.spot(from, lane), viewport.spot(until, lane));
     let d = 2.0 * r;
     let _ = if viewport.upright {
         write!(

@@ -1,6 +1,7 @@
 //! Geometry, hit testing and size limits of the diagram.
 
 use super::*;
+use view::geometry::Point;
 use view::lens::space_time::{Outage, Stamp};
 use view::narration::Weight;
 
@@ -84,9 +85,9 @@ fn a_lost_message_ends_on_its_cut_and_not_in_the_future() {
         let plot = Plot { now: (now_us, 6), is_conversation: true, ..plot };
         plot.route(&wide(), &diagram.messages[1]).unwrap().until
     };
-    assert_eq!(end(60.0, None), (wide().place(20.0) + 100.0, 200.0));
-    assert_eq!(end(21.0, None), (wide().place(21.0), 200.0));
-    assert_eq!(end(60.0, Some(22)), (wide().place(22.0), 200.0));
+    assert_eq!(end(60.0, None), Point::new(wide().place(20.0) + 100.0, 200.0));
+    assert_eq!(end(21.0, None), Point::new(wide().place(21.0), 200.0));
+    assert_eq!(end(60.0, Some(22)), Point::new(wide().place(22.0), 200.0));
 }
 
 #[test]
@@ -119,14 +120,14 @@ fn what_is_pointed_at_is_found() {
     let lanes = viewport.lanes(&aside);
     let plot = plot(&diagram, &index, &lanes, &aside);
     for event in 0..5 {
-        let (x, y) = plot.spot(&viewport, event);
-        assert_eq!(plot.nearest(&viewport, (x + 3.0, y - 4.0), 10.0), Some(event));
-        assert_eq!(plot.nearest(&viewport, (x, y + 40.0), 10.0), None);
+        let Point { x, y } = plot.spot(&viewport, event);
+        assert_eq!(plot.nearest(&viewport, Point::new(x + 3.0, y - 4.0), 10.0), Some(event));
+        assert_eq!(plot.nearest(&viewport, Point::new(x, y + 40.0), 10.0), None);
     }
     // A1 sends to B2: the middle of the arrow is of no event.
-    let ((x, y), (x2, y2)) = (plot.spot(&viewport, 0), plot.spot(&viewport, 1));
-    assert_eq!(plot.message_at(&viewport, ((x + x2) / 2.0 + 2.0, (y + y2) / 2.0), 6.0), Some(0));
-    assert_eq!(plot.message_at(&viewport, (x, y + 100.0), 2.0), None);
+    let (Point { x, y }, Point { x: x2, y: y2 }) = (plot.spot(&viewport, 0), plot.spot(&viewport, 1));
+    assert_eq!(plot.message_at(&viewport, Point::new((x + x2) / 2.0 + 2.0, (y + y2) / 2.0), 6.0), Some(0));
+    assert_eq!(plot.message_at(&viewport, Point::new(x, y + 100.0), 2.0), None);
     // One line on, and back.
     assert_eq!((plot.beside(0, true), plot.beside(1, false), plot.beside(0, false)), (Some(1), Some(0), None));
 }
@@ -141,7 +142,7 @@ fn labels_keep_clear_of_dots_and_of_each_other() {
     let boxes: Vec<_> = labels.iter().filter_map(Figure::text_box).collect();
     assert_eq!(boxes.len(), 5);
     for (place, text) in boxes.iter().enumerate() {
-        assert!(lanes.iter().all(|lane| (text.center().1 - lane).abs() >= 16.0), "{text:?}");
+        assert!(lanes.iter().all(|lane| (text.center().y - lane).abs() >= 16.0), "{text:?}");
         assert!(!boxes[..place].iter().any(|other| other.intersects(text)));
     }
 }
@@ -235,7 +236,7 @@ fn no_box_and_no_window_is_too_strange() {
                 let plot = plot(&diagram, &index, &lanes, &aside);
                 let highlight = Highlight { focus: Some((2, &past, &future)), ..Highlight::default() };
                 let _ = (plot.draw(&viewport, &highlight), plot.draw(&viewport, &Highlight::default()));
-                let _ = plot.nearest(&viewport, (10.0, 10.0), 20.0);
+                let _ = plot.nearest(&viewport, Point::new(10.0, 10.0), 20.0);
             }
         }
     }
@@ -259,7 +260,7 @@ fn simultaneous_events_have_their_own_dots_and_labels() {
         assert!(labels.iter().any(|it| matches!(it, Figure::Text { text, .. } if text == label)));
         assert_eq!(plot.nearest(&viewport, plot.spot(&viewport, event), 10.0), Some(event));
     }
-    assert!(plot.spot(&viewport, 4).1 - plot.spot(&viewport, 3).1 > 12.0);
+    assert!(plot.spot(&viewport, 4).y - plot.spot(&viewport, 3).y > 12.0);
 }
 
 #[test]

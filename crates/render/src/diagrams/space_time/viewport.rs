@@ -1,6 +1,6 @@
 //! The visible part of a diagram: from moments and processes to pixels, and back.
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 
 use super::badge::Badge;
 
@@ -45,7 +45,7 @@ pub struct Viewport {
 impl Viewport {
     /// Creates a viewport of a size in pixels, with an empty window. It grows across if the processes need more room.
     #[must_use]
-    pub fn new((width, height): (f64, f64), upright: bool, processes: &[String], is_conversation: bool) -> Self {
+    pub fn new(Size { width, height }: Size, upright: bool, processes: &[String], is_conversation: bool) -> Self {
         let (along, across) = if upright { (height, width) } else { (width, height) };
         let across = across.max(Self::across_min(upright, processes.len()));
         let badge = if is_conversation && !upright {
@@ -109,13 +109,13 @@ impl Viewport {
 
     /// A place along and across, as x and y.
     #[must_use]
-    pub const fn spot(&self, along: f64, across: f64) -> Spot {
-        if self.upright { (across, along) } else { (along, across) }
+    pub const fn spot(&self, along: f64, across: f64) -> Point {
+        if self.upright { Point::new(across, along) } else { Point::new(along, across) }
     }
 
     /// x and y, as places along and across.
     #[must_use]
-    pub const fn along_across(&self, (x, y): Spot) -> (f64, f64) {
+    pub const fn along_across(&self, Point { x, y }: Point) -> (f64, f64) {
         if self.upright { (y, x) } else { (x, y) }
     }
 

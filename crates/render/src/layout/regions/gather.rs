@@ -2,7 +2,7 @@
 //!
 //! It tries several ways to divide the area, lays out each box like a small scene, and keeps the division that shows the most.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::Flow;
 use view::sides::Sides;
 
@@ -35,7 +35,7 @@ pub struct SplitSpec {
 struct SideSpec {
     spec: Spec,
     /// The middle of its nodes before they move, which decides the order of the boxes.
-    center: Spot,
+    center: Point,
 }
 
 impl SplitSpec {
@@ -51,7 +51,11 @@ impl SplitSpec {
                 spec.nodes.sort_by_key(|it| seats[it.node].body.x as i32);
             }
             let (centers, count) = (sides.members(side).map(|node| seats[node].body.center()), spec.nodes.len() as f64);
-            SideSpec { spec, center: centers.fold((0.0, 0.0), |sum, (x, y)| (sum.0 + x / count, sum.1 + y / count)) }
+            SideSpec {
+                spec,
+                center: centers
+                    .fold(Point::new(0.0, 0.0), |sum, Point { x, y }| Point::new(sum.x + x / count, sum.y + y / count)),
+            }
         };
         let bridges = spec.subset(&|node| sides.of(node).is_none());
         Self { sides: (0..sides.count()).map(side).collect(), bridges, has_headings, is_table_beside }
@@ -86,7 +90,7 @@ impl SplitSpec {
             let area = if is_flipped { flip(area) } else { area };
             let mut order: Vec<usize> = (0..count).collect();
             order
-                .sort_by_key(|&it| (if is_flipped { self.sides[it].center.1 } else { self.sides[it].center.0 }) as i32);
+                .sort_by_key(|&it| (if is_flipped { self.sides[it].center.y } else { self.sides[it].center.x }) as i32);
             for (&depth, &length) in depths.iter().flat_map(|depth| lengths.iter().map(move |length| (depth, length))) {
                 let bonus = if length == count && area.width >= area.height { SHAPE_SCORE } else { 0.0 };
                 for weight in weights {
@@ -144,7 +148,7 @@ fn grid(area: Rect, bridge_depth: f64, order: &[usize], length: usize, weight: &
     for (index, row) in order.chunks(length).enumerate() {
         let mut rest = Rect { y: area.y + bridge_depth + index as f64 * pitch, height: pitch - GAP, ..area };
         if index > 0 {
-            regions.borders.push([area.x, area.right()].map(|x| (x, rest.y - GAP / 2.0)));
+            regions.borders.push([area.x, area.right()].map(|x| Point::new(x, rest.y - GAP / 2.0)));
         }
         let last = row.len() - 1;
         let unit = (area.width - GAP * last as f64) / row.iter().map(|&side| weight(side)).sum::<f64>();

@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::shapes::NODE_RADIUS;
 
 use super::flip;
@@ -20,10 +20,10 @@ const PLAIN_RADII: [(f64, f64); 8] =
 /// More circles than this stand on a grid.
 const POLYGON_MAX: usize = 9;
 /// The room that is kept for notes beside and below the circles, as far as there is any.
-const NOTE_ROOM: Spot = (40.0, 38.0);
+const NOTE_ROOM: Size = Size::new(40.0, 38.0);
 
 /// Returns a plan for each room, all with the same radius. Cards stand away from `middle`.
-pub fn plans(rooms: &[(&Spec, Rect)], middle: Spot) -> Option<Vec<Plan>> {
+pub fn plans(rooms: &[(&Spec, Rect)], middle: Point) -> Option<Vec<Plan>> {
     let nodes = || rooms.iter().flat_map(|(spec, _)| &spec.nodes);
     let has_roles = nodes().any(|node| node.has_role);
     let radius_max = nodes().filter_map(|node| node.crowd).max().map_or(f64::MAX, |it| f64::from(it.max(4)));
@@ -46,7 +46,7 @@ struct Huddle {
     /// The least space between two circles.
     space: f64,
     has_roles: bool,
-    middle: Spot,
+    middle: Point,
 }
 
 impl Huddle {
@@ -65,9 +65,9 @@ impl Huddle {
         let mut plan = Plan { seats: spec.blank_seats(), score: 2.0 * self.radius, ..Plan::default() };
         let turn = |rect: Rect| if is_beside { rect } else { flip(rect) };
         let (whole, mut depth) = (turn(area), 0.0_f64);
-        let is_first = is_beside && area.center().0 <= self.middle.0;
+        let is_first = is_beside && area.center().x <= self.middle.x;
         for (index, node) in cards.iter().enumerate() {
-            let (width, height) = detail.size(node);
+            let Size { width, height } = detail.size(node);
             let mut seat = Seat::new(0, detail, Rect::new(0.0, 0.0, width.max(CARD_WIDTH_MIN), height));
             let (size, pitch) = (turn(footprint(&seat)), whole.height / cards.len() as f64);
             if size.height > pitch || size.width > whole.width {
@@ -93,7 +93,7 @@ impl Huddle {
     }
 
     /// The centers of some circles, if they fit into an area.
-    fn centers(&self, count: usize, area: Rect) -> Option<Vec<Spot>> {
+    fn centers(&self, count: usize, area: Rect) -> Option<Vec<Point>> {
         if count == 0 {
             return Some(Vec::new());
         }
@@ -106,13 +106,13 @@ impl Huddle {
             return grid(count, inner, pitch);
         }
         let span_max = pitch * (0.5 + 0.35 * count as f64);
-        let polygons = [(1.0, 1.0), (0.0, 1.0), (0.0, 0.6), (0.0, 0.0)].into_iter().flat_map(|shares: Spot| {
-            let width = (inner.width - 2.0 * shares.0 * NOTE_ROOM.0).clamp(0.0, span_max);
-            let height = (inner.height - 2.0 * shares.1 * NOTE_ROOM.1).clamp(0.0, span_max);
+        let polygons = [(1.0, 1.0), (0.0, 1.0), (0.0, 0.6), (0.0, 0.0)].into_iter().flat_map(|shares: (f64, f64)| {
+            let width = (inner.width - 2.0 * shares.0 * NOTE_ROOM.width).clamp(0.0, span_max);
+            let height = (inner.height - 2.0 * shares.1 * NOTE_ROOM.height).clamp(0.0, span_max);
             [0.5, 0.75, 0.625].map(|start| polygon(count, Rect::around(inner.center(), width, height), start))
         });
-        let is_spread = |points: &Vec<Spot>| {
-            let is_apart = |a: &Spot, b: &Spot| (a.0 - b.0).hypot(a.1 - b.1) >= pitch;
+        let is_spread = |points: &Vec<Point>| {
+            let is_apart = |a: &Point, b: &Point| a.distance(*b) >= pitch;
             points.iter().enumerate().all(|(index, a)| points[..index].iter().all(|b| is_apart(a, b)))
         };
         polygons.into_iter().find(is_spread).or_else(|| grid(count, inner, pitch))
@@ -120,23 +120,26 @@ impl Huddle {
 }
 
 /// The corners of a regular polygon, stretched to fill an area. `start` is the angle of the first, in turns.
-fn polygon(count: usize, area: Rect, start: f64) -> Vec<Spot> {
+fn polygon(count: usize, area: Rect, start: f64) -> Vec<Point> {
     let angles = (0..count).map(|index| TAU * (start + index as f64 / count as f64));
-    let points: Vec<Spot> = angles.map(|angle| (angle.cos(), angle.sin())).collect();
+    let points: Vec<Point> = angles.map(|angle| Point::new(angle.cos(), angle.sin())).collect();
     let extent = points.iter().map(|&it| Rect::around(it, 0.001, 0.001)).reduce(|a, b| a.union(&b)).unwrap_or_default();
-    let stretched = |(x, y): Spot| {
-        (area.x + (x - extent.x) / extent.width * area.width, area.y + (y - extent.y) / extent.height * area.height)
+    let stretched = |Point { x, y }: Point| {
+        Point::new(
+            area.x + (x - extent.x) / extent.width * area.width,
+            area.y + (y - extent.y) / extent.height * area.height,
+        )
     };
     points.into_iter().map(stretched).collect()
 }
 
 /// The points of the widest square grid in an area, if they are at least `pitch_min` apart.
-fn grid(count: usize, area: Rect, pitch_min: f64) -> Option<Vec<Spot>> {
+fn grid(count: usize, area: Rect, pitch_min: f64) -> Option<Vec<Point>> {
     let gaps = |columns: usize| ((columns - 1) as f64, (count.div_ceil(columns) - 1) as f64);
     let pitch = |columns: usize| (area.width / gaps(columns).0).min(area.height / gaps(columns).1);
     let columns = (1..=count).max_by(|&a, &b| pitch(a).total_cmp(&pitch(b)))?;
     let pitch = pitch(columns).min(1.5 * pitch_min);
     let Rect { x, y, .. } = Rect::around(area.center(), pitch * gaps(columns).0, pitch * gaps(columns).1);
-    let point = |index: usize| (x + (index % columns) as f64 * pitch, y + (index / columns) as f64 * pitch);
+    let point = |index: usize| Point::new(x + (index % columns) as f64 * pitch, y + (index / columns) as f64 * pitch);
     (pitch >= pitch_min).then(|| (0..count).map(point).collect())
 }

@@ -13,7 +13,7 @@ pub mod headings;
 mod huddle;
 
 use view::Stage;
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::shapes;
 use view::sides::Sides;
 
@@ -32,7 +32,7 @@ pub struct Regions {
     /// Each box with its side. A side has exactly one, unless the boxes are islands.
     pub boxes: Vec<(usize, Rect)>,
     /// The lines between the boxes. An island has its own outline instead.
-    pub borders: Vec<[Spot; 2]>,
+    pub borders: Vec<[Point; 2]>,
     /// The side that has all the space between the boxes, if those are islands.
     pub surrounding: Option<usize>,
     /// The room of the clients that are on no side.
@@ -72,7 +72,7 @@ impl Regions {
     fn cut_column(&mut self, rest: &mut Rect, side: usize, width: f64) {
         let x = rest.x + width + GAP / 2.0;
         self.boxes.push((side, Rect { width, ..*rest }));
-        self.borders.push([(x, rest.y), (x, rest.bottom())]);
+        self.borders.push([Point::new(x, rest.y), Point::new(x, rest.bottom())]);
         (rest.x, rest.width) = (rest.x + width + GAP, rest.width - width - GAP);
     }
 
@@ -81,7 +81,7 @@ impl Regions {
         for rect in self.boxes.iter_mut().map(|(_, rect)| rect).chain(&mut self.bridges) {
             *rect = flip(*rect);
         }
-        for (x, y) in self.borders.iter_mut().flatten() {
+        for Point { x, y } in self.borders.iter_mut().flatten() {
             std::mem::swap(x, y);
         }
         self
@@ -104,7 +104,7 @@ impl Regions {
     }
 
     /// The side that a point is on, or `None` among the clients that are on no side.
-    pub fn side_at(&self, point: Spot) -> Option<usize> {
+    pub fn side_at(&self, point: Point) -> Option<usize> {
         if self.bridges.iter().any(|it| it.contains(point)) {
             return None;
         }

@@ -1,6 +1,6 @@
 //! Routes a graph's edges and places their labels.
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::pane::Edge;
 
 use crate::diagrams::pane::text::{text_width, wrap_text};
@@ -20,13 +20,13 @@ const LOOP_HEIGHT: f64 = 13.0;
 pub(super) struct LabelPlacer<'a> {
     pub wide: f64,
     pub taken: Vec<[f64; 4]>,
-    pub lines: &'a [Vec<Spot>],
+    pub lines: &'a [Vec<Point>],
 }
 
 impl LabelPlacer<'_> {
     /// Wraps a label and reserves the area with the least overlap, preferring the edge's midpoint.
-    pub fn place(&mut self, label: &str, points: &[Spot]) -> (Vec<String>, [f64; 4]) {
-        let ((x, y), _) = along(points, 0.5);
+    pub fn place(&mut self, label: &str, points: &[Point]) -> (Vec<String>, [f64; 4]) {
+        let (Point { x, y }, _) = along(points, 0.5);
         let mut best = (f64::MAX, Vec::new(), [x, y, 0.0, 0.0]);
         if label.is_empty() {
             return (best.1, best.2);
@@ -39,9 +39,9 @@ impl LabelPlacer<'_> {
             let high = lines.len() as f64 * LABEL_LINE_HEIGHT / 2.0;
             let shares = [0.5, 0.4, 0.6, 0.3, 0.7].into_iter().take(tries);
             for (turn, share) in shares.flat_map(|share| [(1.0, share), (-1.0, share)]) {
-                let ((x, y), (dx, dy)) = along(points, share);
+                let (Point { x, y }, heading) = along(points, share);
                 for far in [4.0, 17.0] {
-                    let (x, y) = (x - turn * dy * (wide + far), y + turn * dx * (high + far));
+                    let (x, y) = (x - turn * heading.y * (wide + far), y + turn * heading.x * (high + far));
                     // Words stay in the picture.
                     let area = [x.clamp(wide, (self.wide - wide).max(wide)), y, wide, high];
                     let cost = self.overlap_cost(area) + far + (share - 0.5).abs() * 100.0 + high;
@@ -63,9 +63,9 @@ impl LabelPlacer<'_> {
             across.max(0.0) * upright.max(0.0)
         };
         // Separating axis test between a segment and the area.
-        let crossed = |pair: &[Spot]| {
-            let middle = ((pair[0].0 + pair[1].0) / 2.0 - x, (pair[0].1 + pair[1].1) / 2.0 - y);
-            let (dx, dy) = ((pair[1].0 - pair[0].0) / 2.0, (pair[1].1 - pair[0].1) / 2.0);
+        let crossed = |pair: &[Point]| {
+            let middle = ((pair[0].x + pair[1].x) / 2.0 - x, (pair[0].y + pair[1].y) / 2.0 - y);
+            let (dx, dy) = ((pair[1].x - pair[0].x) / 2.0, (pair[1].y - pair[0].y) / 2.0);
             middle.0.abs() < wide + dx.abs()
                 && middle.1.abs() < high + dy.abs()
                 && (middle.0 * dy - middle.1 * dx).abs() < wide * dy.abs() + high * dx.abs()
@@ -76,24 +76,24 @@ impl LabelPlacer<'_> {
 }
 
 /// The points of an edge, from the rim of one node to that of the other. `back` says that there is one the other way.
-pub(super) fn route(edge: &Edge, bends: &[Spot], spots: &[Spot], sizes: &[(f64, f64)], back: bool) -> Vec<Spot> {
+pub(super) fn route(edge: &Edge, bends: &[Point], spots: &[Point], sizes: &[Size], back: bool) -> Vec<Point> {
     let (mut from, mut to) = (spots[edge.from], spots[edge.to]);
     if edge.from == edge.to {
         // A loop above its node.
-        let (x, top) = (from.0, from.1 - sizes[edge.from].1 / 2.0);
+        let (x, top) = (from.x, from.y - sizes[edge.from].height / 2.0);
         return vec![
-            (x - 16.0, top),
-            (x - 16.0, top - LOOP_HEIGHT),
-            (x + 16.0, top - LOOP_HEIGHT),
-            (x + 16.0, top - 1.0),
+            Point::new(x - 16.0, top),
+            Point::new(x - 16.0, top - LOOP_HEIGHT),
+            Point::new(x + 16.0, top - LOOP_HEIGHT),
+            Point::new(x + 16.0, top - 1.0),
         ];
     }
     if back {
         // Each keeps to its own right.
-        let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+        let (dx, dy) = (to.x - from.x, to.y - from.y);
         let length = dx.hypot(dy).max(1.0);
-        let aside = (-dy / length * 7.0, dx / length * 7.0);
-        (from, to) = ((from.0 + aside.0, from.1 + aside.1), (to.0 + aside.0, to.1 + aside.1));
+        let aside = Point::new(-dy / length * 7.0, dx / length * 7.0);
+        (from, to) = (from + aside, to + aside);
     }
     let first = bends.first().copied().unwrap_or(to);
     let last = bends.last().copied().unwrap_or(from);
@@ -104,14 +104,14 @@ pub(super) fn route(edge: &Edge, bends: &[Spot], spots: &[Spot], sizes: &[(f64, 
 }
 
 /// Returns the point and direction at `share` of a polyline's length.
-pub(super) fn along(points: &[Spot], share: f64) -> (Spot, Spot) {
-    let length = |pair: &[Spot]| (pair[1].0 - pair[0].0).hypot(pair[1].1 - pair[0].1).max(1e-6);
+pub(super) fn along(points: &[Point], share: f64) -> (Point, Point) {
+    let length = |pair: &[Point]| pair[1].distance(pair[0]).max(1e-6);
     let mut left = points.windows(2).map(length).sum::<f64>() * share;
-    let mut at = (points[0], (1.0, 0.0));
+    let mut at = (points[0], Point::new(1.0, 0.0));
     for pair in points.windows(2) {
-        let (long, (x, y)) = (length(pair), pair[0]);
-        let (dx, dy) = ((pair[1].0 - x) / long, (pair[1].1 - y) / long);
-        at = ((x + dx * left.min(long), y + dy * left.min(long)), (dx, dy));
+        let (long, Point { x, y }) = (length(pair), pair[0]);
+        let (dx, dy) = ((pair[1].x - x) / long, (pair[1].y - y) / long);
+        at = (Point::new(x + dx * left.min(long), y + dy * left.min(long)), Point::new(dx, dy));
         if left <= long {
             break;
         }
@@ -121,9 +121,9 @@ pub(super) fn along(points: &[Spot], share: f64) -> (Spot, Spot) {
 }
 
 /// Where the line from the middle of a node towards a spot leaves the node.
-fn rim(node: Spot, towards: Spot, (wide, high): (f64, f64)) -> Spot {
-    let (dx, dy) = (towards.0 - node.0, towards.1 - node.1);
+fn rim(node: Point, towards: Point, size: Size) -> Point {
+    let (dx, dy) = (towards.x - node.x, towards.y - node.y);
     let share = |half: f64, along: f64| if along.abs() < 1e-6 { f64::MAX } else { (half + 3.0) / along.abs() };
-    let share = share(wide / 2.0, dx).min(share(high / 2.0, dy)).min(0.5);
-    (node.0 + dx * share, node.1 + dy * share)
+    let share = share(size.width / 2.0, dx).min(share(size.height / 2.0, dy)).min(0.5);
+    Point::new(node.x + dx * share, node.y + dy * share)
 }

@@ -1,6 +1,6 @@
 //! Graph layout algorithms: circle, tree and layered.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 
 /// The height of a node that holds nothing, in pixels.
 pub(super) const NODE_HEIGHT: f64 = 28.0;
@@ -14,19 +14,19 @@ const ROUNDS: u32 = 6;
 const BENDS_MAX: usize = 2_000;
 
 /// Nodes on a circle, the first one at the top; so large that neighbors stand clear of each other.
-pub(super) fn circle(widths: &[f64]) -> Vec<Spot> {
+pub(super) fn circle(widths: &[f64]) -> Vec<Point> {
     let count = widths.len() as f64;
     let widest = widths.iter().copied().fold(0.0, f64::max);
     let radius = if widths.len() < 2 { 0.0 } else { (count * (widest + NODE_GAP) / std::f64::consts::TAU).max(64.0) };
     let at = |place: usize| {
         let angle = std::f64::consts::TAU * place as f64 / count - std::f64::consts::FRAC_PI_2;
-        (radius * angle.cos(), radius * angle.sin())
+        Point::new(radius * angle.cos(), radius * angle.sin())
     };
     (0..widths.len()).map(at).collect()
 }
 
 /// Parents above the middle of their children. A node that several point at hangs below the first.
-pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Spot> {
+pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Point> {
     let count = widths.len();
     let mut children = vec![Vec::new(); count];
     let mut has_parent = vec![false; count];
@@ -65,12 +65,15 @@ pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Spot> {
             }
         }
     }
-    spots.into_iter().map(|spot| spot.map_or((0.0, 0.0), |(x, depth)| (x, depth * LAYER_PITCH))).collect()
+    spots
+        .into_iter()
+        .map(|spot| spot.map_or(Point::new(0.0, 0.0), |(x, depth)| Point::new(x, depth * LAYER_PITCH)))
+        .collect()
 }
 
 /// Sugiyama layout: breaks cycles, assigns layers, adds dummy nodes to long edges, and orders each layer by
 /// barycenter. Returns the node positions and each edge's bends.
-pub(super) fn layered(widths: &[f64], edges: &[(usize, usize)]) -> (Vec<Spot>, Vec<Vec<Spot>>) {
+pub(super) fn layered(widths: &[f64], edges: &[(usize, usize)]) -> (Vec<Point>, Vec<Vec<Point>>) {
     let count = widths.len();
     let down: Vec<(usize, usize)> = acyclic(count, edges);
     let layer = layers(count, &down);
@@ -153,9 +156,9 @@ pub(super) fn layered(widths: &[f64], edges: &[(usize, usize)]) -> (Vec<Spot>, V
             rows[at].iter().for_each(|&node| x[node] += shift);
         }
     }
-    let spot = |node: usize| (x[node], of_layer[node] as f64 * LAYER_PITCH);
+    let spot = |node: usize| Point::new(x[node], of_layer[node] as f64 * LAYER_PITCH);
     let bends = chains.iter().zip(edges).zip(&down).map(|((chain, edge), turned)| {
-        let mut bends: Vec<Spot> = chain[1..chain.len() - 1].iter().map(|&node| spot(node)).collect();
+        let mut bends: Vec<Point> = chain[1..chain.len() - 1].iter().map(|&node| spot(node)).collect();
         if edge != turned {
             bends.reverse();
         }
@@ -268,7 +271,7 @@ pub(super) mod tests {
             for spots in [layered(&widths, &edges).0, circle(&widths)] {
                 for a in 0..7 {
                     for b in 0..a {
-                        let (dx, dy) = ((spots[a].0 - spots[b].0).abs(), (spots[a].1 - spots[b].1).abs());
+                        let (dx, dy) = ((spots[a].x - spots[b].x).abs(), (spots[a].y - spots[b].y).abs());
                         let apart = dy >= NODE_HEIGHT || dx + 0.001 >= (widths[a] + widths[b]) / 2.0;
                         assert!(apart, "{edges:?}: {a} at {:?} and {b} at {:?}", spots[a], spots[b]);
                     }
@@ -280,12 +283,12 @@ pub(super) mod tests {
     #[test]
     fn a_parent_stands_above_the_middle_of_its_children() {
         let spots = tree(&[40.0; 5], &[(0, 1), (0, 2), (1, 3), (1, 4)]);
-        assert_eq!((spots[1].0, spots[0].0), ((spots[3].0 + spots[4].0) / 2.0, (spots[1].0 + spots[2].0) / 2.0));
-        let depth: Vec<f64> = spots.iter().map(|spot| spot.1 / LAYER_PITCH).collect();
+        assert_eq!((spots[1].x, spots[0].x), ((spots[3].x + spots[4].x) / 2.0, (spots[1].x + spots[2].x) / 2.0));
+        let depth: Vec<f64> = spots.iter().map(|spot| spot.y / LAYER_PITCH).collect();
         assert_eq!(depth, [0.0, 1.0, 1.0, 2.0, 2.0]);
         // What is no tree is drawn all the same.
         for edges in random_graphs() {
-            assert!(tree(&[40.0; 7], &edges).iter().all(|(x, y)| x.is_finite() && y.is_finite()));
+            assert!(tree(&[40.0; 7], &edges).iter().all(|Point { x, y }| x.is_finite() && y.is_finite()));
         }
     }
 }

@@ -3,7 +3,7 @@
 mod edges;
 pub(crate) mod layout;
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::pane::{Edge, Graph, Item, Layout, Node, Pattern};
 use view::shapes::Anchor;
 
@@ -19,7 +19,7 @@ use crate::{Color, Rect};
 /// Room for the name of a node that holds something, in pixels.
 const TITLE_HEIGHT: f64 = 24.0;
 /// Room for a remark, in pixels: its least width, and its height.
-const REMARK_SIZE: (f64, f64) = (68.0, 20.0);
+const REMARK_SIZE: Size = Size::new(68.0, 20.0);
 /// Half the height of a count on its edge, in pixels.
 const COUNT_RADIUS: f64 = 8.0;
 /// The gap between chips in a node, in pixels.
@@ -36,18 +36,22 @@ impl Draw for Graph {
         let size = |node: &Node| {
             let name = cell_width(std::slice::from_ref(&node.item)).max(24.0) + 20.0;
             let (wide, high) = node.holds.as_ref().map_or((name, NODE_HEIGHT), |_| (name.max(holds.wide), holds.high));
-            let Some(remark) = &node.remark else { return (wide, high) };
-            (wide.max(text_width(&remark.text, false).max(REMARK_SIZE.0) + 16.0), high + REMARK_SIZE.1)
+            let Some(remark) = &node.remark else { return Size::new(wide, high) };
+            Size::new(
+                wide.max(text_width(&remark.text, false).max(REMARK_SIZE.width) + 16.0),
+                high + REMARK_SIZE.height,
+            )
         };
-        let sizes: Vec<(f64, f64)> = visible_nodes(self).iter().map(size).collect();
-        let widths: Vec<f64> = sizes.iter().map(|size| size.0).collect();
+        let sizes: Vec<Size> = visible_nodes(self).iter().map(size).collect();
+        let widths: Vec<f64> = sizes.iter().map(|size| size.width).collect();
         let edges: Vec<(usize, usize)> = visible_edges(self).map(|edge| (edge.from, edge.to)).collect();
         let (mut spots, mut bends) = match self.layout {
             Layout::Layered => layered(&widths, &edges),
             Layout::Tree => (tree(&widths, &edges), vec![Vec::new(); edges.len()]),
             Layout::Circle => (circle(&widths), vec![Vec::new(); edges.len()]),
             Layout::Given => {
-                let spot = |node: &Node| node.at.map_or((0.0, 0.0), |(x, y)| (f64::from(x), f64::from(y)));
+                let spot =
+                    |node: &Node| node.at.map_or(Point::new(0.0, 0.0), |(x, y)| Point::new(f64::from(x), f64::from(y)));
                 (visible_nodes(self).iter().map(spot).collect(), vec![Vec::new(); edges.len()])
             }
         };
@@ -56,36 +60,37 @@ impl Draw for Graph {
         }
         if self.layout != Layout::Given {
             // Layers are as far apart as high nodes need.
-            let high = sizes.iter().map(|size| size.1).fold(NODE_HEIGHT, f64::max);
+            let high = sizes.iter().map(|size| size.height).fold(NODE_HEIGHT, f64::max);
             let stretch = (LAYER_PITCH + high - NODE_HEIGHT) / LAYER_PITCH;
-            spots.iter_mut().chain(bends.iter_mut().flatten()).for_each(|spot| spot.1 *= stretch);
+            spots.iter_mut().chain(bends.iter_mut().flatten()).for_each(|spot| spot.y *= stretch);
         }
         // Center the graph, and stretch a given layout to the full width.
         let margin = 6.0;
-        let ends = |spots: &[Spot], widths: &[f64]| {
-            let ends = spots.iter().zip(widths).map(|((x, _), wide)| (x - wide / 2.0, x + wide / 2.0));
+        let ends = |spots: &[Point], widths: &[f64]| {
+            let ends = spots.iter().zip(widths).map(|(Point { x, .. }, wide)| (x - wide / 2.0, x + wide / 2.0));
             ends.fold((f64::MAX, f64::MIN), |(least, most), (low, high)| (least.min(low), most.max(high)))
         };
         if self.layout == Layout::Given {
             let ((left, right), (first, last)) = (ends(&spots, &widths), ends(&spots, &vec![0.0; widths.len()]));
             let more = (width - 2.0 * margin - (right - left)).max(0.0);
             let stretch = if last > first { 1.0 + more / (last - first) } else { 1.0 };
-            spots.iter_mut().for_each(|spot| spot.0 *= stretch);
+            spots.iter_mut().for_each(|spot| spot.x *= stretch);
         }
         let (left, right) = ends(&spots, &widths);
         let wide = (right - left + 2.0 * margin).max(width);
         let aside = wide / 2.0 - (left + right) / 2.0;
-        spots.iter_mut().chain(bends.iter_mut().flatten()).for_each(|spot| spot.0 += aside);
+        spots.iter_mut().chain(bends.iter_mut().flatten()).for_each(|spot| spot.x += aside);
         let back = |&(from, to): &(usize, usize)| from != to && edges.contains(&(to, from));
-        let lines: Vec<Vec<Spot>> = visible_edges(self)
+        let lines: Vec<Vec<Point>> = visible_edges(self)
             .zip(&bends)
             .map(|(edge, bends)| route(edge, bends, &spots, &sizes, bends.is_empty() && back(&(edge.from, edge.to))))
             .collect();
-        let boxes = spots.iter().zip(&sizes).map(|(&(x, y), &(wide, high))| [x, y, wide / 2.0, high / 2.0]);
+        let boxes =
+            spots.iter().zip(&sizes).map(|(&Point { x, y }, &size)| [x, y, size.width / 2.0, size.height / 2.0]);
         let mut placer = LabelPlacer { wide, taken: boxes.collect(), lines: &lines };
         // Opposite edges have their counts nearer to their sources, so that these do not collide.
-        let counted = |edge: &Edge, points: &[Spot]| {
-            let ((x, y), _) = along(points, if back(&(edge.from, edge.to)) { 0.36 } else { 0.5 });
+        let counted = |edge: &Edge, points: &[Point]| {
+            let (Point { x, y }, _) = along(points, if back(&(edge.from, edge.to)) { 0.36 } else { 0.5 });
             let label = edge.count.map(|count| format!("{count}×"))?;
             Some(([x, y, text_width(&label, true) / 2.0 + 5.0, COUNT_RADIUS], label))
         };
@@ -96,7 +101,7 @@ impl Draw for Graph {
         // Shift everything below the caption.
         let down = top + 8.0 - placer.taken.iter().map(|[_, y, _, high]| y - high).fold(f64::MAX, f64::min);
         let shifted = |[x, y, half_width, half_height]: [f64; 4]| {
-            Rect::around((x, y + down), 2.0 * half_width, 2.0 * half_height)
+            Rect::around(Point::new(x, y + down), 2.0 * half_width, 2.0 * half_height)
         };
         // Labels and counts are drawn above all edges and nodes.
         let mut overlay = Drawing::default();
@@ -106,11 +111,11 @@ impl Draw for Graph {
             let target = Rect::around(area.center(), area.width.max(24.0), area.height.max(24.0));
             let key = format!("{}-{}/{}", edge.from, edge.to, item_key(&edge.item));
             let out = drawing.part(key, Some(edge_item(self, edge)), target);
-            let points: Vec<Spot> = points.iter().map(|&(x, y)| (x, y + down)).collect();
+            let points: Vec<Point> = points.iter().map(|&Point { x, y }| Point::new(x, y + down)).collect();
             arrow(out, &points, color, thickness, edge.item.style.pattern == Pattern::Tentative);
             for (index, row) in rows.iter().enumerate() {
                 let y = area.y + (index as f64 + 0.5) * LABEL_LINE_HEIGHT;
-                text(&mut overlay, (area.center().0, y), row, TextStyle::Halo, Anchor::Middle, color);
+                text(&mut overlay, Point::new(area.center().x, y), row, TextStyle::Halo, Anchor::Middle, color);
             }
             if let Some((area, count)) = count
                 && edge.count != Some(0)
@@ -120,8 +125,8 @@ impl Draw for Graph {
             }
         }
         for (index, node) in visible_nodes(self).iter().enumerate() {
-            let (width, height) = sizes[index];
-            let area = Rect::around(spots[index], width, height).moved((0.0, down));
+            let Size { width, height } = sizes[index];
+            let area = Rect::around(spots[index], width, height).moved(Point::new(0.0, down));
             let out = drawing.part(item_key(&node.item), Some(node.item.clone()), area);
             if self.cycle.contains(&index) {
                 out.rect(area.grown(3.0), PILL_RADIUS, fill(Color::Fault));
@@ -133,7 +138,7 @@ impl Draw for Graph {
         let mut bottom = placer.taken.iter().map(|[_, y, _, high]| y + high).fold(0.0, f64::max) + down + 8.0;
         let more = self.nodes.len() - visible_nodes(self).len();
         if more > 0 {
-            let at = (wide / 2.0, bottom + LINE_HEIGHT / 2.0);
+            let at = Point::new(wide / 2.0, bottom + LINE_HEIGHT / 2.0);
             label(drawing.decoration("more"), at, &format!("and {more} more"), Anchor::Middle);
             bottom += LINE_HEIGHT;
         }
@@ -163,19 +168,22 @@ fn edge_item(graph: &Graph, edge: &Edge) -> Item {
 fn draw_node(out: &mut Drawing, node: &Node, area: Rect) {
     background(out, &node.item, area);
     let (color, style) = text_style(&node.item);
-    let (x, middle) = area.center();
+    let Point { x, y: middle } = area.center();
     let y = if node.holds.is_some() || node.remark.is_some() { area.y + TITLE_HEIGHT / 2.0 } else { middle };
     if let Some(mark) = node.item.style.mark {
-        draw_mark(out, mark, (area.x + 10.0, y), color);
-        text(out, (area.x + MARK_SIZE + 14.0, y), &node.item.text, style, Anchor::Start, color);
+        draw_mark(out, mark, Point::new(area.x + 10.0, y), color);
+        text(out, Point::new(area.x + MARK_SIZE + 14.0, y), &node.item.text, style, Anchor::Start, color);
     } else {
-        text(out, (x, y), &node.item.text, style, Anchor::Middle, color);
+        text(out, Point::new(x, y), &node.item.text, style, Anchor::Middle, color);
     }
     if let Some(remark) = &node.remark {
-        text(out, (x, area.bottom() - 14.0), &remark.text, TextStyle::Plain, Anchor::Middle, color);
+        text(out, Point::new(x, area.bottom() - 14.0), &remark.text, TextStyle::Plain, Anchor::Middle, color);
         let share = f64::from(remark.filled_ppm.unwrap_or(0).min(1_000_000)) / 1e6;
         let (left, y) = (area.x + PILL_RADIUS, area.bottom() - 4.0);
-        out.line(&[(left, y), (left + (area.width - 2.0 * PILL_RADIUS) * share, y)], stroke(Color::Mute, 3.0));
+        out.line(
+            &[Point::new(left, y), Point::new(left + (area.width - 2.0 * PILL_RADIUS) * share, y)],
+            stroke(Color::Mute, 3.0),
+        );
     }
 }
 
@@ -235,18 +243,18 @@ fn held_width(items: &[Item]) -> f64 {
 fn add_chips(drawing: &mut BlockDrawing, items: &[Item], node: Rect, columns: usize) {
     for (row, items) in items.chunks(columns).enumerate() {
         let top = node.y + TITLE_HEIGHT + row as f64 * LINE_HEIGHT - 3.0;
-        let mut left = node.center().0 - held_width(items) / 2.0;
+        let mut left = node.center().x - held_width(items) / 2.0;
         for item in items {
             let area = Rect::new(left, top, chip_width(item), LINE_HEIGHT);
             let out = drawing.part(item_key(item), Some(item.clone()), area);
-            let (mut x, y) = area.center();
+            let Point { mut x, y } = area.center();
             let (color, style) = text_style(item);
-            background(out, item, Rect::around((x, y), area.width, 18.0));
+            background(out, item, Rect::around(Point::new(x, y), area.width, 18.0));
             if let Some(mark) = item.style.mark {
-                draw_mark(out, mark, (left + 3.0, y), color);
+                draw_mark(out, mark, Point::new(left + 3.0, y), color);
                 x += MARK_SIZE / 2.0;
             }
-            text(out, (x, y), &item.text, style, Anchor::Middle, color);
+            text(out, Point::new(x, y), &item.text, style, Anchor::Middle, color);
             left += area.width + CHIP_GAP;
         }
     }

@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::scene::overlay::Overlay;
 use view::shapes::along;
 
@@ -12,7 +12,7 @@ use crate::layout::Viewport;
 use crate::shapes::rect::Rect;
 
 /// A larger viewport than this enlarges the picture.
-const FULL_SIZE: Spot = (760.0, 400.0);
+const FULL_SIZE: Size = Size::new(760.0, 400.0);
 /// The number of segments in a line.
 const SEGMENTS: u32 = 16;
 /// The room for an arrow between two neighbors.
@@ -60,7 +60,7 @@ impl Circle {
     }
 
     /// The place of a key, `offset` outside the circle. It stays between its two nodes, even if those were spread apart.
-    pub fn key_point(&self, key: u32, offset: f64) -> Spot {
+    pub fn key_point(&self, key: u32, offset: f64) -> Point {
         let count = self.seats.len();
         if count < 2 {
             return point(&self.frame, f64::from(key) / f64::from(self.size), offset);
@@ -73,7 +73,7 @@ impl Circle {
     }
 
     /// The line from one node's rim to another's: along the circle between neighbors, and otherwise bent toward the center.
-    pub fn line(&self, from: usize, to: usize) -> Vec<Spot> {
+    pub fn line(&self, from: usize, to: usize) -> Vec<Point> {
         let (start, end) = (self.ranks[from], self.ranks[to]);
         let clockwise = (self.seats[end].turn - self.seats[start].turn).rem_euclid(1.0);
         let arc = match (end + self.seats.len() - start) % self.seats.len() {
@@ -85,7 +85,7 @@ impl Circle {
         let control = along(&[along(&ends, 0.5), self.frame.center], 0.45);
         let speed = match arc {
             Some(turn) => turn.abs() * TAU * self.frame.radius,
-            None => 2.0 * (control.0 - ends[0].0).hypot(control.1 - ends[0].1),
+            None => 2.0 * control.distance(ends[0]),
         };
         let inset = ((self.node_radius + 4.0) / speed).min(0.49);
         let at = |step: u32| {
@@ -99,19 +99,19 @@ impl Circle {
     }
 
     /// The lines between all nodes that have a position, for their messages and links.
-    pub fn routes(&self) -> Vec<((usize, usize), Vec<Spot>)> {
+    pub fn routes(&self) -> Vec<((usize, usize), Vec<Point>)> {
         let placed = |from| (from..self.ranks.len()).filter(|&node| self.seats[self.ranks[node]].position < self.size);
         placed(0).flat_map(|a| placed(a + 1).map(move |b| ((a, b), self.line(a, b)))).collect()
     }
 }
 
-fn point(frame: &Frame, turn: f64, offset: f64) -> Spot {
+fn point(frame: &Frame, turn: f64, offset: f64) -> Point {
     frame.point((turn * POSITIONS) as i64 as u32, offset)
 }
 
 /// Divides a viewport between the ring and the table, which is beside it or else below it.
 pub fn divide(viewport: Viewport) -> (Frame, Rect) {
-    let fit = (viewport.width / FULL_SIZE.0).min(viewport.height / FULL_SIZE.1);
+    let fit = (viewport.width / FULL_SIZE.width).min(viewport.height / FULL_SIZE.height);
     let scale = fit.clamp(viewport.scale_min, viewport.scale_max);
     let bounds @ Rect { width, height, .. } =
         Rect::new(0.0, 0.0, (viewport.width / scale).round(), (viewport.height / scale).round());
@@ -122,7 +122,7 @@ pub fn divide(viewport: Viewport) -> (Frame, Rect) {
         (area, Rect::new(area.right(), 4.0, table::WIDTH, height - 8.0))
     } else {
         let area = Rect { height: height - table::STRIP_HEIGHT - 2.0, ..bounds };
-        let center = (width / 2.0, area.height + table::STRIP_HEIGHT / 2.0);
+        let center = Point::new(width / 2.0, area.height + table::STRIP_HEIGHT / 2.0);
         (area, Rect::around(center, (width - 16.0).min(480.0), table::STRIP_HEIGHT))
     };
     let radius = (area.width.min(area.height) / 2.0 - 30.0).max(24.0).floor();

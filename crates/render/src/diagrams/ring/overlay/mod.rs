@@ -7,7 +7,7 @@ mod table;
 use std::rc::Rc;
 
 use view::Stage;
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::scene::StatusKind;
 use view::scene::overlay::{Overlay, Peer, Route};
 use view::shapes::Anchor;
@@ -132,7 +132,7 @@ impl Model {
     }
 
     /// The line between the nodes at two positions, if they differ and both are shown.
-    fn line(&self, circle: &Circle, from: u32, to: u32) -> Option<Vec<Spot>> {
+    fn line(&self, circle: &Circle, from: u32, to: u32) -> Option<Vec<Point>> {
         let (from, to) = (self.overlay.peer_at(from)?.node, self.overlay.peer_at(to)?.node);
         (from != to && !self.nodes[from].is_hidden && !self.nodes[to].is_hidden).then(|| circle.line(from, to))
     }
@@ -188,7 +188,7 @@ impl Model {
         }
         if let Some(kind) = style.status {
             let offset = if font.is_some() { 0.7 * radius + 3.0 } else { 0.0 };
-            let (at, (ground, ink)) = ((center.0 + offset, center.1 + offset), marks::status_colors(kind));
+            let (at, (ground, ink)) = (Point::new(center.x + offset, center.y + offset), marks::status_colors(kind));
             out.circle(at, radius.min(7.5), fill(ground).stroke(Color::Frame, 1.0));
             marks::status_icon(&mut out, kind, at, 10.0, ink);
         }
@@ -203,10 +203,10 @@ impl Model {
     }
 }
 
-fn draw_arrow(out: &mut Drawing, line: &[Spot], color: Color, width: f64) {
+fn draw_arrow(out: &mut Drawing, line: &[Point], color: Color, width: f64) {
     out.line(line, stroke(color, width));
     if let [first, .., tail, tip] = *line
-        && (tip.0 - first.0).hypot(tip.1 - first.1) >= 9.0
+        && tip.distance(first) >= 9.0
     {
         arrowhead(out, tail, tip, color);
     }
@@ -219,7 +219,7 @@ fn draw_key(out: &mut Drawing, circle: &Circle, key: u32, taken: &mut Vec<Rect>)
 }
 
 /// Writes beside a point of the circle, if there is room.
-fn draw_label(out: &mut Drawing, circle: &Circle, at: Spot, text: &str, color: Color, taken: &mut Vec<Rect>) {
+fn draw_label(out: &mut Drawing, circle: &Circle, at: Point, text: &str, color: Color, taken: &mut Vec<Rect>) {
     let font = Font { size: circle.frame.label_size(), bold: true };
     let place = |gap: f64| circle.frame.place_label(at, circle.node_radius + gap, font.width(text), taken);
     if let Some(rect) = [6.0, 14.0].into_iter().find_map(place) {

@@ -1,5 +1,6 @@
 //! Previews a node's move to another identifier: the keys that would change owner, as arcs and in words.
 
+use view::geometry::Point;
 use view::scene::overlay::Overlay;
 use view::shapes::Anchor;
 
@@ -97,10 +98,11 @@ impl Preview {
         }
 
         let lines = self.lines();
-        let top = frame.center.1 - LEADING * (lines.len() - 1) as f64 / 2.0;
+        let top = frame.center.y - LEADING * (lines.len() - 1) as f64 / 2.0;
         for (index, line) in lines.iter().enumerate() {
             let font = if index == 0 { Font::NAME } else { Font::BODY };
-            let rect = Rect::around((frame.center.0, top + LEADING * index as f64), font.width(line) + 8.0, LEADING);
+            let rect =
+                Rect::around(Point::new(frame.center.x, top + LEADING * index as f64), font.width(line) + 8.0, LEADING);
             out.rect(rect, 4.0, fill(Color::Ground));
             out.text(rect.center(), line, font, Anchor::Middle, Color::Ink);
             taken.push(rect);

@@ -1,5 +1,6 @@
 //! Draws one node's routing table, as a card beside the ring or a strip below it.
 
+use view::geometry::Point;
 use view::scene::overlay::{Overlay, Peer};
 use view::shapes::Anchor;
 
@@ -51,7 +52,7 @@ fn draw_card(out: &mut Drawing, title: &str, position: u32, entries: &[Entry], r
     let (left, right) = (card.x + 2.0 * PADDING, card.right() - 2.0 * PADDING);
     out.rect(card, 12.0, fill(Color::Panel).stroke(Color::Line, 1.0));
     out.text(
-        (left, card.y + 22.0),
+        Point::new(left, card.y + 22.0),
         &Font::NAME.shorten(title, right - left + PADDING),
         Font::NAME,
         Anchor::Start,
@@ -59,21 +60,21 @@ fn draw_card(out: &mut Drawing, title: &str, position: u32, entries: &[Entry], r
     );
     for (index, entry) in entries.iter().enumerate() {
         let y = card.y + TITLE_HEIGHT + (index as f64 + 0.5) * pitch;
-        highlight(out, entry, Rect::around((card.center().0, y), card.width - 2.0 * PADDING, pitch - 2.0));
-        out.text((left, y), &format!("{position} + {}", entry.offset), Font::BODY, Anchor::Start, Color::Ink);
-        out.text((right, y), &format!("→ {}", entry.target), Font::BODY_BOLD, Anchor::End, Color::Ink);
+        highlight(out, entry, Rect::around(Point::new(card.center().x, y), card.width - 2.0 * PADDING, pitch - 2.0));
+        out.text(Point::new(left, y), &format!("{position} + {}", entry.offset), Font::BODY, Anchor::Start, Color::Ink);
+        out.text(Point::new(right, y), &format!("→ {}", entry.target), Font::BODY_BOLD, Anchor::End, Color::Ink);
     }
 }
 
 fn draw_strip(out: &mut Drawing, title: &str, entries: &[Entry], room: Rect) {
     let pitch = (room.width - PADDING) / entries.len() as f64;
     out.rect(room, 10.0, fill(Color::Panel).stroke(Color::Line, 1.0));
-    out.text((room.center().0, room.y + 13.0), title, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
+    out.text(Point::new(room.center().x, room.y + 13.0), title, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
     for (index, entry) in entries.iter().enumerate() {
         let (x, y) = (room.x + PADDING / 2.0 + (index as f64 + 0.5) * pitch, room.y + 42.0);
-        highlight(out, entry, Rect::around((x, y), pitch - 2.0, 36.0));
-        out.text((x, y - 8.0), &format!("+{}", entry.offset), Font::SMALL, Anchor::Middle, Color::Ink);
-        out.text((x, y + 8.0), &entry.target, Font::BODY_BOLD, Anchor::Middle, Color::Ink);
+        highlight(out, entry, Rect::around(Point::new(x, y), pitch - 2.0, 36.0));
+        out.text(Point::new(x, y - 8.0), &format!("+{}", entry.offset), Font::SMALL, Anchor::Middle, Color::Ink);
+        out.text(Point::new(x, y + 8.0), &entry.target, Font::BODY_BOLD, Anchor::Middle, Color::Ink);
     }
 }
 

@@ -1,5 +1,6 @@
 //! Adds a lab's annotations to an explainer: intervals, waits, outcomes, and a snapshot's cut with its sum.
 
+use view::geometry::Point;
 use view::global_state::Cut;
 use view::lens::annotation::{Dot, Interval};
 use view::shapes::Anchor;
@@ -72,13 +73,19 @@ impl<'a> Painter<'a> {
 
     /// An outcome prefers the outer side of its line, which has no arrows.
     pub(super) fn outcome_note(&self, index: u32) -> Note {
-        let (event, (x, y)) = (self.plot.event(index), self.plot.spot(&self.viewport, index));
+        let (event, Point { x, y }) = (self.plot.event(index), self.plot.spot(&self.viewport, index));
         let dy = 1.3 * if event.process == 0 { -self.em } else { self.em };
         let dx = self.note_font().width(&event.label) / 2.0;
         Note {
             text: event.label.clone(),
             ink: if event.dot() == Dot::Wrong { Color::Fault } else { Color::Ink },
-            places: vec![(x, y + dy), (x + dx, y + dy), (x, y - dy), (x + dx, y - dy), (x, y + 2.0 * dy)],
+            places: vec![
+                Point::new(x, y + dy),
+                Point::new(x + dx, y + dy),
+                Point::new(x, y - dy),
+                Point::new(x + dx, y - dy),
+                Point::new(x, y + 2.0 * dy),
+            ],
         }
     }
 

@@ -1,5 +1,6 @@
 //! Draws the events on their lines, and the messages between them.
 
+use view::geometry::Point;
 use view::lens::comparison::Clock;
 use view::lens::space_time::{Message, ProcessChange};
 use view::narration::Weight;
@@ -57,8 +58,8 @@ impl Painter<'_> {
             if let Some(receipt) = message.to {
                 // The head must stay clear of the receipt's mark.
                 let radius_em = if self.stamp(receipt).is_empty() { DOT_EM } else { HEIGHT_EM / 2.0 };
-                let share = ((radius_em * self.em - 3.0) / (until.1 - from.1).abs()).min(0.5);
-                until = (until.0 + (from.0 - until.0) * share, until.1 + (from.1 - until.1) * share);
+                let share = ((radius_em * self.em - 3.0) / (until.y - from.y).abs()).min(0.5);
+                until = until.lerp(from, share);
             }
             let mut d = String::new();
             arrow(&mut d, from, until, message.to.is_some());
@@ -78,7 +79,7 @@ impl Painter<'_> {
     /// Draws the events that are in view, and returns the picture in words. Where room is short, the latest keep their texts.
     pub(super) fn draw_events(&mut self, events: &[u32], notes: Vec<Note>) -> String {
         let left = self.viewport.line_start() + DOT_EM * self.em;
-        let events = &events[events.partition_point(|&event| self.plot.spot(&self.viewport, event).0 < left)..];
+        let events = &events[events.partition_point(|&event| self.plot.spot(&self.viewport, event).x < left)..];
         for &event in events {
             let ground =
                 if self.is_authored(event) { Color::Hue(self.plot.event(event).process) } else { Color::Panel };
@@ -138,7 +139,11 @@ impl Painter<'_> {
         let offset = BUBBLE_OFFSET_EM * if goes_up { self.em } else { -self.em };
         let rect = Rect::around(self.plot.spot(&self.viewport, event), self.bubble_width(event), HEIGHT_EM * self.em);
         let above = self.interval(event).map(|_| -(self.plot.interval_rise(&self.viewport) + BAR / 2.0 + self.em));
-        match above.into_iter().chain([offset, -offset]).find_map(|offset| self.reserve(rect.moved((0.0, offset)))) {
+        match above
+            .into_iter()
+            .chain([offset, -offset])
+            .find_map(|offset| self.reserve(rect.moved(Point::new(0.0, offset))))
+        {
             Some(rect) => self.draw_bubble(event, rect),
             None => self.missing.push(format!("the bubble \"{}\" is missing", self.plot.event(event).label)),
         }
@@ -164,7 +169,7 @@ impl Painter<'_> {
         let Some(&top) = self.shown_processes().first() else { return };
         let font = self.small_font();
         let width = font.width(AXIS_LABEL);
-        let center = (self.viewport.along - 12.0 - width / 2.0, self.plot.lane(top) - self.em);
+        let center = Point::new(self.viewport.along - 12.0 - width / 2.0, self.plot.lane(top) - self.em);
         if let Some(rect) = self.reserve(Rect::around(center, width, font.size)) {
             self.out.text(rect.center(), AXIS_LABEL, font, Anchor::Middle, Color::Mute);
         }

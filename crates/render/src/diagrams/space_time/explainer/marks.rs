@@ -1,6 +1,6 @@
 //! Measures and draws an event's speech bubble and its timestamp.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::lens::comparison::Clock;
 use view::shapes::Anchor;
 
@@ -74,7 +74,7 @@ impl Painter<'_> {
         }
     }
 
-    pub(super) fn stamp_box(&self, cells: &[Cell], center: Spot) -> Rect {
+    pub(super) fn stamp_box(&self, cells: &[Cell], center: Point) -> Rect {
         Rect::around(center, cells.iter().map(|cell| cell.width).sum(), HEIGHT_EM * self.em)
     }
 

@@ -12,7 +12,7 @@ mod summary;
 mod worksheet;
 
 use view::Condition;
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::lens::comparison::Clock;
 use view::lens::sorting::Sorting;
 use view::lens::space_time::Relation;
@@ -69,7 +69,7 @@ pub struct ExplainerDiagram {
     /// One sentence for each bubble or timestamp that had no room.
     pub missing: Vec<String>,
     /// The place to keep in view, if the sheet is larger than the size that was asked for.
-    pub focus: Option<Spot>,
+    pub focus: Option<Point>,
     /// The sheet's lines and names alone, to pin above it while it scrolls.
     pub pinned: Vec<Figure>,
     /// The approximate x at which a new message would start, and end.
@@ -83,12 +83,12 @@ impl ExplainerDiagram {
         plot: &Plot<'_>,
         headers: &[Header],
         reveal: &Reveal,
-        (width, height): (f64, f64),
+        Size { width, height }: Size,
         command_times_us: &[u64],
         sort: &dyn Fn(&[u32], Clock) -> Sorting,
     ) -> Self {
         if let Some(worksheet) = &reveal.worksheet {
-            return worksheet::draw(plot, headers, reveal, worksheet, (width, height));
+            return worksheet::draw(plot, headers, reveal, worksheet, Size::new(width, height));
         }
         let count = plot.diagram.processes.len();
         let height_em = SUMMARY_EM + 2.0 * MARGIN_EM + GAP_MIN_EM * (count.max(3) - 1) as f64;
@@ -96,7 +96,7 @@ impl ExplainerDiagram {
         let top = (SUMMARY_EM + MARGIN_EM) * em;
         let gap = (height - top - MARGIN_EM * em) / (count.max(2) - 1) as f64;
         let lanes: Vec<f64> = (0..count).map(|process| top + gap * process as f64).collect();
-        let mut painter = Painter::new(Plot { lanes: &lanes, ..*plot }, headers, reveal, (width, height), em);
+        let mut painter = Painter::new(Plot { lanes: &lanes, ..*plot }, headers, reveal, Size::new(width, height), em);
         let events = painter.shown_events();
         painter.choose_window(&events);
         painter.draw_lines();
@@ -128,21 +128,21 @@ impl ExplainerDiagram {
 
     /// The line that is nearest to a point.
     #[must_use]
-    pub fn nearest_lane(&self, point: Spot) -> Option<&Lane> {
+    pub fn nearest_lane(&self, point: Point) -> Option<&Lane> {
         let distance = |lane: &Lane| lane.badge.distance(point);
         self.lanes.iter().min_by(|a, b| distance(a).total_cmp(&distance(b)))
     }
 
     /// The points that the ghost finger passes. There are none for a hidden node, or for a cut.
     #[must_use]
-    pub fn gesture_path(&self, gesture: &GestureHint) -> Vec<Spot> {
+    pub fn gesture_path(&self, gesture: &GestureHint) -> Vec<Point> {
         let badge = |id: &String| Some(self.lanes.iter().find(|lane| lane.id.as_ref() == Some(id))?.badge);
         let [start, end] = self.next_message;
         match gesture {
-            GestureHint::Tap(id) => badge(id).map(|it| vec![(it.center().0, it.bottom() + 4.0)]),
-            GestureHint::Drag(from, to) => {
-                badge(from).zip(badge(to)).map(|(from, to)| vec![(start, from.center().1), (end, to.center().1)])
-            }
+            GestureHint::Tap(id) => badge(id).map(|it| vec![Point::new(it.center().x, it.bottom() + 4.0)]),
+            GestureHint::Drag(from, to) => badge(from)
+                .zip(badge(to))
+                .map(|(from, to)| vec![Point::new(start, from.center().y), Point::new(end, to.center().y)]),
             GestureHint::Cut(_) | GestureHint::Message(_) | GestureHint::Timer(_) | GestureHint::Place(..) => None,
         }
         .unwrap_or_default()
@@ -164,7 +164,7 @@ struct Painter<'a> {
 }
 
 impl<'a> Painter<'a> {
-    fn new(plot: Plot<'a>, headers: &'a [Header], reveal: &'a Reveal, size: (f64, f64), em: f64) -> Self {
+    fn new(plot: Plot<'a>, headers: &'a [Header], reveal: &'a Reveal, size: Size, em: f64) -> Self {
         let viewport = Viewport::new(size, false, &[], false);
         Self { plot, viewport, headers, reveal, em, out: Drawing::default(), taken: Vec::new(), missing: Vec::new() }
     }
@@ -218,12 +218,12 @@ impl<'a> Painter<'a> {
         let mut lanes = Vec::new();
         for process in self.shown_processes() {
             let header = &self.headers[process as usize];
-            let badge = Rect::around((start - width / 2.0, self.plot.lane(process)), width, 2.2 * self.em);
+            let badge = Rect::around(Point::new(start - width / 2.0, self.plot.lane(process)), width, 2.2 * self.em);
             self.draw_badge(process, badge);
             let name = shorten(self.font(), &header.name, width - 4.0);
             self.out.text(badge.center(), &name, self.font(), Anchor::Middle, Color::Ink);
             self.taken.push(badge);
-            self.draw_status(header, (badge.x, badge.bottom() + self.em));
+            self.draw_status(header, Point::new(badge.x, badge.bottom() + self.em));
             lanes.push(Lane { process, id: header.id.clone(), badge });
         }
         lanes
@@ -245,17 +245,24 @@ impl<'a> Painter<'a> {
         }
     }
 
-    fn draw_status(&mut self, header: &Header, (mut x, y): Spot) {
+    fn draw_status(&mut self, header: &Header, Point { mut x, y }: Point) {
         let Some(text) = self.status(header) else { return };
         let (skew_ms, is_up) = (header.skew_ms.unwrap_or(0), header.condition == Condition::Up);
         let ink = if is_up && skew_ms == 0 { Color::Mute } else { Color::Fault };
         if is_up {
             let radius = 0.6 * self.em;
-            dial(&mut self.out, (x + radius, y), radius, skew_ms as f64 / header.skew_max_ms as f64, Color::Panel, ink);
+            dial(
+                &mut self.out,
+                Point::new(x + radius, y),
+                radius,
+                skew_ms as f64 / header.skew_max_ms as f64,
+                Color::Panel,
+                ink,
+            );
             x += 2.5 * radius;
         }
         let font = Font { bold: true, ..self.small_font() };
-        self.out.text((x, y), &text, font, Anchor::Start, ink);
+        self.out.text(Point::new(x, y), &text, font, Anchor::Start, ink);
         self.taken.push(Rect::new(x, y - font.size / 2.0, font.width(&text), font.size));
     }
 }

@@ -1,5 +1,6 @@
 //! Draws the strip above the lines: the latest messages in a clock's order, or the vectors of the latest two side by side.
 
+use view::geometry::Point;
 use view::lens::comparison::Clock;
 use view::lens::sorting::Sorting;
 use view::lens::space_time::Relation;
@@ -72,9 +73,9 @@ impl Painter<'_> {
         } else {
             ("Sorted", Color::Mute, fill(Color::Panel).stroke(Color::Line, 1.2))
         };
-        let (em, (middle, y)) = (self.em, area.center());
+        let (em, Point { x: middle, y }) = (self.em, area.center());
         self.out.rect(area, 0.6 * em, style);
-        self.out.text((middle, y - 1.65 * em), title, self.small_font(), Anchor::Middle, ink);
+        self.out.text(Point::new(middle, y - 1.65 * em), title, self.small_font(), Anchor::Middle, ink);
 
         let gap = 1.4 * em;
         let gaps = gap * (sorting.events.len() as f64 - 1.0);
@@ -90,11 +91,11 @@ impl Painter<'_> {
                     (false, 0) => "<",
                     (false, _) => "||",
                 };
-                self.out.text((x - gap / 2.0, y), sign, self.small_font(), Anchor::Middle, ink);
+                self.out.text(Point::new(x - gap / 2.0, y), sign, self.small_font(), Anchor::Middle, ink);
             }
             let rect = Rect::new(x, y - HEIGHT_EM * em / 2.0, self.bubble_width(it.event) * squeeze, HEIGHT_EM * em);
             self.draw_bubble(it.event, rect);
-            self.out.text((rect.center().0, y + 1.6 * em), &stamp, self.font(), Anchor::Middle, Color::Ink);
+            self.out.text(Point::new(rect.center().x, y + 1.6 * em), &stamp, self.font(), Anchor::Middle, Color::Ink);
             x = rect.right() + gap;
         }
         let quotes: Vec<String> = sorting.events.iter().map(|it| self.quote(it.event)).collect();
@@ -105,27 +106,27 @@ impl Painter<'_> {
     fn draw_comparison(&mut self, area: Rect, events: [u32; 2]) -> String {
         let is_before = self.plot.diagram.relation(events[0], events[1]) == Relation::Before;
         let relation = if is_before { "happened before" } else { "is concurrent with" };
-        let (em, y, small) = (self.em, area.center().1, self.small_font());
+        let (em, y, small) = (self.em, area.center().y, self.small_font());
         let (x, rows, height) = (area.x + BUBBLES_EM * em / 2.0, [y - 1.45 * em, y + 1.45 * em], 1.45 * em);
         self.out.rect(area, 0.6 * em, fill(Color::Panel).stroke(Color::Line, 1.2));
-        self.out.text((x, y), relation, Font { bold: true, ..small }, Anchor::Middle, Color::Accent);
+        self.out.text(Point::new(x, y), relation, Font { bold: true, ..small }, Anchor::Middle, Color::Accent);
         for (event, row) in events.into_iter().zip(rows) {
-            self.draw_bubble(event, Rect::around((x, row), self.bubble_width(event), height));
+            self.draw_bubble(event, Rect::around(Point::new(x, row), self.bubble_width(event), height));
         }
 
         let columns = self.columns(&events);
         let pitch = (area.width - (BUBBLES_EM + 1.0) * em) / columns.len() as f64;
         for (index, column) in columns.iter().enumerate() {
             let x = area.x + BUBBLES_EM * em + (index as f64 + 0.5) * pitch;
-            self.out.text((x, y), &shorten(small, &column.name, pitch), small, Anchor::Middle, Color::Mute);
+            self.out.text(Point::new(x, y), &shorten(small, &column.name, pitch), small, Anchor::Middle, Color::Mute);
             let counts = events.map(|event| self.count(event, column));
             for (count, row) in counts.into_iter().zip(rows) {
-                let cell = Rect::around((x, row), (pitch - 2.0).min(2.2 * em), height);
+                let cell = Rect::around(Point::new(x, row), (pitch - 2.0).min(2.2 * em), height);
                 self.out.rect(cell, 3.0, fill(column.ground));
                 if count > counts[0].min(counts[1]) {
                     self.out.rect(cell, 3.0, stroke(Color::Ink, 2.6));
                 }
-                self.out.text((x, row), &count.to_string(), self.font(), Anchor::Middle, Color::Ink);
+                self.out.text(Point::new(x, row), &count.to_string(), self.font(), Anchor::Middle, Color::Ink);
             }
         }
         format!("{} {relation} {}.", self.quote(events[0]), self.quote(events[1]))

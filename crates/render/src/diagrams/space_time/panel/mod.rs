@@ -4,6 +4,7 @@ mod sortings;
 pub(super) mod sum;
 mod verdict;
 
+use view::geometry::Size;
 use view::lens::comparison::{Clock, Comparison};
 use view::lens::sorting::{CLOCKS, Sorting};
 use view::lens::space_time::SpaceTime;
@@ -71,7 +72,7 @@ impl Panel {
     /// Lays out the panel in a room that it shares with the diagram, or returns `None` if the diagram needs all of it.
     /// A comparison needs the room of all clocks. A panel without clocks holds a cut's sum.
     #[must_use]
-    pub fn within((width, height): (f64, f64), processes: usize, clocks: usize) -> Option<Self> {
+    pub fn within(Size { width, height }: Size, processes: usize, clocks: usize) -> Option<Self> {
         let rows = |row_height: f64| row_height * clocks as f64 + 2.0;
         let has_room_for_cards = width >= WIDE && height - CARDS_HEIGHT >= LINE_HEIGHT * processes.max(4) as f64;
         let own_height = if clocks == 0 {

@@ -1,6 +1,6 @@
 //! Draws the same events in the order of each clock, as cards or as rows.
 
-use view::geometry::Spot;
+use view::geometry::Point;
 use view::lens::comparison::Clock;
 use view::lens::sorting::Sorting;
 use view::lens::space_time::SpaceTime;
@@ -37,7 +37,13 @@ pub fn spoken(diagram: &SpaceTime, sorting: &Sorting) -> String {
 pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, sortings: &[Sorting], shown: Clock) {
     if panel.has_cards() {
         let Rect { x, y, .. } = panel.inner();
-        out.text((x, y + 10.0), "The latest messages, sorted by each clock", Font::NAME, Anchor::Start, Color::Ink);
+        out.text(
+            Point::new(x, y + 10.0),
+            "The latest messages, sorted by each clock",
+            Font::NAME,
+            Anchor::Start,
+            Color::Ink,
+        );
     }
     for (index, sorting) in sortings.iter().enumerate() {
         let (slot, is_shown) = (panel.slot(index), sorting.clock == shown && sortings.len() > 1);
@@ -54,9 +60,9 @@ pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, sortings: &[S
 }
 
 fn card(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, is_shown: bool) {
-    out.text((area.x, area.y + 6.0), clock_name(sorting.clock), Font::NAME, Anchor::Start, Color::Ink);
+    out.text(Point::new(area.x, area.y + 6.0), clock_name(sorting.clock), Font::NAME, Anchor::Start, Color::Ink);
     if is_shown {
-        out.text((area.right(), area.y + 6.0), "shown above", Font::SMALL_BOLD, Anchor::End, Color::Accent);
+        out.text(Point::new(area.right(), area.y + 6.0), "shown above", Font::SMALL_BOLD, Anchor::End, Color::Accent);
     }
     let (room, count) = (area.height - 36.0, sorting.events.len() as f64);
     let notes = sorting.events.iter().filter(|it| it.concurrent_with > 0).count() as f64 * NOTE_HEIGHT;
@@ -72,29 +78,29 @@ fn card(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, i
                 2 => "concurrent with the last two:",
                 _ => "these two are concurrent",
             };
-            out.text((x, y + (NOTE_HEIGHT - pitch) / 2.0), note, Font::SMALL, Anchor::Start, Color::Mute);
+            out.text(Point::new(x, y + (NOTE_HEIGHT - pitch) / 2.0), note, Font::SMALL, Anchor::Start, Color::Mute);
             y += NOTE_HEIGHT;
         } else if it.concurrent_with > 0 {
-            parallel_sign(out, (x + 3.0, y));
+            parallel_sign(out, Point::new(x + 3.0, y));
             x += 11.0;
         }
         let stamp = shorten(Font::SMALL_BOLD, &timestamp(diagram, it.event, sorting.clock), area.width / 2.0);
-        out.text((area.right(), y), &stamp, Font::SMALL_BOLD, Anchor::End, Color::Ink);
+        out.text(Point::new(area.right(), y), &stamp, Font::SMALL_BOLD, Anchor::End, Color::Ink);
         let (width, height) = (area.right() - x - Font::SMALL_BOLD.width(&stamp) - 4.0, pitch - 4.0);
         event_bubble(out, diagram, it.event, Rect::new(x, y - height / 2.0, width, height), Font::BODY_BOLD);
         y += pitch;
     }
-    let ink = verdict_icon(out, sorting, (area.x + 7.0, area.bottom() - 5.0));
-    out.text((area.x + 20.0, area.bottom() - 5.0), sorting.verdict, Font::SMALL_BOLD, Anchor::Start, ink);
+    let ink = verdict_icon(out, sorting, Point::new(area.x + 7.0, area.bottom() - 5.0));
+    out.text(Point::new(area.x + 20.0, area.bottom() - 5.0), sorting.verdict, Font::SMALL_BOLD, Anchor::Start, ink);
 }
 
 fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, panel: &Panel) {
-    let (y, is_wide) = (area.center().1, panel.is_wide());
-    let ink = verdict_icon(out, sorting, (area.x + 13.0, y));
+    let (y, is_wide) = (area.center().y, panel.is_wide());
+    let ink = verdict_icon(out, sorting, Point::new(area.x + 13.0, y));
     let name = Font::SMALL_BOLD.whole_or_first_word(clock_name(sorting.clock), if is_wide { 80.0 } else { 54.0 });
-    out.text((area.x + 25.0, y), name.unwrap_or_default(), Font::SMALL_BOLD, Anchor::Start, ink);
+    out.text(Point::new(area.x + 25.0, y), name.unwrap_or_default(), Font::SMALL_BOLD, Anchor::Start, ink);
     if is_wide || sorting.events.is_empty() {
-        out.text((area.right() - 10.0, y), sorting.verdict, Font::SMALL_BOLD, Anchor::End, ink);
+        out.text(Point::new(area.right() - 10.0, y), sorting.verdict, Font::SMALL_BOLD, Anchor::End, ink);
     }
     let (mut x, right, gap) = if is_wide {
         (area.x + 100.0, area.right() - VERDICT_WIDTH, 22.0)
@@ -113,11 +119,17 @@ fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, pa
     for (index, it) in sorting.events.iter().enumerate() {
         let between = x - gap / 2.0;
         if it.concurrent_with > 0 {
-            parallel_sign(out, (between, y));
+            parallel_sign(out, Point::new(between, y));
         } else if index > 0 {
             let (tail, tip) = (between - gap * 0.27, between + gap * 0.27);
             out.line(
-                &[(tail, y), (tip, y), (tip - 2.5, y - 2.5), (tip, y), (tip - 2.5, y + 2.5)],
+                &[
+                    Point::new(tail, y),
+                    Point::new(tip, y),
+                    Point::new(tip - 2.5, y - 2.5),
+                    Point::new(tip, y),
+                    Point::new(tip - 2.5, y + 2.5),
+                ],
                 stroke(Color::Mute, 1.2),
             );
         }
@@ -126,10 +138,10 @@ fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, pa
         x += width;
         if panel.is_stacked() {
             let stamp = shorten(Font::SMALL, &timestamp(diagram, it.event, sorting.clock), width + gap - 2.0);
-            out.text((x - width / 2.0, y + 16.5), &stamp, Font::SMALL, Anchor::Middle, Color::Ink);
+            out.text(Point::new(x - width / 2.0, y + 16.5), &stamp, Font::SMALL, Anchor::Middle, Color::Ink);
         } else if has_stamps {
             out.text(
-                (x + 5.0, y),
+                Point::new(x + 5.0, y),
                 &timestamp(diagram, it.event, sorting.clock),
                 Font::SMALL,
                 Anchor::Start,
@@ -150,14 +162,14 @@ fn event_bubble(out: &mut Drawing, diagram: &SpaceTime, event: u32, room: Rect, 
 }
 
 /// Draws ∥, the sign for concurrent events.
-fn parallel_sign(out: &mut Drawing, (x, y): Spot) {
+fn parallel_sign(out: &mut Drawing, Point { x, y }: Point) {
     for x in [x - 1.7, x + 1.7] {
-        out.line(&[(x, y - 6.0), (x, y + 6.0)], stroke(Color::Accent, 1.5));
+        out.line(&[Point::new(x, y - 6.0), Point::new(x, y + 6.0)], stroke(Color::Accent, 1.5));
     }
 }
 
 /// Draws the verdict's icon, and returns the color for its text.
-fn verdict_icon(out: &mut Drawing, sorting: &Sorting, center: Spot) -> Color {
+fn verdict_icon(out: &mut Drawing, sorting: &Sorting, center: Point) -> Color {
     let (outcome, ink) = match (sorting.is_wrong, sorting.events.len()) {
         (true, _) => (CallOutcome::Failed, Color::Fault),
         (false, 0 | 1) => (CallOutcome::Waiting, Color::Mute),

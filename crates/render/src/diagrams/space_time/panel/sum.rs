@@ -1,5 +1,6 @@
 //! The money at a cut, as a sum in one row.
 
+use view::geometry::Point;
 use view::lens::space_time::SpaceTime;
 use view::scene::CallOutcome;
 use view::shapes::Anchor;
@@ -45,22 +46,28 @@ pub fn draw(out: &mut Drawing, room: Rect, diagram: &SpaceTime, sum: &CutSum) {
         (_, Some(_)) => (CallOutcome::Failed, Color::Fault, Color::Fault),
     };
     out.rect(card, 9.0, fill(Color::Panel).stroke(edge, 1.5));
-    let (verdict, middle) = (sum.verdict(), card.center().0 + 10.0);
-    marks::outcome(out, outcome, (middle - Font::BODY_BOLD.width(&verdict) / 2.0 - 14.0, card.y + 15.0));
-    out.text((middle, card.y + 15.0), &verdict, Font::BODY_BOLD, Anchor::Middle, ink);
+    let (verdict, middle) = (sum.verdict(), card.center().x + 10.0);
+    marks::outcome(out, outcome, Point::new(middle - Font::BODY_BOLD.width(&verdict) / 2.0 - 14.0, card.y + 15.0));
+    out.text(Point::new(middle, card.y + 15.0), &verdict, Font::BODY_BOLD, Anchor::Middle, ink);
     for (index, (name, amount)) in terms.iter().enumerate() {
         let (left, is_total) = (card.x + pitch * index as f64, index + 1 == terms.len());
         let (x, y) = (left + pitch / 2.0, card.y + 55.0);
-        out.text((x, y - 18.0), &Font::SMALL.shorten(name, pitch - 2.0), Font::SMALL, Anchor::Middle, Color::Mute);
         out.text(
-            (x, y),
+            Point::new(x, y - 18.0),
+            &Font::SMALL.shorten(name, pitch - 2.0),
+            Font::SMALL,
+            Anchor::Middle,
+            Color::Mute,
+        );
+        out.text(
+            Point::new(x, y),
             amount,
             Font { size: 16.0, bold: true },
             Anchor::Middle,
             if is_total { ink } else { Color::Ink },
         );
         if index > 0 {
-            out.text((left, y), if is_total { "=" } else { "+" }, Font::BODY, Anchor::Middle, Color::Mute);
+            out.text(Point::new(left, y), if is_total { "=" } else { "+" }, Font::BODY, Anchor::Middle, Color::Mute);
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use view::geometry::Point;
 use view::lens::comparison::{Accuracy, Clock, Comparison, Component};
 use view::lens::space_time::{Relation, SpaceTime};
 use view::scene::CallOutcome;
@@ -56,10 +57,10 @@ pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, comparison: &
     }
     let font = if panel.has_cards() { Font { size: 18.0, bold: true } } else { Font::NAME };
     let title = title(comparison.relation);
-    out.text((left.x, left.y + 7.0), title, font, Anchor::Start, Color::Ink);
+    out.text(Point::new(left.x, left.y + 7.0), title, font, Anchor::Start, Color::Ink);
     let indent = font.width(title) + 10.0;
     let reason = shorten(Font::BODY, reason(comparison), left.width - indent);
-    out.text((left.x + indent, left.y + 8.0), &reason, Font::BODY, Anchor::Start, Color::Mute);
+    out.text(Point::new(left.x + indent, left.y + 8.0), &reason, Font::BODY, Anchor::Start, Color::Mute);
     vectors(
         out,
         Rect { y: left.y + font.size + 3.0, height: left.height - font.size - 3.0, ..left },
@@ -68,7 +69,7 @@ pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, comparison: &
     );
     if panel.is_wide() {
         let x = left.right() + 12.0;
-        out.line(&[(x, area.y), (x, area.bottom())], stroke(Color::Line, 1.0));
+        out.line(&[Point::new(x, area.y), Point::new(x, area.bottom())], stroke(Color::Line, 1.0));
         clocks(out, Rect { x: x + 14.0, width: area.right() - x - 14.0, ..area }, comparison);
     }
 }
@@ -90,8 +91,8 @@ fn vectors(out: &mut Drawing, area: Rect, diagram: &SpaceTime, comparison: &Comp
     let (font, height) = if pitch > 26.0 { (Font::NAME, 27.0) } else { (Font::SMALL_BOLD, 19.0) };
     let labels_width = (area.width * 0.55).min(230.0);
     for (number, picked, y) in [("1", &comparison.first, first_y), ("2", &comparison.second, second_y)] {
-        out.circle((area.x + 10.0, y), 9.5, fill(Color::Accent));
-        out.text((area.x + 10.0, y), number, Font::SMALL_BOLD, Anchor::Middle, Color::Panel);
+        out.circle(Point::new(area.x + 10.0, y), 9.5, fill(Color::Accent));
+        out.text(Point::new(area.x + 10.0, y), number, Font::SMALL_BOLD, Anchor::Middle, Color::Panel);
         let text =
             shorten(font, &format!("{}: {}", picked.process, picked.label), labels_width - 28.0 - BUBBLE_PADDING);
         let process = diagram.events.get(picked.event as usize).map_or(0, |event| event.process);
@@ -107,13 +108,13 @@ fn vectors(out: &mut Drawing, area: Rect, diagram: &SpaceTime, comparison: &Comp
     let shown = entries(&comparison.components, (room / ENTRY_WIDTH) as usize);
     if shown.len() < comparison.components.len() {
         let text = format!("{} of {} entries", shown.len(), comparison.components.len());
-        out.text((area.x, names_y), &text, Font::SMALL, Anchor::Start, Color::Mute);
+        out.text(Point::new(area.x, names_y), &text, Font::SMALL, Anchor::Start, Color::Mute);
     }
     let width = (room / shown.len() as f64).min(80.0);
     for (index, entry) in shown.into_iter().enumerate() {
         let x = area.x + labels_width + (index as f64 + 0.5) * width;
         out.text(
-            (x, names_y),
+            Point::new(x, names_y),
             &shorten(Font::SMALL, &entry.process, width - 2.0),
             Font::SMALL,
             Anchor::Middle,
@@ -122,15 +123,15 @@ fn vectors(out: &mut Drawing, area: Rect, diagram: &SpaceTime, comparison: &Comp
         for (count, other, y) in [(entry.first, entry.second, first_y), (entry.second, entry.first, second_y)] {
             let (ground, ink) = if count > other { (Color::Ink, Color::Panel) } else { (Color::Chip, Color::Ink) };
             let text = count.to_string();
-            out.rect(Rect::around((x, y), (font.width(&text) + 4.0).max(34.0), height), 6.0, fill(ground));
-            out.text((x, y), &text, font, Anchor::Middle, ink);
+            out.rect(Rect::around(Point::new(x, y), (font.width(&text) + 4.0).max(34.0), height), 6.0, fill(ground));
+            out.text(Point::new(x, y), &text, font, Anchor::Middle, ink);
         }
         let sign = match entry.first.cmp(&entry.second) {
             Ordering::Less => "<",
             Ordering::Equal => "=",
             Ordering::Greater => ">",
         };
-        out.text((x, signs_y), sign, Font::NAME, Anchor::Middle, Color::Ink);
+        out.text(Point::new(x, signs_y), sign, Font::NAME, Anchor::Middle, Color::Ink);
     }
 }
 
@@ -139,11 +140,11 @@ fn clocks(out: &mut Drawing, area: Rect, comparison: &Comparison) {
     for (index, says) in comparison.clocks.iter().enumerate() {
         let (x, y) = (area.x + 100.0, area.y + (index as f64 + 0.5) * pitch);
         let (outcome, ink, verdict) = grade(says.accuracy);
-        marks::outcome(out, outcome, (area.x + 8.0, y));
-        out.text((area.x + 23.0, y), clock_name(says.clock), Font::BODY_BOLD, Anchor::Start, Color::Ink);
+        marks::outcome(out, outcome, Point::new(area.x + 8.0, y));
+        out.text(Point::new(area.x + 23.0, y), clock_name(says.clock), Font::BODY_BOLD, Anchor::Start, Color::Ink);
         let readings = shorten(Font::BODY, &says.readings, area.right() - x - Font::BODY_BOLD.width(verdict) - 8.0);
-        out.text((x, y), &readings, Font::BODY, Anchor::Start, Color::Ink);
-        out.text((area.right(), y), verdict, Font::BODY_BOLD, Anchor::End, ink);
+        out.text(Point::new(x, y), &readings, Font::BODY, Anchor::Start, Color::Ink);
+        out.text(Point::new(area.right(), y), verdict, Font::BODY_BOLD, Anchor::End, ink);
     }
 }
 
@@ -152,9 +153,15 @@ fn clock_columns(out: &mut Drawing, area: Rect, comparison: &Comparison) {
     for (index, says) in comparison.clocks.iter().enumerate() {
         let x = area.x + index as f64 * area.width / 4.0;
         let (outcome, ink, verdict) = grade(says.accuracy);
-        marks::outcome(out, outcome, (x + 7.0, area.y + 15.0));
-        out.text((x + 18.0, area.y + 15.0), clock_name(says.clock), Font::SMALL_BOLD, Anchor::Start, Color::Ink);
-        out.text((x, area.y + 32.0), verdict, Font::SMALL, Anchor::Start, ink);
+        marks::outcome(out, outcome, Point::new(x + 7.0, area.y + 15.0));
+        out.text(
+            Point::new(x + 18.0, area.y + 15.0),
+            clock_name(says.clock),
+            Font::SMALL_BOLD,
+            Anchor::Start,
+            Color::Ink,
+        );
+        out.text(Point::new(x, area.y + 32.0), verdict, Font::SMALL, Anchor::Start, ink);
     }
 }
 

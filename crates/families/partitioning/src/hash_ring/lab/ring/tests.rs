@@ -11,6 +11,7 @@ use render::layout::reveal::Reveal;
 use render::output::audit;
 use render::{Color, Figure, Layout, Viewport, draw};
 use session::{Run, Session};
+use view::geometry::Point;
 use view::lens::ring::Query;
 
 use crate::hash_ring::ENTRY;
@@ -118,7 +119,7 @@ impl Drawing {
 
     fn assert_sits_at(&self, server: &str, position: u32) {
         let at = self.stage.nodes.iter().find(|node| node.id == server).unwrap().position;
-        let (x, y) = Frame::new(DESKTOP, &Reveal::default()).point(position, 0.0);
+        let Point { x, y } = Frame::new(DESKTOP, &Reveal::default()).point(position, 0.0);
         assert_eq!((at.x, at.y), (x.round() as i32, y.round() as i32), "{server}");
     }
 }

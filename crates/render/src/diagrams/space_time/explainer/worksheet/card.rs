@@ -1,5 +1,6 @@
 //! An event's card: its name above its timestamps.
 
+use view::geometry::Point;
 use view::lens::comparison::Clock;
 use view::lens::space_time::ProcessChange;
 use view::shapes::Anchor;
@@ -66,7 +67,7 @@ impl Painter<'_> {
                 readings.push(format!("{prefix}{text}"));
             }
         }
-        let (padding, stamp) = (2.0 * PADDING_EM * self.em, self.stamp_box(&cells, (0.0, 0.0)));
+        let (padding, stamp) = (2.0 * PADDING_EM * self.em, self.stamp_box(&cells, Point::new(0.0, 0.0)));
         let name = wrap(self.font(), self.event_name(event), (room - padding).max(stamp.width));
         let texts = name.iter().chain(&readings).map(|line| self.font().width(line));
         let width = texts.fold(stamp.width.max(1.5 * self.em), f64::max) + padding;
@@ -80,17 +81,17 @@ impl Painter<'_> {
         let (process, process_change) = (self.plot.event(event).process, self.plot.event(event).process_change);
         let edge = if process_change == ProcessChange::Down { Color::Fault } else { Color::Hue(process) };
         self.out.rect(rect, 0.4 * self.em, fill(Color::Panel).stroke(edge, 1.6));
-        let (x, mut y) = (rect.center().0, rect.y + (PADDING_EM + LINE_EM / 2.0) * self.em);
+        let (x, mut y) = (rect.center().x, rect.y + (PADDING_EM + LINE_EM / 2.0) * self.em);
         for (lines, bold) in [(&card.name, self.is_authored(event)), (&card.readings, false)] {
             for line in lines {
-                self.out.text((x, y), line, Font { bold, ..self.font() }, Anchor::Middle, Color::Ink);
+                self.out.text(Point::new(x, y), line, Font { bold, ..self.font() }, Anchor::Middle, Color::Ink);
                 y += LINE_EM * self.em;
             }
         }
         let mut words = vec![self.event_name(event).to_owned()];
         words.extend_from_slice(&card.readings);
         if !card.cells.is_empty() {
-            let center = (x, rect.bottom() - (PADDING_EM + HEIGHT_EM / 2.0) * self.em);
+            let center = Point::new(x, rect.bottom() - (PADDING_EM + HEIGHT_EM / 2.0) * self.em);
             self.draw_cells(&card.cells, self.stamp_box(&card.cells, center));
             words.push(format!("({})", self.stamp_text(event)));
         }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::lens::space_time::ProcessChange;
 
 use super::super::Painter;
@@ -24,13 +24,13 @@ pub struct Grid {
     pub em: f64,
     /// Whether time runs down.
     pub is_upright: bool,
-    pub size: (f64, f64),
+    pub size: Size,
     /// The width at which names wrap.
     pub card_room: f64,
     /// The box with each shown process's name.
     pub badges: BTreeMap<u32, Rect>,
     /// The center of each event that has a card.
-    pub spots: BTreeMap<u32, Spot>,
+    pub spots: BTreeMap<u32, Point>,
 }
 
 impl Painter<'_> {
@@ -54,9 +54,11 @@ impl Painter<'_> {
     }
 
     /// The size that holds each of these events' cards.
-    fn card_size(&self, events: &[u32], room: f64) -> (f64, f64) {
+    fn card_size(&self, events: &[u32], room: f64) -> Size {
         let cards = events.iter().map(|&event| self.card(event, room));
-        cards.fold((0.0, 0.0), |(width, height), card| (card.width.max(width), card.height.max(height)))
+        cards.fold(Size::new(0.0, 0.0), |Size { width, height }, card| {
+            Size::new(card.width.max(width), card.height.max(height))
+        })
     }
 
     pub(super) fn name_lines(&self, process: u32, room: f64) -> Vec<String> {
@@ -64,55 +66,67 @@ impl Painter<'_> {
     }
 
     /// The size that holds each process's name, and its clock's skew if that is shown.
-    fn badge_size(&self, room: f64) -> (f64, f64) {
+    fn badge_size(&self, room: f64) -> Size {
         let names: Vec<_> = self.shown_processes().into_iter().map(|process| self.name_lines(process, room)).collect();
         let (least_em, extra_lines) = if self.reveal.shows(Part::Skews) { (4.5, 1) } else { (2.0, 0) };
         let width = names.iter().flatten().map(|line| self.font().width(line)).fold(least_em * self.em, f64::max);
         let lines = names.iter().map(Vec::len).max().unwrap_or(1) + extra_lines;
-        (width + 0.6 * self.em, (lines as f64 * LINE_EM + 0.8) * self.em)
+        Size::new(width + 0.6 * self.em, (lines as f64 * LINE_EM + 0.8) * self.em)
     }
 
     /// Lets time run to the right below `top`, if everything fits.
-    pub(super) fn level_grid(&self, size: (f64, f64), top: f64) -> Option<Grid> {
+    pub(super) fn level_grid(&self, size: Size, top: f64) -> Option<Grid> {
         let (ranks, processes, card_room) = (self.ranks(), self.shown_processes(), CARD_MAX_EM * self.em);
         let (card, badge) = (self.card_size(&ranks.concat(), card_room), self.badge_size(card_room));
-        let (left, tallest) = (2.0 * MARGIN + badge.0, card.1.max(badge.1));
-        let pitch = (size.0 - left - 3.0 * MARGIN) / ranks.len().max(1) as f64;
+        let (left, tallest) = (2.0 * MARGIN + badge.width, card.height.max(badge.height));
+        let pitch = (size.width - left - 3.0 * MARGIN) / ranks.len().max(1) as f64;
         let gaps = (processes.len().max(2) - 1) as f64;
-        let gap = ((size.1 - top - MARGIN - tallest) / gaps).min(tallest + 2.5 * ARROW_EM * self.em);
-        if pitch < card.0 + GAP_EM * self.em || gap < tallest + ARROW_EM * self.em {
+        let gap = ((size.height - top - MARGIN - tallest) / gaps).min(tallest + 2.5 * ARROW_EM * self.em);
+        if pitch < card.width + GAP_EM * self.em || gap < tallest + ARROW_EM * self.em {
             return None;
         }
-        let first = (top + size.1 - MARGIN - gaps * gap) / 2.0;
-        let place = |lane: u32| Rect::around((MARGIN + badge.0 / 2.0, first + f64::from(lane) * gap), badge.0, badge.1);
+        let first = (top + size.height - MARGIN - gaps * gap) / 2.0;
+        let place = |lane: u32| {
+            Rect::around(
+                Point::new(MARGIN + badge.width / 2.0, first + f64::from(lane) * gap),
+                badge.width,
+                badge.height,
+            )
+        };
         let badges: BTreeMap<u32, Rect> = processes.into_iter().zip((0..).map(place)).collect();
         let mut spots = BTreeMap::new();
         for (column, rank) in ranks.iter().enumerate() {
             let x = left + (column as f64 + 0.5) * pitch;
-            spots.extend(rank.iter().map(|&event| (event, (x, badges[&self.plot.event(event).process].center().1))));
+            spots.extend(
+                rank.iter().map(|&event| (event, Point::new(x, badges[&self.plot.event(event).process].center().y))),
+            );
         }
         Some(Grid { em: self.em, is_upright: false, size, card_room, badges, spots })
     }
 
     /// Lets time run down from `top`. The picture grows as far as it must.
-    pub(super) fn upright_grid(&self, size: (f64, f64), top: f64) -> Grid {
+    pub(super) fn upright_grid(&self, size: Size, top: f64) -> Grid {
         let (ranks, processes, least_room) = (self.ranks(), self.shown_processes(), CARD_MIN_EM * self.em);
         let (count, space) = (processes.len().max(1) as f64, ARROW_EM * self.em);
-        let narrowest = self.card_size(&ranks.concat(), least_room).0.max(self.badge_size(least_room).0);
-        let width = size.0.max((count * (narrowest + space) - space + 2.0 * MARGIN).ceil());
+        let narrowest = self.card_size(&ranks.concat(), least_room).width.max(self.badge_size(least_room).width);
+        let width = size.width.max((count * (narrowest + space) - space + 2.0 * MARGIN).ceil());
         let gap = (width - 2.0 * MARGIN + space) / count;
         let card_room = (gap - space).clamp(least_room, 2.0 * CARD_MAX_EM * self.em);
         let (badge, first) = (self.badge_size(card_room), MARGIN + (gap - space) / 2.0);
-        let place = |lane: u32| Rect::around((first + f64::from(lane) * gap, top + badge.1 / 2.0), badge.0, badge.1);
+        let place = |lane: u32| {
+            Rect::around(Point::new(first + f64::from(lane) * gap, top + badge.height / 2.0), badge.width, badge.height)
+        };
         let badges: BTreeMap<u32, Rect> = processes.into_iter().zip((0..).map(place)).collect();
-        let (mut spots, mut bottom) = (BTreeMap::new(), top + badge.1);
+        let (mut spots, mut bottom) = (BTreeMap::new(), top + badge.height);
         for rank in &ranks {
-            let height = self.card_size(rank, card_room).1;
+            let height = self.card_size(rank, card_room).height;
             bottom += GAP_EM * self.em + height;
             let y = bottom - height / 2.0;
-            spots.extend(rank.iter().map(|&event| (event, (badges[&self.plot.event(event).process].center().0, y))));
+            spots.extend(
+                rank.iter().map(|&event| (event, Point::new(badges[&self.plot.event(event).process].center().x, y))),
+            );
         }
-        let size = (width, size.1.max((bottom + space).ceil()));
+        let size = Size::new(width, size.height.max((bottom + space).ceil()));
         Grid { em: self.em, is_upright: true, size, card_room, badges, spots }
     }
 }

@@ -7,7 +7,7 @@ mod grid;
 
 use std::collections::BTreeMap;
 
-use view::geometry::Spot;
+use view::geometry::{Point, Size};
 use view::lens::space_time::{Message, SpaceTime};
 use view::shapes::{Anchor, along};
 
@@ -39,13 +39,13 @@ pub(super) fn draw(
     headers: &[Header],
     reveal: &Reveal,
     worksheet: &Worksheet,
-    size: (f64, f64),
+    size: Size,
 ) -> ExplainerDiagram {
     // Once the reader takes over, the run leaves the story.
     let complete =
         if worksheet.complete.events.starts_with(&plot.diagram.events) { &worksheet.complete } else { plot.diagram };
     let index = complete.index();
-    let remark = Font::SMALL.wrap(&worksheet.remark, size.0 - 2.0 * MARGIN);
+    let remark = Font::SMALL.wrap(&worksheet.remark, size.width - 2.0 * MARGIN);
     let line_height = LINE_EM * Font::SMALL.size;
     let top = 2.0 * MARGIN + remark.len() as f64 * line_height;
     let ruler = |em| Painter::new(Plot { diagram: complete, index: &index, ..*plot }, headers, reveal, size, em);
@@ -54,10 +54,16 @@ pub(super) fn draw(
 
     let mut painter = Painter::new(*plot, headers, reveal, size, grid.em);
     for (row, line) in remark.iter().enumerate() {
-        painter.out.text((MARGIN, (row as f64 + 0.7) * line_height), line, Font::SMALL, Anchor::Start, Color::Mute);
+        painter.out.text(
+            Point::new(MARGIN, (row as f64 + 0.7) * line_height),
+            line,
+            Font::SMALL,
+            Anchor::Start,
+            Color::Mute,
+        );
     }
     let lanes: Vec<Lane> = grid.badges.keys().map(|&process| painter.draw_lane(process, &grid)).collect();
-    let bounds = Rect::new(0.0, 0.0, grid.size.0, grid.size.1);
+    let bounds = Rect::new(0.0, 0.0, grid.size.width, grid.size.height);
     let mut pinned = Drawing::default();
     pinned.rect(bounds, 0.0, fill(Color::Ground));
     pinned.0.extend_from_slice(&painter.out.0[remark.len()..]);
@@ -85,30 +91,30 @@ pub(super) fn draw(
         summary: String::new(),
         relation: None,
         missing: Vec::new(),
-        focus: (bounds.width > size.0 || bounds.height > size.1).then_some(latest),
+        focus: (bounds.width > size.width || bounds.height > size.height).then_some(latest),
         pinned: pinned.0,
-        next_message: [latest.0; 2],
+        next_message: [latest.x; 2],
     }
 }
 
 /// The middle of the side of a card that faces another line. An arrow from there passes the card's neighbors.
-fn port(card: Rect, goal: Spot, grid: &Grid) -> Spot {
-    let (x, y) = card.center();
-    card.nearest(if grid.is_upright { (goal.0, y) } else { (x, goal.1) })
+fn port(card: Rect, goal: Point, grid: &Grid) -> Point {
+    let Point { x, y } = card.center();
+    card.nearest(if grid.is_upright { Point::new(goal.x, y) } else { Point::new(x, goal.y) })
 }
 
 /// The point on its receiver's line for which a message without a receipt heads. If it can, it passes no other card.
-fn free_goal(source: Rect, lane: Spot, grid: &Grid) -> Spot {
-    let (x, y) = source.center();
+fn free_goal(source: Rect, lane: Point, grid: &Grid) -> Point {
+    let Point { x, y } = source.center();
     let goal_at = |slant_em: f64| {
         let slant = slant_em * grid.em;
-        if grid.is_upright { (lane.0, y + slant) } else { (x + slant, lane.1) }
+        if grid.is_upright { Point::new(lane.x, y + slant) } else { Point::new(x + slant, lane.y) }
     };
 
     // Later cards count too, so that the arrow stays in place as the story goes on.
     let others = grid.spots.values().filter(|&&spot| !source.contains(spot));
     let cards: Vec<Rect> = others.map(|&spot| Rect::around(spot, source.width, source.height)).collect();
-    let bounds = Rect::new(0.0, 0.0, grid.size.0, grid.size.1);
+    let bounds = Rect::new(0.0, 0.0, grid.size.width, grid.size.height);
     for goal in SLANTS_EM.map(goal_at) {
         let start = port(source, goal, grid);
         let step = stopping_share(source, start, goal, grid) / f64::from(SAMPLES);
@@ -121,9 +127,9 @@ fn free_goal(source: Rect, lane: Spot, grid: &Grid) -> Spot {
 }
 
 /// The share of its way at which a held or lost message stops: past all other lines, and short of the cards on its receiver's.
-fn stopping_share(source: Rect, start: Spot, goal: Spot, grid: &Grid) -> f64 {
+fn stopping_share(source: Rect, start: Point, goal: Point, grid: &Grid) -> f64 {
     let (distance, card_size) =
-        if grid.is_upright { (goal.0 - start.0, source.width) } else { (goal.1 - start.1, source.height) };
+        if grid.is_upright { (goal.x - start.x, source.width) } else { (goal.y - start.y, source.height) };
     let gap = card_size / 2.0 + 0.8 * grid.em;
     (1.0 - gap / distance.abs().max(1.0)).max(STOPPING_SHARE_MIN)
 }
@@ -131,9 +137,13 @@ fn stopping_share(source: Rect, start: Spot, goal: Spot, grid: &Grid) -> f64 {
 impl Painter<'_> {
     fn draw_lane(&mut self, process: u32, grid: &Grid) -> Lane {
         let (header, badge) = (&self.headers[process as usize], grid.badges[&process]);
-        let (x, y) = badge.center();
-        let end = if grid.is_upright { (x, grid.size.1 - MARGIN) } else { (grid.size.0 - MARGIN, y) };
-        self.out.line(&[(x, y), end], stroke(Color::Hue(process), 3.0));
+        let Point { x, y } = badge.center();
+        let end = if grid.is_upright {
+            Point::new(x, grid.size.height - MARGIN)
+        } else {
+            Point::new(grid.size.width - MARGIN, y)
+        };
+        self.out.line(&[Point::new(x, y), end], stroke(Color::Hue(process), 3.0));
         self.draw_badge(process, badge);
         let mut lines: Vec<_> =
             self.name_lines(process, grid.card_room).into_iter().map(|line| (line, self.font())).collect();
@@ -142,7 +152,7 @@ impl Painter<'_> {
         }
         for (row, (line, font)) in lines.iter().enumerate() {
             let offset = (row as f64 + 0.5 - lines.len() as f64 / 2.0) * LINE_EM * self.em;
-            self.out.text((x, y + offset), line, *font, Anchor::Middle, Color::Ink);
+            self.out.text(Point::new(x, y + offset), line, *font, Anchor::Middle, Color::Ink);
         }
         Lane { process, id: header.id.clone(), badge }
     }
@@ -157,8 +167,13 @@ impl Painter<'_> {
         let (start, mut d) = (port(source, goal, grid), String::new());
         if let Some(target) = message.to.and_then(|event| boxes.get(&event)) {
             let edge = port(*target, start, grid);
-            let beyond = TIP / (edge.0 - start.0).hypot(edge.1 - start.1).max(1.0);
-            arrow(&mut d, start, (edge.0 + (edge.0 - start.0) * beyond, edge.1 + (edge.1 - start.1) * beyond), true);
+            let beyond = TIP / edge.distance(start).max(1.0);
+            arrow(
+                &mut d,
+                start,
+                Point::new(edge.x + (edge.x - start.x) * beyond, edge.y + (edge.y - start.y) * beyond),
+                true,
+            );
         } else {
             let share = self.progress(message, send).unwrap_or_else(|| stopping_share(source, start, goal, grid));
             let end = along(&[start, goal], share);
