@@ -35,7 +35,7 @@ pub(super) fn paint(context: &CanvasRenderingContext2d, colors: &Map<&'static st
                 paint_path(d, *fill, *stroke, *width);
                 let _ = context.set_line_dash(&js_sys::Array::new());
             }
-            Figure::Icon { d, x, y, size, stroke, fill, width } => {
+            Figure::Icon { d, x, y, size, stroke, fill, width, .. } => {
                 context.save();
                 let _ = context.transform(size / 24.0, 0.0, 0.0, size / 24.0, *x, *y);
                 paint_path(d, *fill, *stroke, *width);

@@ -30,4 +30,5 @@ pub use layout::custom::CustomPicture;
 pub use layout::{Glide, Layout, LinkSeat, Spread, Viewport};
 pub use shapes::color::Color;
 pub use shapes::figure::{Figure, StyleClass};
+pub use shapes::identity::{ShapeId, ShapeKey};
 pub use shapes::rect::Rect;

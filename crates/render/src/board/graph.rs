@@ -260,7 +260,7 @@ mod tests {
             let graph = Graph { arrangement, chars, tiles: vec![tile((0, 0)), tile((1, 0))], arrows: Vec::new() };
             let mut out = Drawing::default();
             GraphPicture::new(&graph, Rect::new(0.0, 0.0, 80.0, 30.0)).draw(&mut out, &mut Vec::new());
-            out.0.len()
+            out.figures.len()
         };
         assert_eq!(figures(2) + 2, figures(4));
     }

@@ -105,7 +105,8 @@ impl<'a> RangesPicture<'a> {
         let bottom = self.area.y + reached.map_or(0.0, |row| row as f64 * self.pitch + 2.0);
         // The line has a gap at each text that it crosses. Rows were drawn from the top down.
         let line = Rect::new(x - 2.0, top, 4.0, bottom - top);
-        let crossed: Vec<Rect> = out.0.iter().filter_map(Figure::text_box).filter(|it| it.intersects(&line)).collect();
+        let crossed: Vec<Rect> =
+            out.figures.iter().filter_map(Figure::text_box).filter(|it| it.intersects(&line)).collect();
         let mut from = top;
         for text in crossed {
             out.line(&[Point::new(x, from), Point::new(x, text.y - 2.0)], stroke(Color::Ink, 2.0));
@@ -152,7 +153,7 @@ impl Picture for RangesPicture<'_> {
         if let Some(probe) = &self.ranges.probe {
             self.probe(out, probe);
         }
-        out.0.append(&mut above.0);
+        out.figures.append(&mut above.figures);
     }
 
     fn locate(&self, row: usize, column: u64) -> Rect {

@@ -175,7 +175,7 @@ impl<'a> StripsPicture<'a> {
                 hotspots.push(Hotspot::drag(drag, bar, cursor.before, axis));
             }
         }
-        out.0.append(&mut above_bars.0);
+        out.figures.append(&mut above_bars.figures);
     }
 
     /// Places a flag to the left of its bar, to the right, or else beside another flag, as near to its bar as possible.

@@ -59,7 +59,7 @@ pub fn plate(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
             Point::new(plate.x + PADDING * zoom, plate.y + (PADDING / 2.0 + (line as f64 + 0.5) * LINE_HEIGHT) * zoom);
         drawing.text(at, text, Font { size: font.size * zoom, ..font }, Anchor::Start, Color::Ink);
     }
-    drawing.0
+    drawing.figures
 }
 
 /// The place above, below or beside a node at which a plate covers the least. Among equals, it is the first of those.

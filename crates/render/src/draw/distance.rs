@@ -40,7 +40,7 @@ impl DistanceMarks {
             let radius = if let Some(Outline::Round(radius)) = node.outline { radius } else { 10.0 };
             out.rect(home, radius.min(home.height / 2.0), stroke(Color::Mute, 1.2).dashed(&[4.0, 4.0]));
         }
-        out.0
+        out.figures
     }
 
     /// The labels. One that finds no free place is left out.
@@ -48,7 +48,7 @@ impl DistanceMarks {
     pub fn labels(&self, stage: &Stage, layout: &Layout) -> Vec<Figure> {
         let mut out = Drawing::default();
         if layout.scale < 1.0 || stage.nodes.len() != layout.plan.seats.len() {
-            return out.0;
+            return out.figures;
         }
 
         let (font, ink, rim) = if self.is_held {
@@ -68,8 +68,8 @@ impl DistanceMarks {
             labels.rect(rect, LABEL_HEIGHT / 2.0, fill(Color::Panel).stroke(rim, 1.2));
             labels.text(rect.center(), &text, font, Anchor::Middle, ink);
         }
-        out.0.extend(labels.0);
-        out.0
+        out.figures.extend(labels.figures);
+        out.figures
     }
 }
 

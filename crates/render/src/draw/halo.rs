@@ -45,7 +45,7 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, ta
     }
     let Shape { rect, radius, mut margin } = Shape::of(stage, scene, layout, target);
     // It widens if text hides all of it.
-    while out.0.is_empty() && margin < layout.plan.bounds.width {
+    while out.figures.is_empty() && margin < layout.plan.bounds.width {
         let outline = |by: f64| rounded(rect.grown(by), radius + by, layout.plan.bounds.grown(-LINE_WIDTH / 2.0));
         draw_clear_of(out, &outline(margin / 2.0), (Color::Glow, margin), &obstacles);
         draw_clear_of(out, &outline(margin), (Color::Accent, LINE_WIDTH), &obstacles);

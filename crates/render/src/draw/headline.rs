@@ -33,7 +33,7 @@ pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
         && let Some(start) = draw_before(&mut out, before, width - font.width(&headline.value))
     {
         out.text(Point::new(start, 33.0), &headline.value, font, Anchor::Start, ink);
-        return out.0;
+        return out.figures;
     }
 
     out.text(Point::new(0.0, 33.0), &font.shorten(&headline.value, width), font, Anchor::Start, ink);
@@ -51,7 +51,7 @@ pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
         out.line(&points, stroke(ink, 1.4));
         out.circle(points[points.len() - 1], 2.5, fill(ink));
     }
-    out.0
+    out.figures
 }
 
 /// Draws an earlier value and an arrow, if they fit into a width. Returns where the present value starts.

@@ -80,5 +80,5 @@ pub fn outcome_legend() -> Vec<(Vec<Figure>, &'static str)> {
 fn drawn(draw: impl FnOnce(&mut Drawing)) -> Vec<Figure> {
     let mut out = Drawing::default();
     draw(&mut out);
-    out.0
+    out.figures
 }

@@ -101,11 +101,11 @@ pub fn node(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
         return Vec::new();
     }
     if let Some(custom) = &layout.custom {
-        let mut out = Drawing(custom.nodes.get(index).cloned().unwrap_or_default());
-        if !out.0.is_empty() {
+        let mut out = Drawing { figures: custom.nodes.get(index).cloned().unwrap_or_default(), ..Drawing::default() };
+        if !out.figures.is_empty() {
             sites::draw_mark(&mut out, stage, layout, index);
         }
-        return out.0;
+        return out.figures;
     }
     layer(stage, layout, &|out, scene| {
         let (Some(node), Some(card), Some(seat)) =
@@ -193,7 +193,7 @@ fn layer(stage: &Stage, layout: &Layout, draw: &dyn Fn(&mut Drawing, &view::scen
         draw(&mut out, scene);
     }
     if layout.scale < 1.0 && !layout.is_overview() {
-        out.0.retain(|figure| !matches!(figure, Figure::Text { .. }));
+        out.figures.retain(|figure| !matches!(figure, Figure::Text { .. }));
     }
-    out.0
+    out.figures
 }

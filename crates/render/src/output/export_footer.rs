@@ -26,7 +26,7 @@ pub fn append(picture: &str, alert: &str, caption: &str) -> String {
             bottom += line_height;
         }
     }
-    if text.0.is_empty() {
+    if text.figures.is_empty() {
         return picture.to_owned();
     }
 
@@ -37,7 +37,7 @@ pub fn append(picture: &str, alert: &str, caption: &str) -> String {
         &format!(" height=\"{total}\""),
         2,
     );
-    format!("{}{}\n</svg>\n", resized.trim_end().trim_end_matches("</svg>"), portable_markup(&text.0))
+    format!("{}{}\n</svg>\n", resized.trim_end().trim_end_matches("</svg>"), portable_markup(&text.figures))
 }
 
 fn size(picture: &str) -> Option<(f64, f64)> {

@@ -72,7 +72,7 @@ impl Header {
                 top += LINE_SPACING * font.size;
             }
         }
-        out.0
+        out.figures
     }
 }
 

@@ -61,6 +61,7 @@ mod tests {
 
     fn figures(letters: &str) -> Vec<Figure> {
         let path = |d: char| Figure::Path {
+            key: crate::shapes::identity::Owner::default().shape(),
             d: d.into(),
             fill: Color::Ink,
             stroke: Color::None,

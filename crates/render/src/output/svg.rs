@@ -50,20 +50,20 @@ fn elements(figures: &[Figure], has_fixed_widths: bool) -> String {
     let mut out = String::with_capacity(figures.len() * 140);
     for figure in figures {
         match figure {
-            Figure::Path { d, fill, stroke, width, dash, class } => {
+            Figure::Path { d, fill, stroke, width, dash, class, .. } => {
                 open_path(&mut out, d, *fill, *stroke, *width, *class);
                 if !dash.is_empty() {
                     attribute(&mut out, " stroke-dasharray=\"", dash, "\"");
                 }
                 out.push_str("/>");
             }
-            Figure::Icon { d, x, y, size, stroke, fill, width } => {
+            Figure::Icon { d, x, y, size, stroke, fill, width, .. } => {
                 open_path(&mut out, d, *fill, *stroke, *width, None);
                 attribute(&mut out, " transform=\"translate(", &[*x, *y], ")");
                 let thousandths = (size / 24.0 * 1_000.0).round() as u32;
                 let _ = write!(out, " scale({}.{:03})\"/>", thousandths / 1_000, thousandths % 1_000);
             }
-            Figure::Text { x, y, text, size, weight, anchor, fill, class } => {
+            Figure::Text { x, y, text, size, weight, anchor, fill, class, .. } => {
                 let class = class_suffix(*class);
                 let _ = write!(out, "<text class=\"fill-{}{class}\" font-weight=\"{weight}\"", fill.name());
                 attribute(&mut out, " font-size=\"", &[*size], "\"");

@@ -100,8 +100,16 @@ mod tests {
             ("M0 0C0 8 6 8 6 2", [0.0, 0.0, 6.0, 8.0]),
         ] {
             let (fill, stroke) = (Color::Ink, Color::None);
-            let rect =
-                of(&[Figure::Path { d: d.to_owned(), fill, stroke, width: 0.0, dash: &[], class: None }]).unwrap();
+            let rect = of(&[Figure::Path {
+                key: crate::shapes::identity::Owner::default().shape(),
+                d: d.to_owned(),
+                fill,
+                stroke,
+                width: 0.0,
+                dash: &[],
+                class: None,
+            }])
+            .unwrap();
             assert_eq!([rect.x, rect.y, rect.width, rect.height].map(f64::round), [x, y, width, height], "{d}");
         }
     }

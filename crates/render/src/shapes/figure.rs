@@ -1,9 +1,13 @@
 //! The three kinds of figures that scenes and panes are drawn with, and a builder for them.
 
+use std::hash::Hash;
+use std::ops::{Deref, DerefMut};
+
 use view::geometry::Point;
 use view::shapes::Anchor;
 
 use crate::shapes::color::Color;
+use crate::shapes::identity::{Owner, ShapeKey};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -11,9 +15,18 @@ use crate::shapes::text::Font;
 #[derive(Clone, Debug, PartialEq)]
 pub enum Figure {
     /// An SVG path. `dash` has the lengths of dashes and gaps in turn, and is empty for a solid line.
-    Path { d: String, fill: Color, stroke: Color, width: f64, dash: &'static [f64], class: Option<StyleClass> },
+    Path {
+        key: ShapeKey,
+        d: String,
+        fill: Color,
+        stroke: Color,
+        width: f64,
+        dash: &'static [f64],
+        class: Option<StyleClass>,
+    },
     /// One line of text; `y` is its baseline.
     Text {
+        key: ShapeKey,
         x: f64,
         y: f64,
         text: String,
@@ -24,7 +37,7 @@ pub enum Figure {
         class: Option<StyleClass>,
     },
     /// A path in a box of 24 units, scaled to `size` with its top left corner at `x`, `y`. `width` is in the box's units.
-    Icon { d: &'static str, x: f64, y: f64, size: f64, stroke: Color, fill: Color, width: f64 },
+    Icon { key: ShapeKey, d: &'static str, x: f64, y: f64, size: f64, stroke: Color, fill: Color, width: f64 },
 }
 
 /// A CSS class for figures in a pane. `style/pane.css` has its rules for the page, and `pane::picture` for exports.
@@ -39,6 +52,13 @@ pub enum StyleClass {
 }
 
 impl Figure {
+    /// The key from which [`ShapeId`](crate::ShapeId) identifies the figure across frames.
+    #[must_use]
+    pub const fn key(&self) -> ShapeKey {
+        let (Self::Path { key, .. } | Self::Text { key, .. } | Self::Icon { key, .. }) = self;
+        *key
+    }
+
     /// The box that a text's letters cover, or `None` for other figures.
     #[must_use]
     pub fn text_box(&self) -> Option<Rect> {
@@ -97,10 +117,55 @@ impl Style {
 
 /// A list of figures under construction.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Drawing(pub Vec<Figure>);
+pub struct Drawing {
+    pub figures: Vec<Figure>,
+    /// The owner of the figures that are added next.
+    pub owner: Owner,
+}
+
+/// A drawing whose owner is restored when this guard is dropped.
+pub struct Scope<'a> {
+    drawing: &'a mut Drawing,
+    outer: Owner,
+}
+
+impl Deref for Scope<'_> {
+    type Target = Drawing;
+
+    fn deref(&self) -> &Drawing {
+        self.drawing
+    }
+}
+
+impl DerefMut for Scope<'_> {
+    fn deref_mut(&mut self) -> &mut Drawing {
+        self.drawing
+    }
+}
+
+impl Drop for Scope<'_> {
+    fn drop(&mut self) {
+        self.drawing.owner = self.outer;
+    }
+}
 
 impl Drawing {
+    /// Starts a drawing of the thing with this key.
+    #[track_caller]
+    pub fn of(key: impl Hash) -> Self {
+        Self { figures: Vec::new(), owner: Owner::default().child(key) }
+    }
+
+    /// Makes the figures in the rest of a block belong to the thing with this key: `let out = &mut out.scope(&node.id);`.
+    #[track_caller]
+    pub fn scope(&mut self, key: impl Hash) -> Scope<'_> {
+        let outer = self.owner;
+        self.owner = outer.child(key);
+        Scope { drawing: self, outer }
+    }
+
     /// Adds a path from SVG commands, each with its arguments.
+    #[track_caller]
     pub fn path(&mut self, commands: &[(char, &[f64])], style: Style) {
         let mut d = String::new();
         for (command, arguments) in commands {
@@ -109,11 +174,14 @@ impl Drawing {
         self.push(d, style);
     }
 
-    fn push(&mut self, d: String, Style { fill, stroke, width, dash, class }: Style) {
-        self.0.push(Figure::Path { d, fill, stroke, width, dash, class });
+    /// Adds a path from SVG path data.
+    #[track_caller]
+    pub fn push(&mut self, d: String, Style { fill, stroke, width, dash, class }: Style) {
+        self.figures.push(Figure::Path { key: self.owner.shape(), d, fill, stroke, width, dash, class });
     }
 
     /// Adds a line through the points.
+    #[track_caller]
     pub fn line(&mut self, points: &[Point], style: Style) {
         let mut d = String::new();
         for (index, Point { x, y }) in points.iter().enumerate() {
@@ -123,6 +191,7 @@ impl Drawing {
     }
 
     /// Adds separate straight lines as one path.
+    #[track_caller]
     pub fn segments(&mut self, segments: &[[Point; 2]], style: Style) {
         let mut d = String::new();
         for [from, to] in segments {
@@ -133,6 +202,7 @@ impl Drawing {
     }
 
     /// Adds closed outlines as one path. An outline that winds the other way is a hole.
+    #[track_caller]
     pub fn polygons(&mut self, outlines: &[Vec<Point>], style: Style) {
         let mut d = String::new();
         for outline in outlines {
@@ -145,12 +215,14 @@ impl Drawing {
     }
 
     /// Adds a rectangle with round corners.
+    #[track_caller]
     pub fn rect(&mut self, rect: Rect, radius: f64, style: Style) {
         let radius = radius.min(rect.width / 2.0).min(rect.height / 2.0);
         self.rect_with_radii(rect, (radius, radius), style);
     }
 
     /// Adds a rectangle with one radius for its top corners and one for its bottom corners.
+    #[track_caller]
     pub fn rect_with_radii(&mut self, rect: Rect, (top, bottom): (f64, f64), style: Style) {
         let corner = |radius: f64, dx: f64, dy: f64| [radius, radius, 0.0, 0.0, 1.0, dx * radius, dy * radius];
         let commands: [(char, &[f64]); 10] = [
@@ -168,12 +240,14 @@ impl Drawing {
         self.path(&commands, style);
     }
 
+    #[track_caller]
     pub fn circle(&mut self, Point { x, y }: Point, radius: f64, style: Style) {
         let half = |dx: f64| [radius, radius, 0.0, 1.0, 0.0, dx * radius, 0.0];
         self.path(&[('M', &[x - radius, y]), ('a', &half(2.0)), ('a', &half(-2.0)), ('z', &[])], style);
     }
 
     /// Adds many small squares as one path, which a browser fills much faster than separate outlines.
+    #[track_caller]
     pub fn squares(&mut self, centers: &[Point], side: f64, color: Color) {
         let mut d = String::new();
         let mut sides = String::new();
@@ -188,6 +262,7 @@ impl Drawing {
     }
 
     /// Adds a share of a circle, clockwise from the top.
+    #[track_caller]
     pub fn arc(&mut self, Point { x, y }: Point, radius: f64, share: f64, style: Style) {
         let (sin, cos) = (share.min(0.995) * std::f64::consts::TAU).sin_cos();
         let large = if share > 0.5 { 1.0 } else { 0.0 };
@@ -196,12 +271,14 @@ impl Drawing {
     }
 
     /// Adds a hatched rectangle.
+    #[track_caller]
     pub fn hatch(&mut self, rect: Rect) {
         self.rect(rect, 3.0, fill(Color::Panel).stroke(Color::Cut, 1.0));
         self.stripes(rect.grown(-1.0), Color::Cut);
     }
 
     /// Adds diagonal stripes.
+    #[track_caller]
     pub fn stripes(&mut self, inner: Rect, color: Color) {
         let mut d = String::new();
         for stripe in 1..((inner.width + inner.height) / 8.0) as u32 + 1 {
@@ -214,10 +291,12 @@ impl Drawing {
     }
 
     /// Adds a line of text whose capitals are centered on `y`.
+    #[track_caller]
     pub fn text(&mut self, Point { x, y }: Point, text: &str, font: Font, anchor: Anchor, fill: Color) {
         if !text.is_empty() {
             let (size, weight) = (font.size, if font.bold { 600 } else { 400 });
-            self.0.push(Figure::Text {
+            self.figures.push(Figure::Text {
+                key: self.owner.shape(),
                 x,
                 y: y + 0.36 * size,
                 text: text.to_owned(),
@@ -231,15 +310,35 @@ impl Drawing {
     }
 
     /// Adds a stroked icon, with lines of the same weight at any size.
+    #[track_caller]
     pub fn icon(&mut self, d: &'static str, center: Point, size: f64, color: Color) {
         let Rect { x, y, .. } = Rect::around(center, size, size);
-        self.0.push(Figure::Icon { d, x, y, size, stroke: color, fill: Color::None, width: 1.5 * 24.0 / size });
+        self.figures.push(Figure::Icon {
+            key: self.owner.shape(),
+            d,
+            x,
+            y,
+            size,
+            stroke: color,
+            fill: Color::None,
+            width: 1.5 * 24.0 / size,
+        });
     }
 
     /// Adds a filled icon.
+    #[track_caller]
     pub fn solid_icon(&mut self, d: &'static str, center: Point, size: f64, color: Color) {
         let Rect { x, y, .. } = Rect::around(center, size, size);
-        self.0.push(Figure::Icon { d, x, y, size, stroke: color, fill: color, width: 1.0 });
+        self.figures.push(Figure::Icon {
+            key: self.owner.shape(),
+            d,
+            x,
+            y,
+            size,
+            stroke: color,
+            fill: color,
+            width: 1.0,
+        });
     }
 }
 

@@ -5,6 +5,7 @@ pub(crate) mod color;
 pub(crate) mod dial;
 pub(crate) mod figure;
 pub(crate) mod icons;
+pub(crate) mod identity;
 pub(crate) mod marks;
 pub(crate) mod rect;
 pub(crate) mod text;

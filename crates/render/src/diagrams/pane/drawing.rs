@@ -77,7 +77,7 @@ impl Part {
     /// The figures, back to front.
     #[must_use]
     pub fn figures(&self) -> &[Figure] {
-        &self.drawing.0
+        &self.drawing.figures
     }
 
     /// Whether the part has a hit area.

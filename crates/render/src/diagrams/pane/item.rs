@@ -141,7 +141,7 @@ fn draw_bar(out: &mut Drawing, item: &Item, filled_ppm: u32, Point { x, y }: Poi
 pub fn mark_figures(mark: Mark) -> Vec<Figure> {
     let mut out = Drawing::default();
     draw_mark(&mut out, mark, Point::new(0.0, MARK_SIZE / 2.0), Color::Ink);
-    out.0
+    out.figures
 }
 
 /// Draws a mark that starts at `x` and is centered on `y`.

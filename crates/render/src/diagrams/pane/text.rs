@@ -28,7 +28,17 @@ pub(super) fn text(
     let weight = if style == TextStyle::Bold { 600 } else { 400 };
     let class = (style == TextStyle::Halo).then_some(StyleClass::Halo);
     if !text.is_empty() {
-        out.0.push(Figure::Text { x, y: y + 4.2, text: text.to_owned(), size: 12.0, weight, anchor, fill, class });
+        out.figures.push(Figure::Text {
+            key: out.owner.shape(),
+            x,
+            y: y + 4.2,
+            text: text.to_owned(),
+            size: 12.0,
+            weight,
+            anchor,
+            fill,
+            class,
+        });
     }
 }
 

@@ -84,7 +84,7 @@ impl Band {
                 fill(Color::FaultGround).stroke(Color::Fault, 2.0).dashed_if(true),
             );
         }
-        out.0.extend(merged(marks));
+        out.figures.extend(merged(marks));
         keys::draw_specks(&mut out, &self.frame, self.specks.len(), self.specks.iter().copied().enumerate());
         out
     }
@@ -106,7 +106,7 @@ impl Band {
                 let ends = [-1.0, 1.0].map(|side| frame.point(token.position, side * (frame.band / 2.0 + 1.0)));
                 ticks.line(&ends, stroke(color, 3.0));
             }
-            out.0.extend(merged(ticks));
+            out.figures.extend(merged(ticks));
         }
         if let Some((_, held)) = held {
             out.circle(frame.point(held.position, 0.0), 9.0, fill(Color::Accent).stroke(Color::Panel, 2.5));
@@ -121,7 +121,7 @@ impl Band {
         }
         // Two translucent coats are strong enough to tell thin arcs apart, and still lighter than the dots.
         let coat = merged(arcs);
-        out.0.extend(coat.iter().chain(&coat).cloned());
+        out.figures.extend(coat.iter().chain(&coat).cloned());
     }
 }
 

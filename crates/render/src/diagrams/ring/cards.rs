@@ -47,7 +47,7 @@ pub fn loads(model: &Model<'_>) -> Drawing {
     } else {
         load_columns(&mut bars, &mut fair_marks, model, &loads, most, room);
     }
-    out.0.extend(merged(bars).into_iter().chain(merged(fair_marks)));
+    out.figures.extend(merged(bars).into_iter().chain(merged(fair_marks)));
     out
 }
 
@@ -198,5 +198,5 @@ fn move_row(
         let style = color.map_or(stroke(Color::Cut, 0.8), |color| fill(color).stroke(Color::Frame, 1.0));
         dots.circle(Point::new(room.x + (column + 0.5) * pitch, room.y + (row + 0.5) * pitch), 0.39 * pitch, style);
     }
-    out.0.extend(merged(dots));
+    out.figures.extend(merged(dots));
 }

@@ -92,7 +92,7 @@ pub fn draw_dots(model: &Model<'_>, dots: &[Point]) -> Drawing {
         let specks = moving.map(|(index, owner)| (index, (ring.keys[index].position, model.key_color(owner.now))));
         draw_specks(&mut out, frame, ring.keys.len(), specks);
     }
-    Drawing(merged(out))
+    Drawing { figures: merged(out), ..Drawing::default() }
 }
 
 /// Draws some of `total` keys as specks, each given by its index, position and color. Neighbors are in different lanes.

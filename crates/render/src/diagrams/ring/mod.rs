@@ -232,7 +232,7 @@ impl RingArranger {
         let drag = band.draw_drag(model);
         let base = match self.base.take() {
             Some((known, figures)) if known == band => figures,
-            _ => band.draw().0.into(),
+            _ => band.draw().figures.into(),
         };
         self.base = Some((band, Arc::clone(&base)));
 
@@ -265,12 +265,12 @@ impl RingArranger {
             cards::moves(model),
         ];
         let mut layers = vec![(BASE_LAYER, base)];
-        layers.extend(LAYERS.into_iter().zip(drawings.map(|drawing| drawing.0.into())));
+        layers.extend(LAYERS.into_iter().zip(drawings.map(|drawing| drawing.figures.into())));
         let picture = CustomPicture {
             layers,
             description: description::of(model),
             sprites: Vec::new(),
-            nodes: seats.iter().enumerate().map(|(index, seat)| nodes::draw(model, index, seat).0).collect(),
+            nodes: seats.iter().enumerate().map(|(index, seat)| nodes::draw(model, index, seat).figures).collect(),
             taken,
         };
         Layout::of_custom(picture, frame.bounds, frame.scale, &bodies, seats::routes(&frame, &bodies))

@@ -86,7 +86,7 @@ pub fn name_virtual_nodes(out: &mut Drawing, model: &Model<'_>, taken: &mut Vec<
             taken.push(tag);
         }
     }
-    out.0.extend(tags.0);
+    out.figures.extend(tags.figures);
 }
 
 /// Ties each displaced server to its position, and names each node's fault beside it where there is room.

@@ -17,7 +17,7 @@ pub fn merged(drawing: Drawing) -> Vec<Figure> {
         _ => None,
     };
     let mut figures: Vec<Figure> = Vec::new();
-    for figure in drawing.0 {
+    for figure in drawing.figures {
         match (figures.iter_mut().find(|known| style(known) == style(&figure)), &figure) {
             (Some(Figure::Path { d, .. }), Figure::Path { d: more, .. }) => d.push_str(more),
             _ => figures.push(figure),

@@ -36,9 +36,9 @@ pub fn lay_out(model: &Model<'_>) -> Layout {
     let hub = readout::draw(model, Point::new(room.center().x, 2.0 + readout_height / 2.0), room.width, &mut taken);
     let sprites = draw_keys(model, room, &bodies, &mut taken);
     let layers = [("ring-names", draw_labels(model, &bodies, &mut taken)), ("ring-hub", hub)];
-    let node = |(index, &body)| nodes::draw(model, index, &Seat { body, position: None }).0;
+    let node = |(index, &body)| nodes::draw(model, index, &Seat { body, position: None }).figures;
     let picture = CustomPicture {
-        layers: layers.into_iter().map(|(name, drawing)| (name, drawing.0.into())).collect(),
+        layers: layers.into_iter().map(|(name, drawing)| (name, drawing.figures.into())).collect(),
         sprites,
         description: description::of(model),
         nodes: bodies.iter().enumerate().map(node).collect(),
@@ -110,7 +110,7 @@ fn draw_keys(model: &Model<'_>, room: Rect, bodies: &[Rect], taken: &mut Vec<Rec
     let mut sprites = vec![Sprite::default(); sample.len()];
     let mut put = |index: usize, rect: Rect| {
         let (key, owner) = sample[index];
-        sprites[index] = Sprite { center: rect.center(), figures: draw_key(model, key, owner, rect).0 };
+        sprites[index] = Sprite { center: rect.center(), figures: draw_key(model, key, owner, rect).figures };
         taken.push(rect);
     };
     let pile_room = Rect::around(

@@ -47,6 +47,6 @@ pub fn draw(model: &Model<'_>, bodies: &[Rect], taken: &mut Vec<Rect>) -> Drawin
             taken.push(rect);
         }
     }
-    out.0.extend(labels.0);
+    out.figures.extend(labels.figures);
     out
 }

@@ -62,7 +62,7 @@ impl<'a> Labels<'a> {
     }
 
     pub fn into_figures(self) -> Vec<Figure> {
-        self.out.0
+        self.out.figures
     }
 
     /// Draws a text at the first of the spots that cost least.

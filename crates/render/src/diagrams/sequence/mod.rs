@@ -42,7 +42,7 @@ pub fn draw(sequence: &Sequence, size: Option<Size>) -> Sheet {
     }
     labels.place_arrow_labels(&sequence.arrows);
 
-    let figures: Vec<Figure> = [out.0, labels.into_figures()].concat();
+    let figures: Vec<Figure> = [out.figures, labels.into_figures()].concat();
     Sheet::of_figures(figures, Size::new(grid.width, grid.height), sequence.description())
 }
 

@@ -42,7 +42,7 @@ impl Plot<'_> {
             out.text(spot, &text, Font::SMALL, anchor, Color::Mute);
         }
         if !self.columns.is_empty() {
-            return out.0;
+            return out.figures;
         }
         if has_ruler {
             out.text(
@@ -61,7 +61,7 @@ impl Plot<'_> {
                 );
             }
         }
-        out.0
+        out.figures
     }
 
     /// Draws a line at the present moment. A log has none.
@@ -73,7 +73,7 @@ impl Plot<'_> {
                 .dashed_if(self.is_conversation);
             out.line(&[viewport.spot(at, 4.0), viewport.spot(at, viewport.across - 20.0)], style);
         }
-        out.0
+        out.figures
     }
 
     /// The position and text of each tick up to `end`.

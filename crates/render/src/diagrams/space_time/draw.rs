@@ -43,7 +43,7 @@ impl Plot<'_> {
 
         let [labels, dim_labels] = labeler.finish(highlight, requests);
         let (axis, now, lines) = (self.draw_axis(viewport), self.draw_now(viewport), self.draw_lines(viewport));
-        Layers { axis, now, cuts, lines, paths, dots: dots.0, dim_labels, labels }
+        Layers { axis, now, cuts, lines, paths, dots: dots.figures, dim_labels, labels }
     }
 
     pub(super) fn folded_mark(&self, event: u32) -> Option<u32> {

@@ -119,7 +119,7 @@ impl Header {
             };
             out.text(center, &badge.name(&self.name), font, Anchor::Middle, Color::Ink);
         }
-        out.0
+        out.figures
     }
 
     fn draw_person(&self, out: &mut Drawing, clock: Rect, text: Rect) {

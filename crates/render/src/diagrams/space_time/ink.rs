@@ -81,7 +81,7 @@ impl Class {
 
     /// Gives a path this class's style.
     #[must_use]
-    pub const fn figure(self, d: String) -> Figure {
+    pub fn figure(self, d: String) -> Figure {
         let (fill, stroke, width) = match self {
             Self::Quiet => (Color::Cut, Color::Cut, 0.8),
             Self::Dim => (Color::Cut, Color::Cut, 1.2),
@@ -110,6 +110,14 @@ impl Class {
             Self::Expected => &[1.5, 5.0],
             _ => &[],
         };
-        Figure::Path { d, fill, stroke, width, dash, class: None }
+        Figure::Path {
+            key: crate::shapes::identity::Owner::default().shape(),
+            d,
+            fill,
+            stroke,
+            width,
+            dash,
+            class: None,
+        }
     }
 }

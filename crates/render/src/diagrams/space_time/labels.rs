@@ -174,7 +174,7 @@ impl<'a> Labeler<'a> {
                 shown.push(text);
             }
         }
-        self.layers.map(|layer| layer.0)
+        self.layers.map(|layer| layer.figures)
     }
 
     /// Draws a timestamp in the nearest free row beside its event, preferably below the line.

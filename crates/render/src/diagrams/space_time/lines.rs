@@ -15,7 +15,7 @@ impl Plot<'_> {
         for process in 0..self.index.transitions.len() as u32 {
             self.draw_line(&mut out, viewport, process);
         }
-        out.0
+        out.figures
     }
 
     /// Draws the line of a process, dotted while it is down.
@@ -46,7 +46,7 @@ impl Plot<'_> {
     pub(super) fn draw_cuts(&self, viewport: &Viewport, labeler: &mut Labeler<'_>) -> Vec<Figure> {
         let mut out = Drawing::default();
         if !self.columns.is_empty() {
-            return out.0;
+            return out.figures;
         }
         let end = viewport.along - 12.0;
         let place =
@@ -73,7 +73,7 @@ impl Plot<'_> {
                 labeler.label_cut(&self.describe(outage), from, across);
             }
         }
-        out.0
+        out.figures
     }
 
     /// The positions of an outage's barriers: between neighbors whose link is cut, or else across the first cut link.

@@ -37,6 +37,6 @@ impl Preview {
             out.rect(plate, 6.0, fill(color));
             out.text(plate.center(), &self.text, Font::SMALL_BOLD, Anchor::Middle, Color::Panel);
         }
-        out.0
+        out.figures
     }
 }

@@ -27,7 +27,7 @@ impl Plot<'_> {
     ) -> Vec<Figure> {
         let mut out = Drawing::default();
         if !self.is_annotated(viewport) {
-            return out.0;
+            return out.figures;
         }
         for (_, line) in (0..).zip(&self.index.lines).filter(|(process, _)| is_shown(*process)) {
             let first = line.partition_point(|&event| self.moment(event) < viewport.from).saturating_sub(LOOK_BACK);
@@ -45,12 +45,12 @@ impl Plot<'_> {
                 waits.extend(annotation.starts.map(|wait| (wait, event)));
             }
             // Of overlapping intervals, only the first has its label inside, so it goes on top.
-            top.0.extend(intervals.into_iter().rev().flatten());
+            top.figures.extend(intervals.into_iter().rev().flatten());
             for wait in waits {
                 self.draw_wait(&mut out, viewport, labeler, wait, self.now.0);
             }
         }
-        out.0
+        out.figures
     }
 
     /// Whether spans and cuts are drawn. They need a horizontal time axis.
@@ -77,7 +77,7 @@ impl Plot<'_> {
         // An interval of zero length stays visible.
         let (from, until) = ((from - 2.0).max(viewport.line_start()), (until + 2.0).min(viewport.along));
         if until <= from {
-            return out.0;
+            return out.figures;
         }
         let y = lane - self.interval_rise(viewport);
         let bar = Rect::new(from, y - BAR / 2.0, until - from, BAR);
@@ -99,7 +99,7 @@ impl Plot<'_> {
                 [0.0, BAR].map(|dx| Point::new(bar.center().x + dx, y - BAR)).to_vec(),
             );
         }
-        out.0
+        out.figures
     }
 
     fn draw_wait(

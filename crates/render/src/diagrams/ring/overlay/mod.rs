@@ -103,7 +103,7 @@ impl Model {
         }
         let nodes = (0..self.nodes.len()).map(|node| self.draw_node(&circle, node, &mut taken)).collect();
         taken.push(circle.table);
-        let layers = vec![("overlay", out.0.into())];
+        let layers = vec![("overlay", out.figures.into())];
         let description = self.preview.as_ref().map_or_else(|| self.overlay.spoken(), |it| it.lines().join(". ") + ".");
         let picture = CustomPicture { layers, description, sprites: Vec::new(), nodes, taken };
         let frame = circle.frame;
@@ -199,7 +199,7 @@ impl Model {
         if let Some(text) = style.is_renamed.then_some(&style.name).or((font.is_none() && matters).then_some(&number)) {
             draw_label(&mut out, circle, center, text, Color::Ink, taken);
         }
-        out.0
+        out.figures
     }
 }
 

@@ -56,12 +56,12 @@ impl<'a> Painter<'a> {
         let (mut labeler, mut top) = (Labeler::new(&plot, &viewport, &routes), Drawing::default());
         if self.reveal.shows(Part::Timers) {
             let waits = plot.draw_spans(&mut top, &viewport, &mut labeler, &|process| self.is_shown(process));
-            self.out.0.splice(..0, waits);
+            self.out.figures.splice(..0, waits);
         }
         if self.shown_cut().is_some() {
             plot.draw_cut(&mut top, &viewport, &routes, &mut labeler);
         }
-        self.out.0.extend(top.0);
+        self.out.figures.extend(top.figures);
         let (taken, notes) = labeler.into_unplaced();
         self.taken.extend(taken);
         notes

@@ -67,11 +67,19 @@ impl Painter<'_> {
                 cross(&mut d, until, DOT_EM * self.em);
             }
             let ink = if message.lost { Color::Fault } else { Color::Frame };
-            self.out.0.push(Figure::Path { d, fill: ink, stroke: ink, width, dash: &[], class: None });
+            self.out.figures.push(Figure::Path {
+                key: self.out.owner.shape(),
+                d,
+                fill: ink,
+                stroke: ink,
+                width,
+                dash: &[],
+                class: None,
+            });
             if let Some(goal) = expected {
                 let mut d = String::new();
                 arrow(&mut d, until, goal, false);
-                self.out.0.push(Class::Expected.figure(d));
+                self.out.figures.push(Class::Expected.figure(d));
             }
         }
     }

@@ -110,7 +110,7 @@ impl ExplainerDiagram {
         let slant = painter.viewport.room() / 10.0;
         let start = painter.viewport.place(plot.now.0).min(width - em - slant);
         let sheet = Sheet {
-            figures: painter.out.0,
+            figures: painter.out.figures,
             bounds: Rect::new(0.0, 0.0, width, height),
             description: format!("{description} {summary}").trim_end().to_owned(),
         };
@@ -205,7 +205,7 @@ impl<'a> Painter<'a> {
     fn draw_lines(&mut self) {
         let (plot, viewport) = (&self.plot, &self.viewport);
         // The caption names a cut, so its label is dropped.
-        self.out.0.extend(plot.draw_cuts(viewport, &mut Labeler::new(plot, viewport, &[])));
+        self.out.figures.extend(plot.draw_cuts(viewport, &mut Labeler::new(plot, viewport, &[])));
         for process in self.shown_processes() {
             plot.draw_line(&mut self.out, viewport, process);
         }

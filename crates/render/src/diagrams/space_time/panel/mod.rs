@@ -116,7 +116,7 @@ impl Panel {
             Content::Comparison(comparison) => verdict::draw(&mut out, self, diagram, comparison),
             Content::Sum(cut) => sum::draw(&mut out, self.inner(), diagram, cut),
         }
-        out.0
+        out.figures
     }
 
     fn inner(&self) -> Rect {

@@ -66,7 +66,7 @@ pub(super) fn draw(
     let bounds = Rect::new(0.0, 0.0, grid.size.width, grid.size.height);
     let mut pinned = Drawing::default();
     pinned.rect(bounds, 0.0, fill(Color::Ground));
-    pinned.0.extend_from_slice(&painter.out.0[remark.len()..]);
+    pinned.figures.extend_from_slice(&painter.out.figures[remark.len()..]);
     let (mut cards, mut boxes) = (Vec::new(), BTreeMap::new());
     for (&event, &spot) in &grid.spots {
         if plot.diagram.events.get(event as usize).is_some_and(|it| it.step <= plot.now.1) {
@@ -86,13 +86,13 @@ pub(super) fn draw(
     sentences.extend(remark);
     let latest = boxes.values().next_back().map(Rect::center).unwrap_or_default();
     ExplainerDiagram {
-        sheet: Sheet { figures: painter.out.0, bounds, description: sentences.join(" ") },
+        sheet: Sheet { figures: painter.out.figures, bounds, description: sentences.join(" ") },
         lanes,
         summary: String::new(),
         relation: None,
         missing: Vec::new(),
         focus: (bounds.width > size.width || bounds.height > size.height).then_some(latest),
-        pinned: pinned.0,
+        pinned: pinned.figures,
         next_message: [latest.x; 2],
     }
 }
@@ -183,7 +183,15 @@ impl Painter<'_> {
             }
         }
         let ink = if message.lost { Color::Fault } else { Color::Frame };
-        self.out.0.push(Figure::Path { d, fill: ink, stroke: ink, width: self.em / 8.0, dash: &[], class: None });
+        self.out.figures.push(Figure::Path {
+            key: self.out.owner.shape(),
+            d,
+            fill: ink,
+            stroke: ink,
+            width: self.em / 8.0,
+            dash: &[],
+            class: None,
+        });
     }
 
     /// The share of its way that a message has covered, unless it is held or lost.
