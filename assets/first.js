@@ -4,7 +4,7 @@
 // Everything that it makes is marked `data-first` and goes when the page itself is there: `style/first.css` hides it in the
 // very frame in which the page's own parts appear, and `boot.js` removes it.
 (() => {
-  /** What there is to say about each lab, in the order of the catalogue; `crates/catalog/examples/pictures.rs` writes it. */
+  /** What there is to say about each lab, in the order of the catalogue; `src/jobs/site/posters.rs` writes it. */
   const LABS = [];
   /** The four subjects, with their pictures and links. */
   const SUBJECTS = [];

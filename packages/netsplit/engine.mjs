@@ -4,19 +4,22 @@ import { pathToFileURL } from "node:url";
 import { startEngine } from "../embed/still/engine.js";
 import { DIST } from "./contents.mjs";
 
-const HOME = pathToFileURL(`${DIST}/`);
-
 /** @type {ReturnType<typeof startEngine> | undefined} */
 let started;
 
-/** @type {typeof fetch} */
-async function fetchFile(address) {
-  const url = new URL(String(address), HOME);
-  return new Response(await readFile(url), { headers: { "content-type": url.pathname.endsWith(".wasm") ? "application/wasm" : "text/plain" } });
+/**
+ * Makes `fetch` read a built page's files, and returns its address. The page fetches its chunks and tours, and Node's own `fetch` reads no files.
+ * @param {string} folder
+ */
+export function fetchFrom(folder) {
+  const home = pathToFileURL(`${folder}/`);
+  globalThis.fetch = async (address) => {
+    const url = new URL(String(address), home);
+    return new Response(await readFile(url), { headers: { "content-type": url.pathname.endsWith(".wasm") ? "application/wasm" : "text/plain" } });
+  };
+  return home;
 }
 
 export function loadEngine() {
-  // The page fetches its chunks and tours, and Node's own `fetch` reads no files.
-  globalThis.fetch = fetchFile;
-  return (started ??= startEngine(HOME));
+  return (started ??= startEngine(fetchFrom(DIST)));
 }

@@ -3,6 +3,7 @@
 mod faults;
 mod scenario;
 mod seeds;
+mod site;
 mod statistics;
 mod still;
 
@@ -34,6 +35,9 @@ pub async fn run(JobRequest { job, input, lab }: JobRequest) -> Result<String, S
     if job == "still" {
         let draw = still_runner().load().await.map_err(not_loaded)?;
         return still::load(&input).await.and_then(draw).map_err(|problems| problems.0);
+    }
+    if job == "site" {
+        return site::run(&input).await;
     }
     if let Some(lab) = lab {
         let lab = catalog::catalog().find(&lab).map_err(|error| error.to_string())?;

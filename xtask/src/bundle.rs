@@ -5,7 +5,6 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
 use crate::build::BuildProfile;
@@ -29,13 +28,6 @@ const NOTICES: &str = "THIRD-PARTY-NOTICES.txt";
 
 /// How many builds' files are kept: a page that is still open somewhere asks for chunks of the build that it is of.
 const BUILDS_KEPT: usize = 3;
-
-static SHARES_NATIVE_BUILD: AtomicBool = AtomicBool::new(false);
-
-/// Says that the native tests are being built too. The labs' pictures then wait for that build instead of compiling the labs again.
-pub fn share_native_build() {
-    SHARES_NATIVE_BUILD.store(true, Ordering::Relaxed);
-}
 
 /// Makes the page's files in a fresh folder, and says where that is.
 pub fn make(profile: BuildProfile) -> Result<PathBuf, String> {
@@ -62,9 +54,9 @@ pub fn make(profile: BuildProfile) -> Result<PathBuf, String> {
     // The command line and drafts look for it under its plain name.
     files::write(&page.fresh.join(sandbox::FILE_NAME), &interpreter)?;
     let first = match profile {
-        BuildProfile::Publish => Some(stopwatch::time("pictures", || page.first())?),
+        BuildProfile::Publish => Some(stopwatch::time("pictures", || page.first(&code))?),
         // The pictures alone, as posters of embeds.
-        BuildProfile::Unsplit => page.first().map(|_| None)?,
+        BuildProfile::Unsplit => page.first(&code).map(|_| None)?,
         BuildProfile::Draft | BuildProfile::Starter => None,
     };
     page.html(&code, first.as_deref())?;
@@ -85,23 +77,9 @@ pub fn make(profile: BuildProfile) -> Result<PathBuf, String> {
         // Last, because the service worker knows the page's files by their content.
         let mut node = proc::command("node");
         node.arg("xtask/src/site.mjs").arg(&page.fresh).arg(profile.work().join("pictures/labs.json"));
-        node.env("NETSPLIT_STILLS", drawing_program("stills")?);
         stopwatch::time("static pages", || proc::show(node, "writing the labs' pages and the service worker"))?;
     }
     Ok(page.fresh)
-}
-
-/// Compiles one of the catalog's examples for this machine, and returns its path.
-fn drawing_program(name: &str) -> Result<PathBuf, String> {
-    // Where the native tests have been built, the labs are compiled already. Otherwise unoptimized code is ready much sooner.
-    let has_native_build = SHARES_NATIVE_BUILD.load(Ordering::Relaxed) || paths::cli("debug").is_file();
-    let (profile, folder) = if has_native_build { ("dev", "debug") } else { ("pictures", "pictures") };
-    let cargo =
-        proc::cargo(&["build", "--locked", "--package", "netsplit-catalog", "--example", name, "--profile", profile]);
-    if !proc::compile(cargo, "compiling the labs for their pictures", |line| println!("{line}"))?.ok {
-        return Err(format!("compiling the example `{name}` failed"));
-    }
-    Ok(paths::cli(folder).with_file_name("examples").join(name).with_extension(std::env::consts::EXE_EXTENSION))
 }
 
 /// Compiles the page, and returns the path of its wasm.
@@ -340,13 +318,14 @@ impl Page {
         Ok(tours)
     }
 
-    /// Makes what is shown before the code is there: the labs' pictures, and the script that knows them. All labs are
-    /// compiled for this machine to draw them, so a draft does without.
-    fn first(&mut self) -> Result<String, String> {
+    /// Makes what is shown before the code is there: the labs' pictures, and the script that knows them. A draft's wasm is
+    /// too slow to draw them, so it does without.
+    fn first(&mut self, code: &Code) -> Result<String, String> {
         let drawn = self.profile.work().join("pictures");
         files::remove_dir(&drawn)?;
-        let mut draw = proc::command(drawing_program("pictures")?);
-        draw.arg(&drawn);
+        let mut draw = proc::command("node");
+        draw.arg("xtask/src/site/draw-posters.mjs").args([&drawn, &self.fresh]);
+        draw.args([&code.js, &code.wasm]).args(&code.chunks);
         proc::show(draw, "drawing the labs' pictures")?;
         let (mut pictures, mut contents) = (Vec::new(), Vec::new());
         for file in files::below(&drawn)? {

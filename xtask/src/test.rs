@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 
 use crate::build::{self, BuildProfile};
 use crate::setup::{browsers, system};
-use crate::{bundle, proc, sandbox};
+use crate::{proc, sandbox};
 use native::Expectations;
 use plan::Plan;
 use report::Report;
@@ -55,7 +55,6 @@ pub fn command(args: &[String]) -> Result<bool, String> {
 /// The README's tier: the short native tests, the core labs' unit tests and the core journeys. The page builds meanwhile,
 /// which keeps all cores busy.
 fn core(report: &mut Report, profile: BuildProfile) -> Result<(), String> {
-    bundle::share_native_build();
     let page = proc::in_background(move || build::page_in_target(profile));
     sandbox::build()?;
     browsers::chromium()?;

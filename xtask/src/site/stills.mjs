@@ -1,9 +1,8 @@
-// Draws the still pictures of figures with the native program that NETSPLIT_STILLS names (crates/catalog/examples/stills.rs).
-import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { availableParallelism, tmpdir } from "node:os";
-import { join } from "node:path";
-import { promisify } from "node:util";
+// Draws the site's pictures with the page's own wasm (src/jobs/site/).
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { startJobs } from "../../../packages/embed/still/engine.js";
+import { fetchFrom } from "../../../packages/netsplit/engine.mjs";
 
 /**
  * A moment to draw, as `FILE.svg` and `FILE-narrow.svg`. A scenario with a false claim or a warning fails.
@@ -11,31 +10,34 @@ import { promisify } from "node:util";
  */
 
 /**
- * Without the program, the folder must have the stills already, as a finished build does.
- * @param {StillJob[][]} groups One process draws all jobs of a group, so that it plans each tour only once.
- * @param {string} folder
+ * Does nothing in a finished build, which has all its stills.
+ * @param {StillJob[][]} groups The jobs of each article or tour.
+ * @param {string} folder The built page.
  */
 export async function drawStills(groups, folder) {
-  const program = process.env.NETSPLIT_STILLS;
-  if (!program) {
-    const missing = groups.flat().find(({ file, is_check_only }) => !is_check_only && !existsSync(join(folder, `${file}.svg`)));
-    if (missing) throw new Error(`${missing.file}.svg is missing, and NETSPLIT_STILLS names no program to draw it`);
-    return;
-  }
-  const scratch = mkdtempSync(join(tmpdir(), "netsplit-stills-"));
-  // The lab own-node runs its script in the page's interpreter.
-  const env = { ...process.env, NETSPLIT_SANDBOX: join(folder, "sandbox.wasm") };
-  const queue = groups.entries();
-  async function drainQueue(/** @type {string} */ command) {
-    for (const [index, jobs] of queue) {
-      const list = join(scratch, `${index}.json`);
-      writeFileSync(list, JSON.stringify(jobs));
-      await promisify(execFile)(command, [list, folder], { env });
-    }
-  }
-  try {
-    await Promise.all(Array.from({ length: availableParallelism() }, () => drainQueue(program)));
-  } finally {
-    rmSync(scratch, { recursive: true });
+  if (groups.flat().every(({ file, is_check_only }) => is_check_only || existsSync(join(folder, `${file}.svg`)))) return;
+
+  const run = await startJobs(fetchFrom(folder));
+  for (const jobs of groups) writeFiles(folder, await run("site", jobs));
+}
+
+/**
+ * @param {string} output The folder to write.
+ * @param {string} page A page that has no `index.html` yet.
+ * @param {string[]} code The names of its glue, wasm and chunk loader.
+ */
+export async function drawPosters(output, page, code) {
+  const run = await startJobs(fetchFrom(page), code);
+  writeFiles(output, await run("site", "posters"));
+}
+
+/**
+ * @param {string} folder
+ * @param {Record<string, string>} files
+ */
+function writeFiles(folder, files) {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
+    writeFileSync(join(folder, name), text);
   }
 }

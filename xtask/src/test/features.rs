@@ -304,7 +304,7 @@ pub const FEATURES: &[Feature] = &[
     Feature {
         name: "articles",
         suite: Suite::Specs(&["articles", "article-pages", "site-manual"]),
-        sources: &["assets/articles/", "assets/site/", "xtask/src/site", "crates/catalog/examples/stills"],
+        sources: &["assets/articles/", "assets/site/", "xtask/src/site", "src/jobs/site/"],
     },
     Feature {
         name: "courses",

@@ -5,7 +5,7 @@ use super::report::Report;
 use super::{native, page};
 use crate::build::{self, BuildProfile};
 use crate::systems::{self, System};
-use crate::{bundle, sandbox, setup};
+use crate::{sandbox, setup};
 
 /// The parts that belong to no lab or feature.
 const GENERAL_PARTS: [&str; 4] = ["lints", "catalog", "published", "plain"];
@@ -47,7 +47,6 @@ impl Plan {
     pub fn run(&self, report: &mut Report) -> Result<(), String> {
         setup::check_tools()?;
         sandbox::build()?;
-        bundle::share_native_build();
         let needs_page =
             self.published || !self.labs.is_empty() || self.features.iter().any(|feature| feature.needs_page());
         let page_is_ready =

@@ -1,0 +1,43 @@
+//! Draws the pictures of the published site. The build runs these jobs in Node.js, so it need not compile the labs natively.
+
+mod posters;
+mod stills;
+
+use serde_json::{Map, Value};
+use session::LoadError;
+
+use crate::loader::{load_code, split_point};
+use crate::platform::chunks;
+
+/// The texts of files, by their paths.
+type Files = Map<String, Value>;
+
+split_point!(tools: fn site_runner() -> fn(&str, stills::Compile) -> Result<String, String> = answer);
+split_point!(scenarios: fn strict_compiler() -> stills::Compile = stills::compile_strictly);
+
+/// Loads every lab and tour, and then draws. The request is `"posters"` or a list of stills, and the answer is [`Files`].
+pub async fn run(request: &str) -> Result<String, String> {
+    let not_loaded = |LoadError(problem)| problem;
+    for lab in catalog::catalog().iter() {
+        load_code(lab).await.map_err(not_loaded)?;
+    }
+    for tour in catalog::catalog().tours {
+        chunks::fetch_tour(tour).await?;
+    }
+
+    let compile = strict_compiler().load().await.map_err(not_loaded)?;
+    site_runner().load().await.map_err(not_loaded)?(request, compile)
+}
+
+fn answer(request: &str, compile: stills::Compile) -> Result<String, String> {
+    let files = match lab::input::json::parse(request.as_bytes(), "not JSON").map_err(text)? {
+        Value::Array(jobs) => stills::draw_all(&jobs, compile)?,
+        request if request == "posters" => posters::draw_all()?,
+        request => return Err(format!("expected \"posters\" or a list of stills, found {request}")),
+    };
+    Ok(Value::Object(files).to_string())
+}
+
+fn text(error: impl ToString) -> String {
+    error.to_string()
+}

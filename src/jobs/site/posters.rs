@@ -1,0 +1,95 @@
+//! The files that the published page shows before its code arrives: each lab's posters, and the home page's lists.
+
+use catalog::Destination;
+use lab::input::params::Shape;
+use lab::{Entry, InputError, LabInfo};
+use serde_json::{Value, json};
+use session::{Run, picture};
+use view::Theme;
+use view::lens::LensKind;
+
+use super::{Files, text};
+
+pub fn draw_all() -> Result<Files, String> {
+    let mut files = Files::new();
+    let mut labs = Vec::new();
+    for lab in catalog::catalog().iter() {
+        let entry = lab.entry().map_err(text)?;
+        let in_lab = |error| format!("{}: {error}", entry.info.id);
+        add_posters(&mut files, entry).map_err(in_lab)?;
+        labs.push(describe(entry).map_err(in_lab)?);
+    }
+
+    files.insert("labs.json".into(), Value::Array(labs).to_string().into());
+    add_home_lists(&mut files);
+    Ok(files)
+}
+
+const fn has_plain_opening(info: &LabInfo) -> bool {
+    !info.plain_names.is_empty() || !info.plain_settings.is_empty()
+}
+
+/// Adds a lab's opening, its card and any plain opening, with names such as `paxos-opening-light.svg`.
+fn add_posters(files: &mut Files, entry: &'static Entry) -> Result<(), InputError> {
+    for theme in [Theme::Light, Theme::Dark] {
+        let name = |kind| format!("{}-{kind}-{}.svg", entry.info.id, theme.name());
+        files.insert(name("opening"), picture::opening(entry, theme)?.into());
+        files.insert(name("card"), picture::card(entry, theme)?.into());
+        if has_plain_opening(entry.info) {
+            files.insert(name("plain"), picture::plain_opening(entry, theme)?.into());
+        }
+    }
+    Ok(())
+}
+
+/// Describes a lab's first screen, for `assets/first.js`.
+fn describe(entry: &'static Entry) -> Result<Value, InputError> {
+    let info = entry.info;
+    let mut session = Run::of_opening(entry)?.open()?;
+    session.seek(session.opening_us());
+    let scene = session.stage().scene.unwrap_or_default();
+
+    let variant = catalog::opening_run(entry)?.variant;
+    let (title, text) =
+        if variant.kind == lab::VariantKind::Correct { info.prompt } else { (variant.title, variant.summary) };
+
+    let mut controls = Vec::new();
+    for control in &scene.controls {
+        let Some(param) = info.params.iter().find(|param| param.key == control.key) else { continue };
+        let kind = match param.shape {
+            Shape::Number | Shape::Range => "slider",
+            Shape::Switch => "switch",
+            Shape::Choice(_) => "menu",
+        };
+        controls.push([control.label, kind]);
+    }
+
+    Ok(json!({
+        "id": info.id,
+        "title": info.title,
+        "aliases": info.aliases,
+        "family": info.family,
+        "summary": info.summary,
+        "invitation": [title, text],
+        "plainUnless": has_plain_opening(info).then_some(catalog::address::AUTHORED_PARAMS),
+        "stage": info.picture.id(),
+        "headlines": scene.headlines.len(),
+        "controls": controls,
+        "editor": info.lenses.iter().any(|lens| matches!(lens, LensKind::Script | LensKind::System)),
+    }))
+}
+
+fn add_home_lists(files: &mut Files) {
+    let href = |destination| catalog::address::of(destination, &[]);
+    let subjects = catalog::SUBJECTS.each_ref().map(|it| {
+        let (play, read) = (href(it.destination()), href(Destination::Article(it.article)));
+        json!({"title": it.title, "question": it.question, "picture": it.picture, "play": play, "read": read})
+    });
+    files.insert("subjects.json".into(), json!(subjects).to_string().into());
+
+    let editors = catalog::EDITORS.each_ref().map(|it| json!([it.title, it.detail, href(it.destination)]));
+    files.insert("editors.json".into(), json!(editors).to_string().into());
+
+    let pages = catalog::Page::LISTS.map(|page| json!([page.id(), page.title()]));
+    files.insert("pages.json".into(), json!(pages).to_string().into());
+}
