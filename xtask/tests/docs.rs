@@ -65,13 +65,14 @@ fn the_run_format_has_every_field() {
 
 #[test]
 fn the_run_format_has_every_command_with_its_fields() {
-    let (source, page) = (read("crates/lab/src/commands/mod.rs"), read("docs/RUNS.md"));
-    let mut names = quoted_names(between(&source, "fn read_stamped", "pub fn write_stamped"));
+    let (source, page) = (read("crates/lab/src/commands/read.rs"), read("docs/RUNS.md"));
+    let mut names = quoted_names(between(&source, "fn read_stamped", "pub fn parse_duration"));
     // This one is the noun in an error, not a field.
     names.remove("command");
     assert!(names.contains("at_us") && names.contains("drift_ppm") && names.contains("torn"), "{names:?}");
     assert_documented(&names, between(&page, "## Commands", "\n## "));
 
+    let source = read("crates/lab/src/commands/write.rs");
     let kinds = quoted_names(between(&source, "pub const fn word", "\n}\n"));
     let example = between(&page, "### Every command once", "\n## ");
     let shown = example.split("\"do\": \"").skip(1).filter_map(|rest| rest.split('"').next()).collect();

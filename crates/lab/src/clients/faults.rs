@@ -22,6 +22,7 @@ impl Traffic {
     pub(crate) fn faults(&self, health: Health<'_>, net: &Net, bystanders: &[NodeId]) -> Faults {
         let nodes: Vec<NodeId> = net.node_ids().filter(|node| !bystanders.contains(node)).collect();
         let is_cut = |a, b| !net.link_up(a, b) && !net.link_up(b, a);
+
         let mut faults = Faults::default();
         let mut healthy = Vec::new();
         for &node in &nodes {
@@ -33,6 +34,7 @@ impl Traffic {
                 Err(cause) => faults.others.push(cause),
             }
         }
+
         for &(a, b) in &self.0 {
             if healthy.contains(&a) && healthy.contains(&b) {
                 match health.link(a, b) {
@@ -42,6 +44,7 @@ impl Traffic {
                 }
             }
         }
+
         // Where clients are peers, they depend on each other.
         if faults == Faults::default() && nodes.len() == 1 && !bystanders.is_empty() {
             return self.faults(health, net, &[]);

@@ -53,6 +53,7 @@ impl<'a> Health<'a> {
         if a == b {
             return Ok(());
         }
+
         for (from, to) in [(a, b), (b, a)] {
             let profile = self.net.link_profile(from, to);
             if !self.net.link_up(from, to) {
@@ -82,7 +83,12 @@ impl<'a> Health<'a> {
     /// Checks some nodes and all links between them.
     pub fn mesh(self, nodes: &[NodeId]) -> Result<(), Cause> {
         nodes.iter().try_for_each(|&node| self.node(node))?;
-        nodes.iter().enumerate().try_for_each(|(index, &a)| nodes[..index].iter().try_for_each(|&b| self.link(b, a)))
+        for (index, &node) in nodes.iter().enumerate() {
+            for &earlier in &nodes[..index] {
+                self.link(earlier, node)?;
+            }
+        }
+        Ok(())
     }
 
     /// The healthy nodes among `servers` that have a healthy link to `from`.
@@ -113,6 +119,7 @@ impl<'a> Health<'a> {
                 Err(cause) => return Err(cause),
             }
         }
+
         for &a in &running {
             let touches = |&&b: &&NodeId| a == b || is_open(self.net, a, b) || is_open(self.net, b, a);
             self.mesh(&running.iter().filter(touches).copied().collect::<Vec<_>>())?;

@@ -61,17 +61,22 @@ pub(super) struct Episode {
 
 impl Episode {
     fn record(&mut self, is_bad: bool, now_us: u64, disturbed_us: u64) {
-        let related_us = self.latest_us.filter(|&at_us| at_us >= disturbed_us && self.good_since <= RELATED_GAP_MAX);
-        if is_bad {
-            let (gap, gap_us) = related_us
-                .map_or((0, 0), |at_us| (self.gap.max(self.good_since), self.gap_us.max(now_us.saturating_sub(at_us))));
-            *self = Self { latest_us: Some(now_us), good_since: 0, gap, gap_us };
-        } else {
+        if !is_bad {
             self.good_since += 1;
             if self.latest_us < Some(disturbed_us) {
                 (self.gap, self.gap_us) = (0, 0);
             }
+            return;
         }
+
+        let mut next = Self { latest_us: Some(now_us), ..Self::default() };
+        if let Some(latest_us) = self.latest_us
+            && self.is_unresolved(disturbed_us)
+        {
+            next.gap = self.gap.max(self.good_since);
+            next.gap_us = self.gap_us.max(now_us.saturating_sub(latest_us));
+        }
+        *self = next;
     }
 
     /// Whether there has been more than one bad result since the latest disturbance.
@@ -130,14 +135,16 @@ pub(super) struct History {
 
 impl History {
     pub fn record(&mut self, flow: usize, completion: Completion, timing: Timing) {
-        let (Timing { window, stall_us, usual_us, disturbed_us }, service) = (timing, completion.service);
+        let Timing { window, stall_us, usual_us, disturbed_us } = timing;
+        let service = completion.service;
         self.all.add(window, completion);
         self.of_kind(completion.flow.kind).add(window, completion);
         let result = if service == Service::Aborted { Service::Failed } else { service };
         self.streak = Some((result, self.streak_of(result) + 1));
 
         self.episodes.resize(self.episodes.len().max(flow + 1), Episodes::default());
-        let (episodes, now_us) = (&mut self.episodes[flow], window.now_us());
+        let episodes = &mut self.episodes[flow];
+        let now_us = window.now_us();
         // Work from before a repair may time out long after it, and says nothing about what is to come.
         let disturbed_us = if now_us - completion.latency_us < disturbed_us { u64::MAX } else { disturbed_us };
         episodes.failed.record(result == Service::Failed, now_us, disturbed_us);

@@ -35,7 +35,9 @@ pub(crate) struct Miss {
 
 impl Miss {
     pub(crate) fn evidence(&self, names: &Names) -> Evidence {
-        let (client, kind, length) = (names.of(self.flow.client), self.flow.kind, duration(self.length_us));
+        let client = names.of(self.flow.client);
+        let kind = self.flow.kind;
+        let length = duration(self.length_us);
         let reason = format!("no {kind} of {client} succeeded for {length}, although the system should have served it");
         Evidence { step: self.at.step, time_us: self.at.time_us, reason }
     }
@@ -91,12 +93,14 @@ impl Judge {
 
     /// The miss that a review has found, or would find at `at`.
     pub(crate) fn miss_at(&self, ledger: &ClientLedger, at: At, find_cause: FindCause<'_>) -> Option<Miss> {
-        self.miss().copied().or_else(|| {
-            let mut judge = self.clone();
-            judge.apply_changes(ledger);
-            let mut overdue = (0..judge.deadlines.len()).filter_map(|flow| judge.overdue(ledger, flow, at));
-            overdue.find(|miss| find_cause(miss.flow).is_none())
-        })
+        if let Some(miss) = self.miss() {
+            return Some(*miss);
+        }
+
+        let mut judge = self.clone();
+        judge.apply_changes(ledger);
+        let mut overdue = (0..judge.deadlines.len()).filter_map(|flow| judge.overdue(ledger, flow, at));
+        overdue.find(|miss| find_cause(miss.flow).is_none())
     }
 
     /// Records a deadline that passed while no event was scheduled, going by the causes from before that.
@@ -150,6 +154,7 @@ impl Judge {
     fn review_waits(&mut self, ledger: &mut ClientLedger, at: At, min_wait_us: u64, find_cause: FindCause<'_>) {
         ledger.expire();
         self.take_changes(ledger);
+
         let limits = ledger.limits();
         let interval_us = (limits.deadline_us / REVIEWS_PER_DEADLINE).min(limits.timeout_us.unwrap_or(u64::MAX));
         let mut next_us = at.time_us.saturating_add(interval_us.max(1));
@@ -163,6 +168,7 @@ impl Judge {
                 }
                 self.has_trouble |= is_suspended;
             }
+
             if let Some(miss) = self.overdue(ledger, flow, at) {
                 self.miss.get_or_insert_with(|| Rc::new(miss));
                 self.deadlines[flow] = Deadline::starting_at(at.time_us);

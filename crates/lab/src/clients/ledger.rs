@@ -154,7 +154,8 @@ impl ClientLedger {
     /// Records that a client wants a unit of work, even if it cannot send it yet. A retry of unfinished work changes nothing.
     pub fn begin(&mut self, client: NodeId, id: u64, kind: &'static str) {
         let flow = self.account_of(ClientFlow { client, kind });
-        let (work, open) = (&mut self.open[client.index()], Open { id, began_us: self.now_us, flow });
+        let work = &mut self.open[client.index()];
+        let open = Open { id, began_us: self.now_us, flow };
         if work.contains(id) {
             return;
         }
@@ -216,6 +217,7 @@ impl ClientLedger {
         {
             self.begin(*node, Self::id_of(id), kind);
         }
+
         if self.totals.waiting == 0 {
             return;
         }
@@ -255,9 +257,9 @@ impl ClientLedger {
         &self.accounts
     }
 
-    /// The clients that have had work. One with several kinds of work is repeated.
-    pub(crate) fn clients(&self) -> impl Iterator<Item = NodeId> {
-        self.accounts.iter().map(|account| account.flow.client)
+    /// The other clients that have had work. One with several kinds of work is repeated.
+    pub(crate) fn clients_except(&self, client: NodeId) -> Vec<NodeId> {
+        self.accounts.iter().map(|account| account.flow.client).filter(|&other| other != client).collect()
     }
 
     /// The kinds of work that a client has had.
@@ -377,9 +379,11 @@ impl ClientLedger {
         // A timeout is noticed only at the next step, which can be much later.
         let latency_us = (self.now_us - open.began_us).min(self.limits.timeout_us.unwrap_or(u64::MAX));
         let ended_us = open.began_us + latency_us;
-        let (account, totals) = (&mut self.accounts[open.flow], &mut self.totals);
+        let account = &mut self.accounts[open.flow];
+        let totals = &mut self.totals;
         let completion = Completion { flow: account.flow, id: open.id, service, latency_us };
         self.completions.push(completion);
+
         if self.keeps_history {
             let timing = Timing {
                 window: self.window.at(ended_us),
@@ -389,6 +393,7 @@ impl ClientLedger {
             };
             self.history.record(open.flow, completion, timing);
         }
+
         account.waiting -= 1;
         totals.waiting -= 1;
         if service == Service::Failed {
@@ -397,11 +402,16 @@ impl ClientLedger {
             account.failures.add(began_us, ended_us.max(began_us));
             self.changes.push(Change::Failed { flow: open.flow, began_us: open.began_us, ended_us });
         } else {
-            *(if service == Service::Degraded { &mut totals.degraded } else { &mut totals.served }) += 1;
+            if service == Service::Degraded {
+                totals.degraded += 1;
+            } else {
+                totals.served += 1;
+            }
             totals.declined += u64::from(service == Service::Declined);
             totals.aborted += u64::from(service == Service::Aborted);
             totals.latency_sum_us = totals.latency_sum_us.saturating_add(latency_us);
             totals.latency_max_us = totals.latency_max_us.max(latency_us);
+
             account.served_us = ended_us;
             account.newest_served_began_us = account.newest_served_began_us.max(open.began_us);
             account.failures = Streak::default();

@@ -2,6 +2,11 @@
 //!
 //! A lab's [`ClientModel`](crate::definition::ClientModel) enters each unit of work in the [`ClientLedger`]. The property
 //! [`CLIENTS_SERVED`] is violated when a [`ClientFlow`] gets no useful result within its [`ServiceLimits`], and no [`Cause`] explains it.
+//!
+//! - Recording: `ledger` has the unfinished work, and `history` the results in the [`recent`] window.
+//! - Judging: `judge` keeps the deadlines, and `health` and [`reach`] find causes.
+//! - Reporting: `survey` finds the worst trouble, and `report` and `faults` put it into words.
+//! - The outcomes of the user's own requests: [`requests`].
 
 mod cause;
 mod faults;

@@ -179,7 +179,7 @@ impl ServiceReport {
 
     /// The cause of the trouble as a clause, if one is known.
     #[must_use]
-    pub fn describe_cause(&self, names: &Names) -> Option<String> {
+    pub(crate) fn describe_cause(&self, names: &Names) -> Option<String> {
         match (self.cause, self.faults.describe(names)) {
             (Some(Cause::Consequence(effect)), Some(faults)) => Some(format!("{faults}, so {effect}")),
             (Some(Cause::Other(clause) | Cause::Consequence(clause)), None)
@@ -231,7 +231,8 @@ fn describe_share(Share { count, total, latest_age_us, repeats }: Share, kind: &
 
 /// Describes a run that has no trouble at the moment.
 fn describe_totals(totals: &Totals, unit: &str) -> String {
-    let (succeeded, total) = (totals.served + totals.degraded - totals.declined - totals.aborted, totals.ended());
+    let succeeded = totals.served + totals.degraded - totals.declined - totals.aborted;
+    let total = totals.ended();
     let successes = match succeeded {
         _ if total + totals.waiting == 0 => format!("No {unit} is waiting"),
         _ if total == 0 => format!("No {unit} has finished yet"),

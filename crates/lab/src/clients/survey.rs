@@ -46,6 +46,11 @@ pub(super) struct Trouble {
     pub flow: ClientFlow,
 }
 
+struct FlowOutage {
+    flow: ClientFlow,
+    since_us: u64,
+}
+
 /// The ledger at one moment.
 pub(super) struct Survey<'a> {
     pub ledger: &'a ClientLedger,
@@ -101,19 +106,23 @@ impl Survey<'_> {
     }
 
     /// The start of a flow's outage, if it has lasted longer than usual.
-    fn outage_since_us(&self, flow: usize) -> Option<u64> {
-        let (ledger, failures) = (self.ledger, self.ledger.accounts()[flow].failures);
-        let is_long = |since_us: &u64| self.is_long(ledger.accounts()[flow].flow, *since_us);
-        let waiting = ledger.waiting_since_us(flow);
+    fn outage_since_us(&self, index: usize) -> Option<u64> {
+        let ledger = self.ledger;
+        let Account { flow, failures, .. } = ledger.accounts()[index];
+        let is_long = |since_us: &u64| self.is_long(flow, *since_us);
+
+        let waiting = ledger.waiting_since_us(index);
         let is_current = waiting.is_some() || self.now_us < failures.ended_us + self.window().length_us();
         // Each attempt of a client that times out and tries again would otherwise count as a new, short wait.
         let is_lasting =
             failures.count >= OUTAGE_FAILURES || failures.count > 0 && waiting.is_some_and(|it| is_long(&it));
         let failing = (is_lasting && is_current).then_some(failures.began_us);
+
         // One more stall like those before it is reported as slow service.
-        let Episodes { slow, degraded, stall_us, .. } = ledger.history().episodes(flow);
+        let Episodes { slow, degraded, stall_us, .. } = ledger.history().episodes(index);
         let is_slow = slow.repeats() && slow.latest_us > Some(ledger.disturbed_us()) && slow.is_current(self.window());
         let waiting = waiting.filter(|since_us| !is_slow || self.now_us - since_us > 2 * stall_us);
+
         // The wait for one more degraded result is no outage either, until it times out.
         let is_degraded =
             failures.count == 0 && degraded.is_current(self.window()) && ledger.limits().timeout_us.is_some();
@@ -123,27 +132,31 @@ impl Survey<'_> {
 
     fn outage(&self) -> Option<Trouble> {
         let accounts = self.ledger.accounts();
-        let outages: Vec<(ClientFlow, u64)> =
-            (0..accounts.len()).filter_map(|flow| Some((accounts[flow].flow, self.outage_since_us(flow)?))).collect();
-        let &(flow, first_us) = outages.iter().min_by_key(|(_, since_us)| *since_us)?;
+        let mut outages = Vec::new();
+        for (index, account) in accounts.iter().enumerate() {
+            if let Some(since_us) = self.outage_since_us(index) {
+                outages.push(FlowOutage { flow: account.flow, since_us });
+            }
+        }
+        let FlowOutage { flow, since_us: first_us } = *outages.iter().min_by_key(|outage| outage.since_us)?;
+        let trouble =
+            |kind, clients, length_us| Trouble { condition: Condition::Outage { clients, length_us }, kind, flow };
+
         // The widest claim that is true: of all work, of one kind, or of one kind at some clients.
-        let has_other_kinds = outages.iter().any(|(other, _)| other.kind != flow.kind);
-        let (kind, clients, length_us) =
-            if has_other_kinds && let Some(length_us) = self.silence_us(first_us, &|_| true) {
-                (self.unit, Vec::new(), length_us)
-            } else if let Some(length_us) = self.silence_us(first_us, &|account| account.flow.kind == flow.kind) {
-                (flow.kind, Vec::new(), length_us)
-            } else {
-                let is_affected = |&&(other, since_us): &&(ClientFlow, u64)| {
-                    other.kind == flow.kind && (self.is_part_of_outage(since_us, first_us) || self.has_cause(other))
-                };
-                let of_kind = || outages.iter().filter(is_affected);
-                let since_us = of_kind().map(|&(_, since_us)| since_us).max()?;
-                let is_everyone = of_kind().count() == accounts.iter().filter(|it| it.flow.kind == flow.kind).count();
-                let clients = if is_everyone { Vec::new() } else { of_kind().map(|(other, _)| other.client).collect() };
-                (flow.kind, clients, self.now_us - since_us)
-            };
-        Some(Trouble { condition: Condition::Outage { clients, length_us }, kind, flow })
+        let has_other_kinds = outages.iter().any(|outage| outage.flow.kind != flow.kind);
+        if has_other_kinds && let Some(length_us) = self.silence_us(first_us, &|_| true) {
+            return Some(trouble(self.unit, Vec::new(), length_us));
+        }
+        if let Some(length_us) = self.silence_us(first_us, &|account| account.flow.kind == flow.kind) {
+            return Some(trouble(flow.kind, Vec::new(), length_us));
+        }
+
+        outages.retain(|outage| outage.flow.kind == flow.kind);
+        outages.retain(|outage| self.is_part_of_outage(outage.since_us, first_us) || self.has_cause(outage.flow));
+        let since_us = outages.iter().map(|outage| outage.since_us).max()?;
+        let is_everyone = outages.len() == accounts.iter().filter(|account| account.flow.kind == flow.kind).count();
+        let clients = if is_everyone { Vec::new() } else { outages.iter().map(|outage| outage.flow.client).collect() };
+        Some(trouble(flow.kind, clients, self.now_us - since_us))
     }
 
     fn failures(&self) -> Option<Trouble> {
@@ -160,7 +173,9 @@ impl Survey<'_> {
 
     /// The share of a bad result, of which `count` are in the window, and the first flow that has it.
     fn share(&self, service: Service, count: u64, pick: fn(Episodes) -> Episode) -> Option<(ClientFlow, Share)> {
-        let (history, accounts) = (self.ledger.history(), self.ledger.accounts());
+        let history = self.ledger.history();
+        let accounts = self.ledger.accounts();
+
         // A bad result stands until any other follows.
         let streak = history.streak_of(service);
         let episodes = || accounts.iter().enumerate().map(|(index, it)| (it.flow, pick(history.episodes(index))));
@@ -171,16 +186,16 @@ impl Survey<'_> {
                 || episode.is_unresolved(self.ledger.disturbed_us()) && self.has_fault(flow)
         };
         let (flow, episode) = episodes().filter(is_current).min_by_key(|&(flow, _)| !self.has_cause(flow))?;
+
         let total = history.all.waits_us.within(self.window()).count;
         let (count, total) = if streak >= total { (streak, streak) } else { (count, total) };
-        Some((
-            flow,
-            Share { count, total, latest_age_us: self.now_us.saturating_sub(latest_us), repeats: episode.repeats() },
-        ))
+        let latest_age_us = self.now_us.saturating_sub(latest_us);
+        Some((flow, Share { count, total, latest_age_us, repeats: episode.repeats() }))
     }
 
     fn stuck(&self) -> Option<Trouble> {
-        let (mut count, mut first) = (0, None);
+        let mut count = 0;
+        let mut first = None;
         for (index, account) in self.ledger.accounts().iter().enumerate().filter(|(_, account)| account.waiting > 0) {
             let before_us = account.newest_served_began_us.saturating_sub(self.ledger.limits().usual_us);
             let overtaken = self.ledger.open_of(account.flow.client).take_while(|open| open.began_us < before_us);
@@ -197,13 +212,14 @@ impl Survey<'_> {
         let ledger = self.ledger;
         let (_, account) = ledger.accounts().iter().enumerate().find(|&(index, account)| {
             let mut work = ledger.open_of(account.flow.client).filter(|open| open.flow == index);
-            work.next()
-                .zip(work.next_back())
-                .is_some_and(|(oldest, newest)| newest.began_us - oldest.began_us > ledger.limits().usual_us)
+            let (Some(oldest), Some(newest)) = (work.next(), work.next_back()) else { return false };
+            newest.began_us - oldest.began_us > ledger.limits().usual_us
         })?;
         let oldest_age_us = self.now_us - ledger.oldest_waiting_us(None)?;
+
         // The waiting work arrived within `oldest_age_us`, which gives the arrival rate.
-        let (window, count) = (self.window(), ledger.totals().waiting);
+        let window = self.window();
+        let count = ledger.totals().waiting;
         let finished = ledger.recent().waits_us.within(window).count;
         let is_growing = count.saturating_mul(self.now_us - window.start_us()) > finished.saturating_mul(oldest_age_us);
         let condition = Condition::Backlog { count, oldest_age_us, is_growing };
@@ -221,7 +237,8 @@ impl Survey<'_> {
 
     /// A kind of work that no client has started and finished for a while, and could not now.
     fn unavailable(&self) -> Option<Trouble> {
-        let (accounts, disturbed_us) = (self.ledger.accounts(), self.ledger.disturbed_us());
+        let accounts = self.ledger.accounts();
+        let disturbed_us = self.ledger.disturbed_us();
         let is_stopped = |account: &Account| {
             let began_us = account.newest_served_began_us;
             // Work that began before the latest disturbance may finish in spite of it.
@@ -232,12 +249,10 @@ impl Survey<'_> {
                 && self.has_cause(account.flow)
         };
         let running: Vec<_> = accounts.iter().filter(|account| !is_stopped(account)).map(|it| it.flow.kind).collect();
+
         // While other work succeeds, only a fault is worth a warning.
         let is_notable = |flow| running.is_empty() || self.has_fault(flow);
-        let flow = accounts
-            .iter()
-            .map(|account| account.flow)
-            .find(|&flow| !running.contains(&flow.kind) && is_notable(flow))?;
+        let flow = accounts.iter().find(|it| !running.contains(&it.flow.kind) && is_notable(it.flow))?.flow;
         let kind = if running.is_empty() { self.unit } else { flow.kind };
         Some(Trouble { condition: Condition::Unavailable, kind, flow })
     }

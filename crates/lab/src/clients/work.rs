@@ -66,15 +66,9 @@ impl Totals {
         self.served + self.degraded + self.failed
     }
 
-    /// The mean latency of useful results, in µs.
-    #[must_use]
-    pub fn latency_mean_us(&self) -> u64 {
-        self.latency_sum_us.checked_div(self.served + self.degraded).unwrap_or(0)
-    }
-
     /// The values in the order of [`METRICS`](super::METRICS).
     pub(crate) fn values(&self) -> [u64; 6] {
-        let (mean_ms, max_ms) = (self.latency_mean_us() / 1_000, self.latency_max_us / 1_000);
-        [self.served, self.degraded, self.failed, self.waiting, mean_ms, max_ms]
+        let mean_us = self.latency_sum_us.checked_div(self.served + self.degraded).unwrap_or(0);
+        [self.served, self.degraded, self.failed, self.waiting, mean_us / 1_000, self.latency_max_us / 1_000]
     }
 }

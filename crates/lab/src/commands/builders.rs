@@ -93,8 +93,8 @@ impl<'a> Resolver<'a> {
             NodeRef::Leader => self.cast.new.map(|(leader, _)| leader),
             NodeRef::OldLeader => self.cast.old.map(|(leader, _)| leader),
             NodeRef::Triggering => self.cast.who,
-            NodeRef::OldLeaderClient => self.cast.clients[0].or(self.cast.old.map(|(leader, _)| leader)),
-            NodeRef::LeaderClient => self.cast.clients[1].or(self.cast.new.map(|(leader, _)| leader)),
+            NodeRef::OldLeaderClient => self.cast.old_client.or(self.cast.old.map(|(leader, _)| leader)),
+            NodeRef::LeaderClient => self.cast.new_client.or(self.cast.new.map(|(leader, _)| leader)),
         };
         holder.ok_or_else(|| InputError::new("node", "no node has this role now"))
     }
@@ -208,7 +208,8 @@ pub fn request(node: impl Into<NodeRef>, op: impl Operation + 'static) -> LabCom
 
 /// Changes a parameter: `set(Config::TIMEOUT_MS, 150)`, `set(LATENCY, 10..=15)`, `set(Config::MODE, Mode::Async)`.
 pub fn set(param: impl Into<ParamKey>, value: impl ParamValue) -> LabCommand {
-    let (key, (low, high)) = (param.into(), value.to_range());
+    let key = param.into();
+    let (low, high) = value.to_range();
     LabCommand::new(move |resolver| {
         let param = resolver.params.iter().find(|param| param.id() == key);
         param.ok_or_else(|| InputError::new("key", "is not a parameter of this lab"))?.check(Setting { low, high })?;

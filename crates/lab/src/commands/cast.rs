@@ -15,8 +15,10 @@ pub struct Cast {
     pub new: Option<(NodeId, u64)>,
     /// Of the servers that hear from no leader, the one whose timer fires first.
     pub next: Option<NodeId>,
-    /// A client that reaches `old` but not `new`, and one that reaches `new` but not `old`. They have no placeholders.
-    pub clients: [Option<NodeId>; 2],
+    /// A client that reaches `old` but not `new`. It has no placeholder.
+    pub old_client: Option<NodeId>,
+    /// A client that reaches `new` but not `old`. It has no placeholder.
+    pub new_client: Option<NodeId>,
 }
 
 impl Cast {
@@ -26,11 +28,16 @@ impl Cast {
         let mut rest = text;
         while let Some((before, after)) = rest.split_once('{') {
             filled.push_str(before);
-            // Braces around anything but a placeholder stay.
-            let known = after.split_once('}').and_then(|(name, after)| Some((self.placeholder(name, names)?, after)));
-            let (replacement, after) = known.unwrap_or((Some("{".to_owned()), after));
-            filled.push_str(&replacement?);
-            rest = after;
+            if let Some((name, after)) = after.split_once('}')
+                && let Some(value) = self.placeholder(name, names)
+            {
+                filled.push_str(&value?);
+                rest = after;
+            } else {
+                // Braces around anything but a placeholder stay.
+                filled.push('{');
+                rest = after;
+            }
         }
         filled.push_str(rest);
         Some(filled)

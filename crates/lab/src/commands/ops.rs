@@ -94,31 +94,31 @@ pub const fn op(id: &'static str, title: &'static str, summary: &'static str) ->
 /// Declares a node argument.
 #[must_use]
 pub const fn node(name: &'static str, example: &'static str) -> ArgInfo {
-    ArgInfo { name, kind: ArgKind::Node(example), typed: false, at_most: None, value_names: &[] }
+    ArgInfo::new(name, ArgKind::Node(example))
 }
 
 /// Declares an argument that lists at most `most` nodes.
 #[must_use]
 pub const fn nodes(name: &'static str, example: &'static [&'static str], most: usize) -> ArgInfo {
-    ArgInfo { name, kind: ArgKind::Nodes(example, most), typed: false, at_most: None, value_names: &[] }
+    ArgInfo::new(name, ArgKind::Nodes(example, most))
 }
 
 /// Declares a key argument.
 #[must_use]
 pub const fn key(example: &'static str, bytes_max: usize) -> ArgInfo {
-    ArgInfo { name: "Key", kind: ArgKind::Key(example, bytes_max), typed: false, at_most: None, value_names: &[] }
+    ArgInfo::new("Key", ArgKind::Key(example, bytes_max))
 }
 
 /// Declares an integer argument.
 #[must_use]
 pub const fn number(name: &'static str, example: i64, limits: (i64, i64)) -> ArgInfo {
-    ArgInfo { name, kind: ArgKind::Number(example, limits), typed: false, at_most: None, value_names: &[] }
+    ArgInfo::new(name, ArgKind::Number(example, limits))
 }
 
 /// Declares a text argument.
 #[must_use]
 pub const fn text(name: &'static str, example: &'static str, chars_max: usize) -> ArgInfo {
-    ArgInfo { name, kind: ArgKind::Text(example, chars_max), typed: false, at_most: None, value_names: &[] }
+    ArgInfo::new(name, ArgKind::Text(example, chars_max))
 }
 
 /// Declares a text argument that is not trimmed, so a single space is valid.
@@ -160,7 +160,7 @@ impl OpInfo {
 
     /// Whether the operation is limited to some nodes, or one of its arguments by a setting.
     #[must_use]
-    pub fn is_restricted(&self) -> bool {
+    pub(crate) fn is_restricted(&self) -> bool {
         !self.sent_to.is_empty() || self.args.iter().any(|arg| arg.at_most.is_some())
     }
 
@@ -206,6 +206,10 @@ impl OpInfo {
 }
 
 impl ArgInfo {
+    const fn new(name: &'static str, kind: ArgKind) -> Self {
+        Self { name, kind, typed: false, at_most: None, value_names: &[] }
+    }
+
     /// Limits a number to the value of a parameter that is not live, such as a thread's number to `threads`.
     #[must_use]
     pub const fn at_most(self, key: &'static str) -> Self {
@@ -315,17 +319,17 @@ fn read_args(value: &Value, names: &Names, known: &[OpInfo]) -> Result<(&'static
             return Err(error);
         }
     };
-    let info = known
-        .iter()
-        .find(|op| op.id == word)
-        .ok_or_else(|| InputError::new("", format!("unknown operation \"{word}\"; expected one of {}", list())))?;
-    let one = std::slice::from_ref(argument);
+
+    let Some(info) = known.iter().find(|op| op.id == word) else {
+        return Err(InputError::new("", format!("unknown operation \"{word}\"; expected one of {}", list())));
+    };
     let values: &[Value] = match (info.args, argument) {
         ([], Value::Null) => &[],
-        ([_], _) => one,
+        ([_], _) => std::slice::from_ref(argument),
         (args, Value::Array(values)) if values.len() == args.len() && !args.is_empty() => values,
         _ => return Err(info.argument_error(argument)),
     };
+
     let mut args = Vec::with_capacity(values.len());
     for (arg, value) in info.args.iter().zip(values) {
         let read = arg.read(value, names).map_err(|error| error.within(info.id))?;

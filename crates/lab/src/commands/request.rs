@@ -16,7 +16,7 @@ pub(super) fn read<Op>(
 ) -> Result<Command<Op>, InputError> {
     let op = read_op(value).map_err(|error| error.within("op"))?;
     if let Some(info) = roster.schema.ops.iter().find(|info| value == info.id || value.get(info.id).is_some()) {
-        check_node(info, roster.names.of(node))?;
+        check_node(info, roster.names().of(node))?;
         check_limits(info, &value[info.id], roster).map_err(|error| error.within("op"))?;
     }
     Ok(Command::Request { node, op })

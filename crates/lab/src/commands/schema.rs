@@ -22,20 +22,21 @@ impl Schema {
 
     /// Finds a live parameter by name.
     pub fn live_param(&self, key: &str) -> Result<&'static ParamInfo, InputError> {
-        let live = || self.params.iter().filter(|param| param.live);
-        live().find(|param| param.key == key).ok_or_else(|| {
-            let known: Vec<_> = live().map(|param| param.key).collect();
-            let problem = match (known.is_empty(), self.params.iter().any(|param| param.key == key)) {
-                (true, _) => "this lab has no parameter that can be changed during a run".to_owned(),
-                (_, true) => format!("{key} cannot be changed during a run; expected one of {}", known.join(", ")),
-                (_, false) => {
-                    format!(
-                        "unknown parameter \"{key}\"; those that can be changed during a run are {}",
-                        known.join(", ")
-                    )
-                }
-            };
-            InputError::new("key", problem)
-        })
+        let found = self.params.iter().find(|param| param.key == key);
+        if let Some(param) = found
+            && param.live
+        {
+            return Ok(param);
+        }
+
+        let live: Vec<_> = self.params.iter().filter(|param| param.live).map(|param| param.key).collect();
+        let problem = if live.is_empty() {
+            "this lab has no parameter that can be changed during a run".to_owned()
+        } else if found.is_some() {
+            format!("{key} cannot be changed during a run; expected one of {}", live.join(", "))
+        } else {
+            format!("unknown parameter \"{key}\"; those that can be changed during a run are {}", live.join(", "))
+        };
+        Err(InputError::new("key", problem))
     }
 }

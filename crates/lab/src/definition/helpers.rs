@@ -1,7 +1,7 @@
 //! Helpers for variants, parameters and cards that several labs share.
 
 use algorithms::traffic::Histogram;
-use sim::{Flag, NodeId, Protocol, World};
+use sim::{Flag, Map, NodeId, Protocol, World};
 use view::pane::{self, Item, Limit};
 use view::shapes;
 
@@ -78,7 +78,7 @@ pub fn latencies(caption: &str, measured: &Histogram) -> pane::Histogram {
 }
 
 /// Returns the time `lead_us` before the first timer that matches `counts` fires, in µs. Use it for
-/// [`Lab::opening_us`](crate::Lab::opening_us).
+/// [`Lab::opening_us`](super::Lab::opening_us).
 pub fn before_first<P: Protocol>(world: &World<P>, lead_us: u64, counts: impl Fn(NodeId, P::Timer) -> bool) -> u64 {
     let running = world.node_ids().flat_map(|id| world.timers(id).map(move |running| (id, running)));
     let due_us = running.filter(|(id, running)| counts(*id, running.timer)).map(|(_, running)| running.due_us);
@@ -93,11 +93,12 @@ pub fn stage_index<P: Protocol>(world: &World<P>, node: NodeId) -> usize {
 /// Truncates a value to twenty characters, so that it fits beside a node.
 #[must_use]
 pub fn shortened(value: &str) -> String {
+    const CHARS_MAX: usize = 20;
     let value = value.trim_end();
-    match value.char_indices().nth(19) {
-        _ if value.is_empty() => "empty".to_owned(),
-        Some((end, last)) if end + last.len_utf8() < value.len() => format!("{}…", &value[..end]),
-        _ => value.to_owned(),
+    match value.chars().count() {
+        0 => "empty".to_owned(),
+        1..=CHARS_MAX => value.to_owned(),
+        _ => value.chars().take(CHARS_MAX - 1).chain(['…']).collect(),
     }
 }
 
@@ -105,17 +106,15 @@ pub fn shortened(value: &str) -> String {
 /// from its hash, unless an earlier value has taken that hue.
 #[must_use]
 pub fn hues(values: &[Option<String>]) -> Vec<Option<u32>> {
-    let mut taken: Vec<(&str, u32)> = Vec::new();
+    let mut taken: Map<&str, u32> = Map::new();
     for value in values.iter().flatten().filter(|value| !value.is_empty()) {
-        let number = value.bytes().fold(0_u32, |number, byte| number.wrapping_mul(31).wrapping_add(byte.into()));
-        let mut all = (0..shapes::HUES).map(|more| (number % shapes::HUES + more) % shapes::HUES);
-        let free = all.find(|hue| taken.iter().all(|(_, other)| other != hue)).unwrap_or(number % shapes::HUES);
-        if taken.iter().all(|(known, _)| known != value) {
-            taken.push((value, free));
-        }
+        let hash = value.bytes().fold(0_u32, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
+        let preferred = hash % shapes::HUES;
+        let free = (preferred..shapes::HUES).chain(0..preferred).find(|hue| taken.values().all(|other| other != hue));
+        taken.entry(value).or_insert(free.unwrap_or(preferred));
     }
-    let hue = |value: &Option<String>| taken.iter().find(|(known, _)| Some(*known) == value.as_deref());
-    values.iter().map(|value| hue(value).map(|(_, hue)| *hue)).collect()
+
+    values.iter().map(|value| taken.get(value.as_deref()?).copied()).collect()
 }
 
 #[cfg(test)]

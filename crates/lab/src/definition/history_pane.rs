@@ -17,12 +17,13 @@ const WINDOW_US: u64 = 1_000_000;
 /// one.
 #[must_use]
 pub fn pane(transcript: &Transcript, now_us: u64) -> Pane {
-    let found = transcript.witness.as_ref();
+    let witness = transcript.witness.as_ref();
     let recent = |index: usize| transcript.calls[index].ended.is_none_or(|at| at.time_us + WINDOW_US >= now_us);
-    let lanes = lanes(transcript, found.map_or(&[], |found| &found.calls), &recent);
+    let lanes = lanes(transcript, witness.map_or(&[], |witness| &witness.calls), &recent);
+
     let mut pane = Pane::of([Block::Lanes(Lanes::recent("Operations of the last second", now_us, WINDOW_US, lanes))]);
-    if let Some(found) = found {
-        show(&mut pane, transcript, found, "Go to that moment", PaneAction::Seek(found.time_us));
+    if let Some(witness) = witness {
+        show(&mut pane, transcript, witness, "Go to that moment", PaneAction::Seek(witness.time_us));
     }
     pane
 }
@@ -40,19 +41,17 @@ pub fn show(pane: &mut Pane, transcript: &Transcript, witness: &Witness, title: 
     }
 }
 
-/// Builds one lane per client, highlighting the calls in `lit`.
-fn lanes(transcript: &Transcript, lit: &[usize], shown: &dyn Fn(usize) -> bool) -> Vec<Lane> {
+/// Builds one lane per client, highlighting the calls in `highlighted`.
+fn lanes(transcript: &Transcript, highlighted: &[usize], shown: &dyn Fn(usize) -> bool) -> Vec<Lane> {
     let names = &transcript.names;
     let lane = |name| Lane { head: Item::node(name), ..Lane::default() };
     let mut lanes: Vec<Lane> = names.first().filter(|name| name.starts_with('c')).map(lane).collect();
+
     for (index, call) in transcript.calls.iter().enumerate().filter(|(index, _)| shown(*index)) {
         let mut item = Item::new(&call.words).id(Id::Op(call.asked.step));
-        if lit.contains(&index) {
-            item = item.pattern(Pattern::Fault).mark(Some(if lit.last() == Some(&index) {
-                Mark::No
-            } else {
-                Mark::Doubt
-            }));
+        if highlighted.contains(&index) {
+            let mark = if highlighted.last() == Some(&index) { Mark::No } else { Mark::Doubt };
+            item = item.pattern(Pattern::Fault).mark(Some(mark));
         }
         if let Some(lane) = lanes.iter_mut().find(|lane| lane.head.text == names.of(call.client)) {
             lane.spans.push(Span { item, from: call.asked.time_us, until: call.ended.map(|at| at.time_us) });

@@ -3,7 +3,7 @@
 use sim::NodeId;
 use view::Stage;
 
-/// The link that [`Lab::uses_link`](crate::Lab::uses_link) is asked about.
+/// The link that [`Lab::uses_link`](super::Lab::uses_link) is asked about.
 #[derive(Clone, Copy, Debug)]
 pub struct LinkContext<'a> {
     /// The lower end's index on the stage.

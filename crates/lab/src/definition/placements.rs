@@ -19,6 +19,13 @@ pub const KEYS: usize = 10_000;
 /// as long with a few servers as with a hundred.
 const BATCH_KEYS_MAX: usize = 500;
 const BATCH_SCORES_MAX: usize = 2_000;
+const BATCH_KEYS_MIN: usize = 20;
+
+/// The indices of the two sides of a membership change.
+const BEFORE: usize = 0;
+const AFTER: usize = 1;
+/// The owner of a key that no server takes.
+const NO_OWNER: u32 = u32::MAX;
 
 /// A placement scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,18 +82,23 @@ pub struct Row {
 /// the servers whose share grows. An unbalanced placement may move fewer.
 #[must_use]
 pub fn ideal(before: &Membership, after: &Membership) -> u32 {
-    let all = |of: &Membership| of.servers.iter().map(|(_, weight)| u64::from(*weight)).sum::<u64>().max(1);
-    let (before_all, after_all) = (all(before), all(after));
-    let had = |name: &str| before.servers.iter().find(|(known, _)| known == name).map_or(0, |(_, weight)| *weight);
+    let total_before = total_weight(before).max(1);
+    let total_after = total_weight(after).max(1);
+
     // Compare shares over a common denominator to avoid rounding errors.
-    let gained: u64 = after
-        .servers
-        .iter()
-        .map(|(name, weight)| (u64::from(*weight) * before_all).saturating_sub(u64::from(had(name)) * after_all))
-        .sum();
+    let mut gained = 0;
+    for (name, weight) in &after.servers {
+        let old_weight = before.servers.iter().find(|(known, _)| known == name).map_or(0, |(_, weight)| *weight);
+        gained += (u64::from(*weight) * total_before).saturating_sub(u64::from(old_weight) * total_after);
+    }
+
     let numerator = gained as u128 * KEYS as u128;
-    let denominator = u128::from(before_all) * u128::from(after_all);
+    let denominator = u128::from(total_before) * u128::from(total_after);
     ((numerator + denominator / 2) / denominator) as u32
+}
+
+fn total_weight(membership: &Membership) -> u64 {
+    membership.servers.iter().map(|(_, weight)| u64::from(*weight)).sum()
 }
 
 /// A comparison in progress.
@@ -125,76 +137,79 @@ impl Placements {
 
     /// Does one batch of work. Returns `false` once there is none left.
     pub fn work(&mut self) -> bool {
-        let Some(&way) = PlacementScheme::ALL.get(self.rows.len()) else {
+        let Some(&scheme) = PlacementScheme::ALL.get(self.rows.len()) else {
             self.keys = Vec::new();
             return false;
         };
-        let side = usize::from(self.owners[0].len() == self.keys.len());
-        match self.table.take() {
-            None => self.table = Some(table(way, &self.sides[side])),
-            Some(table) => {
-                let done = self.owners[side].len();
-                // Only rendezvous hashing scores every server for every key.
-                let chunk = match way {
-                    PlacementScheme::Rendezvous => {
-                        (BATCH_SCORES_MAX / self.sides[side].servers.len().max(1)).clamp(20, BATCH_KEYS_MAX)
-                    }
-                    _ => BATCH_KEYS_MAX,
-                };
-                let end = (done + chunk).min(self.keys.len());
-                let none = u32::MAX;
-                match &table {
-                    Table::Bounded(bounded) => {
-                        let keys: Vec<&[u8]> = self.keys.iter().map(String::as_bytes).collect();
-                        let placed = bounded.place(&keys, 1);
-                        self.owners[side] =
-                            placed.iter().map(|owners| owners.first().copied().unwrap_or(none)).collect();
-                    }
-                    Table::Keyed(table) => {
-                        let owner = |key: &String| table.owners(key.as_bytes(), 1).first().copied().unwrap_or(none);
-                        self.owners[side].extend(self.keys[done..end].iter().map(owner));
-                    }
-                    Table::Jump(buckets) => {
-                        let hash = hash_of(&self.sides[side]);
-                        let bucket = |key: &String| jump::bucket(mix(u64::from(hash.of(key.as_bytes()))), *buckets);
-                        self.owners[side].extend(self.keys[done..end].iter().map(bucket));
-                    }
-                }
-                if self.owners[side].len() < self.keys.len() {
-                    self.table = Some(table);
-                } else if side == 1 {
-                    self.rows.push(self.row(way));
-                    self.owners = [Vec::new(), Vec::new()];
-                }
-            }
+        let side = if self.owners[BEFORE].len() < KEYS { BEFORE } else { AFTER };
+        let Some(table) = self.table.take() else {
+            self.table = Some(table(scheme, &self.sides[side]));
+            return true;
+        };
+
+        self.place_batch(scheme, &table, side);
+        if self.owners[side].len() < KEYS {
+            self.table = Some(table);
+        } else if side == AFTER {
+            self.rows.push(self.row(scheme));
+            self.owners = [Vec::new(), Vec::new()];
         }
         true
     }
 
-    fn row(&self, way: PlacementScheme) -> Row {
+    fn place_batch(&mut self, scheme: PlacementScheme, table: &Table, side: usize) {
+        let membership = &self.sides[side];
+        let owners = &mut self.owners[side];
+        // Only rendezvous hashing scores every server for every key.
+        let batch_size = match scheme {
+            PlacementScheme::Rendezvous => {
+                (BATCH_SCORES_MAX / membership.servers.len().max(1)).clamp(BATCH_KEYS_MIN, BATCH_KEYS_MAX)
+            }
+            _ => BATCH_KEYS_MAX,
+        };
+        let batch = self.keys[owners.len()..].iter().take(batch_size).map(String::as_bytes);
+
+        match table {
+            Table::Bounded(bounded) => {
+                let keys: Vec<&[u8]> = self.keys.iter().map(String::as_bytes).collect();
+                *owners =
+                    bounded.place(&keys, 1).iter().map(|placed| placed.first().copied().unwrap_or(NO_OWNER)).collect();
+            }
+            Table::Keyed(table) => {
+                owners.extend(batch.map(|key| table.owners(key, 1).first().copied().unwrap_or(NO_OWNER)))
+            }
+            Table::Jump(buckets) => {
+                let hash = hash_of(membership);
+                owners.extend(batch.map(|key| jump::bucket(mix(u64::from(hash.of(key))), *buckets)));
+            }
+        }
+    }
+
+    fn row(&self, scheme: PlacementScheme) -> Row {
         let [before, after] = &self.owners;
         let name = |side: usize, owner: u32| self.sides[side].servers.get(owner as usize).map(|(name, _)| name);
-        let same = |(&was, &is): (&u32, &u32)| match way {
+        let same = |(&was, &is): (&u32, &u32)| match scheme {
             // Jump hash identifies buckets by number, not by name.
             PlacementScheme::Jump => was == is,
-            _ => name(0, was) == name(1, is),
+            _ => name(BEFORE, was) == name(AFTER, is),
         };
         let moved = before.iter().zip(after).filter(|pair| !same(*pair)).count() as u32;
-        let servers = &self.sides[1].servers;
+
+        let servers = &self.sides[AFTER].servers;
         let mut counts = vec![0u64; servers.len()];
         for &owner in after {
             if let Some(count) = counts.get_mut(owner as usize) {
                 *count += 1;
             }
         }
-        let all: u64 = servers.iter().map(|(_, weight)| u64::from(*weight)).sum();
-        let load_ppm = |(count, (_, weight)): (&u64, &(String, u32))| {
-            // Modulo and jump hash ignore weights, but every scheme is measured against the same
-            // weighted share.
-            count * 1_000_000 * all / (KEYS as u64 * u64::from((*weight).max(1)))
-        };
-        let max_ppm = counts.iter().zip(servers).map(load_ppm).max().unwrap_or(0);
-        Row { way, max_ppm: max_ppm.min(u64::from(u32::MAX)) as u32, moved }
+
+        // Modulo and jump hash ignore weights, but every scheme is measured against the same weighted share.
+        let total = total_weight(&self.sides[AFTER]);
+        let mut max_ppm = 0;
+        for (count, &(_, weight)) in counts.iter().zip(servers) {
+            max_ppm = max_ppm.max(count * 1_000_000 * total / (KEYS as u64 * u64::from(weight.max(1))));
+        }
+        Row { way: scheme, max_ppm: max_ppm.min(u64::from(u32::MAX)) as u32, moved }
     }
 }
 
@@ -240,14 +255,15 @@ fn hash_of(of: &Membership) -> HashKind {
     HashKind::ALL.into_iter().find(|kind| kind.name() == of.hash).unwrap_or(HashKind::Sha1)
 }
 
-fn table(way: PlacementScheme, of: &Membership) -> Table {
-    let (hash, nodes) =
-        (hash_of(of), || of.servers.iter().map(|(id, weight)| Node::new(of.hashed_name(id), *weight)).collect());
+fn table(scheme: PlacementScheme, of: &Membership) -> Table {
+    let hash = hash_of(of);
+    let nodes = || of.servers.iter().map(|(id, weight)| Node::new(of.hashed_name(id), *weight)).collect();
     let weighted = of.servers.iter().any(|(_, weight)| *weight != 1);
     let spot = |&(place, index, token): &(usize, u32, u32)| {
         of.servers.get(place).map(|(id, _)| Spot { name: of.hashed_name(id).to_owned(), index, token })
     };
-    match way {
+
+    match scheme {
         PlacementScheme::Ring => {
             let spots: Vec<Spot> = of.moved.iter().filter_map(spot).collect();
             Table::Keyed(Box::new(Ring::with_spots(nodes(), hash, of.vnodes, &spots)))

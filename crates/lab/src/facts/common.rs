@@ -63,8 +63,12 @@ impl Sources<'_> {
         }
 
         if !has_own {
-            let running = self.scene.cards.iter().filter(|card| is_running(self.net, NodeId(card.node as u32)));
-            findings.extend(running.flat_map(|card| [self.leader(card), self.status(card)]).flatten());
+            for card in &self.scene.cards {
+                if is_running(self.net, NodeId(card.node as u32)) {
+                    findings.extend(self.leader(card));
+                    findings.extend(self.status(card));
+                }
+            }
         }
     }
 
@@ -126,6 +130,7 @@ impl Sources<'_> {
             Service::Degraded => (Rank::Service, format!("Your {kind} got a degraded answer.")),
             Service::Failed => (Rank::Service, format!("Your {kind} failed.")),
         };
+
         let reason = state.outcome.reason_naming(self.names.of(request.client));
         let reason = if result.service == Service::Served { None } else { reason };
         let finding = Finding::new(REQUEST, rank, Explanation::new(title, sentence(&reason.unwrap_or_default())));
@@ -135,27 +140,19 @@ impl Sources<'_> {
 
     fn trouble(&self, service: &ServiceReport) -> Option<Finding> {
         let (kind, noun) = service.trouble()?;
+        let failures = format!("Not every {noun} succeeded.");
         let (rank, past, counterfactual) = match kind {
-            TroubleKind::Outage => {
-                (Rank::Service, "Service stopped for a while.".to_owned(), "service would have stopped")
-            }
-            TroubleKind::Failures => (Rank::Service, format!("Not every {noun} succeeded."), "some work would fail"),
-            TroubleKind::Degraded => {
-                (Rank::Service, "Service was degraded for a while.".to_owned(), "service would be degraded")
-            }
-            TroubleKind::Stuck => (Rank::Service, "Work was stuck for a while.".to_owned(), "work would be stuck"),
-            TroubleKind::Backlog => {
-                (Rank::Service, "Work piled up for a while.".to_owned(), "there would be a backlog")
-            }
-            TroubleKind::Slow => {
-                (Rank::Figure, "Clients had to wait for a while.".to_owned(), "clients would wait longer")
-            }
-            TroubleKind::Unavailable => {
-                (Rank::Figure, "Service was at risk for a while.".to_owned(), "new work could fail")
-            }
+            TroubleKind::Outage => (Rank::Service, "Service stopped for a while.", "service would have stopped"),
+            TroubleKind::Failures => (Rank::Service, failures.as_str(), "some work would fail"),
+            TroubleKind::Degraded => (Rank::Service, "Service was degraded for a while.", "service would be degraded"),
+            TroubleKind::Stuck => (Rank::Service, "Work was stuck for a while.", "work would be stuck"),
+            TroubleKind::Backlog => (Rank::Service, "Work piled up for a while.", "there would be a backlog"),
+            TroubleKind::Slow => (Rank::Figure, "Clients had to wait for a while.", "clients would wait longer"),
+            TroubleKind::Unavailable => (Rank::Figure, "Service was at risk for a while.", "new work could fail"),
         };
+
         // A caption may stay while more work fails, so it gives no count.
-        let title = if kind == TroubleKind::Failures { past.clone() } else { sentence(&service.brief(self.names)) };
+        let title = if kind == TroubleKind::Failures { past.to_owned() } else { sentence(&service.brief(self.names)) };
         let explanation = Explanation::new(title, sentence(&service.reason(self.names)));
         Some(Finding::new(TROUBLE, rank, explanation).keyed(kind as u64).in_past(past).in_twin(counterfactual))
     }

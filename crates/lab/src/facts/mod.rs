@@ -2,6 +2,9 @@
 //!
 //! Answers compare the [`Facts`] of a run with those of a twin that lacks the user's move. Most facts are derived for every lab,
 //! from its ledger, checks and scene. A lab adds [`Finding`]s in its own terms.
+//!
+//! `common` derives the findings that every lab has, `node` explains a selected node, and `repair` offers a button for a fault.
+//! `moves` and `request` follow the user's commands.
 
 pub(crate) mod common;
 mod finding;

@@ -28,9 +28,13 @@ pub struct RequestResult {
 impl FollowedRequest {
     /// Finds the work that a request command at `client` has just begun, if it is a client's work.
     pub(crate) fn begun(ledger: &ClientLedger, client: NodeId, step: u64, time_us: u64) -> Option<Self> {
-        let waiting = ledger.waiting(client).last().filter(|&(.., began_us)| began_us == time_us);
-        let ended = ledger.completions().iter().rfind(|it| it.flow.client == client && it.latency_us == 0);
-        let (id, kind) = waiting.map(|(id, kind, _)| (id, kind)).or(ended.map(|it| (it.id, it.flow.kind)))?;
+        let (id, kind) = match ledger.waiting(client).last() {
+            Some((id, kind, began_us)) if began_us == time_us => (id, kind),
+            _ => {
+                let ended = ledger.completions().iter().rfind(|it| it.flow.client == client && it.latency_us == 0)?;
+                (ended.id, ended.flow.kind)
+            }
+        };
         Some(Self { client, kind, step, id, result: None })
     }
 

@@ -154,7 +154,7 @@ pub struct Progress {
 
 impl Progress {
     /// The progress at the start of a run. `actions` are the buttons of the opening prompt.
-    pub const fn new(actions: &'static [Action], hints: &'static [Hint], servers: u32) -> Self {
+    pub(crate) const fn new(actions: &'static [Action], hints: &'static [Hint], servers: u32) -> Self {
         Self {
             hints,
             servers,
@@ -197,18 +197,18 @@ impl Progress {
 
     /// The trigger of the next hint. It is `None` while the current step waits for the user, so that the lab's own workload
     /// cannot complete a step for them.
-    pub fn awaits(&self) -> Option<Predicate> {
+    pub(crate) fn awaits(&self) -> Option<Predicate> {
         let waits_for_user = !self.actions.is_empty() && !self.has_acted && !self.next_repeats_action();
         if waits_for_user || self.triggered.is_some() { None } else { self.next_hint().map(|hint| hint.when) }
     }
 
     /// Records that the user gave a command.
-    pub const fn record_command(&mut self) {
+    pub(crate) const fn record_command(&mut self) {
         self.has_acted = true;
     }
 
     /// Shows the next hint.
-    pub fn reach(&mut self, cast: Cast, step: u64, time_us: u64) {
+    pub(crate) fn reach(&mut self, cast: Cast, step: u64, time_us: u64) {
         self.has_acted = self.has_acted && self.next_repeats_action();
         self.actions = self.next_hint().map_or(&[], |hint| hint.actions);
         self.shown_us = time_us;
@@ -227,8 +227,12 @@ impl Progress {
 
     /// The cast with these leaders and a client for each.
     pub fn cast_of(&self, net: &Net, [old, new]: [Option<(NodeId, u64)>; 2]) -> Cast {
-        let clients = [(old, new), (new, old)].map(|(own, rival)| self.client_of(net, own?.0, rival?.0));
-        Cast { old, new, clients, ..Cast::default() }
+        let mut cast = Cast { old, new, ..Cast::default() };
+        if let (Some((old, _)), Some((new, _))) = (old, new) {
+            cast.old_client = self.client_of(net, old, new);
+            cast.new_client = self.client_of(net, new, old);
+        }
+        cast
     }
 
     /// The last running client that reaches `server`, and not `rival` if that is another node.
@@ -248,7 +252,7 @@ impl Progress {
     }
 
     /// Whether a node lacks two-way links to a majority of the servers, counting itself.
-    pub fn is_cut_off(&self, net: &Net, node: NodeId) -> bool {
+    pub(crate) fn is_cut_off(&self, net: &Net, node: NodeId) -> bool {
         let servers = || net.node_ids().filter(|other| other.0 < self.servers);
         let reached = servers().filter(|&other| other == node || net.link_up(node, other) && net.link_up(other, node));
         2 * reached.count() <= servers().count()

@@ -1,8 +1,12 @@
 //! Lab metadata, as printed by `list` and shown on the page. It does not depend on any algorithm's types.
+//!
+//! [`LabInfo`] is the root, and a [`RunConfig`] adds a run's variant and settings to it. [`hints`] are the guide, and each waits
+//! for a [`predicate`]. [`scenario`] has a lab's words in scenarios, and [`pace`] its display times.
 
 pub mod hints;
 pub mod pace;
 pub mod predicate;
+mod run_config;
 pub mod scenario;
 pub(crate) mod verdict;
 
@@ -10,6 +14,8 @@ use serde_json::Value;
 use sim::{NodeId, Stamped};
 use view::lens::LensKind;
 use view::{PaneInfo, Picture};
+
+pub use run_config::RunConfig;
 
 use crate::commands::Schema;
 use crate::commands::builders::TimedCommand;
@@ -20,7 +26,6 @@ use crate::input::error::InputError;
 use crate::input::given::GivenField;
 use crate::input::identifiers::IdentifierInfo;
 use crate::input::names::Names;
-use crate::input::params::Settings;
 use crate::input::params::{ParamInfo, Setting};
 use crate::input::sites::SiteProbe;
 
@@ -233,7 +238,8 @@ impl LabInfo {
     #[must_use]
     pub const fn card(&self) -> Card {
         let Self { id, title, aliases, family, summary, topics, variants, .. } = *self;
-        let (mut bugs, mut at) = (0, 0);
+        let mut bugs = 0;
+        let mut at = 0;
         while at < variants.len() {
             bugs += matches!(variants[at].kind, VariantKind::Bug) as usize;
             at += 1;
@@ -354,16 +360,6 @@ macro_rules! lenses {
             LensKind::Story,
         ]
     }};
-}
-
-/// A run's lab, variant and settings.
-#[derive(Clone, Copy, Debug)]
-pub struct RunConfig<'a> {
-    /// The lab.
-    pub info: &'static LabInfo,
-    /// The selected variant.
-    pub variant: &'static VariantInfo,
-    pub(crate) settings: &'a Settings,
 }
 
 /// Opens a probe for some settings, a seed and commands.

@@ -32,8 +32,10 @@ pub fn alternatives(given: &str, known: &[&str]) -> String {
     if all.len() <= LIST_BYTES_MAX {
         return all;
     }
+
     let first = closest(given, known).unwrap_or(known[0]);
-    let (mut list, mut left_out) = (first.to_owned(), 0);
+    let mut list = first.to_owned();
+    let mut left_out = 0;
     for name in known.iter().filter(|&&name| name != first) {
         if left_out == 0 && list.len() + name.len() < LIST_BYTES_MAX {
             list.push_str(", ");
@@ -43,6 +45,11 @@ pub fn alternatives(given: &str, known: &[&str]) -> String {
         }
     }
     if left_out == 0 { list } else { format!("{list} and {left_out} more") }
+}
+
+/// Whether a character can disturb the text around it: a control, a line or paragraph separator, or a bidirectional override.
+pub(super) fn is_control(character: char) -> bool {
+    character.is_control() || matches!(character, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 /// An error in user input: a location and a message.
@@ -114,11 +121,7 @@ pub struct OneLine<'a>(pub &'a str);
 impl fmt::Display for OneLine<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for character in self.0.chars().take(QUOTED_MAX) {
-            // Line and paragraph separators are not control characters, but they also break lines.
-            let breaks = character.is_control() || matches!(character, '\u{2028}' | '\u{2029}');
-            // A bidirectional override would mirror the rest of the message.
-            let mirrors = matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-            f.write_char(if breaks || mirrors { ' ' } else { character })?;
+            f.write_char(if is_control(character) { ' ' } else { character })?;
         }
         if self.0.chars().nth(QUOTED_MAX).is_some() { f.write_str("…") } else { Ok(()) }
     }

@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 use sim::NodeId;
 
 use crate::input::error::{InputError, Quoted};
-use crate::input::json::kind_of;
+use crate::input::json::{kind_of, object};
 use crate::input::names::Names;
 
 /// One part of a node's given state.
@@ -124,8 +124,4 @@ impl Given {
         }
         nodes
     }
-}
-
-fn object(value: &Value) -> Result<&Map<String, Value>, InputError> {
-    value.as_object().ok_or_else(|| InputError::expected("", "an object", kind_of(value)))
 }

@@ -10,7 +10,7 @@ use crate::input::params::{IDENTIFIERS_KEY, Settings};
 pub const IDENTIFIER_MAX: u32 = 65_535;
 
 /// The longest list of identifiers.
-pub const IDENTIFIERS_MAX: usize = 96;
+const IDENTIFIERS_MAX: usize = 96;
 
 /// The description of a lab's setting `identifiers`.
 #[derive(Clone, Copy, Debug)]

@@ -23,7 +23,10 @@ pub fn parse(text: &[u8], otherwise: &str) -> Result<Value, InputError> {
 /// one per line, span several lines, or be the items of an array.
 pub fn each(text: &str, sink: &mut dyn FnMut(usize, Value) -> Result<(), InputError>) -> Result<(), InputError> {
     let at_line = |line: usize, problem: String| InputError::new(format!("line {line}"), problem);
-    let (mut at, mut line, mut array_line) = (0, 1, None);
+    let mut at = 0;
+    let mut line = 1;
+    let mut array_line = None;
+
     while let Some(next) = text[at..].chars().next() {
         let mut length = next.len_utf8();
         match next {
@@ -43,6 +46,7 @@ pub fn each(text: &str, sink: &mut dyn FnMut(usize, Value) -> Result<(), InputEr
         line += line_breaks(&text[at..at + length]);
         at += length;
     }
+
     array_line.map_or(Ok(()), |line| Err(at_line(line, "not JSON: a closing ] is missing".into())))
 }
 
@@ -163,12 +167,11 @@ impl<'a> Fields<'a> {
 
     /// Reads an optional signed integer between `min` and `max`.
     pub fn signed(&mut self, key: &'static str, min: i64, max: i64) -> Result<Option<i64>, InputError> {
-        self.get(key)
-            .map(|value| match value.as_i64() {
-                Some(number) if (min..=max).contains(&number) => Ok(number),
-                _ => Err(InputError::expected(key, format!("a whole number from {min} to {max}"), value)),
-            })
-            .transpose()
+        let Some(value) = self.get(key) else { return Ok(None) };
+        match value.as_i64() {
+            Some(number) if (min..=max).contains(&number) => Ok(Some(number)),
+            _ => Err(InputError::expected(key, format!("a whole number from {min} to {max}"), value)),
+        }
     }
 
     /// Reads a boolean, or returns `default` if the field is absent.
@@ -223,6 +226,16 @@ pub fn whole(value: &Value, max: u64) -> Result<u64, InputError> {
         Some(number) if number <= max => Ok(number),
         _ => Err(InputError::expected("", format!("a whole number from 0 to {max}"), value)),
     }
+}
+
+/// Reads a list. `place` is the location of the error.
+pub(crate) fn list<'a>(value: &'a Value, place: &str) -> Result<&'a [Value], InputError> {
+    value.as_array().map(Vec::as_slice).ok_or_else(|| InputError::expected(place, "a list", kind_of(value)))
+}
+
+/// Reads an object whose keys are not known in advance.
+pub(crate) fn object(value: &Value) -> Result<&Map<String, Value>, InputError> {
+    value.as_object().ok_or_else(|| InputError::expected("", "an object", kind_of(value)))
 }
 
 /// Formats a value on one line, with a space after commas and colons: `{"put": ["x", 1]}`.

@@ -1,4 +1,7 @@
 //! Reads and validates a run's input: settings, names, sites and given state. Every error names its place.
+//!
+//! [`params`], [`names`], [`identifiers`], [`sites`] and [`given`] each hold one kind of input. [`text`] decodes files, [`json`]
+//! reads objects strictly, and all fail with an [`error::InputError`].
 
 pub mod error;
 pub mod given;

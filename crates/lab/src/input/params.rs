@@ -162,32 +162,36 @@ impl ParamInfo {
 
     /// Parses a setting from text, as in `--set key=value` or a page address.
     pub fn parse(&self, text: &str) -> Result<Setting, InputError> {
-        let number = |text: &str| text.trim().parse::<u64>().ok();
-        let word = |words: &[(&str, &str)]| {
-            let index = words.iter().position(|(word, _)| *word == text.trim());
-            index.map(|index| Setting::number(index as u64)).or_else(|| number(text).map(Setting::number))
-        };
         let setting = match (self.shape, text.split_once("..")) {
-            (Shape::Switch, _) => word(&[("off", ""), ("on", "")]),
-            (Shape::Choice(words), _) => word(words),
-            (_, None) => number(text).map(Setting::number),
-            (Shape::Range, Some((low, high))) => number(low).zip(number(high)).map(|(low, high)| Setting { low, high }),
+            (Shape::Switch, _) => self.parse_choice(text, &[("off", ""), ("on", "")]),
+            (Shape::Choice(words), _) => self.parse_choice(text, words),
+            (_, None) => parse_number(text).map(Setting::number),
+            (Shape::Range, Some((low, high))) => {
+                parse_number(low).zip(parse_number(high)).map(|(low, high)| Setting { low, high })
+            }
             (Shape::Number, Some(_)) => None,
         };
-        // Choices and switches also accept an index, but error messages do not mention that.
-        let fits = |setting: &Setting| setting.high <= self.max || self.choices().is_empty();
-        let setting = setting.filter(fits).ok_or_else(|| {
-            let expected = match self.shape {
-                Shape::Number => "a whole number".to_owned(),
-                Shape::Range => "a whole number or a range like 5..15".to_owned(),
-                Shape::Switch => "on or off".to_owned(),
-                Shape::Choice(words) => {
-                    format!("one of {}", words.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(", "))
-                }
-            };
-            self.expected(&expected, Quoted(text))
-        })?;
-        self.check(setting)
+        self.check(setting.ok_or_else(|| self.expected(&self.describe_values(), Quoted(text)))?)
+    }
+
+    /// Choices and switches also accept an index, but error messages do not mention that.
+    fn parse_choice(&self, text: &str, words: &[(&str, &str)]) -> Option<Setting> {
+        let index = match words.iter().position(|(word, _)| *word == text.trim()) {
+            Some(index) => index as u64,
+            None => parse_number(text)?,
+        };
+        (index <= self.max).then_some(Setting::number(index))
+    }
+
+    fn describe_values(&self) -> String {
+        match self.shape {
+            Shape::Number => "a whole number".to_owned(),
+            Shape::Range => "a whole number or a range like 5..15".to_owned(),
+            Shape::Switch => "on or off".to_owned(),
+            Shape::Choice(words) => {
+                format!("one of {}", words.iter().map(|(word, _)| *word).collect::<Vec<_>>().join(", "))
+            }
+        }
     }
 
     /// Reads a setting from JSON.
@@ -201,18 +205,14 @@ impl ParamInfo {
 
     /// Fails for a setting that is empty or out of bounds.
     pub(crate) fn check(&self, setting: Setting) -> Result<Setting, InputError> {
-        let Self { min, max, unit, .. } = self;
-        if setting.low > setting.high {
-            return Err(
-                self.error(&format!("{}..{} is empty; the smaller number comes first", setting.low, setting.high))
-            );
+        let Setting { low, high } = setting;
+        if low > high {
+            return Err(self.error(&format!("{low}..{high} is empty; the smaller number comes first")));
         }
-        if setting.low < *min || setting.high > *max {
-            let given = if setting.low == setting.high {
-                setting.low.to_string()
-            } else {
-                format!("{}..{}", setting.low, setting.high)
-            };
+
+        let Self { min, max, unit, .. } = *self;
+        if low < min || high > max {
+            let given = if low == high { low.to_string() } else { format!("{low}..{high}") };
             let unit = if unit.is_empty() { String::new() } else { format!(" {unit}") };
             return Err(self.error(&format!("{given} is out of range; it takes {min} to {max}{unit}")));
         }
@@ -228,18 +228,14 @@ impl ParamInfo {
     }
 }
 
+fn parse_number(text: &str) -> Option<u64> {
+    text.trim().parse().ok()
+}
+
 /// The message latency per unit of distance on the stage. Any lab can offer it: the simulator applies it, and the
 /// algorithm never sees it.
-pub const DISTANCE: ParamInfo = ParamInfo {
-    key: "distance-us",
-    title: "Latency per unit of distance (0 = off)",
-    shape: Shape::Number,
-    default: Setting::number(0),
-    min: 0,
-    max: 1_000,
-    unit: "µs",
-    live: true,
-};
+pub const DISTANCE: ParamInfo =
+    ParamInfo { live: true, ..number("distance-us", "Latency per unit of distance (0 = off)", 0, (0, 1_000), "µs") };
 
 /// The value that the page's switch gives [`DISTANCE`] unless the lab has its own. With the default layout, it gives
 /// roughly the default latency.
@@ -316,10 +312,12 @@ impl Settings {
     /// Serializes the explicit settings, in the order of `params`.
     #[must_use]
     pub fn to_json(&self, params: &[ParamInfo]) -> Value {
-        let given = params.iter().filter_map(|param| {
-            self.given.get(param.key).map(|&setting| (param.key.to_owned(), param.to_json(setting)))
-        });
-        let mut settings: serde_json::Map<String, Value> = given.collect();
+        let mut settings = serde_json::Map::new();
+        for param in params {
+            if let Some(&setting) = self.given.get(param.key) {
+                settings.insert(param.key.to_owned(), param.to_json(setting));
+            }
+        }
 
         if !self.identifiers.is_empty() {
             let numbers: Vec<String> = self.identifiers.iter().map(u32::to_string).collect();
@@ -344,26 +342,9 @@ pub(crate) fn find<'a>(params: &'a [ParamInfo], key: &str) -> Result<&'a ParamIn
 mod tests {
     use super::*;
 
-    const LATENCY: ParamInfo = ParamInfo {
-        key: "latency-ms",
-        title: "One-way latency",
-        shape: Shape::Range,
-        default: Setting { low: 5, high: 15 },
-        min: 0,
-        max: 1_000,
-        unit: "ms",
-        live: false,
-    };
-    const NODES: ParamInfo = ParamInfo {
-        key: "nodes",
-        title: "Servers",
-        shape: Shape::Number,
-        default: Setting::number(5),
-        min: 3,
-        max: 9,
-        unit: "",
-        live: false,
-    };
+    const LATENCY: ParamInfo =
+        ParamInfo { shape: Shape::Range, ..number("latency-ms", "Latency", 5, (0, 1_000), "ms") };
+    const NODES: ParamInfo = number("nodes", "Servers", 5, (3, 9), "");
 
     #[test]
     fn ranges_and_numbers_are_read() {
@@ -390,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_named() {
+    fn an_error_names_the_parameter_and_its_valid_values() {
         let error = |param: ParamInfo, text: &str| param.parse(text).unwrap_err().to_string();
         assert_eq!(error(NODES, "12"), "set.nodes: 12 is out of range; it takes 3 to 9");
         assert_eq!(error(NODES, "3..5"), "set.nodes: expected a whole number, found \"3..5\"");

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-use crate::input::error::InputError;
+use crate::input::error::{InputError, is_control};
 
 const BOM: char = '\u{feff}';
 
@@ -44,6 +44,7 @@ pub fn decode(bytes: &[u8]) -> Result<Decoded, InputError> {
     };
     let problem = "is not text in UTF-8 or UTF-16; unpack it, or save it as UTF-8";
     let Decoded { text, legacy_line } = decoded.ok_or_else(|| InputError::new("", problem))?;
+
     let text = match normalize(&text) {
         Cow::Borrowed(_) => text,
         Cow::Owned(changed) => changed,
@@ -69,7 +70,9 @@ fn utf8(bytes: &[u8]) -> Option<Decoded> {
     if bytes.contains(&0) {
         return None;
     }
-    let (mut text, mut legacy_line) = (String::new(), None);
+
+    let mut text = String::new();
+    let mut legacy_line = None;
     for run in bytes.chunk_by(|a, b| a.is_ascii() == b.is_ascii()) {
         if let Ok(valid) = str::from_utf8(run) {
             text.push_str(valid);
@@ -95,7 +98,9 @@ pub fn normalize(text: &str) -> Cow<'_, str> {
     if !text.contains('\r') && !text.contains(BOM) {
         return text.into();
     }
-    let (mut out, mut returns) = (String::with_capacity(text.len()), 0);
+
+    let mut out = String::with_capacity(text.len());
+    let mut returns = 0;
     for character in text.chars() {
         match character {
             '\r' => {
@@ -120,7 +125,7 @@ pub fn escape_controls(text: &str) -> String {
     for character in text.chars() {
         if character == '\t' {
             out.push(' ');
-        } else if character.is_control() || matches!(character, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}') {
+        } else if is_control(character) {
             let _ = write!(out, "\\u{:04x}", u32::from(character));
         } else {
             out.push(character);
@@ -144,7 +149,7 @@ pub fn isolate(text: &str) -> String {
 /// Whether a name has a line break, or a control character that could disturb the text around it.
 #[must_use]
 pub fn has_controls(name: &str) -> bool {
-    name.chars().any(|it| it.is_control() || matches!(it, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}'))
+    name.chars().any(is_control)
 }
 
 #[cfg(test)]

@@ -3,9 +3,13 @@
 //! [`routine`], [`event`] and [`milestone`] take an action and make the acting node its subject:
 //! `event(format!("votes for {candidate}")).because("its log is up to date")` reads
 //! "n1 votes for n5: its log is up to date". The parts stay separate until the sentence is displayed.
+//!
+//! [`commands`] narrates the steps that are the same in every lab, and [`record`] holds a step with its narration.
 
 pub mod commands;
+mod format;
 pub mod record;
+mod words;
 
 use sim::{Protocol, Record};
 use view::lens::annotation::Annotation;
@@ -143,7 +147,7 @@ impl Narration {
     }
 
     /// Fills in the acting node as the subject, unless the lab chose another subject or none.
-    pub fn with_actor(mut self, name: &str) -> Self {
+    pub(crate) fn with_actor(mut self, name: &str) -> Self {
         self.parts = self.parts.into_iter().map(|part| part.with_actor(name)).collect();
         if self.by_actor { self.by(name) } else { self }
     }

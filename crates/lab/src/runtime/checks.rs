@@ -150,6 +150,7 @@ impl<L: Lab> Checks<L> {
         let model = L::Clients::default();
         let limits = model.limits(config, &across_sites(cluster, &L::Protocol::topology(config)));
         let ledger = ClientLedger::new(limits, Pace::of(info).window_us);
+
         let sources = Sources {
             oracle,
             model,
@@ -212,17 +213,18 @@ impl<L: Lab> Checks<L> {
 
     /// The state of the service at the world's time, if the lab has a workload.
     pub fn service(&self, world: &World<L::Protocol>) -> Option<ServiceReport> {
-        L::Clients::HAS_WORKLOAD.then(|| {
-            let at = At { step: world.step_count(), time_us: world.time_us() };
-            let ledger = self.ledger_at(at.time_us);
-            let miss = self.judge.miss_at(&ledger, at, &self.sources.outage_cause(world));
-            let find_cause = |flow| self.sources.find_cause(flow, Extent::Failures, world);
-            let report = ServiceReport::new(&ledger, at.time_us, L::Clients::UNIT, miss, &find_cause);
-            report.or_cause(&|flow| self.sources.find_far_node(flow, Extent::Failures, world)).with_faults(|flow| {
-                let bystanders: Vec<_> = ledger.clients().filter(|&client| client != flow.client).collect();
-                self.faults(world, &bystanders)
-            })
-        })
+        if !L::Clients::HAS_WORKLOAD {
+            return None;
+        }
+
+        let at = At { step: world.step_count(), time_us: world.time_us() };
+        let ledger = self.ledger_at(at.time_us);
+        let miss = self.judge.miss_at(&ledger, at, &self.sources.outage_cause(world));
+
+        let find_cause = |flow| self.sources.find_cause(flow, Extent::Failures, world);
+        let report = ServiceReport::new(&ledger, at.time_us, L::Clients::UNIT, miss, &find_cause);
+        let report = report.or_cause(&|flow| self.sources.find_far_node(flow, Extent::Failures, world));
+        Some(report.with_faults(|flow| self.faults(world, &ledger.clients_except(flow.client))))
     }
 
     /// The state of a node's work, if it has had any: its oldest unfinished work, or else a kind that could not be served now.
@@ -239,8 +241,8 @@ impl<L: Lab> Checks<L> {
         let cause = find_cause(flow);
         let is_long = |waited_us: &u64| *waited_us > ledger.window(now_us).length_us() / 2;
         let waited_us = oldest.map(|(.., began_us)| now_us - began_us).filter(is_long);
-        let bystanders: Vec<_> = ledger.clients().filter(|&other| other != client).collect();
-        Some(ClientState { kind: flow.kind, waited_us, cause, faults: self.faults(world, &bystanders) })
+        let faults = self.faults(world, &ledger.clients_except(client));
+        Some(ClientState { kind: flow.kind, waited_us, cause, faults })
     }
 
     /// The present faults, except those of `bystanders` and of unused links.
@@ -283,6 +285,7 @@ impl<L: Lab> Checks<L> {
         if matches!(command, Command::Link { .. } | Command::Message { .. } | Command::Set { .. } | Command::HealAll) {
             self.sources.delayed_until_us = Some(record.time_us);
         }
+
         let is_on_links = matches!(
             command,
             Command::Cut { .. }
@@ -301,9 +304,11 @@ impl<L: Lab> Checks<L> {
     /// A command that can begin or end work.
     fn observe_other_command(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
         let Event::Command(command) = &record.event else { return };
-        let (sources, ledger) = (&mut self.sources, &mut self.ledger);
+        let sources = &mut self.sources;
+        let ledger = &mut self.ledger;
         let wanted = |ledger: &ClientLedger| ledger.totals().ended() + ledger.totals().waiting;
         let wanted_before = wanted(ledger);
+
         sources.model.observe(record, world, &sources.oracle, ledger);
         match *command {
             Command::Crash(node) if !L::Clients::SURVIVES_CRASH => ledger.abandon(node),
@@ -311,6 +316,7 @@ impl<L: Lab> Checks<L> {
             Command::Disk { .. } => sources.has_backlog = true,
             _ => {}
         }
+
         if matches!(command, Command::Set { .. } | Command::Request { .. }) || sources.distances.role().is_implied() {
             ledger.set_limits(sources.limits(world));
         }
@@ -327,6 +333,7 @@ impl<L: Lab> Checks<L> {
         if matches!(record.event, Event::Command(Command::Set { .. })) {
             self.ledger.restart_window(record.time_us);
         }
+
         if !self.keeps_ledger {
             return;
         }
@@ -360,6 +367,7 @@ impl<L: Lab> Observer<L::Protocol> for Checks<L> {
         if !self.keeps_ledger {
             return;
         }
+
         let at = At::of(record);
         let previous_us = self.ledger.advance(at.time_us);
         if matches!(record.event, Event::Command(_)) {
@@ -370,6 +378,7 @@ impl<L: Lab> Observer<L::Protocol> for Checks<L> {
             self.judge.before_event(&mut self.ledger, at, io_wait_us, &self.sources.outage_cause(world));
             self.sources.model.observe(record, world, &self.sources.oracle, &mut self.ledger);
         }
+
         if self.sources.has_backlog && matches!(record.event, Event::Command(_) | Event::Synced(_)) {
             self.observe_backlogs(record, world);
         }

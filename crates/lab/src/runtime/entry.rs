@@ -2,10 +2,10 @@
 
 use check::FaultModel;
 use serde_json::Value;
-use sim::Stamped;
+use sim::{Protocol, Stamped};
 
 use crate::clients::{self, ServiceLimits};
-use crate::commands::ops::OpInfo;
+use crate::commands::ops::{self, OpInfo};
 use crate::definition::{ClientModel, Lab, RunConfig, Setup};
 use crate::info::LabInfo;
 use crate::input::error::InputError;
@@ -14,7 +14,7 @@ use crate::input::names::Names;
 use crate::runtime::erased::scopes::Scopes;
 #[cfg(not(target_family = "wasm"))]
 use crate::runtime::erased::sweeps::{self, SeedOptions, SweepOutcome};
-use crate::runtime::erased::{self, Opened, read_op};
+use crate::runtime::erased::{self, Opened};
 
 /// Opens a run from its configuration, seed and commands.
 pub type Open = fn(RunConfig<'_>, u64, &[Stamped<Value>]) -> Result<Opened, InputError>;
@@ -71,7 +71,7 @@ impl Entry {
             open: erased::open::<L>,
             names: |run_config| Setup::<L>::of(run_config).names.into(),
             read_system: None,
-            check_op: |op, names, known| read_op::<L>(op, names, known).map(|_| ()),
+            check_op: |op, names, known| ops::read::<<L::Protocol as Protocol>::Op>(op, names, known).map(|_| ()),
             #[cfg(not(target_family = "wasm"))]
             fault_model: |run_config| Setup::<L>::of(run_config).fault_model,
             is_sound: L::is_sound,

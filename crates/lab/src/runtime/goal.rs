@@ -48,6 +48,7 @@ impl Goal {
         let titles = reached.clone().map(|(hint, cast)| cast.fill(hint.title, names).unwrap_or_default());
         let mut done: Vec<String> = std::iter::once(prompt_title.to_owned()).chain(titles).collect();
         let title = done.pop().unwrap_or_default();
+
         let last = reached.next_back();
         let (text, actions, cast, tour) = match last {
             Some((hint, cast)) => (hint.text, hint.actions, *cast, hint.tour),
@@ -55,15 +56,14 @@ impl Goal {
         };
         let (pressed, watch) = progress.pressed.map_or(("", ""), |action| (action.label, action.watch));
         let text = if watch.is_empty() { text } else { watch };
+
         let resolver = Resolver { params: info.params, names, cast };
+        let buttons = actions.iter().filter_map(|action| Some((action.label, button_commands(action, &resolver)?)));
         Self {
             count: progress.hints.len() + 1,
             title,
             text: cast.fill(text, names).unwrap_or_default(),
-            actions: actions
-                .iter()
-                .filter_map(|action| Some((action.label, button_commands(action, &resolver)?)))
-                .collect(),
+            actions: buttons.collect(),
             pressed,
             tour,
             done,
@@ -90,6 +90,7 @@ fn named_command(command: Command<ErasedOp>, resolver: &Resolver<'_>) -> Option<
     let name = |node: NodeId| resolver.names.of(node).to_owned();
     let names = |nodes: Vec<NodeId>| nodes.into_iter().map(name).collect();
     let link = |from, to, both| LinkRef { from: name(from), to: name(to), both };
+
     Some(match command {
         Command::Request { node, op } => {
             let args = op.args.into_iter().map(|arg| match arg {

@@ -100,7 +100,7 @@ impl Summary {
     pub fn status(&self, harm: HarmAge) -> Option<SummaryLine> {
         let trouble = self.service.as_ref().filter(|line| line.severity > Severity::Ok);
         match (harm, trouble, &self.safety) {
-            (HarmAge::Earlier, Some(trouble), _) => Some(trouble.clone()),
+            (HarmAge::None | HarmAge::Earlier, Some(trouble), _) => Some(trouble.clone()),
             (HarmAge::Earlier, None, Some(safety)) if safety.severity > Severity::Ok => {
                 let brief = match safety.severity {
                     Severity::Violated => safety.brief.replacen("Violated", "Violated earlier", 1),
@@ -108,7 +108,6 @@ impl Summary {
                 };
                 Some(SummaryLine { brief, ..safety.clone() })
             }
-            (HarmAge::None, Some(trouble), _) => Some(trouble.clone()),
             _ => self.worst_line(),
         }
     }
@@ -119,8 +118,11 @@ impl Summary {
     }
 }
 
+fn line(severity: Severity, brief: &str, text: String) -> Option<SummaryLine> {
+    Some(SummaryLine { severity, text, brief: brief.to_owned() })
+}
+
 fn safety_line(verdicts: &[&VerdictState], damage: &Damage) -> Option<SummaryLine> {
-    let line = |severity, brief: &str, text| Some(SummaryLine { severity, text, brief: brief.to_owned() });
     let mut violated = verdicts.iter().filter(|verdict| verdict.status == "violated");
     if let Some(first) = violated.next() {
         let more = match violated.count() {
@@ -128,23 +130,19 @@ fn safety_line(verdicts: &[&VerdictState], damage: &Damage) -> Option<SummaryLin
             count => format!(" and {count} more"),
         };
         let damage = damage.describe().map(|damage| format!(" ({damage})")).unwrap_or_default();
-        return line(
-            Severity::Violated,
-            &format!("Violated: {}", first.name),
-            format!("Violated: {}{more}{damage}", first.name),
-        );
+        let brief = format!("Violated: {}", first.name);
+        return line(Severity::Violated, &brief, format!("{brief}{more}{damage}"));
     }
+
     if let Some(damage) = damage.describe() {
         let damage = crate::narration::commands::capital(&damage);
         return line(Severity::Warning, &damage, format!("{damage}, which this design allows"));
     }
+
     let always = || verdicts.iter().filter(|verdict| verdict.kind == "always");
     if let Some((name, why)) = always().find_map(|verdict| Some((verdict.name, verdict.suspended?))) {
-        return line(
-            Severity::Warning,
-            &format!("Not guaranteed: {name}"),
-            format!("“{name}” is not guaranteed: {why}"),
-        );
+        let brief = format!("Not guaranteed: {name}");
+        return line(Severity::Warning, &brief, format!("“{name}” is not guaranteed: {why}"));
     }
     match always().count() {
         0 => None,
@@ -160,10 +158,10 @@ fn service_line(
     damage: &Damage,
     names: &Names,
 ) -> Option<SummaryLine> {
-    let line = |severity, brief: &str, text| Some(SummaryLine { severity, text, brief: brief.to_owned() });
     let eventually = || verdicts.iter().filter(|verdict| verdict.kind == "eventually");
     let with_cause =
         |text: &str, why: &str| format!("{text}: {}", damage.faults.describe(names).as_deref().unwrap_or(why));
+
     // Once clients have work, their results say more than a suspended check does.
     let held_up = match eventually().find_map(|it| Some((it.name, it.suspended?))) {
         // A long link suspends deadlines, but holds nothing up.
@@ -175,6 +173,7 @@ fn service_line(
         }
         _ => damage.held_up.map(|(text, why)| ("Progress is on hold", with_cause(text, why))),
     };
+
     let card = damage.troubled_node.as_ref().map(|(node, status)| format!("{}: {status}", names.of(*node)));
     match (service, held_up) {
         (Some(service), _) if service.is_violated() && service.is_outage() => {

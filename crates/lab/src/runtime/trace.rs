@@ -18,8 +18,8 @@
 //! (`count`), `timer-set` (`timer`, `due_us`), `replied` and `refused` (`node`, `at_us`, `ordinal`: which
 //! request) and `noted` (`note`: the note's name).
 
-use serde_json::{Map, Value, json};
-use sim::{LossReason, NodeId};
+use serde_json::{Value, json};
+use sim::LossReason;
 
 use crate::commands::{self, write_message_id};
 use crate::info::LabInfo;
@@ -28,12 +28,6 @@ use crate::narration::record::{PlainEvent, PlainOutcome, PlainRecord};
 
 /// Serializes a record.
 pub fn event(record: &PlainRecord, names: &Names, info: &LabInfo) -> Value {
-    let mut map = Map::new();
-    let mut put = |key: &str, value: Value| drop(map.insert(key.into(), value));
-    let node = |node: Option<NodeId>| node.map_or(Value::Null, |node| names.of(node).into());
-    put("step", record.step.into());
-    put("time_us", record.time_us.into());
-    put("cause", record.cause.into());
     let what = match &record.event {
         PlainEvent::Boot(_) => "boot",
         PlainEvent::Deliver(..) => "deliver",
@@ -42,19 +36,23 @@ pub fn event(record: &PlainRecord, names: &Names, info: &LabInfo) -> Value {
         PlainEvent::Synced(_) => "synced",
         PlainEvent::Command(_) => "command",
     };
-    put("what", what.into());
-    put("node", node(record.node()));
+    let node = record.node().map(|node| names.of(node));
+    let mut value =
+        json!({"step": record.step, "time_us": record.time_us, "cause": record.cause, "what": what, "node": node});
+
     match &record.event {
         PlainEvent::Boot(_) | PlainEvent::Synced(_) => {}
         PlainEvent::Deliver(id, kind) | PlainEvent::Vanish(id, kind) => {
-            put("message", write_message_id(*id, names).into());
-            put("kind", (*kind).into());
+            value["message"] = write_message_id(*id, names).into();
+            value["kind"] = (*kind).into();
         }
-        PlainEvent::Timer(_, timer) => put("timer", (*timer).into()),
-        PlainEvent::Command(what) => put("command", commands::write_command(what, names, info.schema(), Value::clone)),
+        PlainEvent::Timer(_, timer) => value["timer"] = (*timer).into(),
+        PlainEvent::Command(what) => {
+            value["command"] = commands::write_command(what, names, info.schema(), Value::clone)
+        }
     }
-    put("outcomes", record.outcomes.iter().map(|outcome| self::outcome(outcome, names)).collect());
-    Value::Object(map)
+    value["outcomes"] = record.outcomes.iter().map(|outcome| self::outcome(outcome, names)).collect();
+    value
 }
 
 fn outcome(outcome: &PlainOutcome, names: &Names) -> Value {

@@ -8,7 +8,8 @@ mod role;
 
 use sim::{ClusterConfig, Command, LinkChange, Map, Net, NodeId, Presence};
 
-pub use role::{CommandRole, roles, without_upkeep};
+pub(crate) use role::without_upkeep;
+pub use role::{CommandRole, roles};
 use role::{RoleScanner, directions};
 
 use crate::commands::limits::SPAN_US_MAX;
@@ -250,9 +251,15 @@ impl Distances {
             let profile = net.link_profile(from, to);
             self.change(net, (from, to), stretch).applied_to(profile) != profile
         };
-        let mut outdated =
-            self.stretches.iter().filter(|&(&(a, b), &it)| is_outdated(a, b, it) || is_outdated(b, a, it));
-        outdated.find_map(|(&(a, b), _)| [a, b].into_iter().find(|&node| net.position(node).is_some()))
+
+        for (&(a, b), &stretch) in &self.stretches {
+            if (is_outdated(a, b, stretch) || is_outdated(b, a, stretch))
+                && let Some(moved) = [a, b].into_iter().find(|&node| net.position(node).is_some())
+            {
+                return Some(moved);
+            }
+        }
+        None
     }
 
     fn change(&self, net: &Net, (from, to): (NodeId, NodeId), stretch: Stretch) -> LinkChange {

@@ -89,7 +89,7 @@ pub fn roles<Op>(commands: &[Stamped<Op>]) -> Vec<CommandRole> {
 }
 
 /// Returns some of a run's commands without their upkeep, unless that is all there is.
-pub fn without_upkeep<Op: Clone>(commands: &[Stamped<Op>], range: Range<usize>) -> Vec<Stamped<Op>> {
+pub(crate) fn without_upkeep<Op: Clone>(commands: &[Stamped<Op>], range: Range<usize>) -> Vec<Stamped<Op>> {
     let roles = roles(&commands[..range.end]);
     let is_all_upkeep = roles[range.clone()].iter().all(|&role| role == CommandRole::Upkeep);
     let kept = range.filter(|&index| is_all_upkeep || roles[index] != CommandRole::Upkeep);

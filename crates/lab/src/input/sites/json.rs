@@ -5,12 +5,12 @@ use sim::NodeId;
 
 use super::{SERVERS_MAX, Sites};
 use crate::input::error::{InputError, Quoted};
-use crate::input::json::{Fields, kind_of};
+use crate::input::json::{Fields, kind_of, list, object};
 
 impl Sites {
     /// Reads the list of sites. Their servers must be n1, n2 and so on, without gaps.
     pub fn from_json(value: &Value) -> Result<Self, InputError> {
-        let items = value.as_array().ok_or_else(|| InputError::expected("sites", "a list", kind_of(value)))?;
+        let items = list(value, "sites")?;
         let within = |index: usize| move |error: InputError| error.within(&format!("sites[{index}]"));
 
         // A latency may name a later site.
@@ -19,8 +19,11 @@ impl Sites {
             sites.read_site(item).map_err(within(index))?;
         }
         for (index, item) in items.iter().enumerate() {
-            let result = item.get("latency_us").map_or(Ok(()), |latencies| sites.read_latencies(index, latencies));
-            result.map_err(|error| error.within("latency_us")).map_err(within(index))?;
+            let Some(latencies) = item.get("latency_us") else { continue };
+            sites
+                .read_latencies(index, latencies)
+                .map_err(|error| error.within("latency_us"))
+                .map_err(within(index))?;
         }
 
         sites.check_size().map_err(|error| error.within("sites"))?;
@@ -35,8 +38,7 @@ impl Sites {
         let mut fields = Fields::of(item, "a site")?;
         let site = self.add_site(fields.text("name")?)?;
 
-        let servers = fields.need("servers")?;
-        for id in servers.as_array().ok_or_else(|| InputError::expected("servers", "a list", kind_of(servers)))? {
+        for id in list(fields.need("servers")?, "servers")? {
             let server = read_server(id)?;
             if let Some(other) = self.list.iter().find(|other| other.servers.contains(&server)) {
                 return Err(InputError::new("servers", format!("n{} is already in {}", server.0 + 1, other.name)));
@@ -44,18 +46,17 @@ impl Sites {
             self.place(server, site);
         }
 
-        match fields.get("preferred") {
-            None | Some(Value::Bool(false)) => {}
-            Some(Value::Bool(true)) if self.preferred.is_none() => self.preferred = Some(site),
-            Some(Value::Bool(true)) => return Err(InputError::new("preferred", "only one site can be preferred")),
-            Some(other) => return Err(InputError::expected("preferred", "true or false", kind_of(other))),
+        if fields.flag("preferred", false)? && self.preferred.replace(site).is_some() {
+            return Err(InputError::new("preferred", "only one site can be preferred"));
         }
+
+        // Marks the field as known. It is read once all sites exist.
         fields.get("latency_us");
         fields.finish()
     }
 
     fn read_latencies(&mut self, site: usize, value: &Value) -> Result<(), InputError> {
-        for (name, latency) in value.as_object().ok_or_else(|| InputError::expected("", "an object", kind_of(value)))? {
+        for (name, latency) in object(value)? {
             let other = self.find(name)?;
             let latency_us =
                 latency.as_u64().ok_or_else(|| InputError::expected(name.as_str(), "a whole number", latency))?;

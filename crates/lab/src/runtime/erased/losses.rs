@@ -9,6 +9,11 @@ use view::{Loss, MessageShape};
 /// The maximum number of losses kept. The oldest are dropped first.
 const LOSSES_MAX: usize = 200;
 
+/// Positions along a route. The first two match `view::shapes::cut_mark`.
+const HALFWAY_PPM: u32 = 500_000;
+const NEAR_RECEIVER_PPM: u32 = 750_000;
+pub(super) const ARRIVED_PPM: u32 = 1_000_000;
+
 /// A message that was lost.
 #[derive(Clone, Debug)]
 pub struct Lost {
@@ -39,30 +44,23 @@ impl Losses {
         label: Option<String>,
         passed_ppm: Option<u32>,
     ) {
-        let (now_us, way_us) = (net.time_us(), net.longest_way_us(id.from, id.to));
-        // These positions match `view::shapes::cut_mark`.
+        let now_us = net.time_us();
+        let way_us = net.longest_way_us(id.from, id.to);
         let one_way_cut = !net.link_up(id.from, id.to) && net.link_up(id.to, id.from);
-        let at_ppm = passed_ppm.unwrap_or(if one_way_cut { 750_000 } else { 500_000 });
+        let at_ppm = passed_ppm.unwrap_or(if one_way_cut { NEAR_RECEIVER_PPM } else { HALFWAY_PPM });
         // A message that has waited for delivery by hand was still in front of its receiver.
-        let at_ppm = if net.is_manual() { at_ppm.min(750_000) } else { at_ppm };
+        let at_ppm = if net.is_manual() { at_ppm.min(NEAR_RECEIVER_PPM) } else { at_ppm };
         let flight_us = if passed_ppm.is_some() { 0 } else { way_us / 1_000 * u64::from(at_ppm) / 1_000 };
+
         self.0.retain(|lost| lost.look.end_us() > now_us);
         if self.0.len() == LOSSES_MAX {
             self.0.remove(0);
         }
+
         let (shape, hue) = look;
         let lost_us = now_us.saturating_add(flight_us);
-        let look = Loss {
-            from: 0,
-            to: 0,
-            shape,
-            hue,
-            lost_us,
-            at_ppm,
-            flight_us,
-            burst_us: way_us.saturating_mul(3) / 2,
-            label,
-        };
+        let burst_us = way_us.saturating_mul(3) / 2;
+        let look = Loss { from: 0, to: 0, shape, hue, lost_us, at_ppm, flight_us, burst_us, label };
         self.0.push(Lost { from: id.from, to: id.to, look });
     }
 }

@@ -1,8 +1,8 @@
 //! The type-erased interface between a session and its lab.
 //!
 //! [`Core`] is kept small because it is compiled once per lab, which adds to the page's size. Everything else lives in
-//! `session::Session`. [`typed_core`] implements it for a lab's types, and [`operations`] converts between JSON and
-//! typed operations.
+//! `session::Session`. `typed_core` implements it for a lab's types, `observers` follows each step, and `operations` and
+//! `records` erase the types. `sweeps`, `scopes`, `fork` and `site_probe` play runs that are not shown.
 
 mod fork;
 mod losses;
@@ -38,7 +38,6 @@ use view::stage::Stage;
 
 pub use fork::Fork;
 pub use observers::Vocabulary;
-pub(crate) use operations::read_op;
 pub use site_probe::open_probe;
 pub(crate) use typed_core::{open, workload};
 
@@ -191,7 +190,7 @@ pub trait Core {
     fn identity(&self, node: NodeId, names: &Names) -> Identity;
     /// Returns the effect of a gesture on the board.
     fn act(&self, id: u32, value: u64, names: &Names) -> crate::commands::builders::Reaction;
-    /// Returns the lab's buttons for a selected node or message, or with `None` for the whole cluster.
+    /// Returns the lab's buttons for the selection.
     fn actions(&self, selected: Selected, names: &Names) -> Vec<SelectionAction>;
     /// Builds one of the lab's panes.
     fn pane(&self, id: &str, query: &PaneQuery, names: &Names) -> Pane;

@@ -123,7 +123,7 @@ impl<L: Lab> Observers<L> {
     }
 
     fn follow_request(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
-        let ledger = self.checks.context(world, &self.names).ledger;
+        let ledger = self.checks.ledger();
         if let Event::Command(Command::Request { node, .. }) = record.event {
             self.request = FollowedRequest::begun(ledger, node, record.step, record.time_us);
         }
@@ -167,6 +167,7 @@ impl<L: Lab> Observer<L::Protocol> for Observers<L> {
         if let Some(probing) = self.probing {
             return self.checks.observe_for_probe(record, world, probing == Probing::WithOracle);
         }
+
         self.checks.observe(record, world);
         self.tracker.role = self.checks.distances().role();
         self.tracker.observe_adherence(record, world, self.info, &self.names);
@@ -179,8 +180,7 @@ impl<L: Lab> Observer<L::Protocol> for Observers<L> {
             self.check_evidence(record, world);
         }
 
-        let (model, names) = (&self.model, &self.names);
-        self.tracker.observe_losses(record, world, |msg| Some(model.label(msg, names)?.text));
+        self.tracker.observe_losses(record, world, |msg| Some(self.model.label(msg, &self.names)?.text));
     }
 
     fn extra_work(&self) -> u64 {

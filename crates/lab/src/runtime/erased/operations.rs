@@ -10,15 +10,6 @@ use crate::definition::{Lab, RunConfig, Setup};
 use crate::input::error::InputError;
 use crate::input::names::Names;
 
-/// Reads one operation.
-pub(crate) fn read_op<L: Lab>(
-    value: &Value,
-    names: &Names,
-    known: &[OpInfo],
-) -> Result<<L::Protocol as Protocol>::Op, InputError> {
-    ops::read(value, names, known)
-}
-
 /// Converts the operations in these commands from JSON to the lab's type.
 pub(crate) fn read_ops<L: Lab>(
     commands: &[Stamped<Value>],
@@ -27,7 +18,7 @@ pub(crate) fn read_ops<L: Lab>(
 ) -> Result<Vec<Stamped<<L::Protocol as Protocol>::Op>>, InputError> {
     let mut read = Vec::with_capacity(commands.len());
     for Stamped { at_us, after, command } in commands.iter().cloned() {
-        let command = command.try_map_op(|op| read_op::<L>(&op, names, known))?;
+        let command = command.try_map_op(|op| ops::read(&op, names, known))?;
         read.push(Stamped { at_us, after, command });
     }
     Ok(read)
@@ -53,10 +44,9 @@ pub(crate) fn write_ops<L: Lab>(
     commands: &[Stamped<<L::Protocol as Protocol>::Op>],
     names: &Names,
 ) -> Vec<Stamped<Value>> {
-    let write = |Stamped { at_us, after, command }: &Stamped<_>| Stamped {
-        at_us: *at_us,
-        after: *after,
-        command: records::write_command::<L>(command, names),
-    };
-    commands.iter().map(write).collect()
+    let mut written = Vec::with_capacity(commands.len());
+    for &Stamped { at_us, after, ref command } in commands {
+        written.push(Stamped { at_us, after, command: records::write_command::<L>(command, names) });
+    }
+    written
 }

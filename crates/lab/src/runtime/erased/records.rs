@@ -23,6 +23,7 @@ pub(super) fn plain<L: Lab>(record: &Record<L::Protocol>, names: &Names, info: &
         Event::Command(command) => PlainEvent::Command(write_command::<L>(command, names)),
     };
     let outcomes: Vec<PlainOutcome> = record.outcomes.iter().map(outcome).collect();
+
     let acted = match &record.event {
         Event::Boot(_) | Event::Deliver { .. } | Event::Timer { .. } => true,
         Event::Command(command) => matches!(command, Command::Request { .. } | Command::Restart(_)),
@@ -43,15 +44,16 @@ pub(super) fn plain<L: Lab>(record: &Record<L::Protocol>, names: &Names, info: &
         None => own,
     };
     let narration = narration.with_actor(actor(record, names));
+
     let notes_hash = record.notes().fold(None, |before: Option<u64>, note| Some(StableHasher::of(&(before, note))));
-    let (step, time_us, wall_us, cause) = (record.step, record.time_us, record.wall_us, record.cause);
+    let Record { step, time_us, wall_us, cause, .. } = *record;
     PlainRecord { step, time_us, wall_us, cause, event, outcomes, narration, notes_hash }
 }
 
 /// Converts a command's operation to JSON.
 pub(super) fn write_command<L: Lab>(command: &Command<<L::Protocol as Protocol>::Op>, names: &Names) -> Command<Value> {
-    let written = command.clone().try_map_op(|op| Ok::<_, std::convert::Infallible>(ops::write(&op, names)));
-    written.unwrap_or_else(|never| match never {})
+    let Ok(written) = command.clone().try_map_op(|op| Ok::<_, std::convert::Infallible>(ops::write(&op, names)));
+    written
 }
 
 fn outcome<P: Protocol>(outcome: &Outcome<P>) -> PlainOutcome {

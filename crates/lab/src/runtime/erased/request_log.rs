@@ -55,6 +55,7 @@ impl<Op: Clone + Named> RequestLog<Op> {
             if !state.outcome.is_open() {
                 continue;
             }
+
             let reply = record.outcomes.iter().find_map(|outcome| match outcome {
                 Outcome::Replied { id, ret } if *id == state.id => Some(ret),
                 _ => None,

@@ -41,8 +41,10 @@ where
 {
     let Setup { config, cluster, oracle, names, .. } = Setup::<L>::of(run_config);
     let scope = &L::Oracle::SCOPES[index];
-    let (requests, bounds) = ((scope.requests)(&config).len(), (scope.bounds)(&config));
+    let requests = (scope.requests)(&config).len();
+    let bounds = (scope.bounds)(&config);
     let (coverage, path) = Space::new(scope, seed, config.clone(), cluster.clone(), oracle.clone()).search(limits);
+
     let run = |commands: &[Stamped<_>]| {
         let commands = &mut commands.to_vec();
         run_seed(seed, config.clone(), cluster.clone(), oracle.clone(), commands, bounds.horizon_us).finding
@@ -57,5 +59,6 @@ where
         let end = End { step: finding.step, time_us: finding.time_us, digest: digest_text(finding.digest) };
         (finding.verdict.into(), write_ops::<L>(&commands, &Names::from(names)), end)
     });
+
     Searched { requests, bounds, coverage, hit }
 }

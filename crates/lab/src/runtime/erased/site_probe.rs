@@ -4,7 +4,8 @@ use serde_json::Value;
 use sim::{Command, Driver, MessageId, NodeId, Protocol, Stamped};
 
 use super::observers::Observers;
-use super::operations::{read_op, read_ops};
+use super::operations::read_ops;
+use crate::commands::ops;
 use crate::definition::{Lab, RunConfig, Setup};
 use crate::input::error::InputError;
 use crate::input::names::Names;
@@ -46,7 +47,7 @@ impl<L: Lab> SiteProbe for TypedProbe<L> {
 
     fn execute(&mut self, command: Command<Value>) -> Result<(), InputError> {
         let Observers { names, info, .. } = &self.driver.observer;
-        let command = command.try_map_op(|op| read_op::<L>(&op, names, info.ops))?;
+        let command = command.try_map_op(|op| ops::read(&op, names, info.ops))?;
         let now_us = self.time_us();
         self.commands.push(Stamped::at(now_us, command));
         while self.driver.applied() < self.commands.len() && self.driver.step(&self.commands, now_us) {}

@@ -10,8 +10,7 @@ use crate::commands;
 use crate::commands::builders::ErasedOp;
 use crate::commands::cast::Cast;
 use crate::commands::distance::CommandRole;
-use crate::definition::Lab;
-use crate::definition::RoleChange;
+use crate::definition::{Lab, RoleChange};
 use crate::info::LabInfo;
 use crate::info::hints::{Departure, Progress};
 use crate::info::predicate::{FactSource, Leaders, Predicate};
@@ -19,7 +18,7 @@ use crate::input::names::Names;
 use crate::runtime::adherence::{Adherence, Situation};
 use crate::runtime::bands::Spans;
 
-use super::losses::{Losses, Lost};
+use super::losses::{ARRIVED_PPM, Losses, Lost};
 
 /// How many of the latest commands and role changes keep their records.
 const TURNING_POINTS_MAX: usize = 32;
@@ -119,7 +118,7 @@ impl<L: Lab> Tracker<L> {
         label: impl Fn(&<L::Protocol as sim::Protocol>::Msg) -> Option<String>,
     ) {
         if let Event::Vanish { id, msg } = &record.event {
-            self.losses.record(world.net(), *id, L::message_look(msg), label(msg), Some(1_000_000));
+            self.losses.record(world.net(), *id, L::message_look(msg), label(msg), Some(ARRIVED_PPM));
         }
         for outcome in &record.outcomes {
             if let Outcome::Lost { id, msg, passed_ppm, .. } = outcome {
@@ -172,26 +171,28 @@ impl<L: Lab> Tracker<L> {
 
 impl<L: Lab> Observer<L::Protocol> for Tracker<L> {
     fn observe(&mut self, record: &Record<L::Protocol>, world: &World<L::Protocol>) {
-        let command = matches!(record.event, Event::Command(_));
-        if !command && !record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Noted(_))) {
+        let is_command = matches!(record.event, Event::Command(_));
+        if !is_command && !record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Noted(_))) {
             return;
         }
+
         let ends = match &record.event {
             Event::Command(Command::Crash(node) | Command::RemoveNode(node)) => Some((*node, RoleChange::Ends)),
             _ => None,
         };
         let noted_changes = record.noted().filter_map(|(node, note)| Some((node, L::role_change(note)?)));
         let changes: Vec<_> = ends.into_iter().chain(noted_changes).collect();
-        if command && !self.role.is_implied() || !changes.is_empty() {
+        if is_command && !self.role.is_implied() || !changes.is_empty() {
             if self.turning_points.len() == TURNING_POINTS_MAX {
                 self.turning_points.remove(0);
             }
             self.turning_points.push(Rc::new(record.clone()));
         }
-        self.spans.enter((record.step, record.time_us), changes, command);
+        self.spans.enter(At::of(record), changes, is_command);
         self.spans.noted = record.noted().last().map(|(node, note)| (record.step, node, note.name()));
+
         // Dragging a node is not an answer to a hint.
-        if command && self.role == CommandRole::Own {
+        if is_command && self.role == CommandRole::Own {
             self.progress.record_command();
         }
         if let Some(trigger) = self.progress.awaits()

@@ -15,21 +15,21 @@ use sim::{
 };
 use view::Condition;
 use view::pane::{Pane, PaneQuery};
-use view::scene::{Identity, MessageLabel, Scene};
+use view::scene::{Identity, MessageLabel, NodeKind, Scene};
 use view::stage::Stage;
 
 use super::fork::{Fork, TypedFork};
 use super::losses::Lost;
 use super::node_facts::{self, FixedRoles};
 use super::observers::{Observers, Vocabulary};
-use super::operations::{draw_planned, read_op, read_ops, write_ops};
+use super::operations::{draw_planned, read_ops, write_ops};
 use super::scene_cache::SceneCache;
 use super::{Core, InFlightMessage, NodeSnapshot, Opened, Position, records};
 use crate::clients::requests::LatestRequests;
 use crate::clients::{CLIENTS_SERVED, Faults, ServiceReport};
-use crate::commands::ADDED_MAX;
 use crate::commands::builders::Reaction;
 use crate::commands::distance::{self, CommandRole, Distances};
+use crate::commands::{ADDED_MAX, ops};
 use crate::definition::link;
 use crate::definition::{Lab, LabContext, RunConfig, Selected, SelectionAction, Setup};
 use crate::facts::node::NodeSources;
@@ -61,10 +61,12 @@ pub(crate) fn open<L: Lab>(run: RunConfig<'_>, seed: u64, commands: &[Stamped<Va
     let setup = Setup::<L>::of(run);
     let names = Names::from(setup.names.clone());
     let commands = read_ops::<L>(commands, &names.with_added(ADDED_MAX), run.info.ops)?;
+
     let observers = Observers::new(run, &setup);
     let has_been_manual = commands.iter().any(|stamped| Manual::of(&stamped.command).is_some());
     let timeline = Timeline::new(seed, setup.config, setup.cluster, observers, commands);
     let opening_us = L::opening_us(timeline.world());
+
     let core = TypedCore::<L> {
         timeline,
         roles: FixedRoles::default(),
@@ -91,7 +93,8 @@ impl<L: Lab> TypedCore<L> {
     }
 
     fn node_facts(&self, node: NodeId, context: LabContext<'_, L>) -> Option<NodeFacts> {
-        let (model, condition) = (&self.timeline.observer().model, node_facts::condition(self.net(), node)?);
+        let model = &self.timeline.observer().model;
+        let condition = node_facts::condition(self.net(), node)?;
         let period = (self.timeline.branch(), self.timeline.applied());
         let role = if condition == Condition::Crashed {
             ""
@@ -129,7 +132,8 @@ impl<L: Lab> TypedCore<L> {
 }
 
 fn snapshot_of<L: Lab>(world: &World<L::Protocol>, node: NodeId, names: &Names) -> NodeSnapshot {
-    let (clock, stored) = (world.clock(node), world.disk(node));
+    let clock = world.clock(node);
+    let stored = world.disk(node);
     let left_us = |due_us: u64| due_us.saturating_sub(world.time_us());
     NodeSnapshot {
         detail: world.node(node).map_or(Value::Null, |state| L::detail(state, names)),
@@ -210,7 +214,7 @@ impl<L: Lab> Core for TypedCore<L> {
 
     fn apply(&mut self, command: Command<Value>, names: &Names, info: &LabInfo) -> Result<(), InputError> {
         self.has_been_manual |= Manual::of(&command).is_some();
-        self.timeline_to_edit().apply(command.try_map_op(|op| read_op::<L>(&op, names, info.ops))?);
+        self.timeline_to_edit().apply(command.try_map_op(|op| ops::read(&op, names, info.ops))?);
         Ok(())
     }
 
@@ -289,14 +293,13 @@ impl<L: Lab> Core for TypedCore<L> {
         let lost_writes = self.checks().lost_writes(self.timeline.world()).unwrap_or(0);
         let background_work = self.timeline.observer().info.background_work.as_ref();
         let held_up = background_work.and_then(|(property, text)| Some((*text, self.suspension(property)?)));
+
         // The ledger cannot tell this before the first request.
-        let mut servers = self
-            .net()
-            .node_ids()
-            .filter(|&node| self.identity(node, names).kind != view::scene::NodeKind::Client)
-            .peekable();
+        let mut servers =
+            self.net().node_ids().filter(|&node| self.identity(node, names).kind != NodeKind::Client).peekable();
         let are_all_down = servers.peek().is_some() && servers.all(|node| !self.net().is_up(node));
         let held_up = held_up.or(are_all_down.then_some(("New work would fail", "no server is up")));
+
         let troubled_node = self.scenes.troubled_node(&|| self.build_scene(names));
         let faults = if are_all_down { Faults::default() } else { self.checks().faults(self.timeline.world(), &[]) };
         let is_by_hand = self.net().is_manual();
@@ -333,6 +336,7 @@ impl<L: Lab> Core for TypedCore<L> {
         let Some(record) = self.timeline.record(step) else { return ended };
         let model = &self.timeline.observer().model;
         let mut add = |id: &MessageId, msg| ended.push((*id, model.label(msg, names), L::message_look(msg).1));
+
         if let Event::Deliver { id, msg } | Event::Vanish { id, msg } = &record.event {
             add(id, msg);
         }
@@ -370,6 +374,7 @@ impl<L: Lab> Core for TypedCore<L> {
         let context = self.context(names);
         let ids: Vec<NodeId> = context.world.node_ids().collect();
         let indices: Vec<usize> = ids.iter().map(|id| id.index()).collect();
+
         let mut scene = self.scenes.take(&|| self.build_scene(names));
         if let Some(finding) = self.timeline.observer().model.callout(context) {
             scene.callout = finding.into_callout();
@@ -380,7 +385,7 @@ impl<L: Lab> Core for TypedCore<L> {
 
     fn identity(&self, node: NodeId, names: &Names) -> Identity {
         match self.sites.site_of_client(node) {
-            Some(site) => Identity::new(self.sites.client_name(site), view::scene::NodeKind::Client),
+            Some(site) => Identity::new(self.sites.client_name(site), NodeKind::Client),
             None => self.timeline.observer().model.identity(node, names),
         }
     }
