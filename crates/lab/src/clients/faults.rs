@@ -53,7 +53,6 @@ impl Traffic {
     }
 }
 
-/// Some present faults.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Faults {
     down: Vec<NodeId>,

@@ -98,7 +98,6 @@ impl Episode {
     }
 }
 
-/// A flow's episodes.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Episodes {
     pub failed: Episode,

@@ -133,7 +133,6 @@ pub struct Samples {
 }
 
 impl Samples {
-    /// A record without events.
     pub const EMPTY: Self = Self { intervals: None, restarted_us: 0 };
 
     /// Records an event at the end of the window. For a percentage, add 100 or 0.
@@ -233,13 +232,11 @@ impl Level {
         Self { peaks: Intervals::new(window_us), current: 0 }
     }
 
-    /// Sets the value.
     pub fn set(&mut self, time_us: u64, value: u64) {
         let peak = self.peaks.advance(time_us, self.current);
         (*peak, self.current) = (value.max(*peak), value);
     }
 
-    /// The current value.
     #[must_use]
     pub const fn get(&self) -> u64 {
         self.current

@@ -16,9 +16,7 @@ use crate::input::params::{self, ParamInfo, Setting};
 /// A reference to a node. Commands also take a name or a [`NodeId`] directly.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NodeRef {
-    /// The node with this name.
     Name(String),
-    /// The node with this id.
     Id(NodeId),
     /// See [`LEADER`].
     Leader,
@@ -70,7 +68,6 @@ impl From<NodeId> for NodeRef {
 /// The run against which a command is resolved.
 #[derive(Clone, Copy, Debug)]
 pub struct Resolver<'a> {
-    /// The lab's parameters.
     pub params: &'a [ParamInfo],
     /// The nodes that a command may name.
     pub names: &'a Names,
@@ -179,9 +176,7 @@ impl<Op: Operation + Clone + 'static> From<Command<Op>> for LabCommand {
 
 /// A command and its time. It runs before the other events of that instant.
 pub struct TimedCommand {
-    /// The simulated time, in µs.
     pub at_us: u64,
-    /// The command.
     pub command: LabCommand,
 }
 

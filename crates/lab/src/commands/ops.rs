@@ -23,7 +23,6 @@ pub struct OpInfo {
     pub title: &'static str,
     /// A one-sentence description.
     pub summary: &'static str,
-    /// The arguments.
     pub args: &'static [ArgInfo],
     /// The nodes that accept it.
     pub of: OpTarget,
@@ -48,7 +47,6 @@ pub enum OpFault {
 /// The nodes that accept an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OpTarget {
-    /// Servers only.
     Servers,
     /// Servers, and also clients, which forward it to a server and retry.
     Anybody,
@@ -128,7 +126,6 @@ pub const fn typed(name: &'static str, example: &'static str, chars_max: usize) 
 }
 
 impl OpInfo {
-    /// Sets the arguments.
     #[must_use]
     pub const fn with(self, args: &'static [ArgInfo]) -> Self {
         Self { args, ..self }
@@ -338,7 +335,6 @@ fn read_args(value: &Value, names: &Names, known: &[OpInfo]) -> Result<(&'static
     Ok((info.id, args))
 }
 
-/// Serializes an operation.
 #[must_use]
 pub fn write(op: &impl Operation, names: &Names) -> Value {
     write_args(op.name(), op.args(), names)

@@ -63,7 +63,6 @@ impl Roster {
         Err(InputError::unknown("", "node", name, &known))
     }
 
-    /// Finds a machine to remove.
     pub(super) fn find_removable(&self, name: &str) -> Result<NodeId, InputError> {
         self.require_cluster()?;
         self.find(name)

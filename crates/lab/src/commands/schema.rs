@@ -20,7 +20,6 @@ impl Schema {
         self.params.iter().find(|param| param.id() == key)
     }
 
-    /// Finds a live parameter by name.
     pub fn live_param(&self, key: &str) -> Result<&'static ParamInfo, InputError> {
         let found = self.params.iter().find(|param| param.key == key);
         if let Some(param) = found

@@ -41,7 +41,7 @@ pub fn show(pane: &mut Pane, transcript: &Transcript, witness: &Witness, title: 
     }
 }
 
-/// Builds one lane per client, highlighting the calls in `highlighted`.
+/// Builds one lane per client.
 fn lanes(transcript: &Transcript, highlighted: &[usize], shown: &dyn Fn(usize) -> bool) -> Vec<Lane> {
     let names = &transcript.names;
     let lane = |name| Lane { head: Item::node(name), ..Lane::default() };

@@ -12,7 +12,6 @@ const CAPACITY: usize = 4;
 pub struct Memo<K, V>(VecDeque<(K, V)>);
 
 impl<K: PartialEq, V> Memo<K, V> {
-    /// Creates an empty cache.
     #[must_use]
     pub const fn new() -> Self {
         Self(VecDeque::new())

@@ -27,7 +27,6 @@ const AFTER: usize = 1;
 /// The owner of a key that no server takes.
 const NO_OWNER: u32 = u32::MAX;
 
-/// A placement scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PlacementScheme {
     /// Consistent hashing on a ring, including any virtual nodes that the user has moved.
@@ -51,7 +50,6 @@ impl PlacementScheme {
     pub const ALL: [Self; 7] =
         [Self::Ring, Self::Rendezvous, Self::Jump, Self::Bounded, Self::Maglev, Self::Ketama, Self::Modulo];
 
-    /// Returns the display name.
     #[must_use]
     pub const fn title(self) -> &'static str {
         match self {
@@ -69,7 +67,6 @@ impl PlacementScheme {
 /// The result for one scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// The scheme.
     pub way: PlacementScheme,
     /// The highest ratio of a server's load to its weighted fair share after the change, in parts
     /// per million.
@@ -105,7 +102,6 @@ fn total_weight(membership: &Membership) -> u64 {
 pub struct Placements {
     keys: Vec<String>,
     sides: [Membership; 2],
-    /// The results so far.
     rows: Vec<Row>,
     /// Each key's owner under the current scheme, before and after the change.
     owners: [Vec<u32>; 2],

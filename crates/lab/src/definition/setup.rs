@@ -11,14 +11,12 @@ use crate::commands::ADDED_MAX;
 
 /// A lab's cluster for one variant and one choice of parameters.
 pub struct Setup<L: Lab> {
-    /// The protocol's configuration.
     pub config: <L::Protocol as Protocol>::Config,
     /// The machines and the network. [`Setup::of`] fills in the positions and the parameters that the simulator handles
     /// itself ([`ClusterConfig::set`]).
     pub cluster: ClusterConfig,
     /// The oracles in their initial state.
     pub oracle: L::Oracle,
-    /// The node names.
     pub names: check::Names,
     /// The default node positions.
     pub layout: Vec<Point>,

@@ -61,7 +61,6 @@ pub struct Harm {
 }
 
 impl Facts {
-    /// Returns a finding, if it holds.
     #[must_use]
     pub fn finding(&self, key: FindingKey) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.key == key)

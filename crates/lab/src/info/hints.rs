@@ -41,7 +41,6 @@ pub struct Hint {
 /// A button that applies commands.
 #[derive(Clone, Copy, Debug)]
 pub struct Action {
-    /// The button's label.
     pub label: &'static str,
     /// Builds its commands. The button is hidden while a role that they refer to is vacant.
     pub commands: fn() -> Vec<LabCommand>,
@@ -80,7 +79,6 @@ impl Action {
 }
 
 impl Hint {
-    /// Adds buttons.
     #[must_use]
     pub const fn with_actions(self, actions: &'static [Action]) -> Self {
         Self { actions, ..self }

@@ -37,7 +37,6 @@ pub struct LabInfo {
     /// Incremented when a change to the protocol, setup or random draws changes the lab's runs. Each run stores the
     /// revision that recorded it.
     pub revision: u64,
-    /// The display name.
     pub title: &'static str,
     /// Alternative kebab-case names, accepted wherever the id is.
     pub aliases: &'static [&'static str],
@@ -59,7 +58,6 @@ pub struct LabInfo {
     pub prompt_allows: &'static [&'static str],
     /// The variants: `correct` first, then the classic bugs.
     pub variants: &'static [VariantInfo],
-    /// The configurable parameters.
     pub params: &'static [ParamInfo],
     /// The setting `identifiers`, if the algorithm tells its nodes apart by numbers.
     pub identifiers: Option<&'static IdentifierInfo>,
@@ -115,20 +113,14 @@ pub struct ExportInfo {
     pub file_name: &'static str,
 }
 
-/// The part of a lab's metadata that is available before its code is loaded.
+/// The part of a [`LabInfo`] that is available before its code is loaded.
 #[derive(Clone, Copy, Debug)]
 pub struct Card {
-    /// The lab's id.
     pub id: &'static str,
-    /// The display name.
     pub title: &'static str,
-    /// Alternative names.
     pub aliases: &'static [&'static str],
-    /// The title of the lab's family.
     pub family: &'static str,
-    /// A one-sentence description.
     pub summary: &'static str,
-    /// Search keywords: related concepts and products.
     pub topics: &'static [&'static str],
     /// The titles of all variants except the first, which is the correct one.
     pub mistakes: &'static [&'static str],
@@ -286,7 +278,6 @@ impl LabInfo {
         self.lenses.iter().copied().find(|kind| kind.id() == id).or_else(|| LensKind::parse(id))
     }
 
-    /// Finds a variant by id.
     pub fn variant(&'static self, id: &str) -> Result<&'static VariantInfo, InputError> {
         self.variants.iter().find(|variant| variant.id == id).ok_or_else(|| {
             let known: Vec<_> = self.variants.iter().map(|variant| variant.id).collect();
@@ -300,7 +291,6 @@ impl LabInfo {
 pub struct VariantInfo {
     /// Stable kebab-case identifier.
     pub id: &'static str,
-    /// The display name.
     pub title: &'static str,
     /// A one-sentence description of how the variant behaves.
     pub summary: &'static str,
@@ -318,10 +308,8 @@ impl VariantInfo {
     }
 }
 
-/// The classification of a variant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum VariantKind {
-    /// The correct algorithm.
     Correct,
     /// A bug that an oracle detects.
     Bug,

@@ -138,7 +138,6 @@ impl<Text: AsRef<str>> Predicate<Text> {
         matches!(self, Self::Note(_) | Self::NoteAt { .. })
     }
 
-    /// Evaluates the predicate.
     pub fn holds(&self, facts: &dyn FactSource) -> bool {
         match self {
             Self::Note(note) => facts.has_note(note.as_ref(), None),

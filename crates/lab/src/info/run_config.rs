@@ -12,9 +12,7 @@ use crate::input::sites::Sites;
 /// A run's lab, variant and settings.
 #[derive(Clone, Copy, Debug)]
 pub struct RunConfig<'a> {
-    /// The lab.
     pub info: &'static LabInfo,
-    /// The selected variant.
     pub variant: &'static VariantInfo,
     settings: &'a Settings,
 }

@@ -93,7 +93,6 @@ impl ScenarioInfo {
 /// Verbs for an operation.
 #[derive(Clone, Copy, Debug)]
 pub struct Phrase {
-    /// The verbs.
     pub verbs: &'static str,
     /// The operation's id. If it is empty, the line only changes `settings`.
     pub op: &'static str,
@@ -111,7 +110,6 @@ pub struct Phrase {
 }
 
 impl Phrase {
-    /// Declares verbs for an operation.
     #[must_use]
     pub const fn new(verbs: &'static str, op: &'static str) -> Self {
         Self { verbs, op, defaults: &[], settings: &[], node: "", midpoint: "", is_outcome: false }
@@ -129,13 +127,11 @@ impl Phrase {
         Self { settings, ..self }
     }
 
-    /// Sets the node.
     #[must_use]
     pub const fn on(self, node: &'static str) -> Self {
         Self { node, ..self }
     }
 
-    /// Sets the midpoint.
     #[must_use]
     pub const fn midpoint(self, midpoint: &'static str) -> Self {
         Self { midpoint, ..self }

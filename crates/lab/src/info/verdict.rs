@@ -18,7 +18,6 @@ pub struct VerdictState {
     pub step: Option<u64>,
     /// The time of that step, in µs.
     pub time_us: Option<u64>,
-    /// The reason for the verdict.
     pub reason: Option<String>,
     /// The property in one short sentence.
     pub claim: &'static str,

@@ -95,7 +95,6 @@ impl Given {
         }
     }
 
-    /// Iterates over all that is given.
     pub fn iter(&self) -> impl Iterator<Item = (NodeId, &'static GivenField, &[u64])> {
         self.0.iter().map(|entry| (entry.node, entry.field, &entry.numbers[..]))
     }

@@ -15,7 +15,6 @@ const IDENTIFIERS_MAX: usize = 96;
 /// The description of a lab's setting `identifiers`.
 #[derive(Clone, Copy, Debug)]
 pub struct IdentifierInfo {
-    /// The display name.
     pub title: &'static str,
     /// The key of the parameter that limits the identifiers, if there is one.
     pub limited_by: Option<&'static str>,

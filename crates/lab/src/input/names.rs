@@ -48,7 +48,6 @@ impl Names {
         Self { all: self.all.clone(), len: count }
     }
 
-    /// Finds a node by name.
     pub fn find(&self, name: &str) -> Result<NodeId, InputError> {
         self.all.find(name).filter(|node| node.index() < self.len).ok_or_else(|| {
             let known: Vec<&str> = (0..self.len as u32).map(|index| self.of(NodeId(index))).collect();
@@ -56,13 +55,11 @@ impl Names {
         })
     }
 
-    /// Returns the number of nodes.
     #[must_use]
     pub const fn len(&self) -> usize {
         self.len
     }
 
-    /// Returns whether there are no nodes.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
         self.len == 0

@@ -13,14 +13,12 @@ use crate::input::sites::Sites;
 /// The value of a parameter: `low == high` for a number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Setting {
-    /// The lower bound.
     pub low: u64,
     /// The upper bound, inclusive.
     pub high: u64,
 }
 
 impl Setting {
-    /// Creates a single-number setting.
     #[must_use]
     pub const fn number(value: u64) -> Self {
         Self { low: value, high: value }
@@ -32,11 +30,9 @@ impl Setting {
 pub struct ParamInfo {
     /// Stable kebab-case key; ends in its unit where it has one.
     pub key: &'static str,
-    /// The display name.
     pub title: &'static str,
     /// The kind of value that it accepts.
     pub shape: Shape,
-    /// The default value.
     pub default: Setting,
     /// Smallest number accepted.
     pub min: u64,
@@ -104,13 +100,11 @@ impl ParamInfo {
         self.shape == Shape::Number && self.unit == "ppm" && self.max == 1_000_000
     }
 
-    /// Sets the default value.
     #[must_use]
     pub const fn by_default(self, value: u64) -> Self {
         self.by_default_range(value, value)
     }
 
-    /// Sets the default range.
     #[must_use]
     pub const fn by_default_range(self, low: u64, high: u64) -> Self {
         Self { default: Setting { low, high }, ..self }
@@ -194,7 +188,6 @@ impl ParamInfo {
         }
     }
 
-    /// Reads a setting from JSON.
     pub fn from_json(&self, value: &Value) -> Result<Setting, InputError> {
         match value {
             Value::String(text) => self.parse(text),

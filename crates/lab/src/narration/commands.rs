@@ -1,4 +1,4 @@
-//! Text descriptions of commands, shared by all labs.
+//! Narrates commands and the other steps that are the same in every lab.
 
 use serde_json::Value;
 use sim::{Command, DiskMode, LinkChange, Manual, MessageAct, MessageId, NodeId, ParamKey};
@@ -167,7 +167,6 @@ fn setting_change(key: ParamKey, (low, high): (u64, u64), info: &LabInfo) -> Nar
     milestone(text).no_subject()
 }
 
-/// Describes a link's new conditions.
 fn describe_link_change(change: &LinkChange) -> String {
     if change.resets() {
         return "is reset to the default".to_owned();

@@ -30,7 +30,6 @@ pub const OTHER: Topic = ("other step", "other steps");
 pub struct Narration {
     /// The subject, action and reason.
     pub statement: Statement,
-    /// How much it matters.
     pub weight: Weight,
     /// A word or two beside the step's dot in the space-time diagram; by default the name of the message or timer.
     pub label: Option<String>,

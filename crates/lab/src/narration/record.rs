@@ -20,7 +20,6 @@ pub enum PlainEvent {
     Timer(NodeId, &'static str),
     /// A node's write became durable.
     Synced(NodeId),
-    /// A command was applied.
     Command(Command<Value>),
 }
 
@@ -53,15 +52,12 @@ pub enum PlainOutcome {
 /// A type-erased record of one step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlainRecord {
-    /// The step number.
     pub step: u64,
-    /// The simulated time, in µs.
     pub time_us: u64,
     /// The wall clock reading of the step's node, in µs.
     pub wall_us: Option<u64>,
     /// The step that caused it.
     pub cause: Option<u64>,
-    /// The event that the step handled.
     pub event: PlainEvent,
     /// The step's effects, in order.
     pub outcomes: Vec<PlainOutcome>,

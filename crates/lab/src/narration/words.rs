@@ -19,7 +19,6 @@ pub struct Words {
     participle: &'static str,
     /// The text after the object: ` off`, ` to 5 ms`.
     rest: String,
-    /// The kind of timeline mark.
     pub kind: MarkKind,
 }
 

@@ -28,11 +28,9 @@ pub type ReadSystem = fn(RunConfig<'_>) -> Result<Vec<String>, InputError>;
 /// A lab's metadata and its type-erased functions.
 #[derive(Clone, Copy, Debug)]
 pub struct Entry {
-    /// The lab's metadata.
     pub info: &'static LabInfo,
     /// Opens a run at time 0.
     pub open: Open,
-    /// Returns the node names.
     pub names: fn(RunConfig<'_>) -> Names,
     /// The reader of systems, in a lab that [takes one](LabInfo::takes_system).
     pub read_system: Option<ReadSystem>,
@@ -63,7 +61,6 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Creates the entry for a lab.
     #[must_use]
     pub const fn of<L: Lab>(info: &'static LabInfo) -> Self {
         Self {

@@ -10,21 +10,16 @@ use crate::runtime::summary::Summary;
 /// The observable state of a run at one point in time.
 #[derive(Clone, Debug, Serialize)]
 pub struct State {
-    /// The lab.
     pub lab: &'static str,
-    /// The variant.
     pub variant: &'static str,
-    /// The seed.
     pub seed: u64,
     /// The explicit settings.
     pub set: Value,
-    /// Simulated time, in µs.
     pub time_us: u64,
     /// Steps so far.
     pub step: u64,
     /// A hash of every step and all state, as 16 hexadecimal digits.
     pub digest: String,
-    /// The nodes.
     pub nodes: Vec<NodeState>,
     /// One entry per direction of a link.
     pub links: Vec<LinkState>,
@@ -38,7 +33,6 @@ pub struct State {
     pub summary: Summary,
     /// The current branch.
     pub branch: String,
-    /// All branches.
     pub branches: Vec<BranchState>,
 }
 
@@ -47,22 +41,18 @@ pub struct State {
 pub struct End {
     /// The last step.
     pub step: u64,
-    /// The time, in µs.
     pub time_us: u64,
     /// The digest right after that step, 16 hexadecimal digits.
     pub digest: String,
 }
 
-/// A node.
 #[derive(Clone, Debug, Serialize)]
 pub struct NodeState {
     /// Its name.
     pub id: String,
     /// Its role, or `crashed` while it is down.
     pub role: String,
-    /// Whether the machine is running.
     pub up: bool,
-    /// Whether the process is paused.
     pub paused: bool,
     /// Its horizontal position on the stage.
     pub x: i32,
@@ -80,49 +70,36 @@ pub struct NodeState {
 /// One direction of a link.
 #[derive(Clone, Debug, Serialize)]
 pub struct LinkState {
-    /// The sender.
     pub from: String,
-    /// The receiver.
     pub to: String,
     /// Whether the link delivers messages.
     pub up: bool,
-    /// Whether messages are held.
     pub held: bool,
 }
 
 /// A message in flight.
 #[derive(Clone, Debug, Serialize)]
 pub struct MessageState {
-    /// Its id.
     pub id: String,
-    /// The sender.
     pub from: String,
-    /// The receiver.
     pub to: String,
-    /// Its kind.
     pub kind: &'static str,
-    /// The send time, in µs.
     pub sent_us: u64,
     /// The delivery time, in µs.
     pub due_us: u64,
-    /// Whether it is held.
     pub held: bool,
 }
 
 /// A note emitted by a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NoteState {
-    /// The step.
     pub step: u64,
-    /// The time, in µs.
     pub time_us: u64,
-    /// The node.
     pub node: String,
     /// The note's name, as in [`crate::runtime::trace`].
     pub note: &'static str,
 }
 
-/// A branch.
 #[derive(Clone, Debug, Serialize)]
 pub struct BranchState {
     /// Its name: a, b, c and so on.
@@ -152,7 +129,6 @@ pub fn digest_text(digest: u64) -> String {
 /// A metric formatted for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Figure {
-    /// The display name.
     pub name: String,
     /// The formatted value, with its unit.
     pub text: String,

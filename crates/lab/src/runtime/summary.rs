@@ -11,7 +11,6 @@ const CHECKS_HOLD: &str = "Checks hold";
 /// The gist while the liveness checks are suspended. The cluster may well make progress all the same.
 const PROGRESS_NOT_GUARANTEED: &str = "Progress is not guaranteed";
 
-/// The severity of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Severity {
@@ -23,7 +22,6 @@ pub enum Severity {
     Violated,
 }
 
-/// A line of the summary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct SummaryLine {
     pub severity: Severity,

@@ -7,7 +7,6 @@ use view::timeline::{Mark, MarkKind};
 /// A violated property and its evidence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// The property.
     pub property: Property,
     /// Why, as a sentence. It is only displayed.
     pub reason: String,
@@ -15,7 +14,6 @@ pub struct Violation {
     pub citations: Citations,
     /// The step at which it showed.
     pub step: u64,
-    /// When, in simulated µs.
     pub time_us: u64,
 }
 

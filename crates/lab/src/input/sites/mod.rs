@@ -24,7 +24,6 @@ pub const DEFAULT_LATENCY_US: u64 = 30_000;
 pub const LATENCY_US_MAX: u64 = 1_000_000;
 const NAME_CHARS_MAX: usize = 16;
 
-/// One site.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Site {
     pub name: String,

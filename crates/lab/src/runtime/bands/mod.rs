@@ -45,7 +45,6 @@ struct RoleSpan {
     from_us: u64,
 }
 
-/// A span that has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct ClosedSpan {
     span: RoleSpan,
@@ -144,7 +143,6 @@ impl Spans {
         self.log = Self::default().log;
     }
 
-    /// Switches to another branch.
     pub fn switch(&self, branch: u32) {
         self.log.borrow_mut().current = branch as usize;
     }

@@ -14,12 +14,9 @@ const HALFWAY_PPM: u32 = 500_000;
 const NEAR_RECEIVER_PPM: u32 = 750_000;
 pub(super) const ARRIVED_PPM: u32 = 1_000_000;
 
-/// A message that was lost.
 #[derive(Clone, Debug)]
 pub struct Lost {
-    /// The sender.
     pub from: NodeId,
-    /// The receiver.
     pub to: NodeId,
     /// The animation data. Its `from` and `to` stage indices are not filled in yet.
     pub look: Loss,

@@ -55,7 +55,6 @@ use losses::Lost;
 
 /// A newly opened run at time 0, with its initial metadata.
 pub struct Opened {
-    /// The run.
     pub core: Box<dyn Core>,
     /// The names of the initial machines.
     pub names: Names,
@@ -68,7 +67,6 @@ pub struct Opened {
 /// The current position in a run's branches.
 #[derive(Clone, Copy, Debug)]
 pub struct Position {
-    /// The current branch.
     pub branch: BranchId,
     /// The furthest simulated time on this branch, in µs.
     pub explored_us: u64,
@@ -205,7 +203,6 @@ pub trait Core {
     fn distances(&self) -> &crate::commands::distance::Distances;
     /// Returns the role of each of this branch's commands.
     fn command_roles(&self) -> Vec<crate::commands::distance::CommandRole>;
-    /// Returns the engine's statistics.
     fn engine_stats(&self) -> EngineStats;
     /// Returns the facts of the present moment.
     fn facts(&self, names: Vocabulary<'_>) -> Facts;

@@ -14,7 +14,6 @@ use crate::input::names::Names;
 use crate::runtime::checks::Checks;
 use crate::runtime::state::{End, VerdictState, digest_text};
 
-/// Options of a sweep.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Sweep {
     /// Whether to shrink a failing run to the commands that the violation needs.
@@ -44,7 +43,6 @@ pub enum Observed {
     WithoutLedger,
 }
 
-/// The options of one seed.
 #[derive(Clone, Copy, Debug)]
 pub struct SeedOptions<'a> {
     pub observed: Observed,
