@@ -2,7 +2,9 @@
 
 use render::Rect;
 use render::diagrams::space_time::panel::{Content, Panel};
-use render::diagrams::space_time::{CutSum, ExplainerDiagram, Header, Highlight, Plot, Sheet, TimeScale, Viewport};
+use render::diagrams::space_time::{
+    CutSum, ExplainerDiagram, Header, Highlight, Now, Plot, Sheet, TimeScale, Viewport,
+};
 use render::layout::reveal::Reveal;
 use view::geometry::Size;
 use view::lens::comparison::Clock;
@@ -110,7 +112,7 @@ fn draw(
         folded: folded.as_ref(),
         lanes: &viewport.lanes(&aside),
         aside: &aside,
-        now: (scale.moment(time_us), session.step_count()),
+        now: Now { moment: scale.moment(time_us), step: session.step_count() },
     };
     let headers = Header::all(&diagram.processes, &session.processes(), &stage, None);
     if session.reveal().simplifies_diagram(!clocks.is_empty()) {
@@ -128,7 +130,7 @@ fn draw(
         Some(comparison) => Content::Comparison(comparison),
         None => match plot.cut {
             Some(cut) => Content::Sum(CutSum::new(&diagram, cut)),
-            None => Content::Sortings(sortings(&diagram, plot.index, plot.now.1, clocks, panel.capacity())),
+            None => Content::Sortings(sortings(&diagram, plot.index, plot.now.step, clocks, panel.capacity())),
         },
     });
     let highlight =

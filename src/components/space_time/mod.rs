@@ -11,7 +11,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::reactive::owner::WeakOwner;
 use player::diagram::{DiagramState, Followed, Options, Recorded};
-use render::diagrams::space_time::{Axis, Plot, Viewport};
+use render::diagrams::space_time::{Axis, Now, Plot, Viewport};
 use session::comparison::compare;
 use view::Picture;
 use view::global_state::Cut;
@@ -423,7 +423,7 @@ impl SpaceTimeState {
             let last = cache.columns.iter().max().map_or(0.0, |&column| f64::from(column));
             let steps =
                 cache.preview.as_ref().and_then(|preview| preview.events.last()).map_or(steps, |event| event.step);
-            let now = match (logged, cache.columns.is_empty()) {
+            let (moment, step) = match (logged, cache.columns.is_empty()) {
                 (true, _) => (last, u64::MAX),
                 (false, true) => (cache.scale.moment(now_us), steps),
                 (false, false) => (last, steps),
@@ -439,7 +439,7 @@ impl SpaceTimeState {
                 folded: cache.folded.as_ref(),
                 lanes: &lanes,
                 aside: &aside,
-                now,
+                now: Now { moment, step },
             })
         })
     }

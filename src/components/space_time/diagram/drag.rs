@@ -104,7 +104,7 @@ impl DiagramView {
     fn past_us(self, along: f64) -> Option<u64> {
         let viewport = self.viewport_now();
         let moment = viewport.moment(along).max(viewport.from);
-        self.state.with_plot(&viewport, |plot| (moment < plot.now.0).then(|| plot.scale.time_us(moment) as u64))
+        self.state.with_plot(&viewport, |plot| (moment < plot.now.moment).then(|| plot.scale.time_us(moment) as u64))
     }
 
     fn receiver(self, sender: u32, to: Point) -> Option<u32> {

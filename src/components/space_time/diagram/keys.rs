@@ -97,7 +97,7 @@ impl DiagramView {
                 self.state.with_plot(&viewport, |plot| {
                     let last = (0..plot.diagram.events.len() as u32)
                         .rev()
-                        .find(|&event| plot.moment(event) <= viewport.until.min(plot.now.0));
+                        .find(|&event| plot.moment(event) <= viewport.until.min(plot.now.moment));
                     last.or((!plot.diagram.events.is_empty()).then_some(0))
                 })
             }

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use render::Figure;
 use render::diagrams::space_time::panel::Panel;
-use render::diagrams::space_time::{Class, Highlight, Layers, Sheet};
+use render::diagrams::space_time::{Class, Focus, Highlight, Layers, Sheet};
 use view::Theme;
 
 use super::DiagramView;
@@ -18,7 +18,7 @@ impl DiagramView {
     fn with_highlight<T>(self, found: &[u32], draw: impl FnOnce(&Highlight<'_>) -> T) -> T {
         let (cone, comparison) = (self.state.cone.get(), self.state.comparison.get());
         draw(&Highlight {
-            focus: cone.as_ref().map(|cone| (cone.event, &cone.past[..], &cone.future[..])),
+            focus: cone.as_ref().map(|cone| Focus { event: cone.event, past: &cone.past, future: &cone.future }),
             picked: self.state.picked.get().map(|dot| self.state.number(dot?)),
             chain: comparison.as_ref().map_or(&[], |comparison| &comparison.chain),
             found,

@@ -37,7 +37,7 @@ pub(super) fn content(picture: DiagramView, panel: Panel) -> Content {
             Content::Sortings(sortings(
                 plot.diagram,
                 plot.index,
-                plot.now.1,
+                plot.now.step,
                 picture.state.listed_clocks(),
                 panel.capacity(),
             ))

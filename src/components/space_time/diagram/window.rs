@@ -1,6 +1,6 @@
 //! The visible range of the diagram. It scrolls with the run until the user pans or zooms.
 
-use render::diagrams::space_time::{Axis, SPAN_MIN, Viewport};
+use render::diagrams::space_time::{Axis, Now, SPAN_MIN, Viewport};
 use view::geometry::Size;
 use view::lens::space_time::DotId;
 
@@ -16,7 +16,7 @@ const EVENTS_AT_FIRST: usize = 60;
 const BEHIND: f64 = 0.86;
 
 /// The present moment on the axis, and its step.
-pub(super) type Present = Memo<(f64, u64)>;
+pub(super) type Present = Memo<Now>;
 
 impl DiagramView {
     /// Follows playback in every frame. The present stands still in a shortened pause, and then nothing is drawn again.
@@ -181,7 +181,7 @@ impl DiagramView {
             return;
         }
         let (extent, now, count) =
-            self.state.with_plot(&viewport, |plot| (plot.extent(), plot.now.0, plot.diagram.events.len()));
+            self.state.with_plot(&viewport, |plot| (plot.extent(), plot.now.moment, plot.diagram.events.len()));
         let span = viewport.until - viewport.from;
         let all = (now - extent.0) / BEHIND * 1.02;
         let span = if self.whole.get_untracked() && count <= EVENTS_AT_FIRST { span.max(all) } else { span };
@@ -194,7 +194,7 @@ impl DiagramView {
     /// Brings the present moment into view, unless it has been where it is for a while.
     pub(super) fn see_now(self) {
         let viewport = self.viewport_now();
-        let now = self.state.with_plot(&viewport, |plot| plot.now.0);
+        let now = self.state.with_plot(&viewport, |plot| plot.now.moment);
         let before = self.seen_now.get_value();
         self.seen_now.set_value(now);
         if before != now

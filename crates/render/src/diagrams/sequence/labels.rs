@@ -1,5 +1,7 @@
 //! Places a sequence diagram's texts where they cover no other text, and the fewest arrows.
 
+use std::hash::Hash;
+
 use view::geometry::{Point, Size};
 use view::lens::sequence::Arrow;
 use view::shapes::Anchor;
@@ -31,16 +33,11 @@ impl<'a> Labels<'a> {
     }
 
     /// Puts a text beside or above a point.
-    pub fn place_note(&mut self, text: &str, Point { x, y }: Point, color: Color) {
+    pub fn place_note(&mut self, key: impl Hash, text: &str, at: Point, color: Color) {
         let text = Font::SMALL.shorten(text, WIDTH_MAX);
-        let beside = plate(Point::new(x, y), &text, Font::SMALL).width / 2.0 + 6.0;
-        let spots = [
-            Point::new(x + beside, y - 3.0),
-            Point::new(x - beside, y - 3.0),
-            Point::new(x, y - 12.0),
-            Point::new(x, y + 12.0),
-        ];
-        self.place(&text, Font::SMALL, color, &spots);
+        let beside = plate(at, &text, Font::SMALL).width / 2.0 + 6.0;
+        let spots = [at.moved(beside, -3.0), at.moved(-beside, -3.0), at.moved(0.0, -12.0), at.moved(0.0, 12.0)];
+        self.place(key, &text, Font::SMALL, color, &spots);
     }
 
     /// Labels the arrows. Those of one broadcast share a label.
@@ -54,10 +51,10 @@ impl<'a> Labels<'a> {
             }
 
             let text = Font::SMALL_BOLD.shorten(&arrow.look.text, WIDTH_MAX);
-            let width = plate(Point::new(0.0, 0.0), &text, Font::SMALL_BOLD).width;
+            let width = plate(Point::default(), &text, Font::SMALL_BOLD).width;
             let routes = arrows.iter().zip(self.routes).filter(|(other, _)| is_sibling(other));
             let spots: Vec<_> = routes.flat_map(|(_, &route)| spots_along(route, width)).collect();
-            self.place(&text, Font::SMALL_BOLD, Color::Ink, &spots);
+            self.place((arrow.sender, &arrow.look.text), &text, Font::SMALL_BOLD, Color::Ink, &spots);
         }
     }
 
@@ -66,13 +63,14 @@ impl<'a> Labels<'a> {
     }
 
     /// Draws a text at the first of the spots that cost least.
-    fn place(&mut self, text: &str, font: Font, color: Color, spots: &[Point]) {
+    #[track_caller]
+    fn place(&mut self, key: impl Hash, text: &str, font: Font, color: Color, spots: &[Point]) {
         let cost = |rect: &Rect| {
             let overlaps = self.placed.iter().filter(|other| other.intersects(rect)).count();
             OVERLAP_COST * overlaps + self.routes.iter().filter(|&&route| crosses(route, rect)).count()
         };
         if let Some(rect) = spots.iter().map(|&spot| plate(spot, text, font).within(&self.bounds)).min_by_key(cost) {
-            draw_on_plate(&mut self.out, rect.center(), text, font, color);
+            draw_on_plate(&mut self.out.scope(key), rect.center(), text, font, color);
             self.placed.push(rect);
         }
     }
@@ -92,9 +90,7 @@ fn plate(center: Point, text: &str, font: Font) -> Rect {
 fn spots_along([from, to]: [Point; 2], width: f64) -> impl Iterator<Item = Point> {
     let side = if to.x < from.x { -1.0 } else { 1.0 };
     let spot = move |share: f64, away: f64| {
-        let x = from.x + (to.x - from.x) * share;
-        let y = from.y + (to.y - from.y) * share;
-        Point::new(x + away * side * (width / 2.0 + 1.0), y - away * (HEIGHT / 2.0 + 1.0))
+        from.lerp(to, share).moved(away * side * (width / 2.0 + 1.0), -away * (HEIGHT / 2.0 + 1.0))
     };
     // The label's center, and not its corner, is to be near the given share of the way.
     let shift = (width / 2.0 / (to.x - from.x).abs().max(1.0)).min(0.4);

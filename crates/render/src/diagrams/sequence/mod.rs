@@ -1,4 +1,6 @@
 //! Lays out and draws a sequence diagram. Time runs downward in rows, and every message is labeled.
+//!
+//! A sequence has no ids, so the shapes of an arrow or a note are identified by its processes and its text.
 
 mod labels;
 
@@ -16,7 +18,8 @@ use labels::Labels;
 const HEAD_HEIGHT: f64 = 40.0;
 const FOOT_HEIGHT: f64 = 20.0;
 /// The least and the most height of a row, in pixels.
-const ROW_HEIGHTS: (f64, f64) = (24.0, 44.0);
+const ROW_MIN: f64 = 24.0;
+const ROW_MAX: f64 = 44.0;
 /// The distance between lines in a picture of no given size.
 const LINE_PITCH: f64 = 150.0;
 /// The share of the last gap before its receiver's line that a message covers if it has not arrived.
@@ -32,13 +35,15 @@ pub fn draw(sequence: &Sequence, size: Option<Size>) -> Sheet {
 
     let routes: Vec<_> = sequence.arrows.iter().map(|arrow| grid.route(arrow)).collect();
     for (arrow, &route) in sequence.arrows.iter().zip(&routes) {
-        draw_arrow(&mut out, arrow, route);
+        draw_arrow(&mut out.scope((arrow.sender, arrow.receiver, &arrow.look.text)), arrow, route);
     }
+
     let mut labels = Labels::new(&routes, Size::new(grid.width, grid.height));
     for (index, point) in sequence.points.iter().enumerate().filter(|(_, point)| !point.note.is_empty()) {
         let color = if point.process_change == ProcessChange::Down { Color::Fault } else { Color::Mute };
-        out.circle(grid.spot(index), 3.5, fill(color));
-        labels.place_note(&point.note, grid.spot(index), color);
+        let key = (point.process, &point.note);
+        out.scope(key).circle(grid.spot(index), 3.5, fill(color));
+        labels.place_note(key, &point.note, grid.spot(index), color);
     }
     labels.place_arrow_labels(&sequence.arrows);
 
@@ -62,8 +67,8 @@ impl<'a> Grid<'a> {
         let count = f64::from(rows.last().map_or(0, |last| last + 1));
         let Size { width, height } =
             size.unwrap_or(Size::new(LINE_PITCH * sequence.processes.len().max(3) as f64, 0.0));
-        let room = size.map_or(ROW_HEIGHTS.1, |_| (height - HEAD_HEIGHT - FOOT_HEIGHT) / count.max(1.0));
-        let row_height = room.clamp(ROW_HEIGHTS.0, ROW_HEIGHTS.1);
+        let room = size.map_or(ROW_MAX, |_| (height - HEAD_HEIGHT - FOOT_HEIGHT) / count.max(1.0));
+        let row_height = room.clamp(ROW_MIN, ROW_MAX);
         let height = height.max(HEAD_HEIGHT + row_height * count + FOOT_HEIGHT).round();
         Self { sequence, rows, row_height, width, height }
     }
@@ -100,6 +105,7 @@ impl<'a> Grid<'a> {
     /// Draws each name and line. A line is dotted while its process is down.
     fn draw_lines(&self, out: &mut Drawing) {
         for (process, name) in (0..).zip(&self.sequence.processes) {
+            let out = &mut out.scope(name);
             let x = self.x(process);
             let name = Font::BODY_BOLD.shorten(name, self.pitch() - 4.0);
             out.text(Point::new(x, 20.0), &name, Font::BODY_BOLD, Anchor::Middle, Color::Ink);
@@ -157,8 +163,7 @@ fn draw_arrow(out: &mut Drawing, arrow: &Arrow, [from, to]: [Point; 2]) {
     let color = arrow.look.hue.map_or(Color::Frame, Color::Hue);
     if arrow.to.is_none() {
         out.line(&[from, to], stroke(color, 1.6).dashed_if(true));
-        let diagonal =
-            |slope: f64| [Point::new(to.x - 4.0, to.y - 4.0 * slope), Point::new(to.x + 4.0, to.y + 4.0 * slope)];
+        let diagonal = |slope: f64| [to.moved(-4.0, -4.0 * slope), to.moved(4.0, 4.0 * slope)];
         if !arrow.is_in_flight {
             out.segments(&[diagonal(1.0), diagonal(-1.0)], stroke(Color::Fault, 2.0));
         }
@@ -169,9 +174,9 @@ fn draw_arrow(out: &mut Drawing, arrow: &Arrow, [from, to]: [Point; 2]) {
     let bend =
         if arrow.sender == arrow.receiver { Point::new(from.x + 18.0, f64::midpoint(from.y, to.y)) } else { from };
     let length = to.distance(bend);
-    let along = ((to.x - bend.x) / length, (to.y - bend.y) / length);
-    let base = Point::new(to.x - along.0 * HEAD_LENGTH, to.y - along.1 * HEAD_LENGTH);
-    let corner = |side: f64| Point::new(base.x - along.1 * side, base.y + along.0 * side);
+    let heading = Point::new((to.x - bend.x) / length, (to.y - bend.y) / length);
+    let base = to - heading * HEAD_LENGTH;
+    let corner = |side: f64| base.moved(-heading.y * side, heading.x * side);
     out.line(&[from, bend, base], stroke(color, 1.8));
     out.polygons(&[vec![to, corner(4.0), corner(-4.0)]], fill(color));
 }

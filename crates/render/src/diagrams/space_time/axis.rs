@@ -3,6 +3,7 @@
 use view::geometry::Point;
 use view::shapes::Anchor;
 
+use super::viewport::UPRIGHT_GUTTER;
 use super::{Plot, Viewport};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, Figure, stroke};
@@ -13,11 +14,21 @@ const TICKS_APART: f64 = 84.0;
 /// The same in a conversation, whose events have timestamps of their own.
 const CONVERSATION_TICKS_APART: f64 = 220.0;
 const TICKS_MAX: u32 = 64;
+/// The room below a horizontal axis, for its times.
+const AXIS_HEIGHT: f64 = 20.0;
+
+struct Tick {
+    /// The time in µs, or the logical step.
+    value: u64,
+    /// The position along the axis, in pixels.
+    at: f64,
+    text: String,
+}
 
 impl Plot<'_> {
     pub(super) fn draw_axis(&self, viewport: &Viewport) -> Vec<Figure> {
         let mut out = Drawing::default();
-        let edge = if viewport.upright { 46.0 } else { viewport.across - 20.0 };
+        let edge = if viewport.upright { UPRIGHT_GUTTER } else { viewport.across - AXIS_HEIGHT };
         let has_ruler = self.is_conversation && !viewport.upright;
         let (far, color) = match (has_ruler, viewport.upright) {
             (true, _) => (edge + 4.0, Color::Cut),
@@ -26,13 +37,13 @@ impl Plot<'_> {
         };
         let mut end = viewport.along - 24.0;
         if has_ruler {
-            out.line(
-                &[Point::new(viewport.head(), edge), Point::new(viewport.along - 12.0, edge)],
-                stroke(Color::Line, 1.0),
-            );
+            let ruler = [Point::new(viewport.head(), edge), Point::new(viewport.line_end(), edge)];
+            out.line(&ruler, stroke(Color::Line, 1.0));
             end -= 84.0;
         }
-        for (at, text) in self.ticks(viewport, end) {
+
+        for Tick { value, at, text } in self.ticks(viewport, end) {
+            let out = &mut out.scope(value);
             out.line(&[viewport.spot(at, edge), viewport.spot(at, far)], stroke(color, 0.8));
             let (spot, anchor) = if viewport.upright {
                 (Point::new(4.0, at), Anchor::Start)
@@ -41,24 +52,19 @@ impl Plot<'_> {
             };
             out.text(spot, &text, Font::SMALL, anchor, Color::Mute);
         }
+
         if !self.columns.is_empty() {
             return out.figures;
         }
         if has_ruler {
-            out.text(
-                Point::new(viewport.along - 12.0, edge + 12.0),
-                "real time →",
-                Font::SMALL,
-                Anchor::End,
-                Color::Mute,
-            );
+            let corner = Point::new(viewport.line_end(), edge + 12.0);
+            out.text(corner, "real time →", Font::SMALL, Anchor::End, Color::Mute);
         }
         for moment in self.scale.breaks_within(viewport.from, viewport.until).take(TICKS_MAX as usize) {
+            let out = &mut out.scope(self.scale.time_us(moment).round() as u64);
             for at in [viewport.place(moment) - 2.5, viewport.place(moment) + 2.5] {
-                out.line(
-                    &[viewport.spot(at - 2.0, edge + 4.0), viewport.spot(at + 2.0, edge - 5.0)],
-                    stroke(Color::Mute, 1.3),
-                );
+                let slash = [viewport.spot(at - 2.0, edge + 4.0), viewport.spot(at + 2.0, edge - 5.0)];
+                out.line(&slash, stroke(Color::Mute, 1.3));
             }
         }
         out.figures
@@ -66,18 +72,19 @@ impl Plot<'_> {
 
     /// Draws a line at the present moment. A log has none.
     pub(super) fn draw_now(&self, viewport: &Viewport) -> Vec<Figure> {
-        let (mut out, at) = (Drawing::default(), viewport.place(self.now.0));
-        if self.now.1 != u64::MAX && (viewport.head()..viewport.along).contains(&at) {
+        let mut out = Drawing::default();
+        let at = viewport.place(self.now.moment);
+        if self.now.step != u64::MAX && (viewport.head()..viewport.along).contains(&at) {
             // It must not look like a second cut.
             let style = stroke(if self.cut.is_some() { Color::Cut } else { Color::Accent }, 1.2)
                 .dashed_if(self.is_conversation);
-            out.line(&[viewport.spot(at, 4.0), viewport.spot(at, viewport.across - 20.0)], style);
+            out.line(&[viewport.spot(at, 4.0), viewport.spot(at, viewport.across - AXIS_HEIGHT)], style);
         }
         out.figures
     }
 
-    /// The position and text of each tick up to `end`.
-    fn ticks(&self, viewport: &Viewport, end: f64) -> Vec<(f64, String)> {
+    /// The ticks up to `end`.
+    fn ticks(&self, viewport: &Viewport, end: f64) -> Vec<Tick> {
         let apart = if self.is_conversation {
             (viewport.room() / 3.0).clamp(TICKS_APART, CONVERSATION_TICKS_APART)
         } else {
@@ -92,7 +99,9 @@ impl Plot<'_> {
             }
             step *= factor;
         }
-        let (mut ticks, mut from) = (Vec::new(), viewport.from.max(0.0));
+
+        let mut ticks = Vec::new();
+        let mut from = viewport.from.max(0.0);
         for _ in 0..TICKS_MAX {
             let value = (self.scale.time_us(from) / step).ceil() * step;
             let moment = self.scale.moment(value);
@@ -103,7 +112,7 @@ impl Plot<'_> {
                 Some(end) => from = end,
                 None => {
                     let text = if self.columns.is_empty() { time_text(value, step) } else { format!("{value:.0}") };
-                    ticks.push((viewport.place(moment), text));
+                    ticks.push(Tick { value: value as u64, at: viewport.place(moment), text });
                     from = moment + least * 0.9;
                 }
             }

@@ -2,6 +2,7 @@
 
 use view::geometry::Point;
 use view::global_state::{Cut, CutPoint};
+use view::lens::space_time::Message;
 
 use super::labels::Labeler;
 use super::{CutSum, Plot, Route, Viewport};
@@ -23,11 +24,8 @@ impl Plot<'_> {
             Some(event) => self.moment(event),
             None => self.scale.moment(point.time_us as f64),
         };
-        cut.points
-            .iter()
-            .zip(self.lanes)
-            .map(|(point, &lane)| Some(Point::new(viewport.place(moment((*point)?)), lane)))
-            .collect()
+        let lines = cut.points.iter().zip(self.lanes);
+        lines.map(|(&point, &lane)| Some(Point::new(viewport.place(moment(point?)), lane))).collect()
     }
 
     /// The handle on each line, once the cut crosses all of them. One that has scrolled out of view waits at the edge.
@@ -42,12 +40,12 @@ impl Plot<'_> {
     pub fn dragged_cut(&self, viewport: &Viewport, process: Option<usize>, pixels: f64) -> Option<Cut> {
         let mut cut = Cut { recorded: None, ..self.cut?.clone() };
         for (index, spot) in self.cut_spots(viewport).into_iter().enumerate() {
-            let (Point { x, y }, is_dragged) =
-                (in_view(viewport, spot?), process.is_none_or(|process| process == index));
-            if is_dragged || Some(Point::new(x, y)) != spot {
-                let Point { x, .. } = in_view(viewport, Point::new(if is_dragged { x + pixels } else { x }, y));
+            let handle = in_view(viewport, spot?);
+            let is_dragged = process.is_none_or(|process| process == index);
+            if is_dragged || Some(handle) != spot {
+                let x = in_view(viewport, if is_dragged { handle.moved(pixels, 0.0) } else { handle }).x;
                 cut.points[index] =
-                    Some(CutPoint::after(self.scale.time_us(viewport.moment(x).min(self.now.0)) as u64));
+                    Some(CutPoint::after(self.scale.time_us(viewport.moment(x).min(self.now.moment)) as u64));
             }
         }
         Some(cut)
@@ -62,10 +60,11 @@ impl Plot<'_> {
         let bookings = events.filter(|event| event.annotation.as_ref().is_some_and(|it| it.booking.is_some()));
         let mut times_us: Vec<u64> = [0].into_iter().chain(bookings.map(|event| event.time_us)).collect();
         times_us.dedup();
+
         let gap = times_us.partition_point(|&time_us| time_us <= at_us) - 1;
         let gap = if is_forward { gap + 1 } else { gap.checked_sub(1)? };
         let from = self.scale.moment(*times_us.get(gap)? as f64);
-        let until = times_us.get(gap + 1).map_or(self.now.0, |&time_us| self.scale.moment(time_us as f64));
+        let until = times_us.get(gap + 1).map_or(self.now.moment, |&time_us| self.scale.moment(time_us as f64));
         cut.points[process] = Some(CutPoint::after(self.scale.time_us(f64::midpoint(from, until)) as u64));
         Some(cut)
     }
@@ -74,53 +73,47 @@ impl Plot<'_> {
         &self,
         out: &mut Drawing,
         viewport: &Viewport,
-        routes: &[(u32, Route)],
+        routes: &[(&Message, Route)],
         labeler: &mut Labeler<'_>,
     ) {
         let (Some(cut), spots) = (self.cut, self.cut_spots(viewport)) else { return };
-        let mut line: Vec<Point> = spots
-            .iter()
-            .flatten()
-            .map(|&Point { x, y }| Point::new(x.clamp(-viewport.along, 2.0 * viewport.along), y))
-            .collect();
+        let near_view = |spot: &Point| Point::new(spot.x.clamp(-viewport.along, 2.0 * viewport.along), spot.y);
+        let mut line: Vec<Point> = spots.iter().flatten().map(near_view).collect();
         let (Some(&top_end), Some(&bottom_end)) = (line.first(), line.last()) else { return };
         let sum = CutSum::new(self.diagram, cut);
         self.draw_crossings(out, &sum, routes, labeler);
+
         let overhang = (self.gap(viewport) * 0.35).min(30.0);
-        line.insert(0, Point::new(top_end.x, top_end.y - overhang));
-        line.push(Point::new(bottom_end.x, bottom_end.y + overhang));
+        line.insert(0, top_end.moved(0.0, -overhang));
+        line.push(bottom_end.moved(0.0, overhang));
         out.line(&line, stroke(Color::Accent, 2.5).dashed_if(true));
-        for (spot, balance) in spots.into_iter().zip(sum.state.balances) {
+
+        for ((process, spot), balance) in (0..).zip(spots).zip(sum.state.balances) {
             let Some(spot) = spot else { continue };
-            let Point { x, y } = in_view(viewport, spot);
-            let is_in_view = Point::new(x, y) == spot;
-            out.rect(
-                Rect::around(Point::new(x, y), HANDLE, HANDLE),
-                3.0,
-                fill(if is_in_view { Color::Accent } else { Color::Panel }).stroke(Color::Accent, 2.0),
-            );
-            if is_in_view && let Some(balance) = balance {
-                let places = [(24.0, -18.0), (-24.0, -18.0), (24.0, 18.0), (-24.0, 18.0)];
-                labeler.note(
-                    &format!("${balance}"),
-                    Color::Accent,
-                    places.map(|(dx, dy)| Point::new(x + dx, y + dy)).to_vec(),
-                );
+            let out = &mut out.scope(self.name(process));
+            let handle = in_view(viewport, spot);
+            let ground = if handle == spot { Color::Accent } else { Color::Panel };
+            out.rect(Rect::around(handle, HANDLE, HANDLE), 3.0, fill(ground).stroke(Color::Accent, 2.0));
+            if handle == spot
+                && let Some(balance) = balance
+            {
+                let places = [-18.0, 18.0].map(|dy| [handle.moved(24.0, dy), handle.moved(-24.0, dy)]);
+                labeler.note(out.owner, &format!("${balance}"), Color::Accent, places.as_flattened());
             }
         }
     }
 
-    fn draw_crossings(&self, out: &mut Drawing, sum: &CutSum, routes: &[(u32, Route)], labeler: &mut Labeler<'_>) {
+    fn draw_crossings(&self, out: &mut Drawing, sum: &CutSum, routes: &[(&Message, Route)], labeler: &mut Labeler<'_>) {
         for (message, Route { from, until, .. }) in routes {
-            let send = self.diagram.messages[*message as usize].from;
-            let Some(crossing) = sum.crossings.iter().find(|it| Some(it.send) == send) else { continue };
+            let Some(crossing) = sum.crossings.iter().find(|it| Some(it.send) == message.from) else { continue };
             let (text, color) =
                 if crossing.is_from_future { ("from the future", Color::Fault) } else { ("in flight", Color::Ok) };
             let along = |share: f64| from.lerp(*until, share);
             let length = until.distance(*from);
             if length > 2.0 * HANDLE {
+                let out = &mut out.scope(&message.id);
                 out.line(&[along(10.0 / length), along(1.0 - HANDLE / length)], stroke(color, 3.5));
-                labeler.note(text, color, [0.35, 0.65, 0.5].map(along).to_vec());
+                labeler.note(out.owner, text, color, &[0.35, 0.65, 0.5].map(along));
             }
         }
     }

@@ -30,15 +30,18 @@ impl CutSum {
     pub fn new(diagram: &SpaceTime, cut: &Cut) -> Self {
         // Going backward: each process's balance before its later bookings, and at the cut.
         let (mut earlier, mut balances) = (vec![None; cut.points.len()], vec![None; cut.points.len()]);
-        let (mut receipts, mut crossings) = (BTreeMap::new(), Vec::new());
+        let mut receipts = BTreeMap::new();
+        let mut crossings = Vec::new();
         for (index, event) in diagram.events.iter().enumerate().rev() {
-            let (process, booking) = (event.process as usize, event.annotation.as_ref().and_then(|it| it.booking));
+            let process = event.process as usize;
+            let booking = event.annotation.as_ref().and_then(|it| it.booking);
             let (Some(booking), Some(point)) = (booking, cut.points.get(process)) else { continue };
             // A crash has undone a booking that the next one does not build on.
             if earlier[process].is_some_and(|balance| balance != booking.balance) {
                 continue;
             }
             earlier[process] = Some(booking.balance - booking.change);
+
             let is_before = point.is_none_or(|point| CutPoint { time_us: event.time_us, step: event.step } <= point);
             if is_before {
                 balances[process].get_or_insert(booking.balance);
@@ -52,6 +55,7 @@ impl CutSum {
         if cut.points.contains(&None) {
             crossings.clear();
         }
+
         let state = cut.recorded.clone().unwrap_or_else(|| RecordedState {
             balances: balances
                 .into_iter()
@@ -84,10 +88,7 @@ impl CutSum {
 
     pub(super) fn verdict(&self) -> String {
         let state = if self.total().is_some() { "consistent" } else { "recording" };
-        format!(
-            "{}: {}",
-            if self.is_by_hand { "Your cut" } else { "Snapshot" },
-            self.fault().as_deref().unwrap_or(state)
-        )
+        let subject = if self.is_by_hand { "Your cut" } else { "Snapshot" };
+        format!("{}: {}", subject, self.fault().as_deref().unwrap_or(state))
     }
 }

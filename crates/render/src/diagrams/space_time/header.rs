@@ -60,22 +60,20 @@ impl Header {
         let conversation = stage.scene.as_ref().and_then(|scene| scene.conversation.as_ref());
         let header = |(process, name): (usize, &String)| {
             let name = name.clone();
-            match stage.nodes.iter().enumerate().find(|(_, node)| Some(&node.id) == ids.get(process)) {
-                Some((place, node)) => {
-                    let skew_ms = conversation.and_then(|it| it.skews_ms.get(place).copied());
-                    Self {
-                        name,
-                        id: Some(node.id.clone()),
-                        is_subject: subject == Some(place),
-                        is_hidden: node.is_hidden,
-                        skew_ms,
-                        skew_max_ms: conversation.map_or(0, |it| it.skew_max_ms),
-                        condition: node.condition,
-                        hue: node.hue,
-                        renames: stage.renames.clone(),
-                    }
-                }
-                None => Self { name, hue: Some(process as u32), ..Self::default() },
+            let Some(index) = stage.nodes.iter().position(|node| Some(&node.id) == ids.get(process)) else {
+                return Self { name, hue: Some(process as u32), ..Self::default() };
+            };
+            let node = &stage.nodes[index];
+            Self {
+                name,
+                id: Some(node.id.clone()),
+                is_subject: subject == Some(index),
+                is_hidden: node.is_hidden,
+                skew_ms: conversation.and_then(|it| it.skews_ms.get(index).copied()),
+                skew_max_ms: conversation.map_or(0, |it| it.skew_max_ms),
+                condition: node.condition,
+                hue: node.hue,
+                renames: stage.renames.clone(),
             }
         };
         names.iter().enumerate().map(header).collect()
@@ -84,7 +82,7 @@ impl Header {
     /// The area of the clock, if there is one, and of the name. Both are relative to the header's center.
     #[must_use]
     pub fn areas(&self, badge: &Badge) -> (Option<Rect>, Rect) {
-        let body = Rect::around(Point::new(0.0, 0.0), badge.width, badge.height);
+        let body = Rect::around(Point::default(), badge.width, badge.height);
         if !badge.is_card || self.skew_ms.is_none() {
             return (None, body);
         }
@@ -95,7 +93,7 @@ impl Header {
     /// Draws the header around a center.
     #[must_use]
     pub fn draw(&self, badge: &Badge, center: Point) -> Vec<Figure> {
-        let mut out = Drawing::default();
+        let mut out = Drawing::of(self.id.as_ref().unwrap_or(&self.name));
         let body = Rect::around(center, badge.width, badge.height);
         let is_down = self.condition == Condition::Crashed;
         let (ground, edge) = if is_down { (Color::FaultGround, Color::Fault) } else { (Color::Panel, Color::Frame) };
@@ -104,6 +102,7 @@ impl Header {
             out.rect(body.grown(HALO_GAP), radius + HALO_GAP, stroke(Color::Accent, 2.5));
         }
         out.rect(body, radius, fill(ground).stroke(edge, 1.5).dashed_if(is_down));
+
         if let (Some(clock), text) = self.areas(badge) {
             self.draw_person(&mut out, clock.moved(center), text.moved(center));
         } else {
@@ -123,13 +122,14 @@ impl Header {
     }
 
     fn draw_person(&self, out: &mut Drawing, clock: Rect, text: Rect) {
-        let (skew_ms, is_wide) = (self.skew_ms.unwrap_or(0), text.width > 80.0);
-        let (radius, face) = (
-            (clock.height / 2.0 - 3.0).min(if is_wide { 13.0 } else { 11.0 }),
-            self.hue.map_or(Color::Chip, Color::Tint),
-        );
-        let (Point { x, y }, ink) = (clock.center(), if skew_ms == 0 { Color::Ink } else { Color::Fault });
+        let skew_ms = self.skew_ms.unwrap_or(0);
+        let is_wide = text.width > 80.0;
+        let radius = (clock.height / 2.0 - 3.0).min(if is_wide { 13.0 } else { 11.0 });
+        let face = self.hue.map_or(Color::Chip, Color::Tint);
+        let Point { x, y } = clock.center();
+        let ink = if skew_ms == 0 { Color::Ink } else { Color::Fault };
         dial(out, Point::new(x, y), radius, skew_ms as f64 / self.skew_max_ms as f64, face, ink);
+
         let state = match self.condition {
             Condition::Crashed => "crashed".to_owned(),
             Condition::Paused => "paused".to_owned(),
@@ -139,28 +139,17 @@ impl Header {
         let (font, spread) = if text.height >= 38.0 { (Font::NAME, 9.0) } else { (Font::SMALL_BOLD, 6.0) };
         let font = if font.width(&self.name) <= text.width - 3.0 { font } else { Font::SMALL_BOLD };
         let ink = if skew_ms == 0 && self.condition == Condition::Up { Color::Mute } else { Color::Fault };
-        out.text(
-            Point::new(text.x + 1.0, y - spread),
-            &font.shorten_name(&self.name, &self.renames, text.width - 3.0),
-            font,
-            Anchor::Start,
-            Color::Ink,
-        );
-        out.text(
-            Point::new(text.x + 1.0, y + spread),
-            &Font::SMALL_BOLD.shorten(&state, text.width - 3.0),
-            Font::SMALL_BOLD,
-            Anchor::Start,
-            ink,
-        );
+        let name = font.shorten_name(&self.name, &self.renames, text.width - 3.0);
+        out.text(Point::new(text.x + 1.0, y - spread), &name, font, Anchor::Start, Color::Ink);
+        let state = Font::SMALL_BOLD.shorten(&state, text.width - 3.0);
+        out.text(Point::new(text.x + 1.0, y + spread), &state, Font::SMALL_BOLD, Anchor::Start, ink);
+
         if is_wide {
             // Chevrons show that the clock can be dragged.
             for side in [-1.0, 1.0] {
                 let base = x + side * (radius + 3.5);
-                out.line(
-                    &[Point::new(base, y - 3.0), Point::new(base + side * 2.5, y), Point::new(base, y + 3.0)],
-                    stroke(Color::Accent, 1.4),
-                );
+                let chevron = [Point::new(base, y - 3.0), Point::new(base + side * 2.5, y), Point::new(base, y + 3.0)];
+                out.line(&chevron, stroke(Color::Accent, 1.4));
             }
         }
     }

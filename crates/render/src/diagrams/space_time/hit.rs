@@ -1,8 +1,8 @@
 //! Hit testing, and the neighbors of an event.
 
-use super::Plot;
-use super::viewport::Viewport;
 use view::geometry::{Point, distance_to_segment};
+
+use super::{Plot, Viewport};
 
 impl Plot<'_> {
     /// The process whose line is nearest to a position across the axis, and its distance in pixels.
@@ -26,9 +26,10 @@ impl Plot<'_> {
                 if self.is_covered(event, near.get(place + 1)) {
                     continue;
                 }
-                let far = (viewport.place(self.moment(event)) - along).hypot(self.across(viewport, event) - across);
-                if far <= reach && best.is_none_or(|(known, _)| far < known) {
-                    best = Some((far, event));
+                let distance =
+                    (viewport.place(self.moment(event)) - along).hypot(self.across(viewport, event) - across);
+                if distance <= reach && best.is_none_or(|(known, _)| distance < known) {
+                    best = Some((distance, event));
                 }
             }
         }
@@ -38,12 +39,12 @@ impl Plot<'_> {
     /// The event of another process that is nearest to this one along the axis; processes are taken in the order in
     /// which they stand.
     #[must_use]
-    pub fn beside(&self, event: u32, forth: bool) -> Option<u32> {
+    pub fn beside(&self, event: u32, is_forward: bool) -> Option<u32> {
         let moment = self.moment(event);
         let here = self.event(event).process as usize;
         let others: Vec<usize> =
-            if forth { (here + 1..self.index.lines.len()).collect() } else { (0..here).rev().collect() };
-        others.into_iter().filter(|&process| !self.aside.get(process).copied().unwrap_or(false)).find_map(|process| {
+            if is_forward { (here + 1..self.index.lines.len()).collect() } else { (0..here).rev().collect() };
+        others.into_iter().filter(|&process| !self.is_aside(process)).find_map(|process| {
             let line = &self.index.lines[process];
             let place = line.partition_point(|&event| self.moment(event) < moment);
             let near = [place.checked_sub(1), Some(place)].into_iter().flatten().filter_map(|place| line.get(place));
@@ -57,9 +58,9 @@ impl Plot<'_> {
         let mut best: Option<(f64, u32)> = None;
         for (number, message) in (0u32..).zip(&self.diagram.messages) {
             let Some(route) = self.route(viewport, message) else { continue };
-            let far = distance_to_segment(spot, [route.from, route.until]);
-            if far <= reach && best.is_none_or(|(known, _)| far < known) {
-                best = Some((far, number));
+            let distance = distance_to_segment(spot, [route.from, route.until]);
+            if distance <= reach && best.is_none_or(|(known, _)| distance < known) {
+                best = Some((distance, number));
             }
         }
         best.map(|(_, number)| number)

@@ -1,10 +1,10 @@
 //! The classes of arrows and dots, and their styles.
 
 use crate::shapes::color::Color;
-use crate::shapes::figure::Figure;
+use crate::shapes::figure::{Drawing, Figure, Style, fill};
 
 /// A kind of arrow or dot. They are drawn in this order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Class {
     /// A message between routine events.
     Quiet,
@@ -82,7 +82,13 @@ impl Class {
     /// Gives a path this class's style.
     #[must_use]
     pub fn figure(self, d: String) -> Figure {
-        let (fill, stroke, width) = match self {
+        let mut out = Drawing::of(self);
+        out.push(d, self.style());
+        out.figures.remove(0)
+    }
+
+    pub(super) fn style(self) -> Style {
+        let (ground, edge, width) = match self {
             Self::Quiet => (Color::Cut, Color::Cut, 0.8),
             Self::Dim => (Color::Cut, Color::Cut, 1.2),
             Self::Arrow => (Color::Frame, Color::Frame, 1.5),
@@ -110,14 +116,6 @@ impl Class {
             Self::Expected => &[1.5, 5.0],
             _ => &[],
         };
-        Figure::Path {
-            key: crate::shapes::identity::Owner::default().shape(),
-            d,
-            fill,
-            stroke,
-            width,
-            dash,
-            class: None,
-        }
+        fill(ground).stroke(edge, width).dashed(dash)
     }
 }

@@ -2,12 +2,14 @@
 
 use view::geometry::{Point, Size, distance_to_segment};
 use view::lens::comparison::Clock;
-use view::lens::space_time::SpaceTime;
+use view::lens::space_time::{Message, SpaceTime};
 use view::shapes::Anchor;
 
-use super::{Highlight, Plot, Route, Viewport};
+use super::dots::OVERSCAN;
+use super::{Highlight, Plot, Route, Viewport, event_key};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, Figure, fill};
+use crate::shapes::identity::Owner;
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -28,13 +30,32 @@ const TEXT_WIDTH_MAX: f64 = 170.0;
 const TEXT_HEIGHT: f64 = 14.0;
 /// The distance from a line to its labels.
 const CLEARANCE: f64 = 11.0;
+/// The sides of a line, as signs of y.
+const ABOVE: f64 = -1.0;
+const BELOW: f64 = 1.0;
 /// The width that a bubble adds to its text.
 pub(super) const BUBBLE_PADDING: f64 = 16.0;
 
+/// The importance of a label. Earlier ranks are placed first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Rank {
+    Essential,
+    Major,
+    Normal,
+    Fold,
+    Routine,
+}
+
+/// The layer of a label, as an index into [`Labeler::layers`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Tone {
+    Normal,
+    Dim,
+}
+
 /// An event that should get a label.
 pub(super) struct LabelRequest {
-    /// Lower ranks are placed first.
-    pub rank: u8,
+    pub rank: Rank,
     pub event: u32,
     /// The position along the axis, in pixels.
     pub at: f64,
@@ -44,6 +65,7 @@ pub(super) struct LabelRequest {
 
 /// The text of a span or a cut, with the centers that it may have.
 pub(super) struct Note {
+    pub owner: Owner,
     pub text: String,
     pub ink: Color,
     pub places: Vec<Point>,
@@ -53,7 +75,7 @@ pub(super) struct Note {
 pub(super) struct Labeler<'a> {
     plot: &'a Plot<'a>,
     viewport: &'a Viewport,
-    routes: &'a [(u32, Route)],
+    routes: &'a [(&'a Message, Route)],
     bounds: Rect,
     gap: f64,
     is_crowded: bool,
@@ -64,16 +86,14 @@ pub(super) struct Labeler<'a> {
 }
 
 impl<'a> Labeler<'a> {
-    pub fn new(plot: &'a Plot<'a>, viewport: &'a Viewport, routes: &'a [(u32, Route)]) -> Self {
+    pub fn new(plot: &'a Plot<'a>, viewport: &'a Viewport, routes: &'a [(&'a Message, Route)]) -> Self {
         let head = viewport.head() - 14.0;
-        let Point { x, y } = viewport.spot(head, 0.0);
-        let Point { x: width, y: height } =
-            viewport.spot(viewport.along - head, viewport.across - if viewport.upright { 0.0 } else { 15.0 });
+        let across = viewport.across - if viewport.upright { 0.0 } else { 15.0 };
         Self {
             plot,
             viewport,
             routes,
-            bounds: Rect::new(x, y, width, height),
+            bounds: viewport.rect(viewport.along - head, across).moved(viewport.spot(head, 0.0)),
             gap: plot.gap(viewport),
             is_crowded: routes.len() > SPARSE_MAX,
             taken: Vec::new(),
@@ -82,20 +102,19 @@ impl<'a> Labeler<'a> {
         }
     }
 
-    /// Names a cut, just before its barrier starts, or beside the barrier if that covers fewer arrows.
-    pub fn label_cut(&mut self, text: &str, from: f64, across: f64) {
+    /// Names an outage, just before its barrier starts, or beside the barrier if that covers fewer arrows.
+    pub fn label_outage(&mut self, owner: Owner, text: &str, from: f64, across: f64) {
         let size = Point::new(Font::SMALL_BOLD.width(text) + 12.0, 18.0);
         let (length, thickness) = self.viewport.along_across(size);
         let places =
             [(from - length / 2.0, across), (from + length / 2.0, across + thickness)].map(|(along, across)| {
                 Rect::around(self.viewport.spot(along, across), size.x, size.y).within(&self.bounds)
             });
-        if let Some(rect) =
-            places.into_iter().filter(|rect| self.is_free(rect)).min_by_key(|rect| self.arrows_under(rect))
-        {
+        if let Some(rect) = self.clearest(places) {
             self.taken.push(rect);
-            self.layers[0].rect(rect, 5.0, fill(Color::FaultGround).stroke(Color::Fault, 1.0));
-            self.layers[0].text(rect.center(), text, Font::SMALL_BOLD, Anchor::Middle, Color::Fault);
+            let out = &mut self.layers[Tone::Normal as usize].scope(owner);
+            out.rect(rect, 5.0, fill(Color::FaultGround).stroke(Color::Fault, 1.0));
+            out.text(rect.center(), text, Font::SMALL_BOLD, Anchor::Middle, Color::Fault);
         }
     }
 
@@ -107,8 +126,8 @@ impl<'a> Labeler<'a> {
     }
 
     /// Adds a text at one of these places, if the bubbles leave room.
-    pub fn note(&mut self, text: &str, ink: Color, places: Vec<Point>) {
-        self.notes.push(Note { text: text.to_owned(), ink, places });
+    pub fn note(&mut self, owner: Owner, text: &str, ink: Color, places: &[Point]) {
+        self.notes.push(Note { owner, text: text.to_owned(), ink, places: places.to_vec() });
     }
 
     /// The reserved areas and the notes, for a picture that places its own texts.
@@ -117,13 +136,14 @@ impl<'a> Labeler<'a> {
     }
 
     fn place_notes(&mut self) {
-        for Note { text, ink, places } in std::mem::take(&mut self.notes) {
+        for Note { owner, text, ink, places } in std::mem::take(&mut self.notes) {
             let boxes =
                 places.into_iter().map(|center| Rect::around(center, Font::SMALL_BOLD.width(&text) + 4.0, TEXT_HEIGHT));
-            if let Some(rect) = boxes.filter(|rect| self.is_free(rect)).min_by_key(|rect| self.arrows_under(rect)) {
+            if let Some(rect) = self.clearest(boxes) {
                 self.taken.push(rect);
-                self.layers[0].rect(rect, 3.0, fill(Color::Ground));
-                self.layers[0].text(rect.center(), &text, Font::SMALL_BOLD, Anchor::Middle, ink);
+                let out = &mut self.layers[Tone::Normal as usize].scope(owner);
+                out.rect(rect, 3.0, fill(Color::Ground));
+                out.text(rect.center(), &text, Font::SMALL_BOLD, Anchor::Middle, ink);
             }
         }
     }
@@ -131,10 +151,13 @@ impl<'a> Labeler<'a> {
     /// Labels the events, and returns the normal and the dim layer.
     pub fn finish(mut self, highlight: &Highlight<'_>, mut requests: Vec<LabelRequest>) -> [Vec<Figure>; 2] {
         let has_room = self.gap >= LABELED_GAP || self.viewport.upright;
-        requests.retain(|it| has_room && (self.viewport.head() - 12.0..self.viewport.along).contains(&it.at));
+        requests.retain(|it| has_room && (self.viewport.head() - OVERSCAN..self.viewport.along).contains(&it.at));
         if highlight.all_timestamps {
-            requests.iter().for_each(|request| self.required_timestamp(request));
+            for request in &requests {
+                self.required_timestamp(request);
+            }
         }
+
         self.is_crowded |= requests.len() > SPARSE_MAX;
         if self.is_crowded {
             let process = |it: &LabelRequest| self.plot.event(it.event).process;
@@ -153,24 +176,25 @@ impl<'a> Labeler<'a> {
                 if labeled.len() == LABELS_MAX {
                     break;
                 }
-                let is_dim = self.is_dim(highlight, request.event);
-                if self.is_minor(request) || self.label(request, is_dim) || !self.is_crowded {
-                    labeled.push((request, is_dim));
+                let tone = self.tone(highlight, request.event);
+                if self.is_minor(request) || self.label(request, tone) || !self.is_crowded {
+                    labeled.push((request, tone));
                 }
             }
             if !highlight.all_timestamps {
-                for &(request, is_dim) in &labeled[first..] {
-                    self.timestamp(request, is_dim);
+                for &(request, tone) in &labeled[first..] {
+                    self.timestamp(request, tone);
                 }
             }
             self.place_notes();
         }
+
         // Of the ordinary receipts with the same label, only the latest shows it.
-        let (plot, mut shown) = (self.plot, Vec::new());
-        for (request, is_dim) in labeled.into_iter().rev() {
+        let plot = self.plot;
+        let mut shown = Vec::new();
+        for (request, tone) in labeled.into_iter().rev() {
             let text = &plot.event(request.event).label;
-            if self.is_minor(request) && self.gap >= MINOR_GAP && !shown.contains(&text) && self.label(request, is_dim)
-            {
+            if self.is_minor(request) && self.gap >= MINOR_GAP && !shown.contains(&text) && self.label(request, tone) {
                 shown.push(text);
             }
         }
@@ -183,82 +207,75 @@ impl<'a> Labeler<'a> {
         if text.is_empty() {
             return;
         }
-        let (font, lane) = (Font::SMALL_BOLD, self.plot.lane(self.plot.event(request.event).process));
-        let (near, width) = (CLEARANCE + TEXT_HEIGHT / 2.0, font.width(&text) + 4.0);
+        let font = Font::SMALL_BOLD;
+        let lane = self.plot.lane(self.plot.event(request.event).process);
+        let near = CLEARANCE + TEXT_HEIGHT / 2.0;
+        let width = font.width(&text) + 4.0;
         let place =
             |row: f64| Rect::around(Point::new(request.at, lane + row), width, TEXT_HEIGHT).within(&self.bounds);
+
         // A bubble needs the room above its dot. A receipt's timestamp must not hide the head of its arrow.
-        let side = if !self.has_bubble(request) && self.arrows_under(&place(near)) > 0 { -1.0 } else { 1.0 };
+        let side = if !self.has_bubble(request) && self.arrows_under(&place(near)) > 0 { ABOVE } else { BELOW };
         let places = [near, near + ROW_PITCH, -near, -near - ROW_PITCH].map(|row| place(side * row));
         if let Some(rect) = places.into_iter().find(|rect| self.is_free(rect)) {
             self.taken.push(rect);
-            self.layers[0].rect(rect, 0.0, fill(Color::Ground));
-            self.layers[0].text(rect.center(), &text, font, Anchor::Middle, Color::Ink);
+            let out = &mut self.layers[Tone::Normal as usize].scope(event_key(self.plot.diagram, request.event));
+            out.rect(rect, 0.0, fill(Color::Ground));
+            out.text(rect.center(), &text, font, Anchor::Middle, Color::Ink);
         }
     }
 
-    fn timestamp(&mut self, request: &LabelRequest, is_dim: bool) {
+    fn timestamp(&mut self, request: &LabelRequest, tone: Tone) {
         if request.summary.is_none() && !self.viewport.upright {
             let text = timestamp(self.plot.diagram, request.event, self.plot.clock);
-            let is_bold = self.has_bubble(request) && !is_dim;
+            let is_bold = self.has_bubble(request) && tone == Tone::Normal;
             let style = if is_bold { (Font::SMALL_BOLD, Color::Ink) } else { (Font::SMALL, Color::Mute) };
-            self.text(request, &text, style, 1.0, is_dim);
+            self.text(request, &text, style, BELOW, tone);
         }
     }
 
     /// Whether it is an ordinary receipt in a conversation. Its texts get only the room that is left, and never cover an arrow.
     fn is_minor(&self, request: &LabelRequest) -> bool {
-        self.plot.is_conversation && request.rank > 1 && self.plot.index.only_receives[request.event as usize]
+        self.plot.is_conversation && request.rank > Rank::Major && self.plot.index.only_receives[request.event as usize]
     }
 
-    fn is_dim(&self, highlight: &Highlight<'_>, event: u32) -> bool {
-        let is_unrelated = highlight
-            .focus
-            .is_some_and(|(focus, past, future)| event != focus && !past[event as usize] && !future[event as usize]);
-        is_unrelated && !highlight.picked.contains(&Some(event)) || self.plot.event(event).step > self.plot.now.1
+    fn tone(&self, highlight: &Highlight<'_>, event: u32) -> Tone {
+        let is_unrelated = highlight.focus.is_some_and(|it| !it.is_at_or_after(event) && !it.is_at_or_before(event));
+        let is_to_come = self.plot.event(event).step > self.plot.now.step;
+        if is_unrelated && !highlight.picked.contains(&Some(event)) || is_to_come { Tone::Dim } else { Tone::Normal }
     }
 
     fn has_bubble(&self, request: &LabelRequest) -> bool {
-        self.plot.is_conversation
-            && !self.viewport.upright
-            && self.plot.index.is_authored(self.plot.diagram, request.event)
+        !self.viewport.upright && self.plot.has_bubble(request.event)
     }
 
     /// Draws an event's label, and returns whether there was room.
-    fn label(&mut self, request: &LabelRequest, is_dim: bool) -> bool {
+    fn label(&mut self, request: &LabelRequest, tone: Tone) -> bool {
         let event = self.plot.event(request.event);
         if !self.has_bubble(request) {
-            let ink = if is_dim || self.plot.is_conversation && request.rank > 1 { Color::Mute } else { Color::Ink };
-            return self.text(
-                request,
-                request.summary.as_ref().unwrap_or(&event.label),
-                (Font::SMALL, ink),
-                -1.0,
-                is_dim,
-            );
+            let is_muted = tone == Tone::Dim || self.plot.is_conversation && request.rank > Rank::Major;
+            let ink = if is_muted { Color::Mute } else { Color::Ink };
+            let text = request.summary.as_ref().unwrap_or(&event.label);
+            return self.text(request, text, (Font::SMALL, ink), ABOVE, tone);
         }
+
         let (font, height) = if self.gap >= 76.0 && self.viewport.along >= 560.0 {
             (Font::NAME, 26.0)
         } else {
             (Font::SMALL_BOLD, 18.0)
         };
         let text = shorten(font, &event.label, TEXT_WIDTH_MAX);
-        let side = if event.annotation.as_ref().is_some_and(|it| it.interval.is_some()) { 1.0 } else { -1.0 };
+        let side = if event.annotation.as_ref().is_some_and(|it| it.interval.is_some()) { BELOW } else { ABOVE };
         let Some(rect) = self.place(request, Size::new(font.width(&text) + BUBBLE_PADDING, height), side) else {
             return false;
         };
-        bubble(&mut self.layers[usize::from(is_dim)], rect, &text, font, event.process);
+        let out = &mut self.layers[tone as usize].scope(event_key(self.plot.diagram, request.event));
+        bubble(out, rect, &text, font, event.process);
         true
     }
 
-    fn text(
-        &mut self,
-        request: &LabelRequest,
-        text: &str,
-        (font, ink): (Font, Color),
-        side: f64,
-        is_dim: bool,
-    ) -> bool {
+    #[track_caller]
+    fn text(&mut self, request: &LabelRequest, text: &str, (font, ink): (Font, Color), side: f64, tone: Tone) -> bool {
         let room = match (self.viewport.upright, &request.summary) {
             (true, _) => {
                 self.gap.min(self.viewport.across - self.plot.lane(self.plot.event(request.event).process)) - 16.0
@@ -269,11 +286,12 @@ impl<'a> Labeler<'a> {
         if text.is_empty() || room < 40.0 && font.width(text) > room {
             return false;
         }
+
         let text = shorten(font, text, room);
         let Some(rect) = self.place(request, Size::new(font.width(&text) + 4.0, TEXT_HEIGHT), side) else {
             return false;
         };
-        let out = &mut self.layers[usize::from(is_dim)];
+        let out = &mut self.layers[tone as usize].scope(event_key(self.plot.diagram, request.event));
         out.path(
             &[('M', &[rect.x, rect.y]), ('h', &[rect.width]), ('v', &[rect.height]), ('H', &[rect.x])],
             fill(Color::Ground),
@@ -282,35 +300,47 @@ impl<'a> Labeler<'a> {
         true
     }
 
-    /// Reserves a free box beside an event, off the arrows if possible. `side` is −1 to prefer one above the line, and 1 below.
+    /// Reserves a free box beside an event, off the arrows if possible. It prefers the given `side` of the line.
     fn place(&mut self, request: &LabelRequest, Size { width, height }: Size, side: f64) -> Option<Rect> {
         let lane = self.plot.lane(self.plot.event(request.event).process);
         let stacked = self.plot.stacked(self.viewport, request.event);
         let clearance = CLEARANCE + stacked.reach;
         let side = if stacked.reach > 0.0 { stacked.offset.signum() } else { side };
-        let candidate = |&(shift, side): &(f64, f64)| {
+        let candidate = |direction: Point| {
             let center = if self.viewport.upright {
                 Point::new(lane + clearance + width / 2.0, request.at)
             } else {
-                Point::new(request.at + shift * (width / 2.0 + 2.0), lane + side * (clearance + height / 2.0))
+                Point::new(request.at, lane)
+                    .moved(direction.x * (width / 2.0 + 2.0), direction.y * (clearance + height / 2.0))
             };
             let rect = Rect::around(center, width, height);
             Rect { y: rect.y, ..rect.within(&self.bounds) }
         };
-        let places = [(0.0, side), (0.0, -side), (-1.0, side), (1.0, side), (-1.0, -side), (1.0, -side)];
-        let count = if self.is_crowded { 1 } else { places.len() };
-        let mut free = places[..count].iter().map(candidate).filter(|rect| self.is_free(rect));
-        let nearest = if self.is_crowded { free.next() } else { free.min_by_key(|rect| self.arrows_under(rect)) };
-        // A bubble's texts may go into a second row, if that is still on their own side of the gap.
-        let has_second_row = !self.is_crowded && self.has_bubble(request) && self.gap >= SECOND_ROW_GAP;
-        let outer = |place: &(f64, f64)| candidate(place).moved(Point::new(0.0, place.1 * ROW_PITCH));
-        let mut second_row = places.iter().filter(|_| has_second_row).map(outer);
-        let rect = nearest.or_else(|| second_row.find(|rect| self.is_free(rect)))?;
+
+        let directions = [(0.0, side), (0.0, -side), (-1.0, side), (1.0, side), (-1.0, -side), (1.0, -side)]
+            .map(|(x, y)| Point::new(x, y));
+        let rect = if self.is_crowded {
+            Some(candidate(directions[0])).filter(|rect| self.is_free(rect))?
+        } else if let Some(rect) = self.clearest(directions.map(candidate)) {
+            rect
+        } else if self.has_bubble(request) && self.gap >= SECOND_ROW_GAP {
+            // A bubble's texts may go into a second row, if that is still on their own side of the gap.
+            let second_row = directions.map(|it| candidate(it).moved(Point::new(0.0, it.y * ROW_PITCH)));
+            second_row.into_iter().find(|rect| self.is_free(rect))?
+        } else {
+            return None;
+        };
+
         if self.is_minor(request) && (self.is_crowded || self.arrows_under(&rect) > 0) {
             return None;
         }
         self.taken.push(rect);
         Some(rect)
+    }
+
+    /// The first of the free boxes that cover the fewest arrows.
+    fn clearest(&self, boxes: impl IntoIterator<Item = Rect>) -> Option<Rect> {
+        boxes.into_iter().filter(|rect| self.is_free(rect)).min_by_key(|rect| self.arrows_under(rect))
     }
 
     fn is_free(&self, rect: &Rect) -> bool {
@@ -332,7 +362,8 @@ impl<'a> Labeler<'a> {
 
 /// Shortens a text of any length. A line of a log can be far longer than any label.
 pub(super) fn shorten(font: Font, text: &str, room: f64) -> String {
-    let (mut width, mut kept) = (0.0, 0);
+    let mut width = 0.0;
+    let mut kept = 0;
     for (start, letter) in text.char_indices() {
         if width + font.size <= room {
             kept = start;
@@ -354,7 +385,8 @@ pub(super) fn bubble(out: &mut Drawing, rect: Rect, text: &str, font: Font, proc
 
 /// An event's timestamp by one clock, or nothing if its process keeps no clocks.
 pub(super) fn timestamp(diagram: &SpaceTime, event: u32, clock: Clock) -> String {
-    let (stamp, names) = (&diagram.events[event as usize].stamp, &diagram.processes);
+    let stamp = &diagram.events[event as usize].stamp;
+    let names = &diagram.processes;
     let text = match clock {
         _ if stamp.vector.is_empty() => None,
         Clock::Wall => stamp.wall_us.map(|wall_us| format!("{} ms", wall_us.div_euclid(1_000))),

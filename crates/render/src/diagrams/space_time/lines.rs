@@ -1,6 +1,5 @@
 //! Draws the lines of the processes, their downtime, and the cuts between them.
 
-use view::geometry::Point;
 use view::lens::space_time::{Message, Outage, ProcessChange};
 
 use super::labels::Labeler;
@@ -20,35 +19,39 @@ impl Plot<'_> {
 
     /// Draws the line of a process, dotted while it is down.
     pub(super) fn draw_line(&self, out: &mut Drawing, viewport: &Viewport, process: u32) {
-        let (begin, end) = (viewport.line_start(), viewport.along - 12.0);
+        let (begin, end) = (viewport.line_start(), viewport.line_end());
         let place = |moment: f64| viewport.place(moment).max(begin).min(end);
-        let last = if self.is_conversation { end } else { place(self.now.0) };
+        let last = if self.is_conversation { end } else { place(self.now.moment) };
         let lane = self.lane(process);
         let up = if self.is_conversation { stroke(Color::Hue(process), 3.0) } else { stroke(Color::Cut, 1.8) };
-        let mut segment = |from: f64, until: f64, is_down: bool| {
+        let mut segment = |start: Option<u32>, until: f64, is_down: bool| {
+            let from = start.map_or(begin, |event| place(self.moment(event)));
             if until > from {
                 let style = if is_down { stroke(Color::Fault, 1.8).dotted() } else { up };
+                let out = &mut out.scope((self.name(process), start.map(|event| self.event(event).step)));
                 out.line(&[viewport.spot(from, lane), viewport.spot(until, lane)], style);
             }
         };
-        let (mut from, mut is_down) = (begin, false);
+
+        let mut start = None;
+        let mut is_down = false;
         for &event in &self.index.transitions[process as usize] {
             if is_down != (self.event(event).process_change == ProcessChange::Down) {
-                let at = place(self.moment(event));
-                segment(from, at, is_down);
-                (from, is_down) = (at, !is_down);
+                segment(start, place(self.moment(event)), is_down);
+                start = Some(event);
+                is_down = !is_down;
             }
         }
-        segment(from, last, is_down);
+        segment(start, last, is_down);
     }
 
     /// Draws each outage as a barrier between the lines that it separates. Logical steps have no place for one.
-    pub(super) fn draw_cuts(&self, viewport: &Viewport, labeler: &mut Labeler<'_>) -> Vec<Figure> {
+    pub(super) fn draw_outages(&self, viewport: &Viewport, labeler: &mut Labeler<'_>) -> Vec<Figure> {
         let mut out = Drawing::default();
         if !self.columns.is_empty() {
             return out.figures;
         }
-        let end = viewport.along - 12.0;
+        let end = viewport.line_end();
         let place =
             |time_us: u64| viewport.place(self.scale.moment(time_us as f64)).max(viewport.line_start()).min(end);
         for outage in self.diagram.outages.iter().rev() {
@@ -56,21 +59,18 @@ impl Plot<'_> {
             if until <= from {
                 continue;
             }
+
+            let out = &mut out.scope(outage.from_us);
             let barriers = self.barriers(outage);
             for &across in &barriers {
-                let Point { x: width, y: height } = viewport.spot(until - from, 12.0);
-                out.rect(
-                    Rect::around(viewport.spot(f64::midpoint(from, until), across), width, height),
-                    3.0,
-                    fill(Color::FaultGround),
-                );
-                out.line(
-                    &[viewport.spot(from, across), viewport.spot(until, across)],
-                    stroke(Color::Fault, 2.0).dashed_if(true),
-                );
+                let Rect { width, height, .. } = viewport.rect(until - from, 12.0);
+                let center = viewport.spot(f64::midpoint(from, until), across);
+                out.rect(Rect::around(center, width, height), 3.0, fill(Color::FaultGround));
+                let ends = [viewport.spot(from, across), viewport.spot(until, across)];
+                out.line(&ends, stroke(Color::Fault, 2.0).dashed_if(true));
             }
             if let Some(&across) = barriers.first() {
-                labeler.label_cut(&self.describe(outage), from, across);
+                labeler.label_outage(out.owner, &self.describe(outage), from, across);
             }
         }
         out.figures
@@ -93,7 +93,8 @@ impl Plot<'_> {
 
     /// The outage that blocked a lost message, and the position of the first barrier in its way.
     pub(super) fn blocking_cut(&self, message: &Message) -> Option<(&Outage, f64)> {
-        let (sent_us, outages) = (self.event(message.from?).time_us, &self.diagram.outages);
+        let sent_us = self.event(message.from?).time_us;
+        let outages = &self.diagram.outages;
         let outage = outages[..outages.partition_point(|it| it.from_us <= sent_us)].last()?;
         if outage.until_us.is_some_and(|until_us| until_us < sent_us) || !outage.cuts(message.sender, message.receiver)
         {
@@ -105,7 +106,7 @@ impl Plot<'_> {
     }
 
     fn describe(&self, outage: &Outage) -> String {
-        let name = |process: u32| self.diagram.processes.get(process as usize).map_or("", String::as_str);
+        let name = |process: u32| self.name(process);
         let count = self.diagram.processes.len();
         let is_alone = |process: &u32| {
             outage.links.len() + 2 == 2 * count && outage.links.iter().all(|(a, b)| a == process || b == process)

@@ -6,17 +6,19 @@
 //!
 //! Simultaneous events of a process have their own dots: side by side in a conversation, and stacked on a linear time axis.
 
+mod arrows;
 mod audit;
 mod axis;
 mod badge;
 mod cut;
 mod cut_sum;
-mod draw;
+mod dots;
 mod explainer;
 mod header;
 mod hit;
 mod ink;
 mod labels;
+mod layers;
 mod lines;
 pub mod panel;
 mod picture;
@@ -32,23 +34,20 @@ use std::fmt::Write as _;
 use view::geometry::Point;
 use view::global_state::Cut;
 use view::lens::comparison::Clock;
-use view::lens::space_time::{Event, Folded, Index, Message, ProcessChange, SpaceTime};
+use view::lens::space_time::{Event, Folded, Index, ProcessChange, SpaceTime};
 use view::narration::Weight;
 
-use crate::shapes::figure::Figure;
-
+use arrows::Route;
 pub use badge::Badge;
 pub use cut_sum::CutSum;
 pub use explainer::{ExplainerDiagram, Lane};
 pub use header::{Header, skew_text};
 pub use ink::Class;
+pub use layers::Layers;
 pub use picture::Sheet;
 pub use preview::Preview;
 pub use scale::TimeScale;
 pub use viewport::{Axis, SPAN_MIN, Viewport};
-
-/// The share of its way that a lost message covers, unless a cut stops it.
-const STUB: f64 = 0.4;
 
 /// The number of latest speech bubbles that a conversation keeps in view.
 const RECENT_BUBBLES: usize = 2;
@@ -76,15 +75,45 @@ pub struct Plot<'a> {
     pub lanes: &'a [f64],
     /// Which processes are put aside.
     pub aside: &'a [bool],
-    /// The present moment, in units of the axis, and the last step that has happened.
-    pub now: (f64, u64),
+    /// The present.
+    pub now: Now,
+}
+
+/// The present of a run.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Now {
+    /// Its position, in units of the axis.
+    pub moment: f64,
+    /// The last step that has happened, or `u64::MAX` in a log.
+    pub step: u64,
+}
+
+/// An event with its causal past and future.
+#[derive(Clone, Copy, Debug)]
+pub struct Focus<'a> {
+    /// The event's index.
+    pub event: u32,
+    /// Whether each event happened before it.
+    pub past: &'a [bool],
+    /// Whether each event happened after it.
+    pub future: &'a [bool],
+}
+
+impl Focus<'_> {
+    fn is_at_or_after(&self, event: u32) -> bool {
+        event == self.event || self.past[event as usize]
+    }
+
+    fn is_at_or_before(&self, event: u32) -> bool {
+        event == self.event || self.future[event as usize]
+    }
 }
 
 /// The emphasized events.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Highlight<'a> {
-    /// The event whose past and future are shown, with both.
-    pub focus: Option<(u32, &'a [bool], &'a [bool])>,
+    /// The event whose past and future are shown.
+    pub focus: Option<Focus<'a>>,
     /// The events that are compared.
     pub picked: [Option<u32>; 2],
     /// The causal chain between them.
@@ -93,27 +122,6 @@ pub struct Highlight<'a> {
     pub found: &'a [u32],
     /// Whether every event shows its timestamp, even over an arrow. A printed diagram has no other way to show it.
     pub all_timestamps: bool,
-}
-
-/// The layers of a drawn diagram, from the bottom up.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Layers {
-    /// The ticks and their times.
-    pub axis: Vec<Figure>,
-    /// The marker of the present moment.
-    pub now: Vec<Figure>,
-    /// The cut links, and the spans on the lines.
-    pub cuts: Vec<Figure>,
-    /// The lines of the processes.
-    pub lines: Vec<Figure>,
-    /// The SVG path of each class, in the order of [`Class::ALL`].
-    pub paths: Vec<String>,
-    /// The dots that have their process's color, and the numbers of the selected events.
-    pub dots: Vec<Figure>,
-    /// The labels of events that are unrelated to the one in focus.
-    pub dim_labels: Vec<Figure>,
-    /// The other labels.
-    pub labels: Vec<Figure>,
 }
 
 impl Plot<'_> {
@@ -136,6 +144,18 @@ impl Plot<'_> {
         self.lanes.get(process as usize).copied().unwrap_or(0.0)
     }
 
+    fn name(&self, process: u32) -> &str {
+        self.diagram.processes.get(process as usize).map_or("", String::as_str)
+    }
+
+    fn is_aside(&self, process: usize) -> bool {
+        self.aside.get(process) == Some(&true)
+    }
+
+    fn has_bubble(&self, event: u32) -> bool {
+        self.is_conversation && self.index.is_authored(self.diagram, event)
+    }
+
     /// Where an event is in the box.
     #[must_use]
     pub fn spot(&self, viewport: &Viewport, event: u32) -> Point {
@@ -145,16 +165,10 @@ impl Plot<'_> {
     /// The earliest and the latest moment of all.
     #[must_use]
     pub fn extent(&self) -> (f64, f64) {
-        let ends = |line: &Vec<u32>| Some((self.moment(*line.first()?), self.moment(*line.last()?)));
-        let (from, until) = self
-            .index
-            .lines
-            .iter()
-            .filter_map(ends)
-            .fold((f64::INFINITY, f64::NEG_INFINITY), |(from, until), (first, last)| {
-                (from.min(first), until.max(last))
-            });
-        let until = until.max(self.now.0);
+        let firsts = self.index.lines.iter().filter_map(|line| line.first());
+        let lasts = self.index.lines.iter().filter_map(|line| line.last());
+        let from = firsts.map(|&event| self.moment(event)).fold(f64::INFINITY, f64::min);
+        let until = lasts.map(|&event| self.moment(event)).fold(self.now.moment, f64::max);
         if from <= until { (from, until) } else { (0.0, until.max(1.0)) }
     }
 
@@ -166,7 +180,7 @@ impl Plot<'_> {
             return None;
         }
         let pause = self.scale.pause()?;
-        let until = (self.now.0 + 0.2 * pause).max(3.0 * pause);
+        let until = (self.now.moment + 0.2 * pause).max(3.0 * pause);
         let usual = pause * (viewport.room() / 112.0).max(4.4);
         let oldest = self.bubbles().take(RECENT_BUBBLES).last().map_or(until, |event| self.moment(event));
         let span = until.min((until - oldest + 0.3 * pause).max(usual).min(2.0 * usual));
@@ -176,7 +190,7 @@ impl Plot<'_> {
     /// The events of a conversation that have a speech bubble and have happened, the latest first.
     fn bubbles(&self) -> impl Iterator<Item = u32> {
         let has_bubble =
-            |&event: &u32| self.event(event).step <= self.now.1 && self.index.is_authored(self.diagram, event);
+            |&event: &u32| self.event(event).step <= self.now.step && self.index.is_authored(self.diagram, event);
         (0..self.diagram.events.len() as u32).rev().filter(has_bubble)
     }
 
@@ -226,66 +240,15 @@ impl Plot<'_> {
         self.is_conversation
             && self.columns.is_empty()
             && self.moment(next) <= self.moment(event)
-            && second.step <= self.now.1
+            && second.step <= self.now.step
             && first.process_change == ProcessChange::Same
             && importance(event) <= importance(next)
     }
-
-    /// The arrow of a message; none where nothing of it can be seen.
-    fn route(&self, viewport: &Viewport, message: &Message) -> Option<Route> {
-        let sent = self.moment(message.from?);
-        let high = self.lane(message.receiver);
-        let (until, expected) = match (message.to, message.lost) {
-            (Some(to), _) => (self.moment(to), None),
-            (None, true) => return self.lost_route(viewport, message),
-            (None, false) => match message.due_us.filter(|_| self.columns.is_empty()) {
-                Some(due_us) => (self.now.0.max(sent), Some(self.scale.moment(due_us as f64).max(self.now.0))),
-                None => (self.now.0.max(sent) + (viewport.until - viewport.from) * 0.02, None),
-            },
-        };
-        let last = expected.unwrap_or(until);
-        if sent > viewport.until || last < viewport.from {
-            return None;
-        }
-        let (low, high) =
-            (self.across(viewport, message.from?), message.to.map_or(high, |to| self.across(viewport, to)));
-        // A held message stops just short of its receiver, and not on a line in between.
-        let held = || (1.0 - self.gap(viewport) / 2.0 / (high - low).abs()).max(0.5);
-        let share = if message.to.is_some() {
-            1.0
-        } else {
-            expected.map_or_else(held, |due| (until - sent) / (due - sent).max(1.0))
-        };
-        let end = viewport.spot(viewport.place(until), low + (high - low) * share);
-        let goal = expected.map(|due| viewport.spot(viewport.place(due), high));
-        Some(Route { from: viewport.spot(viewport.place(sent), low), until: end, expected: goal })
-    }
-
-    /// The stub of a lost message. It ends on the cut that blocked it, if any. In a conversation it never ends in the future.
-    fn lost_route(&self, viewport: &Viewport, message: &Message) -> Option<Route> {
-        let (low, high) = (self.lane(message.sender), self.lane(message.receiver));
-        let (begin, now) = (viewport.place(self.moment(message.from?)), viewport.place(self.now.0));
-        let length = (high - low).abs() * if self.is_conversation { 1.0 } else { 0.35 };
-        if begin + length < 0.0 || begin > viewport.along {
-            return None;
-        }
-        let cut = self.blocking_cut(message);
-        let share = cut.map_or(STUB, |(_, across)| (across - low) / (high - low));
-        let mut end = begin + length * share;
-        if self.is_conversation && self.columns.is_empty() && begin <= now {
-            let healed_us = cut.and_then(|(outage, _)| outage.until_us);
-            end = end.min(healed_us.map_or(now, |us| viewport.place(self.scale.moment(us as f64))));
-        }
-        let until = viewport.spot(end, low + (high - low) * share);
-        Some(Route { from: self.spot(viewport, message.from?), until, expected: None })
-    }
 }
 
-/// The ends of an arrow, and the destination of a message in flight.
-struct Route {
-    from: Point,
-    until: Point,
-    expected: Option<Point>,
+/// The key of an event's shapes. Unlike its index, it stays the same when the diagram drops its oldest events.
+fn event_key(diagram: &SpaceTime, event: u32) -> Option<(u64, u32)> {
+    diagram.dot(event).map(|dot| (dot.step, dot.part))
 }
 
 #[cfg(test)]

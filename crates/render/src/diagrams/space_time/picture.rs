@@ -32,8 +32,9 @@ impl Sheet {
         for (header, &lane) in headers.iter().zip(plot.lanes) {
             figures.extend(header.draw(&viewport.badge, viewport.spot(viewport.names(), lane)));
         }
-        let (diagram, Point { x: width, y: mut height }) =
-            (plot.diagram, viewport.spot(viewport.along, viewport.across));
+
+        let diagram = plot.diagram;
+        let mut bounds = viewport.rect(viewport.along, viewport.across);
         let mut description = format!(
             "Processes {}; {} events, {} messages",
             diagram.processes.join(", "),
@@ -41,14 +42,12 @@ impl Sheet {
             diagram.messages.len()
         );
         if let Some((panel, content)) = panel {
-            figures.extend(
-                Panel { bounds: panel.bounds.moved(Point::new(0.0, height)), ..panel }
-                    .draw(diagram, content, plot.clock),
-            );
+            let below = Panel { bounds: panel.bounds.moved(Point::new(0.0, bounds.height)), ..panel };
+            figures.extend(below.draw(diagram, content, plot.clock));
             description += &format!(". {}", content.spoken(diagram));
-            height += panel.bounds.height;
+            bounds.height += panel.bounds.height;
         }
-        Self { figures, bounds: Rect::new(0.0, 0.0, width, height), description }
+        Self { figures, bounds, description }
     }
 
     pub(crate) const fn of_figures(figures: Vec<Figure>, Size { width, height }: Size, description: String) -> Self {

@@ -26,14 +26,13 @@ impl Preview {
     /// Draws the preview, with its caption inside the viewport.
     #[must_use]
     pub fn draw(&self, viewport: &Viewport) -> Vec<Figure> {
-        let (mut out, color) = (Drawing::default(), if self.is_fault { Color::Fault } else { Color::Accent });
+        let mut out = Drawing::default();
+        let color = if self.is_fault { Color::Fault } else { Color::Accent };
         out.line(&[self.from, self.to], stroke(color, 2.2).dashed_if(true));
         out.circle(self.to, 6.0, fill(Color::Panel).stroke(color, 2.2));
         if !self.text.is_empty() {
-            let Point { x: width, y: height } = viewport.spot(viewport.along, viewport.across);
-            let plate =
-                Rect::around(Point::new(self.to.x, self.to.y - 28.0), Font::SMALL_BOLD.width(&self.text) + 16.0, 22.0)
-                    .within(&Rect::new(0.0, 0.0, width, height));
+            let plate = Rect::around(self.to.moved(0.0, -28.0), Font::SMALL_BOLD.width(&self.text) + 16.0, 22.0)
+                .within(&viewport.rect(viewport.along, viewport.across));
             out.rect(plate, 6.0, fill(color));
             out.text(plate.center(), &self.text, Font::SMALL_BOLD, Anchor::Middle, Color::Panel);
         }

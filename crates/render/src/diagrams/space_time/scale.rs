@@ -38,7 +38,9 @@ fn interpolate(value: f64, from: [f64; 2], to: [f64; 2]) -> f64 {
 
 /// Puts the events of one instant into columns, in order, so that no two timestamped or annotated events of a process share one.
 fn columns(instant: &[Event]) -> Vec<u64> {
-    let (mut columns, mut column, mut occupied) = (Vec::new(), 0, Vec::new());
+    let mut columns = Vec::new();
+    let mut column = 0;
+    let mut occupied = Vec::new();
     for event in instant {
         if (event.stamp.lamport.is_some() || event.annotation.is_some()) && event.weight != Weight::Routine {
             if occupied.contains(&event.process) {
@@ -80,7 +82,9 @@ impl TimeScale {
         arrivals.sort_unstable();
         times.sort_unstable();
 
-        let (mut leads, mut widths, pitch) = (Vec::new(), BTreeMap::new(), pause_us / 3);
+        let mut leads = Vec::new();
+        let mut widths = BTreeMap::new();
+        let pitch = pause_us / 3;
         for instant in diagram.events.chunk_by(|a, b| a.time_us == b.time_us) {
             let columns = columns(instant);
             let last = columns.last().copied().unwrap_or(0);
@@ -90,7 +94,9 @@ impl TimeScale {
             }
         }
 
-        let (mut breaks, mut previous_us, mut moment) = (Vec::new(), 0, 0);
+        let mut breaks = Vec::new();
+        let mut previous_us = 0;
+        let mut moment = 0;
         for time_us in times {
             let mut length = time_us - previous_us;
             if length > pause_us {

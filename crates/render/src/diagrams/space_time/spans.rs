@@ -5,7 +5,7 @@ use view::lens::annotation::{Interval, Wait};
 use view::shapes::Anchor;
 
 use super::labels::Labeler;
-use super::{Plot, Viewport};
+use super::{Plot, Viewport, event_key};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, Figure, fill, stroke};
 use crate::shapes::rect::Rect;
@@ -29,6 +29,7 @@ impl Plot<'_> {
         if !self.is_annotated(viewport) {
             return out.figures;
         }
+
         for (_, line) in (0..).zip(&self.index.lines).filter(|(process, _)| is_shown(*process)) {
             let first = line.partition_point(|&event| self.moment(event) < viewport.from).saturating_sub(LOOK_BACK);
             let end = line.partition_point(|&event| self.moment(event) <= viewport.until);
@@ -44,10 +45,11 @@ impl Plot<'_> {
                 }
                 waits.extend(annotation.starts.map(|wait| (wait, event)));
             }
+
             // Of overlapping intervals, only the first has its label inside, so it goes on top.
             top.figures.extend(intervals.into_iter().rev().flatten());
             for wait in waits {
-                self.draw_wait(&mut out, viewport, labeler, wait, self.now.0);
+                self.draw_wait(&mut out, viewport, labeler, wait, self.now.moment);
             }
         }
         out.figures
@@ -70,8 +72,9 @@ impl Plot<'_> {
         event: u32,
         interval: Interval,
     ) -> Vec<Figure> {
-        let mut out = Drawing::default();
-        let (Point { x, y: lane }, process) = (self.spot(viewport, event), self.event(event).process);
+        let mut out = Drawing::of(event_key(self.diagram, event));
+        let dot = self.spot(viewport, event);
+        let process = self.event(event).process;
         let [from, until] =
             [interval.from_us, interval.until_us].map(|us| viewport.place(self.scale.moment(us as f64)));
         // An interval of zero length stays visible.
@@ -79,25 +82,22 @@ impl Plot<'_> {
         if until <= from {
             return out.figures;
         }
-        let y = lane - self.interval_rise(viewport);
+
+        let y = dot.y - self.interval_rise(viewport);
         let bar = Rect::new(from, y - BAR / 2.0, until - from, BAR);
         let is_true = (interval.from_us..=interval.until_us).contains(&self.event(event).time_us);
         let (ground, edge) =
             if is_true { (Color::Tint(process), Color::Frame) } else { (Color::FaultGround, Color::Fault) };
-        out.line(
-            &[Point::new(x, lane - BAR / 2.0), Point::new(x.clamp(from, until), bar.bottom())],
-            stroke(edge, 1.2).dashed_if(true),
-        );
+        let stem = [dot.moved(0.0, -BAR / 2.0), Point::new(dot.x.clamp(from, until), bar.bottom())];
+        out.line(&stem, stroke(edge, 1.2).dashed_if(true));
         out.rect(bar, BAR.min(bar.width) / 2.0, fill(Color::Panel));
         out.rect(bar, BAR.min(bar.width) / 2.0, fill(ground).stroke(edge, 1.0));
+
         if labeler.reserve(bar) && Font::SMALL.width(interval.label) + 6.0 <= bar.width {
             out.text(bar.center(), interval.label, Font::SMALL, Anchor::Middle, Color::Ink);
         } else {
-            labeler.note(
-                interval.label,
-                if is_true { Color::Mute } else { Color::Fault },
-                [0.0, BAR].map(|dx| Point::new(bar.center().x + dx, y - BAR)).to_vec(),
-            );
+            let places = [0.0, BAR].map(|dx| Point::new(bar.center().x + dx, y - BAR));
+            labeler.note(out.owner, interval.label, if is_true { Color::Mute } else { Color::Fault }, &places);
         }
         out.figures
     }
@@ -110,11 +110,14 @@ impl Plot<'_> {
         (wait, start): (Wait, u32),
         end: f64,
     ) {
-        let Point { x: from, y: lane } = self.spot(viewport, start);
-        let (from, until) = (from.max(0.0), viewport.place(end).min(viewport.along));
+        let out = &mut out.scope(event_key(self.diagram, start));
+        let dot = self.spot(viewport, start);
+        let lane = dot.y;
+        let (from, until) = (dot.x.max(0.0), viewport.place(end).min(viewport.along));
         if until < from.max(viewport.line_start()) + 3.0 {
             return;
         }
+
         let depth = if let Some(sender) = wait.sender {
             let sag = (self.gap(viewport) * 0.3).min(32.0);
             out.path(
@@ -126,8 +129,9 @@ impl Plot<'_> {
             out.hatch(Rect::new(from, lane - BAR / 2.0, until - from, BAR));
             BAR / 2.0 + 3.0
         };
+
         let from = from.max(viewport.head());
         let places = [0.5, 0.7, 0.9, 1.1].map(|share| Point::new(from + (until - from) * share, lane + depth + 10.0));
-        labeler.note(wait.label, Color::Ink, places.to_vec());
+        labeler.note(out.owner, wait.label, Color::Ink, &places);
     }
 }

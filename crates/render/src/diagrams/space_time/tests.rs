@@ -1,8 +1,9 @@
 //! Geometry, hit testing and size limits of the diagram.
 
 use super::*;
+use crate::{Figure, ShapeId};
 use view::geometry::Point;
-use view::lens::space_time::{Outage, Stamp};
+use view::lens::space_time::{Message, Outage, Stamp};
 use view::narration::Weight;
 
 /// A1 sends to B; B2 receives; A3; C4; C5 receives from B2.
@@ -46,7 +47,7 @@ fn plot<'a>(diagram: &'a SpaceTime, index: &'a Index, lanes: &'a [f64], aside: &
         folded: None,
         lanes,
         aside,
-        now: (60.0, 6),
+        now: Now { moment: 60.0, step: 6 },
         scale: TimeScale::LINEAR,
         is_conversation: false,
         clock: Clock::Vector,
@@ -82,7 +83,7 @@ fn a_lost_message_ends_on_its_cut_and_not_in_the_future() {
         diagram.outages.push(Outage { from_us: 0, until_us, links: vec![(1, 2)] });
         let index = diagram.index();
         let plot = plot(&diagram, &index, &[0.0, 100.0, 300.0], &[]);
-        let plot = Plot { now: (now_us, 6), is_conversation: true, ..plot };
+        let plot = Plot { now: Now { moment: now_us, step: 6 }, is_conversation: true, ..plot };
         plot.route(&wide(), &diagram.messages[1]).unwrap().until
     };
     assert_eq!(end(60.0, None), Point::new(wide().place(20.0) + 100.0, 200.0));
@@ -97,7 +98,7 @@ fn lanes_follow_each_other_and_those_put_aside_come_last() {
         let lanes = viewport.lanes(&[false, true, false, false]);
         assert!(lanes[0] < lanes[2] && lanes[2] < lanes[3] && lanes[3] < lanes[1]);
         assert!(lanes.iter().all(|&lane| lane > 0.0 && lane < viewport.across));
-        assert_eq!(viewport.lanes(&[]), []);
+        assert!(viewport.lanes(&[]).is_empty());
     }
 }
 
@@ -125,9 +126,9 @@ fn what_is_pointed_at_is_found() {
         assert_eq!(plot.nearest(&viewport, Point::new(x, y + 40.0), 10.0), None);
     }
     // A1 sends to B2: the middle of the arrow is of no event.
-    let (Point { x, y }, Point { x: x2, y: y2 }) = (plot.spot(&viewport, 0), plot.spot(&viewport, 1));
-    assert_eq!(plot.message_at(&viewport, Point::new((x + x2) / 2.0 + 2.0, (y + y2) / 2.0), 6.0), Some(0));
-    assert_eq!(plot.message_at(&viewport, Point::new(x, y + 100.0), 2.0), None);
+    let (from, to) = (plot.spot(&viewport, 0), plot.spot(&viewport, 1));
+    assert_eq!(plot.message_at(&viewport, from.midpoint(to).moved(2.0, 0.0), 6.0), Some(0));
+    assert_eq!(plot.message_at(&viewport, from.moved(0.0, 100.0), 2.0), None);
     // One line on, and back.
     assert_eq!((plot.beside(0, true), plot.beside(1, false), plot.beside(0, false)), (Some(1), Some(0), None));
 }
@@ -180,7 +181,7 @@ fn past_future_and_what_is_beside_look_different() {
     assert_eq!(plain.lines.len(), 3);
     let (past, future) = (index.past(1), index.future(1));
     let highlight = Highlight {
-        focus: Some((1, &past, &future)),
+        focus: Some(Focus { event: 1, past: &past, future: &future }),
         picked: [Some(0), Some(4)],
         chain: &[0, 1, 4],
         found: &[2],
@@ -214,7 +215,7 @@ fn however_many_there_are_what_is_drawn_is_bounded() {
     for span in [10.0, 1_000.0, 50_000.0, 1e6] {
         let viewport = Viewport { until: span, ..wide() };
         let lanes = viewport.lanes(&aside);
-        let plot = Plot { now: (1e6, u64::MAX), ..plot(&diagram, &index, &lanes, &aside) };
+        let plot = Plot { now: Now { moment: 1e6, step: u64::MAX }, ..plot(&diagram, &index, &lanes, &aside) };
         let drawing = plot.draw(&viewport, &Highlight::default());
         let bytes: usize = drawing.paths.iter().map(String::len).sum();
         assert!(bytes < 400_000, "{bytes} bytes for {span}");
@@ -234,7 +235,8 @@ fn no_box_and_no_window_is_too_strange() {
                 let viewport = Viewport { along, across, upright, badge: Badge::default(), from, until };
                 let lanes = viewport.lanes(&aside);
                 let plot = plot(&diagram, &index, &lanes, &aside);
-                let highlight = Highlight { focus: Some((2, &past, &future)), ..Highlight::default() };
+                let highlight =
+                    Highlight { focus: Some(Focus { event: 2, past: &past, future: &future }), ..Highlight::default() };
                 let _ = (plot.draw(&viewport, &highlight), plot.draw(&viewport, &Highlight::default()));
                 let _ = plot.nearest(&viewport, Point::new(10.0, 10.0), 20.0);
             }
@@ -294,4 +296,22 @@ fn a_cut_steps_past_bookings_and_finds_money_in_flight_or_from_the_future() {
             (Some(in_flight), Some(total), total != 300)
         );
     }
+}
+
+#[test]
+fn a_label_and_a_tick_keep_their_ids_while_they_scroll_and_earlier_ones_go() {
+    let ids = |dropped: usize, from: f64| {
+        let mut diagram = SpaceTime { messages: Vec::new(), ..five() };
+        diagram.events[0].label = "first".into();
+        diagram.events[4].label = "last".into();
+        diagram.events.drain(..dropped);
+        let index = diagram.index();
+        let plot = plot(&diagram, &index, &[100.0, 200.0, 300.0], &[false; 3]);
+        let figures = Sheet::new(&plot, &Viewport { from, ..wide() }, &Highlight::default(), &[], None).figures;
+
+        let ids = ShapeId::of_frame(figures.iter().map(Figure::key));
+        let find = |wanted| figures.iter().position(|it| matches!(it, Figure::Text { text, .. } if text == wanted));
+        ["last", "50 µs"].map(|text| ids[find(text).unwrap()])
+    };
+    assert_eq!(ids(0, 0.0), ids(1, 5.0));
 }

@@ -3,13 +3,16 @@
 use view::geometry::{Point, Size};
 
 use super::badge::Badge;
+use crate::shapes::rect::Rect;
 
 /// Room before the first moment beside the names of processes, in pixels; upright there is less to be said.
-const HEAD: [f64; 2] = [26.0, 16.0];
+const HEAD: f64 = 26.0;
+const UPRIGHT_HEAD: f64 = 16.0;
 /// Room behind the last moment, in pixels.
 const TAIL: f64 = 26.0;
 /// Room beside the processes, for times, in pixels: below them, or, upright, on their left.
-const GUTTER: [f64; 2] = [24.0, 46.0];
+const GUTTER: f64 = 24.0;
+pub(super) const UPRIGHT_GUTTER: f64 = 46.0;
 /// Processes are never nearer to each other than this, in pixels.
 pub(super) const LANE_MIN: f64 = 30.0;
 /// The shortest piece that can be looked at, in µs or steps.
@@ -49,7 +52,7 @@ impl Viewport {
         let (along, across) = if upright { (height, width) } else { (width, height) };
         let across = across.max(Self::across_min(upright, processes.len()));
         let badge = if is_conversation && !upright {
-            Badge::card(along, (across - GUTTER[0] - 6.0) / processes.len().max(1) as f64)
+            Badge::card(along, (across - GUTTER - 6.0) / processes.len().max(1) as f64)
         } else {
             Badge::of(processes, upright, across)
         };
@@ -58,12 +61,16 @@ impl Viewport {
 
     /// Room before the first moment, in pixels.
     pub(super) const fn head(&self) -> f64 {
-        if self.upright { HEAD[1] + self.badge.height } else { HEAD[0] + self.badge.width }
+        if self.upright { UPRIGHT_HEAD + self.badge.height } else { HEAD + self.badge.width }
     }
 
     /// The place at which the lines leave their headers, in pixels.
     pub(super) const fn line_start(&self) -> f64 {
         self.head() - 17.0
+    }
+
+    pub(super) const fn line_end(&self) -> f64 {
+        self.along - 12.0
     }
 
     pub(super) fn room(&self) -> f64 {
@@ -113,6 +120,12 @@ impl Viewport {
         if self.upright { Point::new(across, along) } else { Point::new(along, across) }
     }
 
+    /// A rectangle at the origin with these extents along the axis and across it.
+    pub(super) const fn rect(&self, along: f64, across: f64) -> Rect {
+        let corner = self.spot(along, across);
+        Rect::new(0.0, 0.0, corner.x, corner.y)
+    }
+
     /// x and y, as places along and across.
     #[must_use]
     pub const fn along_across(&self, Point { x, y }: Point) -> (f64, f64) {
@@ -128,7 +141,7 @@ impl Viewport {
     /// How far across a box has to reach for so many processes.
     #[must_use]
     pub fn across_min(upright: bool, processes: usize) -> f64 {
-        GUTTER[usize::from(upright)] + LANE_MIN * processes as f64
+        LANE_MIN * processes as f64 + if upright { UPRIGHT_GUTTER } else { GUTTER }
     }
 
     /// Where each process is across the axis: those that are put aside close together at the end.
@@ -136,10 +149,11 @@ impl Viewport {
     pub fn lanes(&self, aside: &[bool]) -> Vec<f64> {
         let folded = aside.iter().filter(|aside| **aside).count();
         let shown = aside.len() - folded;
-        let begin = if self.upright { GUTTER[1] } else { 6.0 };
-        let end = if self.upright { self.across - 6.0 } else { self.across - GUTTER[0] };
+        let begin = if self.upright { UPRIGHT_GUTTER } else { 6.0 };
+        let end = if self.upright { self.across - 6.0 } else { self.across - GUTTER };
         let thin = LANE_MIN * 0.7;
         let gap = (end - begin - thin * folded as f64) / shown.max(1) as f64;
+
         let (mut next, mut next_aside) = (begin, begin + gap * shown as f64);
         let place = |aside: &bool| {
             let (at, step) = if *aside { (&mut next_aside, thin) } else { (&mut next, gap) };

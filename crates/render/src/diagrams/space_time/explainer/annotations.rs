@@ -1,17 +1,17 @@
 //! Adds a lab's annotations to an explainer: intervals, waits, outcomes, and a snapshot's cut with its sum.
 
-use view::geometry::Point;
 use view::global_state::Cut;
 use view::lens::annotation::{Dot, Interval};
 use view::shapes::Anchor;
 
 use super::Painter;
-use crate::diagrams::space_time::CutSum;
 use crate::diagrams::space_time::labels::{Labeler, Note};
 use crate::diagrams::space_time::panel::{SUM_HEIGHT, sum};
+use crate::diagrams::space_time::{CutSum, event_key};
 use crate::layout::reveal::Part;
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill};
+use crate::shapes::identity::Owner;
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -33,7 +33,8 @@ impl<'a> Painter<'a> {
 
     /// The start and length of a window that grows to hold whole spans and arrows, or `None` without annotations.
     pub(super) fn annotated_window(&self, events: &[u32], pause: f64) -> Option<(f64, f64)> {
-        let (plot, now) = (&self.plot, self.plot.now.0);
+        let plot = &self.plot;
+        let now = self.plot.now.moment;
         let start = plot.moment(*events.iter().find(|&&event| plot.event(event).annotation.is_some())?);
         let bounds = events.iter().filter_map(|&event| self.interval(event)).flat_map(|it| [it.from_us, it.until_us]);
         let arrivals = plot.diagram.messages.iter().filter_map(|message| message.due_us);
@@ -52,8 +53,11 @@ impl<'a> Painter<'a> {
 
     /// Draws the spans and the cut, and returns their texts, which get the room that the bubbles leave.
     pub(super) fn draw_annotations(&mut self) -> Vec<Note> {
-        let (plot, viewport, routes) = (self.plot, self.viewport, self.routes());
-        let (mut labeler, mut top) = (Labeler::new(&plot, &viewport, &routes), Drawing::default());
+        let plot = self.plot;
+        let viewport = self.viewport;
+        let routes = self.routes();
+        let mut labeler = Labeler::new(&plot, &viewport, &routes);
+        let mut top = Drawing::default();
         if self.reveal.shows(Part::Timers) {
             let waits = plot.draw_spans(&mut top, &viewport, &mut labeler, &|process| self.is_shown(process));
             self.out.figures.splice(..0, waits);
@@ -73,29 +77,26 @@ impl<'a> Painter<'a> {
 
     /// An outcome prefers the outer side of its line, which has no arrows.
     pub(super) fn outcome_note(&self, index: u32) -> Note {
-        let (event, Point { x, y }) = (self.plot.event(index), self.plot.spot(&self.viewport, index));
+        let event = self.plot.event(index);
+        let dot = self.plot.spot(&self.viewport, index);
         let dy = 1.3 * if event.process == 0 { -self.em } else { self.em };
         let dx = self.note_font().width(&event.label) / 2.0;
         Note {
+            owner: Owner::default().child(event_key(self.plot.diagram, index)),
             text: event.label.clone(),
             ink: if event.dot() == Dot::Wrong { Color::Fault } else { Color::Ink },
-            places: vec![
-                Point::new(x, y + dy),
-                Point::new(x + dx, y + dy),
-                Point::new(x, y - dy),
-                Point::new(x + dx, y - dy),
-                Point::new(x, y + 2.0 * dy),
-            ],
+            places: [(0.0, dy), (dx, dy), (0.0, -dy), (dx, -dy), (0.0, 2.0 * dy)].map(|(x, y)| dot.moved(x, y)).into(),
         }
     }
 
-    pub(super) fn place_note(&mut self, Note { text, ink, places }: Note) {
+    pub(super) fn place_note(&mut self, Note { owner, text, ink, places }: Note) {
         let font = self.note_font();
         let mut boxes = places.into_iter().map(|center| Rect::around(center, font.width(&text) + 6.0, font.size + 2.0));
         let left = self.viewport.line_start();
         if let Some(rect) = boxes.find_map(|rect| if rect.right() > left { self.reserve(rect) } else { None }) {
-            self.out.rect(rect, 3.0, fill(Color::Ground));
-            self.out.text(rect.center(), &text, font, Anchor::Middle, ink);
+            let out = &mut self.out.scope(owner);
+            out.rect(rect, 3.0, fill(Color::Ground));
+            out.text(rect.center(), &text, font, Anchor::Middle, ink);
         }
     }
 

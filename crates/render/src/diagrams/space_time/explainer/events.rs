@@ -8,23 +8,24 @@ use view::shapes::Anchor;
 
 use super::Painter;
 use super::marks::HEIGHT_EM;
-use crate::diagrams::space_time::draw::draw_marked_dot;
+use crate::diagrams::space_time::dots::draw_marked_dot;
 use crate::diagrams::space_time::labels::Note;
 use crate::diagrams::space_time::spans::BAR;
-use crate::diagrams::space_time::strokes::{arrow, cross};
-use crate::diagrams::space_time::{Class, Route};
+use crate::diagrams::space_time::strokes::{arrow, cross, line};
+use crate::diagrams::space_time::{Class, Route, event_key};
 use crate::layout::reveal::Part;
 use crate::shapes::color::Color;
-use crate::shapes::figure::{Figure, fill};
+use crate::shapes::figure::{Style, fill, stroke};
 use crate::shapes::rect::Rect;
 
 /// The distance from a line to the center of a bubble, in ems.
 const BUBBLE_OFFSET_EM: f64 = 2.0;
 /// The radius of an event without a timestamp, in ems.
 const DOT_EM: f64 = 0.42;
+const STAMP_FRAME: Style = stroke(Color::Frame, 1.6);
 const AXIS_LABEL: &str = "time →";
 
-impl Painter<'_> {
+impl<'a> Painter<'a> {
     pub(super) fn is_authored(&self, event: u32) -> bool {
         self.plot.index.is_authored(self.plot.diagram, event)
     }
@@ -33,7 +34,7 @@ impl Painter<'_> {
     pub(super) fn shown_events(&self) -> Vec<u32> {
         let is_shown = |&index: &u32| {
             let event = self.plot.event(index);
-            event.step <= self.plot.now.1
+            event.step <= self.plot.now.step
                 && self.is_shown(event.process)
                 && event.weight != Weight::Routine
                 && event.process_change == ProcessChange::Same
@@ -42,44 +43,38 @@ impl Painter<'_> {
         (0..self.plot.diagram.events.len() as u32).filter(is_shown).collect()
     }
 
-    /// The messages in view between shown processes, by index.
-    pub(super) fn routes(&self) -> Vec<(u32, Route)> {
+    /// The messages in view between shown processes.
+    pub(super) fn routes(&self) -> Vec<(&'a Message, Route)> {
         let is_shown =
             |it: &Message| self.reveal.shows(Part::Messages) && self.is_shown(it.sender) && self.is_shown(it.receiver);
-        let messages = (0..).zip(&self.plot.diagram.messages).filter(|(_, message)| is_shown(message));
-        messages.filter_map(|(index, message)| Some((index, self.plot.route(&self.viewport, message)?))).collect()
+        let messages = self.plot.diagram.messages.iter().filter(|message| is_shown(message));
+        messages.filter_map(|message| Some((message, self.plot.route(&self.viewport, message)?))).collect()
     }
 
     pub(super) fn draw_arrows(&mut self) {
-        for (index, Route { from, mut until, expected }) in self.routes() {
-            let message = &self.plot.diagram.messages[index as usize];
-            let is_faint = self.plot.diagram.faint_kinds.contains(&message.kind.as_str());
-            let width = if is_faint { 0.8 } else { self.em / 8.0 };
+        for (message, Route { from, mut until, expected }) in self.routes() {
+            let width = if self.plot.is_faint(message) { 0.8 } else { self.em / 8.0 };
             if let Some(receipt) = message.to {
                 // The head must stay clear of the receipt's mark.
                 let radius_em = if self.stamp(receipt).is_empty() { DOT_EM } else { HEIGHT_EM / 2.0 };
                 let share = ((radius_em * self.em - 3.0) / (until.y - from.y).abs()).min(0.5);
                 until = until.lerp(from, share);
             }
+
             let mut d = String::new();
-            arrow(&mut d, from, until, message.to.is_some());
+            let draw = if message.to.is_some() { arrow } else { line };
+            draw(&mut d, from, until);
             if message.lost {
                 cross(&mut d, until, DOT_EM * self.em);
             }
             let ink = if message.lost { Color::Fault } else { Color::Frame };
-            self.out.figures.push(Figure::Path {
-                key: self.out.owner.shape(),
-                d,
-                fill: ink,
-                stroke: ink,
-                width,
-                dash: &[],
-                class: None,
-            });
+            let out = &mut self.out.scope(&message.id);
+            out.push(d, fill(ink).stroke(ink, width));
+
             if let Some(goal) = expected {
                 let mut d = String::new();
-                arrow(&mut d, until, goal, false);
-                self.out.figures.push(Class::Expected.figure(d));
+                line(&mut d, until, goal);
+                out.push(d, Class::Expected.style());
             }
         }
     }
@@ -92,10 +87,12 @@ impl Painter<'_> {
             let ground =
                 if self.is_authored(event) { Color::Hue(self.plot.event(event).process) } else { Color::Panel };
             let spot = self.plot.spot(&self.viewport, event);
-            if !draw_marked_dot(&mut self.out, self.plot.event(event).dot(), spot) {
-                self.out.circle(spot, DOT_EM * self.em, fill(ground).stroke(Color::Ink, 1.6));
+            let out = &mut self.out.scope(event_key(self.plot.diagram, event));
+            if !draw_marked_dot(out, self.plot.event(event).dot(), spot) {
+                out.circle(spot, DOT_EM * self.em, fill(ground).stroke(Color::Ink, 1.6));
             }
         }
+
         for &event in events.iter().rev() {
             self.place_stamp(event);
             if self.has_bubble(event) {
@@ -110,6 +107,7 @@ impl Painter<'_> {
                 self.place_note(self.outcome_note(event));
             }
         }
+
         self.draw_carried_stamps();
         self.draw_axis_label();
         self.describe(events)
@@ -136,7 +134,7 @@ impl Painter<'_> {
             return;
         }
         match self.reserve(self.stamp_box(&cells, self.plot.spot(&self.viewport, event))) {
-            Some(rect) => self.draw_stamp(&cells, rect, false),
+            Some(rect) => self.draw_stamp(event_key(self.plot.diagram, event), &cells, rect, STAMP_FRAME),
             None => self.missing.push(format!("the timestamp of \"{}\" is missing", self.plot.event(event).label)),
         }
     }
@@ -147,11 +145,8 @@ impl Painter<'_> {
         let offset = BUBBLE_OFFSET_EM * if goes_up { self.em } else { -self.em };
         let rect = Rect::around(self.plot.spot(&self.viewport, event), self.bubble_width(event), HEIGHT_EM * self.em);
         let above = self.interval(event).map(|_| -(self.plot.interval_rise(&self.viewport) + BAR / 2.0 + self.em));
-        match above
-            .into_iter()
-            .chain([offset, -offset])
-            .find_map(|offset| self.reserve(rect.moved(Point::new(0.0, offset))))
-        {
+        let mut offsets = above.into_iter().chain([offset, -offset]);
+        match offsets.find_map(|offset| self.reserve(rect.moved(Point::new(0.0, offset)))) {
             Some(rect) => self.draw_bubble(event, rect),
             None => self.missing.push(format!("the bubble \"{}\" is missing", self.plot.event(event).label)),
         }
@@ -163,12 +158,11 @@ impl Painter<'_> {
             return;
         }
         for (message, route) in self.routes().into_iter().filter(|(_, route)| route.expected.is_some()) {
-            let cells =
-                self.plot.diagram.messages[message as usize].from.map(|send| self.stamp(send)).unwrap_or_default();
+            let cells = message.from.map(|send| self.stamp(send)).unwrap_or_default();
             if !cells.is_empty()
                 && let Some(rect) = self.reserve(self.stamp_box(&cells, route.until))
             {
-                self.draw_stamp(&cells, rect, true);
+                self.draw_stamp(&message.id, &cells, rect, STAMP_FRAME.dashed_if(true));
             }
         }
     }
@@ -177,7 +171,7 @@ impl Painter<'_> {
         let Some(&top) = self.shown_processes().first() else { return };
         let font = self.small_font();
         let width = font.width(AXIS_LABEL);
-        let center = Point::new(self.viewport.along - 12.0 - width / 2.0, self.plot.lane(top) - self.em);
+        let center = Point::new(self.viewport.line_end() - width / 2.0, self.plot.lane(top) - self.em);
         if let Some(rect) = self.reserve(Rect::around(center, width, font.size)) {
             self.out.text(rect.center(), AXIS_LABEL, font, Anchor::Middle, Color::Mute);
         }
@@ -188,6 +182,7 @@ impl Painter<'_> {
         let names: Vec<String> = shown
             .map(|it| self.status(it).map_or_else(|| it.name.clone(), |status| format!("{} ({status})", it.name)))
             .collect();
+
         let mut sentences = vec![format!("Timelines of {}.", names.join(", "))];
         for &index in events {
             let event = self.plot.event(index);

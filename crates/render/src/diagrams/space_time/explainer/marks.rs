@@ -1,13 +1,16 @@
 //! Measures and draws an event's speech bubble and its timestamp.
 
+use std::hash::Hash;
+
 use view::geometry::Point;
 use view::lens::comparison::Clock;
 use view::shapes::Anchor;
 
 use super::Painter;
+use crate::diagrams::space_time::event_key;
 use crate::diagrams::space_time::labels::{bubble, shorten, timestamp};
 use crate::shapes::color::Color;
-use crate::shapes::figure::{fill, stroke};
+use crate::shapes::figure::{Style, fill};
 use crate::shapes::rect::Rect;
 
 /// The height of a bubble or a timestamp, in ems.
@@ -31,9 +34,12 @@ impl Painter<'_> {
         (self.font().width(&self.plot.event(event).label) + self.em).min(12.0 * self.em)
     }
 
+    #[track_caller]
     pub(super) fn draw_bubble(&mut self, event: u32, rect: Rect) {
-        let (event, font) = (self.plot.event(event), self.font());
-        bubble(&mut self.out, rect, &shorten(font, &event.label, rect.width - 4.0), font, event.process);
+        let key = event_key(self.plot.diagram, event);
+        let event = self.plot.event(event);
+        let font = self.font();
+        bubble(&mut self.out.scope(key), rect, &shorten(font, &event.label, rect.width - 4.0), font, event.process);
     }
 
     /// The shown processes, and then those in these events' vectors that have no line, such as restarted ones.
@@ -78,18 +84,21 @@ impl Painter<'_> {
         Rect::around(center, cells.iter().map(|cell| cell.width).sum(), HEIGHT_EM * self.em)
     }
 
-    pub(super) fn draw_stamp(&mut self, cells: &[Cell], rect: Rect, is_in_flight: bool) {
-        self.out.rect(rect, 3.0, fill(Color::Panel));
-        self.draw_cells(cells, rect);
-        self.out.rect(rect, 3.0, stroke(Color::Frame, 1.6).dashed_if(is_in_flight));
+    pub(super) fn draw_stamp(&mut self, key: impl Hash, cells: &[Cell], rect: Rect, frame: Style) {
+        self.out.scope(&key).rect(rect, 3.0, fill(Color::Panel));
+        self.draw_cells(&key, cells, rect);
+        self.out.scope(&key).rect(rect, 3.0, frame);
     }
 
-    pub(super) fn draw_cells(&mut self, cells: &[Cell], rect: Rect) {
+    pub(super) fn draw_cells(&mut self, key: impl Hash, cells: &[Cell], rect: Rect) {
+        let font = self.font();
         let mut x = rect.x;
         for cell in cells {
             let area = Rect { x, width: cell.width, ..rect };
-            self.out.rect(area.grown(-0.5), 2.0, fill(cell.ground));
-            self.out.text(area.center(), &cell.text, self.font(), Anchor::Middle, Color::Ink);
+            // The color of an entry stands for its process.
+            let out = &mut self.out.scope((&key, cell.ground.name()));
+            out.rect(area.grown(-0.5), 2.0, fill(cell.ground));
+            out.text(area.center(), &cell.text, font, Anchor::Middle, Color::Ink);
             x = area.right();
         }
     }

@@ -83,20 +83,22 @@ impl ExplainerDiagram {
         plot: &Plot<'_>,
         headers: &[Header],
         reveal: &Reveal,
-        Size { width, height }: Size,
+        size @ Size { width, height }: Size,
         command_times_us: &[u64],
         sort: &dyn Fn(&[u32], Clock) -> Sorting,
     ) -> Self {
         if let Some(worksheet) = &reveal.worksheet {
-            return worksheet::draw(plot, headers, reveal, worksheet, Size::new(width, height));
+            return worksheet::draw(plot, headers, reveal, worksheet, size);
         }
+
         let count = plot.diagram.processes.len();
         let height_em = SUMMARY_EM + 2.0 * MARGIN_EM + GAP_MIN_EM * (count.max(3) - 1) as f64;
         let em = (width / WIDTH_MIN_EM).min(height / height_em).floor().max(Font::SMALL.size);
         let top = (SUMMARY_EM + MARGIN_EM) * em;
         let gap = (height - top - MARGIN_EM * em) / (count.max(2) - 1) as f64;
         let lanes: Vec<f64> = (0..count).map(|process| top + gap * process as f64).collect();
-        let mut painter = Painter::new(Plot { lanes: &lanes, ..*plot }, headers, reveal, Size::new(width, height), em);
+
+        let mut painter = Painter::new(Plot { lanes: &lanes, ..*plot }, headers, reveal, size, em);
         let events = painter.shown_events();
         painter.choose_window(&events);
         painter.draw_lines();
@@ -108,12 +110,9 @@ impl ExplainerDiagram {
         let summary = painter.draw_summary(Rect::new(0.0, 0.0, width, SUMMARY_EM * em), compared, sort);
 
         let slant = painter.viewport.room() / 10.0;
-        let start = painter.viewport.place(plot.now.0).min(width - em - slant);
-        let sheet = Sheet {
-            figures: painter.out.figures,
-            bounds: Rect::new(0.0, 0.0, width, height),
-            description: format!("{description} {summary}").trim_end().to_owned(),
-        };
+        let start = painter.viewport.place(plot.now.moment).min(width - em - slant);
+        let description = format!("{description} {summary}").trim_end().to_owned();
+        let sheet = Sheet::of_figures(painter.out.figures, size, description);
         Self {
             sheet,
             lanes,
@@ -189,11 +188,14 @@ impl<'a> Painter<'a> {
     fn choose_window(&mut self, events: &[u32]) {
         let widest = self.headers.iter().map(|header| self.font().width(&header.name)).fold(0.0, f64::max);
         self.viewport.badge.width = widest.min(self.viewport.along / 5.0) + self.em;
-        let (start, inset) = (self.viewport.line_start(), INSET_EM * self.em);
+        let start = self.viewport.line_start();
+        let inset = INSET_EM * self.em;
         // A wide picture starts nearer to its middle.
         let lead = inset + (self.viewport.along - WIDTH_MIN_EM * self.em).max(0.0) / 4.0;
         let room = (self.viewport.along - start - lead - inset).max(1.0);
-        let (pause, now) = (self.plot.scale.pause().unwrap_or(DEFAULT_PAUSE_US), self.plot.now.0);
+
+        let pause = self.plot.scale.pause().unwrap_or(DEFAULT_PAUSE_US);
+        let now = self.plot.now.moment;
         let (first, span) = self.annotated_window(events, pause).unwrap_or_else(|| {
             let span = pause * (room / (PAUSE_EM * self.em)).min(PAUSES_MAX);
             (events.first().map_or(now, |&event| self.plot.moment(event)).max(now - span), span)
@@ -203,16 +205,18 @@ impl<'a> Painter<'a> {
     }
 
     fn draw_lines(&mut self) {
-        let (plot, viewport) = (&self.plot, &self.viewport);
+        let plot = &self.plot;
+        let viewport = &self.viewport;
         // The caption names a cut, so its label is dropped.
-        self.out.figures.extend(plot.draw_cuts(viewport, &mut Labeler::new(plot, viewport, &[])));
+        self.out.figures.extend(plot.draw_outages(viewport, &mut Labeler::new(plot, viewport, &[])));
         for process in self.shown_processes() {
             plot.draw_line(&mut self.out, viewport, process);
         }
     }
 
     fn draw_headers(&mut self) -> Vec<Lane> {
-        let (start, width) = (self.viewport.line_start(), self.viewport.badge.width);
+        let start = self.viewport.line_start();
+        let width = self.viewport.badge.width;
         // Arrows scroll out of sight behind the headers.
         self.out.rect(Rect::new(0.0, 0.0, start, self.viewport.across), 0.0, fill(Color::Ground));
         let mut lanes = Vec::new();
@@ -220,8 +224,9 @@ impl<'a> Painter<'a> {
             let header = &self.headers[process as usize];
             let badge = Rect::around(Point::new(start - width / 2.0, self.plot.lane(process)), width, 2.2 * self.em);
             self.draw_badge(process, badge);
-            let name = shorten(self.font(), &header.name, width - 4.0);
-            self.out.text(badge.center(), &name, self.font(), Anchor::Middle, Color::Ink);
+            let font = self.font();
+            let name = shorten(font, &header.name, width - 4.0);
+            self.out.scope(&header.name).text(badge.center(), &name, font, Anchor::Middle, Color::Ink);
             self.taken.push(badge);
             self.draw_status(header, Point::new(badge.x, badge.bottom() + self.em));
             lanes.push(Lane { process, id: header.id.clone(), badge });
@@ -232,7 +237,8 @@ impl<'a> Painter<'a> {
     fn draw_badge(&mut self, process: u32, badge: Rect) {
         let is_down = self.headers[process as usize].condition == Condition::Crashed;
         let edge = if is_down { Color::Fault } else { Color::Hue(process) };
-        self.out.rect(badge, 0.5 * self.em, fill(Color::Panel).stroke(edge, 3.0).dashed_if(is_down));
+        let out = &mut self.out.scope(self.plot.name(process));
+        out.rect(badge, 0.5 * self.em, fill(Color::Panel).stroke(edge, 3.0).dashed_if(is_down));
     }
 
     /// A node's fault, or else its clock's skew if that is shown.
@@ -247,22 +253,18 @@ impl<'a> Painter<'a> {
 
     fn draw_status(&mut self, header: &Header, Point { mut x, y }: Point) {
         let Some(text) = self.status(header) else { return };
-        let (skew_ms, is_up) = (header.skew_ms.unwrap_or(0), header.condition == Condition::Up);
+        let skew_ms = header.skew_ms.unwrap_or(0);
+        let is_up = header.condition == Condition::Up;
         let ink = if is_up && skew_ms == 0 { Color::Mute } else { Color::Fault };
+        let font = Font { bold: true, ..self.small_font() };
+
+        let out = &mut self.out.scope(&header.name);
         if is_up {
             let radius = 0.6 * self.em;
-            dial(
-                &mut self.out,
-                Point::new(x + radius, y),
-                radius,
-                skew_ms as f64 / header.skew_max_ms as f64,
-                Color::Panel,
-                ink,
-            );
+            dial(out, Point::new(x + radius, y), radius, skew_ms as f64 / header.skew_max_ms as f64, Color::Panel, ink);
             x += 2.5 * radius;
         }
-        let font = Font { bold: true, ..self.small_font() };
-        self.out.text(Point::new(x, y), &text, font, Anchor::Start, ink);
+        out.text(Point::new(x, y), &text, font, Anchor::Start, ink);
         self.taken.push(Rect::new(x, y - font.size / 2.0, font.width(&text), font.size));
     }
 }

@@ -8,6 +8,7 @@ use view::shapes::Anchor;
 
 use super::Painter;
 use super::marks::HEIGHT_EM;
+use crate::diagrams::space_time::event_key;
 use crate::diagrams::space_time::labels::shorten;
 use crate::layout::reveal::Part;
 use crate::shapes::color::Color;
@@ -73,9 +74,11 @@ impl Painter<'_> {
         } else {
             ("Sorted", Color::Mute, fill(Color::Panel).stroke(Color::Line, 1.2))
         };
-        let (em, Point { x: middle, y }) = (self.em, area.center());
+        let em = self.em;
+        let (font, small) = (self.font(), self.small_font());
+        let (middle, y) = (area.center().x, area.center().y);
         self.out.rect(area, 0.6 * em, style);
-        self.out.text(Point::new(middle, y - 1.65 * em), title, self.small_font(), Anchor::Middle, ink);
+        self.out.text(Point::new(middle, y - 1.65 * em), title, small, Anchor::Middle, ink);
 
         let gap = 1.4 * em;
         let gaps = gap * (sorting.events.len() as f64 - 1.0);
@@ -83,6 +86,7 @@ impl Painter<'_> {
         let squeeze = ((area.width - em - gaps) / bubbles).min(1.0);
         let mut x = middle - f64::midpoint(bubbles * squeeze, gaps);
         for (index, it) in sorting.events.iter().enumerate() {
+            let key = event_key(self.plot.diagram, it.event);
             let stamp = self.stamp_text(it.event);
             if index > 0 {
                 let is_tie = self.stamp_text(sorting.events[index - 1].event) == stamp;
@@ -91,11 +95,12 @@ impl Painter<'_> {
                     (false, 0) => "<",
                     (false, _) => "||",
                 };
-                self.out.text(Point::new(x - gap / 2.0, y), sign, self.small_font(), Anchor::Middle, ink);
+                self.out.scope(key).text(Point::new(x - gap / 2.0, y), sign, small, Anchor::Middle, ink);
             }
             let rect = Rect::new(x, y - HEIGHT_EM * em / 2.0, self.bubble_width(it.event) * squeeze, HEIGHT_EM * em);
             self.draw_bubble(it.event, rect);
-            self.out.text(Point::new(rect.center().x, y + 1.6 * em), &stamp, self.font(), Anchor::Middle, Color::Ink);
+            let below = Point::new(rect.center().x, y + 1.6 * em);
+            self.out.scope(key).text(below, &stamp, font, Anchor::Middle, Color::Ink);
             x = rect.right() + gap;
         }
         let quotes: Vec<String> = sorting.events.iter().map(|it| self.quote(it.event)).collect();
@@ -106,27 +111,34 @@ impl Painter<'_> {
     fn draw_comparison(&mut self, area: Rect, events: [u32; 2]) -> String {
         let is_before = self.plot.diagram.relation(events[0], events[1]) == Relation::Before;
         let relation = if is_before { "happened before" } else { "is concurrent with" };
-        let (em, y, small) = (self.em, area.center().y, self.small_font());
-        let (x, rows, height) = (area.x + BUBBLES_EM * em / 2.0, [y - 1.45 * em, y + 1.45 * em], 1.45 * em);
+        let em = self.em;
+        let y = area.center().y;
+        let small = self.small_font();
+        let x = area.x + BUBBLES_EM * em / 2.0;
+        let rows = [y - 1.45 * em, y + 1.45 * em];
+        let height = 1.45 * em;
         self.out.rect(area, 0.6 * em, fill(Color::Panel).stroke(Color::Line, 1.2));
         self.out.text(Point::new(x, y), relation, Font { bold: true, ..small }, Anchor::Middle, Color::Accent);
         for (event, row) in events.into_iter().zip(rows) {
             self.draw_bubble(event, Rect::around(Point::new(x, row), self.bubble_width(event), height));
         }
 
+        let font = self.font();
         let columns = self.columns(&events);
         let pitch = (area.width - (BUBBLES_EM + 1.0) * em) / columns.len() as f64;
         for (index, column) in columns.iter().enumerate() {
             let x = area.x + BUBBLES_EM * em + (index as f64 + 0.5) * pitch;
-            self.out.text(Point::new(x, y), &shorten(small, &column.name, pitch), small, Anchor::Middle, Color::Mute);
             let counts = events.map(|event| self.count(event, column));
-            for (count, row) in counts.into_iter().zip(rows) {
+            let out = &mut self.out.scope(&column.name);
+            out.text(Point::new(x, y), &shorten(small, &column.name, pitch), small, Anchor::Middle, Color::Mute);
+            for ((event, count), row) in events.into_iter().zip(counts).zip(rows) {
+                let out = &mut out.scope(event_key(self.plot.diagram, event));
                 let cell = Rect::around(Point::new(x, row), (pitch - 2.0).min(2.2 * em), height);
-                self.out.rect(cell, 3.0, fill(column.ground));
+                out.rect(cell, 3.0, fill(column.ground));
                 if count > counts[0].min(counts[1]) {
-                    self.out.rect(cell, 3.0, stroke(Color::Ink, 2.6));
+                    out.rect(cell, 3.0, stroke(Color::Ink, 2.6));
                 }
-                self.out.text(Point::new(x, row), &count.to_string(), self.font(), Anchor::Middle, Color::Ink);
+                out.text(Point::new(x, row), &count.to_string(), font, Anchor::Middle, Color::Ink);
             }
         }
         format!("{} {relation} {}.", self.quote(events[0]), self.quote(events[1]))

@@ -7,6 +7,7 @@ use view::lens::space_time::SpaceTime;
 use view::scene::CallOutcome;
 use view::shapes::Anchor;
 
+use super::super::event_key;
 use super::super::labels::{BUBBLE_PADDING, bubble, shorten, timestamp};
 use super::{Panel, clock_name};
 use crate::shapes::color::Color;
@@ -25,11 +26,8 @@ pub fn spoken(diagram: &SpaceTime, sorting: &Sorting) -> String {
     let mut text = format!("{} order:", clock_name(sorting.clock));
     for it in &sorting.events {
         let note = if it.concurrent_with > 0 { " (concurrent with the previous)" } else { "" };
-        text += &format!(
-            " {} at {}{note};",
-            diagram.events[it.event as usize].label,
-            timestamp(diagram, it.event, sorting.clock)
-        );
+        let label = &diagram.events[it.event as usize].label;
+        text += &format!(" {label} at {}{note};", timestamp(diagram, it.event, sorting.clock));
     }
     format!("{text} {}.", sorting.verdict)
 }
@@ -37,16 +35,13 @@ pub fn spoken(diagram: &SpaceTime, sorting: &Sorting) -> String {
 pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, sortings: &[Sorting], shown: Clock) {
     if panel.has_cards() {
         let Rect { x, y, .. } = panel.inner();
-        out.text(
-            Point::new(x, y + 10.0),
-            "The latest messages, sorted by each clock",
-            Font::NAME,
-            Anchor::Start,
-            Color::Ink,
-        );
+        let title = "The latest messages, sorted by each clock";
+        out.text(Point::new(x, y + 10.0), title, Font::NAME, Anchor::Start, Color::Ink);
     }
     for (index, sorting) in sortings.iter().enumerate() {
-        let (slot, is_shown) = (panel.slot(index), sorting.clock == shown && sortings.len() > 1);
+        let out = &mut out.scope(clock_name(sorting.clock));
+        let slot = panel.slot(index);
+        let is_shown = sorting.clock == shown && sortings.len() > 1;
         let (ground, edge) =
             if sorting.is_wrong { (Color::FaultGround, Color::Fault) } else { (Color::Panel, Color::Line) };
         let style = if is_shown { fill(ground).stroke(Color::Accent, 2.0) } else { fill(ground).stroke(edge, 1.2) };
@@ -64,12 +59,15 @@ fn card(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, i
     if is_shown {
         out.text(Point::new(area.right(), area.y + 6.0), "shown above", Font::SMALL_BOLD, Anchor::End, Color::Accent);
     }
-    let (room, count) = (area.height - 36.0, sorting.events.len() as f64);
+
+    let room = area.height - 36.0;
+    let count = sorting.events.len() as f64;
     let notes = sorting.events.iter().filter(|it| it.concurrent_with > 0).count() as f64 * NOTE_HEIGHT;
     let has_notes = notes + count * PITCH_MIN <= room;
     let pitch = ((room - if has_notes { notes } else { 0.0 }) / count).min(29.0);
     let mut y = area.y + 19.0 + pitch / 2.0;
     for (index, it) in sorting.events.iter().enumerate() {
+        let out = &mut out.scope(event_key(diagram, it.event));
         let mut x = area.x;
         if it.concurrent_with > 0 && has_notes {
             let note = match it.concurrent_with {
@@ -84,24 +82,28 @@ fn card(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, i
             parallel_sign(out, Point::new(x + 3.0, y));
             x += 11.0;
         }
+
         let stamp = shorten(Font::SMALL_BOLD, &timestamp(diagram, it.event, sorting.clock), area.width / 2.0);
         out.text(Point::new(area.right(), y), &stamp, Font::SMALL_BOLD, Anchor::End, Color::Ink);
         let (width, height) = (area.right() - x - Font::SMALL_BOLD.width(&stamp) - 4.0, pitch - 4.0);
         event_bubble(out, diagram, it.event, Rect::new(x, y - height / 2.0, width, height), Font::BODY_BOLD);
         y += pitch;
     }
+
     let ink = verdict_icon(out, sorting, Point::new(area.x + 7.0, area.bottom() - 5.0));
     out.text(Point::new(area.x + 20.0, area.bottom() - 5.0), sorting.verdict, Font::SMALL_BOLD, Anchor::Start, ink);
 }
 
 fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, panel: &Panel) {
-    let (y, is_wide) = (area.center().y, panel.is_wide());
+    let y = area.center().y;
+    let is_wide = panel.is_wide();
     let ink = verdict_icon(out, sorting, Point::new(area.x + 13.0, y));
     let name = Font::SMALL_BOLD.whole_or_first_word(clock_name(sorting.clock), if is_wide { 80.0 } else { 54.0 });
     out.text(Point::new(area.x + 25.0, y), name.unwrap_or_default(), Font::SMALL_BOLD, Anchor::Start, ink);
     if is_wide || sorting.events.is_empty() {
         out.text(Point::new(area.right() - 10.0, y), sorting.verdict, Font::SMALL_BOLD, Anchor::End, ink);
     }
+
     let (mut x, right, gap) = if is_wide {
         (area.x + 100.0, area.right() - VERDICT_WIDTH, 22.0)
     } else {
@@ -116,23 +118,17 @@ fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, pa
     let room = right - x - gap * (sorting.events.len() as f64 - 1.0);
     let texts: f64 = sorting.events.iter().map(|it| text_width(it.event)).sum();
     let has_stamps = texts + sorting.events.iter().map(|it| stamp_width(it.event)).sum::<f64>() <= room;
+
     for (index, it) in sorting.events.iter().enumerate() {
+        let out = &mut out.scope(event_key(diagram, it.event));
         let between = x - gap / 2.0;
         if it.concurrent_with > 0 {
             parallel_sign(out, Point::new(between, y));
         } else if index > 0 {
-            let (tail, tip) = (between - gap * 0.27, between + gap * 0.27);
-            out.line(
-                &[
-                    Point::new(tail, y),
-                    Point::new(tip, y),
-                    Point::new(tip - 2.5, y - 2.5),
-                    Point::new(tip, y),
-                    Point::new(tip - 2.5, y + 2.5),
-                ],
-                stroke(Color::Mute, 1.2),
-            );
+            let [tail, tip] = [-0.27, 0.27].map(|share| Point::new(between + gap * share, y));
+            out.line(&[tail, tip, tip.moved(-2.5, -2.5), tip, tip.moved(-2.5, 2.5)], stroke(Color::Mute, 1.2));
         }
+
         let width = text_width(it.event) * (room / texts).min(1.0);
         event_bubble(out, diagram, it.event, Rect::new(x, y - 9.5, width, 19.0), Font::SMALL_BOLD);
         x += width;
@@ -140,13 +136,8 @@ fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, pa
             let stamp = shorten(Font::SMALL, &timestamp(diagram, it.event, sorting.clock), width + gap - 2.0);
             out.text(Point::new(x - width / 2.0, y + 16.5), &stamp, Font::SMALL, Anchor::Middle, Color::Ink);
         } else if has_stamps {
-            out.text(
-                Point::new(x + 5.0, y),
-                &timestamp(diagram, it.event, sorting.clock),
-                Font::SMALL,
-                Anchor::Start,
-                Color::Ink,
-            );
+            let stamp = timestamp(diagram, it.event, sorting.clock);
+            out.text(Point::new(x + 5.0, y), &stamp, Font::SMALL, Anchor::Start, Color::Ink);
             x += stamp_width(it.event);
         }
         x += gap;

@@ -16,10 +16,10 @@ use crate::shapes::text::Font;
 const TERM_MIN: f64 = 58.0;
 const TERM_MAX: f64 = 110.0;
 
-/// The name and the amount of each term. With `is_brief`, the balances are one term.
-fn terms<'a>(diagram: &'a SpaceTime, sum: &CutSum, is_brief: bool) -> Vec<(&'a str, String)> {
+/// The name and the amount of each term. If they do not fit into `width`, the balances are one term.
+fn terms<'a>(diagram: &'a SpaceTime, sum: &CutSum, width: f64) -> Vec<(&'a str, String)> {
     let balances = sum.state.balances.iter().copied();
-    let mut terms: Vec<(&str, Option<i64>)> = if is_brief {
+    let mut terms: Vec<(&str, Option<i64>)> = if width < TERM_MIN * (balances.len() + 2) as f64 {
         vec![("Balances", balances.sum())]
     } else {
         diagram.processes.iter().map(String::as_str).zip(balances).collect()
@@ -32,12 +32,13 @@ fn terms<'a>(diagram: &'a SpaceTime, sum: &CutSum, is_brief: bool) -> Vec<(&'a s
 }
 
 pub fn spoken(diagram: &SpaceTime, sum: &CutSum) -> String {
-    let terms: Vec<_> = terms(diagram, sum, false).iter().map(|(name, amount)| format!("{name} {amount}")).collect();
+    let terms: Vec<_> =
+        terms(diagram, sum, f64::INFINITY).iter().map(|(name, amount)| format!("{name} {amount}")).collect();
     format!("{}. {}.", sum.verdict(), terms.join(", "))
 }
 
 pub fn draw(out: &mut Drawing, room: Rect, diagram: &SpaceTime, sum: &CutSum) {
-    let terms = terms(diagram, sum, room.width < TERM_MIN * (sum.state.balances.len() + 2) as f64);
+    let terms = terms(diagram, sum, room.width);
     let pitch = TERM_MAX.min(room.width / terms.len() as f64);
     let card = Rect::around(room.center(), pitch * terms.len() as f64, room.height);
     let (outcome, ink, edge) = match (sum.total(), sum.fault()) {
@@ -45,27 +46,22 @@ pub fn draw(out: &mut Drawing, room: Rect, diagram: &SpaceTime, sum: &CutSum) {
         (_, None) => (CallOutcome::Ok, Color::Ink, Color::Line),
         (_, Some(_)) => (CallOutcome::Failed, Color::Fault, Color::Fault),
     };
+
     out.rect(card, 9.0, fill(Color::Panel).stroke(edge, 1.5));
-    let (verdict, middle) = (sum.verdict(), card.center().x + 10.0);
+    let verdict = sum.verdict();
+    let middle = card.center().x + 10.0;
     marks::outcome(out, outcome, Point::new(middle - Font::BODY_BOLD.width(&verdict) / 2.0 - 14.0, card.y + 15.0));
     out.text(Point::new(middle, card.y + 15.0), &verdict, Font::BODY_BOLD, Anchor::Middle, ink);
+
     for (index, (name, amount)) in terms.iter().enumerate() {
-        let (left, is_total) = (card.x + pitch * index as f64, index + 1 == terms.len());
+        let out = &mut out.scope(name);
+        let left = card.x + pitch * index as f64;
+        let is_total = index + 1 == terms.len();
         let (x, y) = (left + pitch / 2.0, card.y + 55.0);
-        out.text(
-            Point::new(x, y - 18.0),
-            &Font::SMALL.shorten(name, pitch - 2.0),
-            Font::SMALL,
-            Anchor::Middle,
-            Color::Mute,
-        );
-        out.text(
-            Point::new(x, y),
-            amount,
-            Font { size: 16.0, bold: true },
-            Anchor::Middle,
-            if is_total { ink } else { Color::Ink },
-        );
+        let name = Font::SMALL.shorten(name, pitch - 2.0);
+        out.text(Point::new(x, y - 18.0), &name, Font::SMALL, Anchor::Middle, Color::Mute);
+        let ink = if is_total { ink } else { Color::Ink };
+        out.text(Point::new(x, y), amount, Font { size: 16.0, bold: true }, Anchor::Middle, ink);
         if index > 0 {
             out.text(Point::new(left, y), if is_total { "=" } else { "+" }, Font::BODY, Anchor::Middle, Color::Mute);
         }

@@ -55,18 +55,16 @@ pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, comparison: &
         left.height -= COLUMNS_HEIGHT;
         clock_columns(out, Rect { y: left.bottom(), height: COLUMNS_HEIGHT, ..area }, comparison);
     }
+
     let font = if panel.has_cards() { Font { size: 18.0, bold: true } } else { Font::NAME };
     let title = title(comparison.relation);
     out.text(Point::new(left.x, left.y + 7.0), title, font, Anchor::Start, Color::Ink);
     let indent = font.width(title) + 10.0;
     let reason = shorten(Font::BODY, reason(comparison), left.width - indent);
     out.text(Point::new(left.x + indent, left.y + 8.0), &reason, Font::BODY, Anchor::Start, Color::Mute);
-    vectors(
-        out,
-        Rect { y: left.y + font.size + 3.0, height: left.height - font.size - 3.0, ..left },
-        diagram,
-        comparison,
-    );
+
+    let below_title = Rect { y: left.y + font.size + 3.0, height: left.height - font.size - 3.0, ..left };
+    vectors(out, below_title, diagram, comparison);
     if panel.is_wide() {
         let x = left.right() + 12.0;
         out.line(&[Point::new(x, area.y), Point::new(x, area.bottom())], stroke(Color::Line, 1.0));
@@ -91,35 +89,29 @@ fn vectors(out: &mut Drawing, area: Rect, diagram: &SpaceTime, comparison: &Comp
     let (font, height) = if pitch > 26.0 { (Font::NAME, 27.0) } else { (Font::SMALL_BOLD, 19.0) };
     let labels_width = (area.width * 0.55).min(230.0);
     for (number, picked, y) in [("1", &comparison.first, first_y), ("2", &comparison.second, second_y)] {
+        let out = &mut out.scope(number);
         out.circle(Point::new(area.x + 10.0, y), 9.5, fill(Color::Accent));
         out.text(Point::new(area.x + 10.0, y), number, Font::SMALL_BOLD, Anchor::Middle, Color::Panel);
         let text =
             shorten(font, &format!("{}: {}", picked.process, picked.label), labels_width - 28.0 - BUBBLE_PADDING);
         let process = diagram.events.get(picked.event as usize).map_or(0, |event| event.process);
-        bubble(
-            out,
-            Rect::new(area.x + 26.0, y - height / 2.0, font.width(&text) + BUBBLE_PADDING, height),
-            &text,
-            font,
-            process,
-        );
+        let rect = Rect::new(area.x + 26.0, y - height / 2.0, font.width(&text) + BUBBLE_PADDING, height);
+        bubble(out, rect, &text, font, process);
     }
+
     let room = area.width - labels_width;
     let shown = entries(&comparison.components, (room / ENTRY_WIDTH) as usize);
     if shown.len() < comparison.components.len() {
         let text = format!("{} of {} entries", shown.len(), comparison.components.len());
         out.text(Point::new(area.x, names_y), &text, Font::SMALL, Anchor::Start, Color::Mute);
     }
+
     let width = (room / shown.len() as f64).min(80.0);
     for (index, entry) in shown.into_iter().enumerate() {
+        let out = &mut out.scope(&entry.process);
         let x = area.x + labels_width + (index as f64 + 0.5) * width;
-        out.text(
-            Point::new(x, names_y),
-            &shorten(Font::SMALL, &entry.process, width - 2.0),
-            Font::SMALL,
-            Anchor::Middle,
-            Color::Mute,
-        );
+        let name = shorten(Font::SMALL, &entry.process, width - 2.0);
+        out.text(Point::new(x, names_y), &name, Font::SMALL, Anchor::Middle, Color::Mute);
         for (count, other, y) in [(entry.first, entry.second, first_y), (entry.second, entry.first, second_y)] {
             let (ground, ink) = if count > other { (Color::Ink, Color::Panel) } else { (Color::Chip, Color::Ink) };
             let text = count.to_string();
@@ -138,6 +130,7 @@ fn vectors(out: &mut Drawing, area: Rect, diagram: &SpaceTime, comparison: &Comp
 fn clocks(out: &mut Drawing, area: Rect, comparison: &Comparison) {
     let pitch = area.height / 4.0;
     for (index, says) in comparison.clocks.iter().enumerate() {
+        let out = &mut out.scope(clock_name(says.clock));
         let (x, y) = (area.x + 100.0, area.y + (index as f64 + 0.5) * pitch);
         let (outcome, ink, verdict) = grade(says.accuracy);
         marks::outcome(out, outcome, Point::new(area.x + 8.0, y));
@@ -151,16 +144,12 @@ fn clocks(out: &mut Drawing, area: Rect, comparison: &Comparison) {
 /// Draws each clock's name above its verdict.
 fn clock_columns(out: &mut Drawing, area: Rect, comparison: &Comparison) {
     for (index, says) in comparison.clocks.iter().enumerate() {
+        let out = &mut out.scope(clock_name(says.clock));
         let x = area.x + index as f64 * area.width / 4.0;
         let (outcome, ink, verdict) = grade(says.accuracy);
         marks::outcome(out, outcome, Point::new(x + 7.0, area.y + 15.0));
-        out.text(
-            Point::new(x + 18.0, area.y + 15.0),
-            clock_name(says.clock),
-            Font::SMALL_BOLD,
-            Anchor::Start,
-            Color::Ink,
-        );
+        let start = Point::new(x + 18.0, area.y + 15.0);
+        out.text(start, clock_name(says.clock), Font::SMALL_BOLD, Anchor::Start, Color::Ink);
         out.text(Point::new(x, area.y + 32.0), verdict, Font::SMALL, Anchor::Start, ink);
     }
 }

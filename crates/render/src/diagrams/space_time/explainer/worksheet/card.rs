@@ -7,6 +7,7 @@ use view::shapes::Anchor;
 
 use super::super::Painter;
 use super::super::marks::{Cell, HEIGHT_EM};
+use crate::diagrams::space_time::event_key;
 use crate::diagrams::space_time::labels::timestamp;
 use crate::layout::reveal::Part;
 use crate::shapes::color::Color;
@@ -67,7 +68,9 @@ impl Painter<'_> {
                 readings.push(format!("{prefix}{text}"));
             }
         }
-        let (padding, stamp) = (2.0 * PADDING_EM * self.em, self.stamp_box(&cells, Point::new(0.0, 0.0)));
+
+        let padding = 2.0 * PADDING_EM * self.em;
+        let stamp = self.stamp_box(&cells, Point::default());
         let name = wrap(self.font(), self.event_name(event), (room - padding).max(stamp.width));
         let texts = name.iter().chain(&readings).map(|line| self.font().width(line));
         let width = texts.fold(stamp.width.max(1.5 * self.em), f64::max) + padding;
@@ -78,21 +81,26 @@ impl Painter<'_> {
 
     /// Draws a card, and returns it in words.
     pub(super) fn draw_card(&mut self, event: u32, card: &Card, rect: Rect) -> String {
-        let (process, process_change) = (self.plot.event(event).process, self.plot.event(event).process_change);
+        let process = self.plot.event(event).process;
+        let process_change = self.plot.event(event).process_change;
         let edge = if process_change == ProcessChange::Down { Color::Fault } else { Color::Hue(process) };
-        self.out.rect(rect, 0.4 * self.em, fill(Color::Panel).stroke(edge, 1.6));
+        let key = event_key(self.plot.diagram, event);
+        self.out.scope(key).rect(rect, 0.4 * self.em, fill(Color::Panel).stroke(edge, 1.6));
+
         let (x, mut y) = (rect.center().x, rect.y + (PADDING_EM + LINE_EM / 2.0) * self.em);
         for (lines, bold) in [(&card.name, self.is_authored(event)), (&card.readings, false)] {
+            let font = Font { bold, ..self.font() };
             for line in lines {
-                self.out.text(Point::new(x, y), line, Font { bold, ..self.font() }, Anchor::Middle, Color::Ink);
+                self.out.scope((key, line)).text(Point::new(x, y), line, font, Anchor::Middle, Color::Ink);
                 y += LINE_EM * self.em;
             }
         }
+
         let mut words = vec![self.event_name(event).to_owned()];
         words.extend_from_slice(&card.readings);
         if !card.cells.is_empty() {
             let center = Point::new(x, rect.bottom() - (PADDING_EM + HEIGHT_EM / 2.0) * self.em);
-            self.draw_cells(&card.cells, self.stamp_box(&card.cells, center));
+            self.draw_cells(key, &card.cells, self.stamp_box(&card.cells, center));
             words.push(format!("({})", self.stamp_text(event)));
         }
         let names = &self.plot.diagram.processes;

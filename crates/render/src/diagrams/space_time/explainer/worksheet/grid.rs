@@ -56,9 +56,7 @@ impl Painter<'_> {
     /// The size that holds each of these events' cards.
     fn card_size(&self, events: &[u32], room: f64) -> Size {
         let cards = events.iter().map(|&event| self.card(event, room));
-        cards.fold(Size::new(0.0, 0.0), |Size { width, height }, card| {
-            Size::new(card.width.max(width), card.height.max(height))
-        })
+        cards.fold(Size::default(), |size, card| Size::new(card.width.max(size.width), card.height.max(size.height)))
     }
 
     pub(super) fn name_lines(&self, process: u32, room: f64) -> Vec<String> {
@@ -76,55 +74,65 @@ impl Painter<'_> {
 
     /// Lets time run to the right below `top`, if everything fits.
     pub(super) fn level_grid(&self, size: Size, top: f64) -> Option<Grid> {
-        let (ranks, processes, card_room) = (self.ranks(), self.shown_processes(), CARD_MAX_EM * self.em);
-        let (card, badge) = (self.card_size(&ranks.concat(), card_room), self.badge_size(card_room));
-        let (left, tallest) = (2.0 * MARGIN + badge.width, card.height.max(badge.height));
+        let ranks = self.ranks();
+        let processes = self.shown_processes();
+        let card_room = CARD_MAX_EM * self.em;
+        let card = self.card_size(&ranks.concat(), card_room);
+        let badge = self.badge_size(card_room);
+        let left = 2.0 * MARGIN + badge.width;
+        let tallest = card.height.max(badge.height);
         let pitch = (size.width - left - 3.0 * MARGIN) / ranks.len().max(1) as f64;
         let gaps = (processes.len().max(2) - 1) as f64;
         let gap = ((size.height - top - MARGIN - tallest) / gaps).min(tallest + 2.5 * ARROW_EM * self.em);
         if pitch < card.width + GAP_EM * self.em || gap < tallest + ARROW_EM * self.em {
             return None;
         }
+
         let first = (top + size.height - MARGIN - gaps * gap) / 2.0;
         let place = |lane: u32| {
-            Rect::around(
-                Point::new(MARGIN + badge.width / 2.0, first + f64::from(lane) * gap),
-                badge.width,
-                badge.height,
-            )
+            let center = Point::new(MARGIN + badge.width / 2.0, first + f64::from(lane) * gap);
+            Rect::around(center, badge.width, badge.height)
         };
         let badges: BTreeMap<u32, Rect> = processes.into_iter().zip((0..).map(place)).collect();
+
         let mut spots = BTreeMap::new();
         for (column, rank) in ranks.iter().enumerate() {
             let x = left + (column as f64 + 0.5) * pitch;
-            spots.extend(
-                rank.iter().map(|&event| (event, Point::new(x, badges[&self.plot.event(event).process].center().y))),
-            );
+            for &event in rank {
+                spots.insert(event, Point::new(x, badges[&self.plot.event(event).process].center().y));
+            }
         }
         Some(Grid { em: self.em, is_upright: false, size, card_room, badges, spots })
     }
 
     /// Lets time run down from `top`. The picture grows as far as it must.
     pub(super) fn upright_grid(&self, size: Size, top: f64) -> Grid {
-        let (ranks, processes, least_room) = (self.ranks(), self.shown_processes(), CARD_MIN_EM * self.em);
-        let (count, space) = (processes.len().max(1) as f64, ARROW_EM * self.em);
+        let ranks = self.ranks();
+        let processes = self.shown_processes();
+        let least_room = CARD_MIN_EM * self.em;
+        let count = processes.len().max(1) as f64;
+        let space = ARROW_EM * self.em;
         let narrowest = self.card_size(&ranks.concat(), least_room).width.max(self.badge_size(least_room).width);
         let width = size.width.max((count * (narrowest + space) - space + 2.0 * MARGIN).ceil());
         let gap = (width - 2.0 * MARGIN + space) / count;
         let card_room = (gap - space).clamp(least_room, 2.0 * CARD_MAX_EM * self.em);
-        let (badge, first) = (self.badge_size(card_room), MARGIN + (gap - space) / 2.0);
+
+        let badge = self.badge_size(card_room);
+        let first = MARGIN + (gap - space) / 2.0;
         let place = |lane: u32| {
             Rect::around(Point::new(first + f64::from(lane) * gap, top + badge.height / 2.0), badge.width, badge.height)
         };
         let badges: BTreeMap<u32, Rect> = processes.into_iter().zip((0..).map(place)).collect();
-        let (mut spots, mut bottom) = (BTreeMap::new(), top + badge.height);
+
+        let mut spots = BTreeMap::new();
+        let mut bottom = top + badge.height;
         for rank in &ranks {
             let height = self.card_size(rank, card_room).height;
             bottom += GAP_EM * self.em + height;
             let y = bottom - height / 2.0;
-            spots.extend(
-                rank.iter().map(|&event| (event, Point::new(badges[&self.plot.event(event).process].center().x, y))),
-            );
+            for &event in rank {
+                spots.insert(event, Point::new(badges[&self.plot.event(event).process].center().x, y));
+            }
         }
         let size = Size::new(width, size.height.max((bottom + space).ceil()));
         Grid { em: self.em, is_upright: true, size, card_room, badges, spots }

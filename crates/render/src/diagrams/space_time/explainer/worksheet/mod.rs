@@ -12,11 +12,11 @@ use view::lens::space_time::{Message, SpaceTime};
 use view::shapes::{Anchor, along};
 
 use super::{ExplainerDiagram, Lane, Painter};
-use crate::diagrams::space_time::strokes::{arrow, cross};
+use crate::diagrams::space_time::strokes::{arrow, cross, line};
 use crate::diagrams::space_time::{Header, Plot, Sheet};
 use crate::layout::reveal::{Part, Reveal, Worksheet};
 use crate::shapes::color::Color;
-use crate::shapes::figure::{Drawing, Figure, fill, stroke};
+use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 use card::LINE_EM;
@@ -54,22 +54,19 @@ pub(super) fn draw(
 
     let mut painter = Painter::new(*plot, headers, reveal, size, grid.em);
     for (row, line) in remark.iter().enumerate() {
-        painter.out.text(
-            Point::new(MARGIN, (row as f64 + 0.7) * line_height),
-            line,
-            Font::SMALL,
-            Anchor::Start,
-            Color::Mute,
-        );
+        let start = Point::new(MARGIN, (row as f64 + 0.7) * line_height);
+        painter.out.text(start, line, Font::SMALL, Anchor::Start, Color::Mute);
     }
     let lanes: Vec<Lane> = grid.badges.keys().map(|&process| painter.draw_lane(process, &grid)).collect();
     let bounds = Rect::new(0.0, 0.0, grid.size.width, grid.size.height);
     let mut pinned = Drawing::default();
     pinned.rect(bounds, 0.0, fill(Color::Ground));
     pinned.figures.extend_from_slice(&painter.out.figures[remark.len()..]);
-    let (mut cards, mut boxes) = (Vec::new(), BTreeMap::new());
+
+    let mut cards = Vec::new();
+    let mut boxes = BTreeMap::new();
     for (&event, &spot) in &grid.spots {
-        if plot.diagram.events.get(event as usize).is_some_and(|it| it.step <= plot.now.1) {
+        if plot.diagram.events.get(event as usize).is_some_and(|it| it.step <= plot.now.step) {
             let card = painter.card(event, grid.card_room);
             boxes.insert(event, Rect::around(spot, card.width, card.height));
             cards.push(card);
@@ -80,6 +77,7 @@ pub(super) fn draw(
             painter.draw_message(message, complete, &grid, &boxes);
         }
     }
+
     let names: Vec<&str> = lanes.iter().map(|lane| headers[lane.process as usize].name.as_str()).collect();
     let mut sentences = vec![format!("Timelines of {}.", names.join(", "))];
     sentences.extend(boxes.iter().zip(&cards).map(|((&event, &rect), card)| painter.draw_card(event, card, rect)));
@@ -136,15 +134,17 @@ fn stopping_share(source: Rect, start: Point, goal: Point, grid: &Grid) -> f64 {
 
 impl Painter<'_> {
     fn draw_lane(&mut self, process: u32, grid: &Grid) -> Lane {
-        let (header, badge) = (&self.headers[process as usize], grid.badges[&process]);
+        let header = &self.headers[process as usize];
+        let badge = grid.badges[&process];
         let Point { x, y } = badge.center();
         let end = if grid.is_upright {
             Point::new(x, grid.size.height - MARGIN)
         } else {
             Point::new(grid.size.width - MARGIN, y)
         };
-        self.out.line(&[Point::new(x, y), end], stroke(Color::Hue(process), 3.0));
+        self.out.scope(&header.name).line(&[Point::new(x, y), end], stroke(Color::Hue(process), 3.0));
         self.draw_badge(process, badge);
+
         let mut lines: Vec<_> =
             self.name_lines(process, grid.card_room).into_iter().map(|line| (line, self.font())).collect();
         if self.reveal.shows(Part::Skews) {
@@ -152,7 +152,7 @@ impl Painter<'_> {
         }
         for (row, (line, font)) in lines.iter().enumerate() {
             let offset = (row as f64 + 0.5 - lines.len() as f64 / 2.0) * LINE_EM * self.em;
-            self.out.text(Point::new(x, y + offset), line, *font, Anchor::Middle, Color::Ink);
+            self.out.scope(&header.name).text(Point::new(x, y + offset), line, *font, Anchor::Middle, Color::Ink);
         }
         Lane { process, id: header.id.clone(), badge }
     }
@@ -164,41 +164,32 @@ impl Painter<'_> {
         let receipt = message.to.or_else(|| complete.messages.iter().find(|it| it.id == message.id)?.to);
         let receipt = receipt.and_then(|event| grid.spots.get(&event).copied());
         let goal = receipt.unwrap_or_else(|| free_goal(source, lane, grid));
-        let (start, mut d) = (port(source, goal, grid), String::new());
+
+        let start = port(source, goal, grid);
+        let mut d = String::new();
         if let Some(target) = message.to.and_then(|event| boxes.get(&event)) {
             let edge = port(*target, start, grid);
             let beyond = TIP / edge.distance(start).max(1.0);
-            arrow(
-                &mut d,
-                start,
-                Point::new(edge.x + (edge.x - start.x) * beyond, edge.y + (edge.y - start.y) * beyond),
-                true,
-            );
+            arrow(&mut d, start, edge + (edge - start) * beyond);
         } else {
             let share = self.progress(message, send).unwrap_or_else(|| stopping_share(source, start, goal, grid));
             let end = along(&[start, goal], share);
-            arrow(&mut d, start, end, !message.lost);
             if message.lost {
+                line(&mut d, start, end);
                 cross(&mut d, end, 0.4 * self.em);
+            } else {
+                arrow(&mut d, start, end);
             }
         }
         let ink = if message.lost { Color::Fault } else { Color::Frame };
-        self.out.figures.push(Figure::Path {
-            key: self.out.owner.shape(),
-            d,
-            fill: ink,
-            stroke: ink,
-            width: self.em / 8.0,
-            dash: &[],
-            class: None,
-        });
+        self.out.scope(&message.id).push(d, fill(ink).stroke(ink, self.em / 8.0));
     }
 
     /// The share of its way that a message has covered, unless it is held or lost.
     fn progress(&self, message: &Message, send: u32) -> Option<f64> {
         let sent = self.plot.moment(send);
         message.due_us.map(|due_us| {
-            ((self.plot.now.0 - sent) / (self.plot.scale.moment(due_us as f64) - sent).max(1.0)).clamp(0.0, 1.0)
+            ((self.plot.now.moment - sent) / (self.plot.scale.moment(due_us as f64) - sent).max(1.0)).clamp(0.0, 1.0)
         })
     }
 }

@@ -1,0 +1,183 @@
+//! Routes and draws the arrows of the visible messages.
+
+use std::collections::BTreeMap;
+
+use view::geometry::Point;
+use view::lens::space_time::Message;
+use view::narration::Weight;
+
+use super::strokes::{arrow, cross, fine_arrow, line};
+use super::{Class, Highlight, Plot, Viewport};
+
+/// With more arrows than this in sight, those that nearly coincide are drawn as one.
+const ARROWS_MANY: usize = 1_200;
+/// With more than this, dim arrows have no heads.
+const DIM_HEADS_MAX: usize = 400;
+/// With more than this they are drawn finely.
+const ARROWS_SOME: usize = 160;
+/// The share of its way that a lost message covers, unless a cut stops it.
+const STUB: f64 = 0.4;
+
+/// The ends of an arrow, and the destination of a message in flight.
+pub(super) struct Route {
+    pub from: Point,
+    pub until: Point,
+    pub expected: Option<Point>,
+}
+
+impl<'a> Plot<'a> {
+    /// The visible messages with their routes.
+    pub(super) fn routes(&self, viewport: &Viewport) -> Vec<(&'a Message, Route)> {
+        self.diagram.messages.iter().filter_map(|message| Some((message, self.route(viewport, message)?))).collect()
+    }
+
+    /// The arrow of a message; none where nothing of it can be seen.
+    pub(super) fn route(&self, viewport: &Viewport, message: &Message) -> Option<Route> {
+        let sent = self.moment(message.from?);
+        let (until, expected) = match (message.to, message.lost) {
+            (Some(to), _) => (self.moment(to), None),
+            (None, true) => return self.lost_route(viewport, message),
+            (None, false) => match message.due_us {
+                Some(due_us) if self.columns.is_empty() => {
+                    (self.now.moment.max(sent), Some(self.scale.moment(due_us as f64).max(self.now.moment)))
+                }
+                _ => (self.now.moment.max(sent) + (viewport.until - viewport.from) * 0.02, None),
+            },
+        };
+        let last = expected.unwrap_or(until);
+        if sent > viewport.until || last < viewport.from {
+            return None;
+        }
+
+        let (source, target) = (
+            self.across(viewport, message.from?),
+            message.to.map_or(self.lane(message.receiver), |to| self.across(viewport, to)),
+        );
+        // A held message stops just short of its receiver, and not on a line in between.
+        let held = || (1.0 - self.gap(viewport) / 2.0 / (target - source).abs()).max(0.5);
+        let share = if message.to.is_some() {
+            1.0
+        } else {
+            expected.map_or_else(held, |due| (until - sent) / (due - sent).max(1.0))
+        };
+        let end = viewport.spot(viewport.place(until), source + (target - source) * share);
+        let goal = expected.map(|due| viewport.spot(viewport.place(due), target));
+        Some(Route { from: viewport.spot(viewport.place(sent), source), until: end, expected: goal })
+    }
+
+    /// The stub of a lost message. It ends on the cut that blocked it, if any. In a conversation it never ends in the future.
+    fn lost_route(&self, viewport: &Viewport, message: &Message) -> Option<Route> {
+        let (source, target) = (self.lane(message.sender), self.lane(message.receiver));
+        let begin = viewport.place(self.moment(message.from?));
+        let now = viewport.place(self.now.moment);
+        let length = (target - source).abs() * if self.is_conversation { 1.0 } else { 0.35 };
+        if begin + length < 0.0 || begin > viewport.along {
+            return None;
+        }
+
+        let cut = self.blocking_cut(message);
+        let share = cut.map_or(STUB, |(_, across)| (across - source) / (target - source));
+        let mut end = begin + length * share;
+        if self.is_conversation && self.columns.is_empty() && begin <= now {
+            let healed_us = cut.and_then(|(outage, _)| outage.until_us);
+            end = end.min(healed_us.map_or(now, |us| viewport.place(self.scale.moment(us as f64))));
+        }
+        let until = viewport.spot(end, source + (target - source) * share);
+        Some(Route { from: self.spot(viewport, message.from?), until, expected: None })
+    }
+
+    pub(super) fn draw_arrows(
+        &self,
+        viewport: &Viewport,
+        highlight: &Highlight<'_>,
+        routes: &[(&Message, Route)],
+        paths: &mut [String],
+    ) {
+        let apart = if routes.len() > ARROWS_MANY { 4.0 } else { 0.8 };
+        let mut last_by_link = BTreeMap::new();
+        for (message, route) in routes {
+            let class = self.arrow_class(message, highlight);
+            if class < Class::PastArrow {
+                let (from, _) = viewport.along_across(route.from);
+                let (until, _) = viewport.along_across(route.until);
+                let last = last_by_link.entry((message.sender, message.receiver)).or_insert(f64::MIN..f64::MIN);
+                if (from - last.start).abs() < apart && (until - last.end).abs() < apart {
+                    continue;
+                }
+                *last = from..until;
+            }
+            self.draw_arrow(message, route, class, routes.len(), paths);
+        }
+    }
+
+    /// Draws one of `count` arrows. The more there are, the plainer it is.
+    fn draw_arrow(&self, message: &Message, route: &Route, class: Class, count: usize, paths: &mut [String]) {
+        let &Route { from, until, expected } = route;
+        if class == Class::Arrow && count > ARROWS_SOME {
+            let draw = if count < ARROWS_MANY { fine_arrow } else { line };
+            return draw(&mut paths[Class::Quiet as usize], from, until);
+        }
+
+        let path = &mut paths[class as usize];
+        match class {
+            Class::Quiet if self.is_conversation && count <= ARROWS_SOME => {
+                let draw = if message.to.is_some() { fine_arrow } else { line };
+                return draw(path, from, until);
+            }
+            Class::Lost => {
+                line(path, from, until);
+                cross(path, until, 4.0);
+            }
+            Class::Dim if count > DIM_HEADS_MAX => line(path, from, until),
+            _ if class == Class::Quiet || message.to.is_none() => line(path, from, until),
+            _ => arrow(path, from, until),
+        }
+        if let Some(goal) = expected
+            && !self.is_faint(message)
+        {
+            arrow(&mut paths[Class::Expected as usize], until, goal);
+        }
+    }
+
+    pub(super) fn is_faint(&self, message: &Message) -> bool {
+        self.diagram.faint_kinds.contains(&message.kind.as_str())
+    }
+
+    fn arrow_class(&self, message: &Message, highlight: &Highlight<'_>) -> Class {
+        if let (Some(from), Some(to)) = (message.from, message.to)
+            && highlight.chain.windows(2).any(|pair| pair == [from, to])
+        {
+            return Class::Chain;
+        }
+        if message.lost {
+            return Class::Lost;
+        }
+        if let Some(focus) = highlight.focus {
+            return match (message.from, message.to) {
+                (Some(_), Some(to)) if focus.is_at_or_after(to) => Class::PastArrow,
+                (Some(from), _) if focus.is_at_or_before(from) => Class::FutureArrow,
+                _ => Class::Dim,
+            };
+        }
+
+        let is_routine = |event: u32| self.folded_mark(event).is_some() || self.event(event).weight == Weight::Routine;
+        let mut ends = message.from.into_iter().chain(message.to);
+        if message.to.or(message.from).is_some_and(|event| self.event(event).step > self.now.step) {
+            Class::Dim
+        } else if self.is_faint(message) || self.folded.is_some() && ends.all(is_routine) {
+            Class::Quiet
+        } else {
+            Class::Arrow
+        }
+    }
+
+    /// Draws the parts of the causal chain that follow a line.
+    pub(super) fn draw_chain(&self, viewport: &Viewport, highlight: &Highlight<'_>, paths: &mut [String]) {
+        for pair in highlight.chain.windows(2) {
+            if self.event(pair[0]).process == self.event(pair[1]).process {
+                let (from, until) = (self.spot(viewport, pair[0]), self.spot(viewport, pair[1]));
+                line(&mut paths[Class::Chain as usize], from, until);
+            }
+        }
+    }
+}
