@@ -18,9 +18,11 @@ const NAMED_MAX: usize = 8;
 #[must_use]
 pub fn missing(stage: &Stage, ring: &Ring, layout: &Layout, reveal: &Reveal, viewport: Viewport) -> Vec<String> {
     let Some(picture) = &layout.custom else { return vec!["the ring is missing".to_owned()] };
-    let (frame, input) = (Frame::new(viewport, reveal), Input::default());
+    let frame = Frame::new(viewport, reveal);
+    let input = Input::default();
     let model = Model::new(frame, stage, ring, &input, reveal, ring.planned());
-    let (tally, has_ring) = (&model.tally, reveal.shows(Part::Ring));
+    let tally = &model.tally;
+    let has_ring = reveal.shows(Part::Ring);
     let layer = |name| texts(&picture.layer(name));
     let mut missing = Vec::new();
     let mut need = |is_there: bool, what: &str| {
@@ -48,7 +50,8 @@ pub fn missing(stage: &Stage, ring: &Ring, layout: &Layout, reveal: &Reveal, vie
         }
     }
 
-    let (key, hub) = (ring.looked_up(), layer("ring-hub"));
+    let key = ring.looked_up();
+    let hub = layer("ring-hub");
     if keys::has_dots(ring) && has_ring && model.shows_example() {
         need(layer("ring-names").contains(&key.name), "the name at the key's dot");
     }

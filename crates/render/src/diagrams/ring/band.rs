@@ -5,6 +5,7 @@ use std::sync::Arc;
 use view::lens::ring::{Circle, Piece, Token};
 
 use super::frame::Frame;
+use super::keys::Speck;
 use super::paths::{merged, sector};
 use super::tally::Tally;
 use super::{Model, keys};
@@ -25,14 +26,30 @@ struct MemberColors {
     ticks: Option<Color>,
 }
 
+impl MemberColors {
+    fn new(model: &Model<'_>, server: Option<usize>, selected: Option<&String>) -> Self {
+        let Some(server) = server else { return Self { arcs: Color::Wash(0), ticks: Some(Color::Hue(0)) } };
+        let is_other = selected.is_some_and(|id| *id != model.ring.servers[server].name);
+        let hue = model.ring.servers[server].hue;
+        let arcs = if !model.shows_owner(server) {
+            Color::Line
+        } else if is_other || model.is_unavailable(server) {
+            Color::Wash(hue)
+        } else {
+            Color::Tint(hue)
+        };
+        Self { arcs, ticks: (!model.is_hidden(server)).then_some(Color::Hue(hue)) }
+    }
+}
+
 /// Everything that the bottom layer depends on.
 #[derive(PartialEq)]
 pub struct Band {
     frame: Frame,
     circle: Arc<Circle>,
     members: Vec<MemberColors>,
-    /// The position and color of each key, if there are too many for dots.
-    specks: Vec<(u32, Color)>,
+    /// The keys, if there are too many for dots.
+    specks: Vec<Speck>,
     arcs_without_quorum: Vec<(u32, u32)>,
 }
 
@@ -40,26 +57,15 @@ impl Band {
     /// The band of `circle`, which is the shown ring without a drag.
     pub fn new(model: &Model<'_>, circle: &Arc<Circle>) -> Self {
         let ring = model.ring;
-        let selected = model.input.selected.as_ref().filter(|id| circle.member(id).is_some());
-        let member = |server: Option<usize>| {
-            let Some(server) = server else { return MemberColors { arcs: Color::Wash(0), ticks: Some(Color::Hue(0)) } };
-            let is_other = selected.is_some_and(|id| *id != ring.servers[server].name) && circle.membership.vnodes > 1;
-            let hue = ring.servers[server].hue;
-            let arcs = if !model.shows_owner(server) {
-                Color::Line
-            } else if is_other || model.is_unavailable(server) {
-                Color::Wash(hue)
-            } else {
-                Color::Tint(hue)
-            };
-            MemberColors { arcs, ticks: (!model.is_hidden(server)).then_some(Color::Hue(hue)) }
-        };
         let mut specks = Vec::new();
         if !keys::has_dots(ring) && model.reveal.shows(Part::Keys) {
-            let owners = ring.keys.iter().zip(Tally::new(ring, circle).keys);
-            specks.extend(owners.map(|(key, owner)| (key.position, model.key_color(owner.now))));
+            let owners = Tally::new(ring, circle).keys;
+            specks.extend(owners.iter().enumerate().map(|(index, owner)| Speck::new(model, index, owner.now)));
         }
-        let members = ring.servers_of(circle).into_iter().map(member).collect();
+
+        let selected =
+            model.input.selected.as_ref().filter(|id| circle.membership.vnodes > 1 && circle.member(id).is_some());
+        let members = ring.servers_of(circle).into_iter().map(|it| MemberColors::new(model, it, selected)).collect();
         Self {
             frame: model.frame,
             circle: Arc::clone(circle),
@@ -75,17 +81,14 @@ impl Band {
             sector(&mut out, &self.frame, Piece { member: 0, from: 0, to: 0 }, fill(Color::Chip));
         }
         self.arcs(&mut out, &visible_pieces(&self.circle));
+
         let mut marks = Drawing::default();
         for &(from, to) in &self.arcs_without_quorum {
-            sector(
-                &mut marks,
-                &self.frame,
-                Piece { member: 0, from, to },
-                fill(Color::FaultGround).stroke(Color::Fault, 2.0).dashed_if(true),
-            );
+            let style = fill(Color::FaultGround).stroke(Color::Fault, 2.0).dashed_if(true);
+            sector(&mut marks, &self.frame, Piece { member: 0, from, to }, style);
         }
         out.figures.extend(merged(marks));
-        keys::draw_specks(&mut out, &self.frame, self.specks.len(), self.specks.iter().copied().enumerate());
+        keys::draw_specks(&mut out, &self.frame, self.specks.len(), self.specks.iter().copied());
         out
     }
 
@@ -99,6 +102,7 @@ impl Band {
                 self.arcs(&mut out, &[piece]);
             }
         }
+
         if circle.tokens.len() as f64 * TICK_PITCH_MIN <= std::f64::consts::TAU * frame.radius {
             let mut ticks = Drawing::default();
             for token in &circle.tokens {
@@ -108,12 +112,14 @@ impl Band {
             }
             out.figures.extend(merged(ticks));
         }
+
         if let Some((_, held)) = held {
             out.circle(frame.point(held.position, 0.0), 9.0, fill(Color::Accent).stroke(Color::Panel, 2.5));
         }
         out
     }
 
+    #[track_caller]
     fn arcs(&self, out: &mut Drawing, pieces: &[Piece]) {
         let mut arcs = Drawing::default();
         for piece in pieces {

@@ -17,6 +17,8 @@ use crate::shapes::text::Font;
 const FRAMED_SIZE_MIN: f64 = 118.0;
 /// The height of a line of small text.
 const LINE: f64 = 14.0;
+/// If the dots of moved keys would be closer than this, a bar replaces them.
+const DOT_PITCH_MIN: f64 = 6.0;
 
 /// Draws a card's frame and the first of its titles that fits. Returns the room for its content.
 fn open(out: &mut Drawing, card: Rect, titles: &[&str]) -> Rect {
@@ -34,10 +36,11 @@ fn open(out: &mut Drawing, card: Rect, titles: &[&str]) -> Rect {
 
 /// The keys per server: a row for each server if there is room, and otherwise a column.
 pub fn loads(model: &Model<'_>) -> Drawing {
-    let mut out = Drawing::default();
+    let mut out = Drawing::of("loads");
     let (Some(card), true) = (model.frame.loads, model.reveal.shows(Part::Bars)) else { return out };
     let title = if model.ring.count > 1 { "Keys owned per server" } else { "Keys per server" };
     let room = open(&mut out, card, &[title, "Keys owned"]);
+
     let loads = model.loads();
     let most = loads.iter().map(|it| (it.keys.max(it.keys_before) as f64).max(1.5 * it.fair)).fold(1.0, f64::max);
     let mut bars = Drawing::default();
@@ -61,8 +64,10 @@ fn load_rows(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loa
     let name = |load: &Load| font.shorten_name(model.name(load.server), &model.stage.renames, room.width / 2.0);
     let left = room.x + loads.iter().map(|load| font.width(&name(load))).fold(0.0, f64::max) + 9.0;
     let unit = (room.right() - font.width(&grouped(model.ring.keys.len())) - 8.0 - left) / most;
+
     let mut fair_x = left;
     for (row, load) in loads.iter().enumerate() {
+        let out = &mut out.scope(&model.ring.servers[load.server].name);
         let y = room.y + (row as f64 + 0.5) * pitch;
         let bar = |from: usize, to: usize| {
             Rect::new(left + unit * from as f64, y - 0.33 * pitch, unit * (to - from) as f64, 0.66 * pitch)
@@ -70,9 +75,10 @@ fn load_rows(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loa
         out.text(Point::new(room.x, y), &name(load), font, Anchor::Start, name_color(model, load));
         out.text(Point::new(room.right(), y), &grouped(load.keys), font, Anchor::End, Color::Ink);
         out.rect(bar(0, load.keys), 4.0, fill(keys::color(model.ring, Some(load.server))).stroke(Color::Frame, 1.0));
+
         if load.keys_before > load.keys {
-            let (lost, text) =
-                (bar(load.keys, load.keys_before), format!("−{}", grouped(load.keys_before - load.keys)));
+            let lost = bar(load.keys, load.keys_before);
+            let text = format!("−{}", grouped(load.keys_before - load.keys));
             out.rect(lost, 4.0, stroke(Color::Mute, 1.0).dashed_if(true));
             let width = Font::SMALL.width(&text) + 6.0;
             let is_on_mark = (left + unit * load.fair - lost.center().x).abs() < width / 2.0;
@@ -80,12 +86,14 @@ fn load_rows(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loa
                 out.text(lost.center(), &text, Font::SMALL, Anchor::Middle, Color::Mute);
             }
         }
+
         if load.fair > 0.0 {
             fair_x = left + unit * load.fair;
             let ends = [Point::new(fair_x, y - pitch / 2.0 + 2.0), Point::new(fair_x, y + pitch / 2.0 - 2.0)];
             fair_marks.line(&ends, stroke(Color::Ink, 1.3).dashed_if(true));
         }
     }
+
     let caption = Point::new(fair_x.max(room.x + 28.0), room.y + pitch * loads.len() as f64 + 9.0);
     out.text(caption, "fair share", Font::SMALL, Anchor::Middle, Color::Mute);
 }
@@ -96,31 +104,28 @@ fn load_columns(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, 
     let is_labeled = loads.iter().flat_map(texts).all(|text| Font::SMALL_BOLD.width(&text) + 1.0 <= pitch);
     let floor = room.bottom() - LINE;
     let unit = (floor - room.y - if is_labeled { LINE } else { 2.0 }) / most;
+
     for (column, load) in loads.iter().enumerate() {
-        let (x, height) = (room.x + (column as f64 + 0.5) * pitch, unit * load.keys as f64);
+        let out = &mut out.scope(&model.ring.servers[load.server].name);
+        let x = room.x + (column as f64 + 0.5) * pitch;
+        let height = unit * load.keys as f64;
         let bar = Rect::new(x - 0.38 * pitch, floor - height, 0.76 * pitch, height);
         out.rect(bar, 2.0, fill(keys::color(model.ring, Some(load.server))));
         let fair_y = floor - unit * load.fair;
-        fair_marks.line(
-            &[Point::new(x - pitch / 2.0, fair_y), Point::new(x + pitch / 2.0, fair_y)],
-            stroke(Color::Ink, 1.0).dashed_if(true),
-        );
+        let ends = [Point::new(x - pitch / 2.0, fair_y), Point::new(x + pitch / 2.0, fair_y)];
+        fair_marks.line(&ends, stroke(Color::Ink, 1.0).dashed_if(true));
         if is_labeled {
             let [name, keys] = texts(load);
             out.text(Point::new(x, floor + 8.0), &name, Font::SMALL, Anchor::Middle, name_color(model, load));
             out.text(Point::new(x, bar.y.min(fair_y) - 7.0), &keys, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
         }
     }
+
     if !is_labeled {
         let counts = || loads.iter().map(|load| load.keys);
         let [least, most] = [counts().min(), counts().max()].map(|keys| grouped(keys.unwrap_or(0)));
-        out.text(
-            Point::new(room.x, floor + 8.0),
-            &format!("{least} to {most} each"),
-            Font::SMALL,
-            Anchor::Start,
-            Color::Mute,
-        );
+        let range = format!("{least} to {most} each");
+        out.text(Point::new(room.x, floor + 8.0), &range, Font::SMALL, Anchor::Start, Color::Mute);
     }
 }
 
@@ -128,12 +133,13 @@ fn load_columns(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, 
 pub fn moves(model: &Model<'_>) -> Drawing {
     const MODULO: [&str; 2] = ["hash mod N", "mod N"];
     let Model { ring, tally, .. } = model;
-    let mut out = Drawing::default();
+    let mut out = Drawing::of("moves");
     let Some(card) = model.frame.moves else { return out };
     let heading = tally.heading(ring).map(|heading| model.stage.renames.text(&heading));
     let short = if heading.is_some() && ring.next.is_none() { "Keys that moved" } else { "Keys that move" };
     let full = heading.as_deref().unwrap_or(short);
     let room = open(&mut out, card, &[full, &full.replacen("Keys that moved", "Moved", 1), short, "Moved keys"]);
+
     let upper = Rect { height: (room.height / 2.0).min(100.0), ..room };
     let names = match ring.scheme {
         Scheme::Clockwise | Scheme::Unsorted => ["Consistent hashing", "Ring"],
@@ -142,6 +148,7 @@ pub fn moves(model: &Model<'_>) -> Drawing {
     };
     let moved: Vec<_> = tally.keys.iter().map(|key| key.moves().then(|| keys::color(ring, key.after))).collect();
     move_row(&mut out, model, upper, names, heading.is_some().then_some(moved), Color::Ink);
+
     // Only a join or a leave has a counterpart under modulo hashing.
     if ring.scheme != Scheme::Modulo && (heading.is_none() || tally.by_modulo.is_some()) {
         let moved = tally.by_modulo.as_ref().map(|keys| keys.iter().map(|it| it.then_some(Color::Fault)).collect());
@@ -160,38 +167,31 @@ fn move_row(
     moved: Option<Vec<Option<Color>>>,
     ink: Color,
 ) {
+    let out = &mut out.scope(names);
     let (name_font, count_font, line) = if room.height >= 56.0 && room.width >= 170.0 {
         (Font { size: 14.0, bold: false }, Font { size: 17.0, bold: true }, 30.0)
     } else {
         (Font::SMALL, Font::SMALL_BOLD, (0.45 * room.height).clamp(LINE + 1.0, 20.0))
     };
-    let (total, count) = (model.ring.keys.len(), moved.iter().flatten().flatten().count());
+    let total = model.ring.keys.len();
+    let count = moved.iter().flatten().flatten().count();
     let (figure, ink) =
         if moved.is_some() { (model.tally.fraction(count), ink) } else { ("–".to_owned(), Color::Mute) };
     let fits = |name: &&str| name_font.width(name) + count_font.width(&figure) + 4.0 <= room.width;
     let y = room.y + line / 2.0;
-    out.text(
-        Point::new(room.x, y),
-        names.into_iter().find(fits).unwrap_or_default(),
-        name_font,
-        Anchor::Start,
-        Color::Ink,
-    );
+    let name = names.into_iter().find(fits).unwrap_or_default();
+    out.text(Point::new(room.x, y), name, name_font, Anchor::Start, Color::Ink);
     out.text(Point::new(room.right(), y), &figure, count_font, Anchor::End, ink);
 
     let room = Rect { y: room.y + line, height: room.height - line, ..room };
-    let grid = |rows: usize| {
-        let columns = total.div_ceil(rows).max(1);
-        (columns, (room.width / columns as f64).min(room.height / rows as f64).min(24.0))
-    };
-    let (columns, pitch) =
-        (2..=4).map(grid).fold(grid(1), |best, next| if next.1 > 1.25 * best.1 { next } else { best });
-    if pitch < 6.0 {
+    let DotGrid { columns, pitch } = DotGrid::fit(total, room);
+    if pitch < DOT_PITCH_MIN {
         let bar = Rect { height: (room.height - 2.0).clamp(2.0, 18.0), ..room };
         out.rect(bar, 3.0, fill(Color::Chip));
         return out.rect(Rect { width: bar.width * count as f64 / total as f64, ..bar }, 3.0, fill(ink));
     }
-    let mut dots = Drawing::default();
+
+    let mut dots = Drawing::of(names);
     for index in 0..total {
         let (column, row) = ((index % columns) as f64, (index / columns) as f64);
         let color = moved.as_ref().and_then(|moved| moved[index]);
@@ -199,4 +199,20 @@ fn move_row(
         dots.circle(Point::new(room.x + (column + 0.5) * pitch, room.y + (row + 0.5) * pitch), 0.39 * pitch, style);
     }
     out.figures.extend(merged(dots));
+}
+
+struct DotGrid {
+    columns: usize,
+    pitch: f64,
+}
+
+impl DotGrid {
+    /// Uses up to four rows, but only adds rows that make the dots clearly larger.
+    fn fit(dots: usize, room: Rect) -> Self {
+        let grid = |rows: usize| {
+            let columns = dots.div_ceil(rows).max(1);
+            Self { columns, pitch: (room.width / columns as f64).min(room.height / rows as f64).min(24.0) }
+        };
+        (2..=4).map(grid).fold(grid(1), |best, next| if next.pitch > 1.25 * best.pitch { next } else { best })
+    }
 }

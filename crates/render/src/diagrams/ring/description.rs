@@ -16,6 +16,7 @@ pub fn of(model: &Model<'_>) -> String {
         let counts = stage.renames.text(&tally.describe(ring, circle));
         return format!("{counts} {}{}", marks.concat(), lookup::describe(model));
     }
+
     let mut sentences = vec![if reveal.shows(Part::Ring) { "A ring" } else { "A row of servers" }.to_owned()];
     if reveal.shows(Part::Ring) && reveal.shows(Part::Servers) && !circle.tokens.is_empty() {
         sentences.push(if circle.tokens.len() == circle.membership.servers.len() {
@@ -27,6 +28,7 @@ pub fn of(model: &Model<'_>) -> String {
             count(circle.tokens.len(), "virtual node")
         });
     }
+
     let loads: Vec<String> =
         model.loads().iter().map(|it| format!("{} {}", model.name(it.server), grouped(it.keys))).collect();
     if reveal.shows(Part::Keys) {
@@ -38,6 +40,7 @@ pub fn of(model: &Model<'_>) -> String {
     if !loads.is_empty() && (reveal.shows(Part::Bars) || reveal.shows(Part::Keys) && reveal.shows(Part::Owners)) {
         sentences.push(format!("Keys per server: {}", loads.join(", ")));
     }
+
     sentences.extend([join(readout::example(model), ", "), join(readout::moves(model), " ")]);
     sentences.retain(|sentence| !sentence.is_empty());
     sentences.join(". ") + "."

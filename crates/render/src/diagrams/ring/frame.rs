@@ -16,6 +16,13 @@ const FULL_SIZE: Size = Size::new(972.0, 600.0);
 const GAP: f64 = 8.0;
 /// The smallest ring that has room for the lookup field.
 const FIELD_RADIUS_MIN: f64 = 66.0;
+pub const RADIUS_MIN: f64 = 24.0;
+/// The smallest stages that have their cards beside the ring, below it, and in its margin.
+const CARDS_BESIDE_MIN: Size = Size::new(520.0, 200.0);
+const CARDS_BELOW_MIN: Size = Size::new(0.0, 360.0);
+const CARDS_IN_MARGIN_MIN: Size = Size::new(340.0, 190.0);
+/// The most room that an explainer's bars take from the ring.
+const BARS_MAX: f64 = 190.0;
 
 /// The places of the picture's parts, in stage units. They depend only on the viewport, so nothing shifts during a run,
 /// or as an explainer shows more parts.
@@ -51,20 +58,23 @@ impl Frame {
         if reveal.is_partial() {
             return frame.for_explainer();
         }
-        if bounds.width >= 520.0 && bounds.width >= 1.25 * bounds.height && bounds.height >= 200.0 {
+
+        let holds = |size: Size| bounds.width >= size.width && bounds.height >= size.height;
+        if holds(CARDS_BESIDE_MIN) && bounds.width >= 1.25 * bounds.height {
             frame.put_cards_beside();
-        } else if bounds.height >= 360.0 {
+        } else if holds(CARDS_BELOW_MIN) {
             frame.put_cards_below();
-        } else if bounds.height >= 190.0 && bounds.width >= 340.0 {
+        } else if holds(CARDS_IN_MARGIN_MIN) {
             frame.put_cards_in_margin();
         }
+
         let Rect { width, height, .. } = frame.area;
         frame.center = frame.area.center();
         // The margins are for the keys' names.
-        frame.radius = (0.44 * width - 25.0).min(0.47 * height - 18.0).max(24.0).floor();
+        frame.radius = (0.44 * width - 25.0).min(0.47 * height - 18.0).max(RADIUS_MIN).floor();
         frame.band = (0.1 * frame.radius).clamp(12.0, 22.0).round();
         if frame.radius >= FIELD_RADIUS_MIN {
-            let center = Point::new(frame.center.x, frame.center.y - (0.1 * frame.radius).max(16.0));
+            let center = frame.center.moved(0.0, -(0.1 * frame.radius).max(16.0));
             let height = (0.17 * frame.radius).clamp(28.0, 38.0);
             frame.field = Some(Rect::around(center, (0.72 * frame.radius).clamp(76.0, 160.0), height));
         }
@@ -75,19 +85,23 @@ impl Frame {
     fn for_explainer(mut self) -> Self {
         let Rect { width, height, .. } = self.bounds;
         if width >= height + 120.0 {
-            let side = (width - height - GAP).min(190.0);
+            let side = (width - height - GAP).min(BARS_MAX);
             let room = width - side - GAP;
             let ring_width = room.min(height + 60.0);
             self.area = Rect::new(((width - ring_width) / 2.0).min(room - ring_width), 0.0, ring_width, height);
-            self.loads =
-                Some(Rect::around(Point::new(self.area.right() + side / 2.0, height / 2.0), side, height.min(190.0)));
+            self.loads = Some(Rect::around(
+                Point::new(self.area.right() + side / 2.0, height / 2.0),
+                side,
+                height.min(BARS_MAX),
+            ));
         } else {
             self.area.height -= 2.0;
-            let strip = take_bottom(&mut self.area, (height - width).clamp(94.0, 190.0).min(0.3 * height));
+            let strip = take_bottom(&mut self.area, (height - width).clamp(94.0, BARS_MAX).min(0.3 * height));
             self.loads = Some(Rect::around(strip.center(), width.min(300.0), strip.height));
         }
+
         self.center = self.area.center();
-        self.radius = (self.area.width / 2.0 - 36.0).min(self.area.height / 2.0 - 26.0).max(24.0).floor();
+        self.radius = (self.area.width / 2.0 - 36.0).min(self.area.height / 2.0 - 26.0).max(RADIUS_MIN).floor();
         self.band = (0.135 * self.radius).clamp(12.0, 24.0).round();
         self
     }
@@ -101,6 +115,7 @@ impl Frame {
         let mut rest = Rect::around(self.bounds.center(), used, height);
         let column_height = (height - 12.0).min(if columns > 1.0 { 320.0 } else { 580.0 });
         let column = |x: f64| Rect::around(Point::new(x + side / 2.0, height / 2.0), side, column_height);
+
         let mut right = column(rest.right() - side);
         rest.width -= side + GAP;
         if columns > 1.0 {
@@ -137,15 +152,24 @@ impl Frame {
     /// The stage point of a position, `offset` outside the middle of the band. Positions run clockwise from the top.
     #[must_use]
     pub fn point(&self, position: u32, offset: f64) -> Point {
-        let (heading, radius) = (outward(position), self.radius + offset);
-        Point::new(self.center.x + radius * heading.x, self.center.y + radius * heading.y)
+        self.center + outward(position) * (self.radius + offset)
     }
 
     /// The position and offset of a stage point: the inverse of [`Frame::point`].
     #[must_use]
-    pub fn locate(&self, Point { x, y }: Point) -> (u32, f64) {
-        let (dx, dy) = (x - self.center.x, y - self.center.y);
-        ((dx.atan2(-dy) / TAU * POSITIONS) as i64 as u32, dx.hypot(dy) - self.radius)
+    pub fn locate(&self, point: Point) -> (u32, f64) {
+        let Point { x, y } = point - self.center;
+        ((x.atan2(-y) / TAU * POSITIONS) as i64 as u32, self.offset(point))
+    }
+
+    /// The distance of a stage point from the middle of the band. It is negative inside the ring.
+    pub(super) fn offset(&self, point: Point) -> f64 {
+        point.distance(self.center) - self.radius
+    }
+
+    /// The point of a position on the edge of the band that faces `target`.
+    pub(super) fn edge_toward(&self, position: u32, target: Point) -> Point {
+        self.point(position, (self.band / 2.0).copysign(self.offset(target)))
     }
 
     /// The position that lies a distance further clockwise along the band.
@@ -169,13 +193,18 @@ impl Frame {
         let (position, offset) = self.locate(at);
         let heading = outward(position);
         let extent = (heading.x.abs() * width + heading.y.abs() * height) / 2.0 + 3.0;
-        let sides = if offset < -self.band { [-1.0, 1.0] } else { [1.0, -1.0] };
-        let mut places = sides.into_iter().flat_map(|side: f64| {
+        let sides: [f64; 2] = if offset < -self.band { [-1.0, 1.0] } else { [1.0, -1.0] };
+
+        for side in sides {
             let distance = side * ((side * offset + reach).max(self.band / 2.0) + extent);
-            [0.0, 5.0, -5.0, 10.0, -10.0].map(|slide| self.point(self.advance(position, slide), distance))
-        });
-        let rect = |center: Point| Rect::around(center, width + 4.0, height);
-        places.find(|center| self.is_free(rect(*center), taken)).map(rect)
+            for slide in [0.0, 5.0, -5.0, 10.0, -10.0] {
+                let rect = Rect::around(self.point(self.advance(position, slide), distance), width + 4.0, height);
+                if self.is_free(rect, taken) {
+                    return Some(rect);
+                }
+            }
+        }
+        None
     }
 }
 

@@ -7,6 +7,7 @@ use view::shapes::Anchor;
 use super::Model;
 use super::frame::Frame;
 use super::paths::merged;
+use super::seats::zigzag;
 use crate::layout::reveal::Part;
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
@@ -41,8 +42,7 @@ pub fn place(Model { frame, ring, .. }: &Model<'_>, taken: &mut Vec<Rect>) -> Ve
     let size = 2.0 * dot_radius(frame);
     let mut dots = Vec::new();
     for key in ring.keys.iter() {
-        let offsets = (0..40).flat_map(|step| [3.0, -3.0].map(|pitch| pitch * f64::from(step)));
-        let mut places = offsets.map(|offset| frame.point(key.position, offset));
+        let mut places = zigzag(40, 3.0).map(|offset| frame.point(key.position, offset));
         let free = places.find(|at| frame.is_free(Rect::around(*at, size, size), taken));
         let dot = free.unwrap_or(frame.point(key.position, 0.0));
         taken.push(Rect::around(dot, size, size));
@@ -75,32 +75,44 @@ pub fn draw_dots(model: &Model<'_>, dots: &[Point]) -> Drawing {
         }
         if is_unreachable(model, key) {
             let arm = 0.8 * dot_radius(frame);
-            let strokes =
-                [arm, -arm].map(|rise| [Point::new(dot.x - arm, dot.y - rise), Point::new(dot.x + arm, dot.y + rise)]);
+            let strokes = [arm, -arm].map(|rise| [dot.moved(-arm, -rise), dot.moved(arm, rise)]);
             out.segments(&strokes, stroke(Color::Fault, 2.6));
-            continue;
-        }
-        if is_lost(ring, key) {
+        } else if is_lost(ring, key) {
             out.circle(*dot, dot_radius(frame), fill(Color::Panel).stroke(Color::Fault, 2.0));
-            continue;
+        } else {
+            let style = fill(model.key_color(owner.now)).stroke(Color::Ink, if owner.moves() { 2.6 } else { 1.0 });
+            out.circle(*dot, dot_radius(frame), style);
         }
-        let style = fill(model.key_color(owner.now)).stroke(Color::Ink, if owner.moves() { 2.6 } else { 1.0 });
-        out.circle(*dot, dot_radius(frame), style);
     }
+
     if !has_dots(ring) && input.held.is_some() && reveal.shows(Part::Keys) {
         let moving = tally.keys.iter().enumerate().filter(|(_, owner)| owner.moves());
-        let specks = moving.map(|(index, owner)| (index, (ring.keys[index].position, model.key_color(owner.now))));
+        let specks = moving.map(|(index, owner)| Speck::new(model, index, owner.now));
         draw_specks(&mut out, frame, ring.keys.len(), specks);
     }
     Drawing { figures: merged(out), ..Drawing::default() }
 }
 
-/// Draws some of `total` keys as specks, each given by its index, position and color. Neighbors are in different lanes.
-pub fn draw_specks(out: &mut Drawing, frame: &Frame, total: usize, keys: impl Iterator<Item = (usize, (u32, Color))>) {
+/// One of too many keys for dots.
+#[derive(Clone, Copy, PartialEq)]
+pub struct Speck {
+    index: usize,
+    position: u32,
+    color: Color,
+}
+
+impl Speck {
+    pub fn new(model: &Model<'_>, index: usize, owner: Option<usize>) -> Self {
+        Self { index, position: model.ring.keys[index].position, color: model.key_color(owner) }
+    }
+}
+
+/// Draws some of `total` keys as specks. Neighbors are in different lanes.
+pub fn draw_specks(out: &mut Drawing, frame: &Frame, total: usize, keys: impl Iterator<Item = Speck>) {
     let side = (0.35 * frame.radius / (total as f64).sqrt()).clamp(1.0, 5.0).ceil();
     let lanes = ((0.12 * frame.radius / side) as usize).max(1);
     let mut by_color: Vec<(Color, Vec<Point>)> = Vec::new();
-    for (index, (position, color)) in keys {
+    for Speck { index, position, color } in keys {
         let center = frame.point(position, -frame.band / 2.0 - 5.0 - side * (index % lanes) as f64);
         match by_color.iter_mut().find(|(known, _)| *known == color) {
             Some((_, centers)) => centers.push(center),
@@ -108,7 +120,7 @@ pub fn draw_specks(out: &mut Drawing, frame: &Frame, total: usize, keys: impl It
         }
     }
     for (color, centers) in by_color {
-        out.squares(&centers, side, color);
+        out.scope(color.name()).squares(&centers, side, color);
     }
 }
 
@@ -119,7 +131,8 @@ pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Point], taken: &
     let mut label = |name: &str, dot: Point, bold: bool| {
         let font = Font { size, bold };
         if let Some(rect) = frame.place_label(dot, 1.5 * dot_radius(frame), font.width(name), taken) {
-            if frame.locate(rect.center()).1 < 0.0 {
+            let out = &mut out.scope(name);
+            if frame.offset(rect.center()) < 0.0 {
                 // Arrows pass behind a name inside the ring.
                 out.rect(rect, 6.0, fill(Color::Ground));
             }
@@ -127,11 +140,13 @@ pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Point], taken: &
             taken.push(rect);
         }
     };
+
     let asked = ring.looked_up();
     let own_dot = ring.keys.iter().zip(dots).find(|(key, _)| key.name == asked.name);
     if model.shows_example() {
         label(&asked.name, own_dot.map_or(frame.point(asked.position, 0.0), |(_, dot)| *dot), true);
     }
+
     let names_all = model.reveal.names_keys && ring.keys.len() <= ALL_NAMED_MAX;
     let named = || ring.keys.iter().zip(dots).zip(&tally.keys).filter(|(_, owner)| names_all || owner.moves());
     if (names_all || named().count() <= NAMED_MAX) && model.reveal.shows(Part::Keys) {

@@ -4,13 +4,16 @@ use view::geometry::Point;
 use view::lens::ring::Scheme;
 use view::shapes::{Anchor, along};
 
-use super::paths::{arc_to, arrowhead, thirds};
+use super::paths::{arrowhead, clockwise_arcs};
 use super::{Frame, Model, keys, seats};
 use crate::layout::reveal::Part;
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
+
+/// The stroke width of the way to a key's owner.
+const WALK_WIDTH: f64 = 2.4;
 
 /// A line of the answer, in a long and a short form.
 struct Line {
@@ -28,7 +31,8 @@ fn replicas(Model { ring, circle, tally, .. }: &Model<'_>) -> Vec<usize> {
     if !tally.is_preview {
         return ring.looked_up().newest().to_vec();
     }
-    let (walk, servers) = (circle.walk(ring.looked_up().position, ring.count), ring.servers_of(circle));
+    let walk = circle.walk(ring.looked_up().position, ring.count);
+    let servers = ring.servers_of(circle);
     walk.iter().filter(|(_, is_new)| *is_new).filter_map(|(token, _)| servers[token.member]).collect()
 }
 
@@ -45,7 +49,9 @@ fn answer(model: &Model<'_>) -> Vec<Line> {
     if is_refused(model) {
         return vec![line("This key is too long", "Too long", Color::Fault)];
     }
-    let (ring, replicas) = (model.ring, replicas(model));
+
+    let ring = model.ring;
+    let replicas = replicas(model);
     let position = ring.looked_up().position;
     let percent = (u64::from(position) * 100) >> 32;
     let mut lines = vec![line(&format!("hashes to the {percent}% mark"), &format!("is at {percent}%"), Color::Mute)];
@@ -54,6 +60,7 @@ fn answer(model: &Model<'_>) -> Vec<Line> {
         lines.push(line("The lookup finds no server", "No owner", Color::Fault));
         return lines;
     };
+
     let servers = model.circle.membership.servers.len().max(1);
     let rule = match ring.scheme {
         Scheme::Clockwise if model.circle.tokens.len() > servers => "Next virtual node".to_owned(),
@@ -63,6 +70,7 @@ fn answer(model: &Model<'_>) -> Vec<Line> {
         Scheme::Modulo => format!("Hash mod {servers} is {}", position as usize % servers),
     };
     lines.push(line(&format!("{rule}: {owner}"), &format!("Owner: {owner}"), Color::Ink));
+
     if keys::is_unreachable(model, ring.looked_up()) {
         lines.push(line("It is out of reach", "Out of reach", Color::Fault));
     } else if keys::is_lost(ring, ring.looked_up()) {
@@ -83,7 +91,8 @@ pub fn describe(model: &Model<'_>) -> String {
 
 /// Draws the field and the answer. The page lays a real text field over the drawn one.
 pub fn draw_hub(model: &Model<'_>, taken: &mut Vec<Rect>) -> Drawing {
-    let (mut out, frame) = (Drawing::default(), &model.frame);
+    let mut out = Drawing::default();
+    let frame = &model.frame;
     let Some(field) = frame.field else { return out };
     let size = (frame.radius / 14.0).clamp(12.0, 14.0).round();
     out.rect(field, 8.0, fill(Color::Panel).stroke(Color::Accent, 1.6));
@@ -92,65 +101,72 @@ pub fn draw_hub(model: &Model<'_>, taken: &mut Vec<Rect>) -> Drawing {
     out.text(field.center(), &name, font, Anchor::Middle, Color::Ink);
     taken.push(field);
 
-    let mut write = |Line { forms, color }: Line, y: f64| {
+    let mut write = |row: usize, Line { forms, color }: Line, y: f64| {
         let font = Font { size, bold: color != Color::Mute };
         let rect = |text: &str| Rect::around(Point::new(frame.center.x, y), font.width(text), size + 2.0);
         let fits = |text: &&String| font.width(text) <= 1.1 * frame.radius && frame.is_free(rect(text), taken);
         if let Some(text) = forms.iter().find(fits) {
-            out.text(rect(text).center(), text, font, Anchor::Middle, color);
+            out.scope(row).text(rect(text).center(), text, font, Anchor::Middle, color);
             taken.push(rect(text));
         }
     };
-    write(Line { forms: ["Type any key".to_owned(), "Key".to_owned()], color: Color::Mute }, field.y - size + 2.0);
+    write(0, Line { forms: ["Type any key".to_owned(), "Key".to_owned()], color: Color::Mute }, field.y - size + 2.0);
     let pitch = 3.0 * size - 21.0;
     for (index, line) in answer(model).into_iter().enumerate() {
-        write(line, field.bottom() + (index as f64 + 0.8) * pitch);
+        write(index + 1, line, field.bottom() + (index as f64 + 0.8) * pitch);
     }
     out
 }
 
 /// Draws the way from the key to its owner, and on to its other replicas.
 pub fn draw_walk(model: &Model<'_>, bodies: &[Rect]) -> Drawing {
-    let (mut out, frame) = (Drawing::default(), &model.frame);
+    let mut out = Drawing::default();
+    let frame = &model.frame;
     if is_refused(model) || !model.shows_example() {
         return out;
     }
-    let (position, halo) = (model.ring.looked_up().position, keys::dot_radius(frame) + 3.0);
+
+    let position = model.ring.looked_up().position;
+    let halo = keys::dot_radius(frame) + 3.0;
     if !model.reveal.shows(Part::Lookup) {
         from_zero(&mut out, frame, position);
     } else if model.ring.scheme == Scheme::Clockwise {
         clockwise(&mut out, model, position, halo);
     } else if let Some(owner) = shown_replicas(model).first().and_then(|&server| model.node_of(server)) {
         let route = seats::route(frame, Rect::around(frame.point(position, 0.0), halo, halo), bodies[owner]);
-        out.line(&route, stroke(Color::Accent, 2.4));
+        out.line(&route, stroke(Color::Accent, WALK_WIDTH));
         arrowhead(&mut out, along(&route, 0.95), along(&route, 1.0), Color::Accent);
     }
-    out.circle(frame.point(position, 0.0), halo, stroke(Color::Accent, 2.4));
+    out.circle(frame.point(position, 0.0), halo, stroke(Color::Accent, WALK_WIDTH));
     out
 }
 
 /// Draws an arrow inside the band from hash 0 to a position.
 fn from_zero(out: &mut Drawing, frame: &Frame, position: u32) {
     let lane = -frame.band / 2.0 - 12.0;
-    let [a, b, c] = thirds(0, position.into()).map(|end| arc_to(frame, end, lane, true));
+    let [a, b, c] = clockwise_arcs(frame, 0, position.into(), lane);
     let [mark, start] = [frame.band / 2.0, lane].map(|offset| frame.point(0, offset).to_array());
-    out.path(&[('M', &mark), ('L', &start), ('A', &a), ('A', &b), ('A', &c)], stroke(Color::Accent, 2.4));
+    out.path(&[('M', &mark), ('L', &start), ('A', &a), ('A', &b), ('A', &c)], stroke(Color::Accent, WALK_WIDTH));
     arrowhead(out, frame.point(frame.advance(position, -8.0), lane), frame.point(position, lane), Color::Accent);
     out.text(frame.point(0, frame.band / 2.0 + 7.0), "0", Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
 }
 
 /// Draws an arc inside the band, with an arrow out to each virtual node that yields a replica.
 fn clockwise(out: &mut Drawing, model: &Model<'_>, start: u32, halo: f64) {
-    let (frame, tile) = (&model.frame, seats::tile_size(model));
-    let lane = -0.65 * tile - (0.07 * frame.radius).max(10.0);
+    let frame = &model.frame;
+    let inside_tiles = -0.65 * seats::tile_size(model);
+    let lane = inside_tiles - (0.07 * frame.radius).max(10.0);
     let point = |position: u32, offset: f64| frame.point(position, offset).to_array();
-    let (mut from, mut is_owner) = (start, true);
+
+    let mut from = start;
+    let mut is_owner = true;
     for (token, _) in model.circle.walk(start, shown_replicas(model).len()).into_iter().filter(|(_, is_new)| *is_new) {
+        let out = &mut out.scope(model.circle.name(token.member));
         let to = token.position;
-        let tip = if token.index == 0 { -0.65 * tile - 1.0 } else { -frame.band / 2.0 - 5.0 };
-        let [a, b, c] = thirds(from, to.wrapping_sub(from).into()).map(|end| arc_to(frame, end, lane, true));
+        let tip = if token.index == 0 { inside_tiles - 1.0 } else { -frame.band / 2.0 - 5.0 };
+        let [a, b, c] = clockwise_arcs(frame, from, to.wrapping_sub(from).into(), lane);
         let first = point(from, if is_owner { -halo } else { lane });
-        let style = stroke(Color::Accent, if is_owner { 2.4 } else { 1.3 }).dashed_if(!is_owner);
+        let style = stroke(Color::Accent, if is_owner { WALK_WIDTH } else { 1.3 }).dashed_if(!is_owner);
         out.path(
             &[('M', &first), ('L', &point(from, lane)), ('A', &a), ('A', &b), ('A', &c), ('L', &point(to, tip))],
             style,

@@ -18,6 +18,8 @@ mod seats;
 mod sides;
 mod stacks;
 mod tally;
+#[cfg(test)]
+mod tests;
 mod transfers;
 
 use std::rc::Rc;

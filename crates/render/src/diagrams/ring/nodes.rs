@@ -18,7 +18,8 @@ use crate::shapes::text::Font;
 const NAMED_TOKENS_MAX: usize = 24;
 
 pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) -> Drawing {
-    let (mut out, node) = (Drawing::default(), &model.stage.nodes[index]);
+    let node = &model.stage.nodes[index];
+    let mut out = Drawing::of(&node.id);
     let corner = 0.22 * body.height;
     let (style, ink) = match (node.condition, node.hue, model.circle.member(&node.id)) {
         (Condition::Crashed, ..) => (fill(Color::FaultGround).stroke(Color::Fault, 1.6).dashed_if(true), Color::Fault),
@@ -27,17 +28,19 @@ pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) ->
         (_, None, _) => (fill(Color::Panel).stroke(Color::Frame, 1.2), Color::Ink),
     };
     out.rect(body, corner, style);
+
     let name = model.stage.name(index);
     if position.is_none() && body.height >= 36.0 && !node.small && !model.reveal.is_partial() {
-        let Point { x, y } = body.center();
-        draw_name(&mut out, model, node, name, Rect::around(Point::new(x, y - 8.0), body.width, 28.0), ink);
-        out.text(Point::new(x, y + 8.0), "Spare", Font::SMALL, Anchor::Middle, ink);
+        draw_name(&mut out, model, node, name, Rect::around(body.center().moved(0.0, -8.0), body.width, 28.0), ink);
+        out.text(body.center().moved(0.0, 8.0), "Spare", Font::SMALL, Anchor::Middle, ink);
     } else {
         draw_name(&mut out, model, node, name, body, ink);
     }
+
     if node.condition != Condition::Up {
         let kind = if node.condition == Condition::Crashed { StatusKind::Crashed } else { StatusKind::Paused };
-        let ((ground, ink), center) = (marks::status_colors(kind), Point::new(body.right() - 2.0, body.y + 2.0));
+        let (ground, ink) = marks::status_colors(kind);
+        let center = Point::new(body.right() - 2.0, body.y + 2.0);
         let radius = (0.28 * body.height).min(8.0);
         out.circle(center, radius, fill(ground).stroke(Color::Frame, 1.0));
         marks::status_icon(&mut out, kind, center, 1.4 * radius, ink);
@@ -69,18 +72,20 @@ pub fn name_virtual_nodes(out: &mut Drawing, model: &Model<'_>, taken: &mut Vec<
     if !reveal.is_partial() || circle.tokens.len() > NAMED_TOKENS_MAX {
         return;
     }
-    let (servers, mut tags) = (ring.servers_of(circle), Drawing::default());
+
+    let servers = ring.servers_of(circle);
+    let mut tags = Drawing::default();
     for token in circle.tokens.iter().filter(|token| token.index > 0) {
         let Some(server) = servers[token.member].filter(|&server| !model.is_hidden(server)) else { continue };
-        let (name, at) = (model.name(server), frame.point(token.position, 0.0));
+        let name = model.name(server);
+        let at = frame.point(token.position, 0.0);
         let width = Font::SMALL_BOLD.width(name) + 3.0;
         let reaches = [0.0, frame.band, 1.5 * frame.band];
         if let Some(tag) = reaches.into_iter().find_map(|reach| frame.place_label(at, reach, width, taken)) {
             let color = Color::Hue(ring.servers[server].hue);
-            out.line(
-                &[frame.point(token.position, (frame.band / 2.0).copysign(frame.locate(tag.center()).1)), tag.center()],
-                stroke(color, 3.0),
-            );
+            let key = (&ring.servers[server].name, token.index);
+            out.scope(key).line(&[frame.edge_toward(token.position, tag.center()), tag.center()], stroke(color, 3.0));
+            let tags = &mut tags.scope(key);
             tags.rect(tag, 3.0, fill(color).stroke(Color::Ink, 1.0));
             tags.text(tag.center(), name, Font::SMALL_BOLD, Anchor::Middle, Color::OnHue);
             taken.push(tag);
@@ -98,10 +103,11 @@ pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -
             && model.circle.member(&node.id).is_some()
             && !body.contains(model.frame.point(position, 0.0))
         {
-            let edge = (model.frame.band / 2.0).copysign(model.frame.locate(body.center()).1);
-            out.line(&[body.center(), model.frame.point(position, edge)], stroke(Color::Frame, 1.5));
+            let edge = model.frame.edge_toward(position, body.center());
+            out.scope(&node.id).line(&[body.center(), edge], stroke(Color::Frame, 1.5));
         }
     }
+
     let has_many_sides = model.sides.iter().any(|side| *side > 1);
     for ((node, Seat { body, position }), side) in model.stage.nodes.iter().zip(seats).zip(&model.sides) {
         let (text, color) = match node.condition {
@@ -117,17 +123,19 @@ pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -
             }
             Condition::Up => continue,
         };
-        let (width, Point { x, y }) = (Font::SMALL_BOLD.width(&text), body.center());
+
+        let width = Font::SMALL_BOLD.width(&text);
         let margin = if *side > 0 { ISLAND_MARGIN + 5.0 } else { 0.2 * body.height };
+        let reach = body.width / 2.0 + margin;
         let room = if position.is_some() {
-            model.frame.place_label(Point::new(x, y), body.width / 2.0 + margin, width, taken)
+            model.frame.place_label(body.center(), reach, width, taken)
         } else {
-            let places = [1.0, -1.0]
-                .map(|side| Rect::around(Point::new(x, y + side * (body.width / 2.0 + margin + 7.0)), width, 14.0));
+            let places =
+                [1.0, -1.0].map(|side| Rect::around(body.center().moved(0.0, side * (reach + 7.0)), width, 14.0));
             places.into_iter().find(|rect| model.frame.is_free(*rect, taken))
         };
         if let Some(rect) = room {
-            out.text(rect.center(), &text, Font::SMALL_BOLD, Anchor::Middle, color);
+            out.scope(&node.id).text(rect.center(), &text, Font::SMALL_BOLD, Anchor::Middle, color);
             taken.push(rect);
         }
     }

@@ -18,13 +18,15 @@ const STRONG: Font = Font { size: 15.0, bold: true };
 const LEADING: f64 = 1.35;
 
 pub struct Line {
+    /// What the line tells, which identifies it while its text changes.
+    topic: &'static str,
     pub text: String,
     font: Font,
     color: Color,
 }
 
-const fn line(text: String, font: Font) -> Line {
-    Line { text, font, color: Color::Ink }
+const fn line(topic: &'static str, text: String, font: Font) -> Line {
+    Line { topic, text, font, color: Color::Ink }
 }
 
 /// The key that is looked up, its hash and its servers, as far as they are shown.
@@ -33,24 +35,26 @@ pub fn example(model: &Model<'_>) -> Vec<Line> {
         return Vec::new();
     }
     let key = model.ring.looked_up();
-    let mut lines = vec![line(key.name.clone(), LARGE)];
+    let mut lines = vec![line("key", key.name.clone(), LARGE)];
     if model.reveal.shows(Part::Hash) {
-        lines.push(line(format!("hash {}", grouped(key.position as usize)), PLAIN));
+        lines.push(line("hash", format!("hash {}", grouped(key.position as usize)), PLAIN));
     }
+
     let names: Vec<&str> = lookup::shown_replicas(model).into_iter().map(|server| model.name(server)).collect();
     let Some((owner, copies)) = names.split_first() else { return lines };
     if keys::is_unreachable(model, key) {
-        lines.push(Line { color: Color::Fault, ..line("out of reach".to_owned(), STRONG) });
+        lines.push(Line { color: Color::Fault, ..line("owner", "out of reach".to_owned(), STRONG) });
         return lines;
     }
+
     let servers = model.circle.membership.servers.len();
     let answer = match model.ring.scheme {
         Scheme::Modulo => format!("÷ {servers} leaves remainder {}", key.position as usize % servers),
         _ => format!("belongs to {owner}"),
     };
-    lines.push(line(answer, STRONG));
+    lines.push(line("owner", answer, STRONG));
     if !copies.is_empty() {
-        lines.push(line(format!("copies on {}", copies.join(", ")), STRONG));
+        lines.push(line("copies", format!("copies on {}", copies.join(", ")), STRONG));
     }
     lines
 }
@@ -62,7 +66,7 @@ pub fn moves(Model { ring, tally, reveal, .. }: &Model<'_>) -> Vec<Line> {
     }
     let moved = tally.keys.iter().filter(|key| key.has_moved()).count();
     let label = if tally.is_preview { "keys would move" } else { "keys moved" };
-    vec![line(tally.fraction(moved), LARGE), line(label.to_owned(), PLAIN)]
+    vec![line("count", tally.fraction(moved), LARGE), line("unit", label.to_owned(), PLAIN)]
 }
 
 fn lines(model: &Model<'_>) -> Vec<Line> {
@@ -75,14 +79,15 @@ pub fn height(model: &Model<'_>) -> f64 {
 
 /// Writes the lines around a center. One that is wider than `width` gets the smallest font.
 pub fn draw(model: &Model<'_>, center: Point, width: f64, taken: &mut Vec<Rect>) -> Drawing {
-    let (mut out, mut top) = (Drawing::default(), center.y - height(model) / 2.0);
-    for Line { text, mut font, color } in lines(model) {
+    let mut out = Drawing::default();
+    let mut top = center.y - height(model) / 2.0;
+    for Line { topic, text, mut font, color } in lines(model) {
         let pitch = LEADING * font.size;
         if font.width(&text) > width {
             font.size = Font::SMALL.size;
         }
         let rect = Rect::around(Point::new(center.x, top + pitch / 2.0), font.width(&text), pitch);
-        out.text(rect.center(), &text, font, Anchor::Middle, color);
+        out.scope(topic).text(rect.center(), &text, font, Anchor::Middle, color);
         taken.push(rect);
         top += pitch;
     }

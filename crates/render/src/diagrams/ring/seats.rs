@@ -2,12 +2,12 @@
 
 use std::f64::consts::TAU;
 
-use view::geometry::{Point, Size};
+use view::geometry::{Point, Size, distance_to_segment};
 use view::lens::ring::Circle;
-use view::shapes::along;
 
 use super::Model;
 use super::frame::Frame;
+use super::paths::bezier;
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -15,10 +15,26 @@ use crate::shapes::text::Font;
 const ROUTED_MAX: usize = 16;
 /// The number of segments in a route.
 const SEGMENTS: u32 = 16;
+/// The gap between a node and the end of a route.
+const ROUTE_GAP: f64 = 5.0;
+/// The least and the greatest distance from the center at which a bent route passes, in ring radii.
+const PASSING_MIN: f64 = 0.52;
+const PASSING_MAX: f64 = 0.72;
+/// The most that a route leaves the straight line, as a share of its length.
+const BOW_MAX: f64 = 0.8;
 
 /// The distances from the band at which a tile may sit, in tile sizes, the best first.
 const LANES: [f64; 8] = [0.0, 0.3, -0.3, 1.15, -1.15, 1.5, -1.5, -2.3];
 const LANES_OFF_BAND: [f64; 2] = [-1.15, -1.5];
+/// The number of half tiles by which a tile may slide along the band.
+const SLIDES: u32 = 60;
+
+/// With more nodes than this beside the ring, their tiles are narrow.
+const WIDE_CORNERS_MAX: usize = 8;
+/// The space around the nodes beside the ring.
+const CORNER_GAP: f64 = 6.0;
+/// The farthest that those nodes reach to the left and right of the ring.
+const CORNER_REACH: f64 = 110.0;
 
 /// The place of a node.
 #[derive(Clone, Copy)]
@@ -37,16 +53,19 @@ pub fn tile_size(Model { frame, circle, reveal, .. }: &Model<'_>) -> f64 {
 
 /// Places all nodes, in the order of the stage.
 pub fn place(model: &Model<'_>) -> Vec<Seat> {
-    let Model { frame, stage, ring, circle, input, .. } = model;
+    let Model { frame, stage, ring, circle, .. } = model;
     let mut positions = first_positions(circle);
     // A server that leaves steps off the band, and stays beside it until the next change.
     positions.extend(ring.change.iter().flat_map(|change| first_positions(&change.before)));
-    let seat =
-        |id: &str| Seat { body: Rect::default(), position: positions.iter().find(|it| it.0 == id).map(|it| it.1) };
-    let mut seats: Vec<Seat> = stage.nodes.iter().map(|node| seat(&node.id)).collect();
 
+    let mut seats = Vec::new();
+    for node in &stage.nodes {
+        let position = positions.iter().find(|(id, _)| *id == node.id).map(|&(_, position)| position);
+        seats.push(Seat { body: Rect::default(), position });
+    }
     let (mut on_ring, mut beside): (Vec<usize>, Vec<usize>) =
         (0..seats.len()).partition(|&it| seats[it].position.is_some());
+
     // Clients keep their corners when a server leaves. An explainer rarely shows them, so its spare servers come first.
     beside.sort_by_key(|&index| stage.nodes[index].small == model.reveal.is_partial());
     let mut taken: Vec<Rect> = frame.field.into_iter().collect();
@@ -54,28 +73,25 @@ pub fn place(model: &Model<'_>) -> Vec<Seat> {
         seats[index].body = body;
         taken.push(body);
     }
+
     // A server that the user has placed stays there, and its neighbors make way.
-    let is_placed = |id: &str| {
-        input.held.as_ref().is_some_and(|held| held.server == id && held.index == 0)
-            || circle.membership.moved.iter().any(|&(member, index, _)| index == 0 && circle.name(member) == id)
-    };
     let has_left = |index: usize| circle.member(&stage.nodes[index].id).is_none();
-    on_ring.sort_by_key(|&index| (has_left(index), !is_placed(&stage.nodes[index].id)));
+    on_ring.sort_by_key(|&index| (has_left(index), !is_placed_by_user(model, &stage.nodes[index].id)));
+    let side = tile_size(model);
     for index in on_ring {
-        let seat = &mut seats[index];
-        let lanes = if has_left(index) { &LANES_OFF_BAND[..] } else { &LANES };
-        let (node, side) = (&stage.nodes[index], tile_size(model));
+        let node = &stage.nodes[index];
         let name_width = if node.is_renamed { (Font::SMALL_BOLD.width(node.short_name()) + 10.0).round() } else { 0.0 };
-        seat.body = tile(
-            frame,
-            seat.position.unwrap_or_default(),
-            Size::new(name_width.clamp(side, 3.0 * side), side),
-            lanes,
-            &taken,
-        );
-        taken.push(seat.body.grown(1.0));
+        let size = Size::new(name_width.clamp(side, 3.0 * side), side);
+        let lanes = if has_left(index) { &LANES_OFF_BAND[..] } else { &LANES };
+        seats[index].body = free_tile(frame, seats[index].position.unwrap_or_default(), size, lanes, &taken);
+        taken.push(seats[index].body.grown(1.0));
     }
     seats
+}
+
+fn is_placed_by_user(Model { circle, input, .. }: &Model<'_>, id: &str) -> bool {
+    input.held.as_ref().is_some_and(|held| held.server == id && held.index == 0)
+        || circle.membership.moved.iter().any(|&(member, index, _)| index == 0 && circle.name(member) == id)
 }
 
 /// The position of each member's first virtual node. Without virtual nodes, members are spaced evenly.
@@ -88,37 +104,55 @@ fn first_positions(circle: &Circle) -> Vec<(&str, u32)> {
 }
 
 /// The free tile nearest to a position. It leaves the band before it changes its angle.
-fn tile(frame: &Frame, position: u32, Size { width, height: size }: Size, lanes: &[f64], taken: &[Rect]) -> Rect {
-    let at = |slide: f64, lane: f64| {
-        let Point { x, y } = frame.point(frame.advance(position, slide * size), lane * size);
-        Rect::around(Point::new(x.round(), y.round()), width, size)
-    };
-    let slides = (0..60).flat_map(|step| [0.5, -0.5].map(|pitch| pitch * f64::from(step))).skip(1);
-    let mut tiles = slides.flat_map(|slide| lanes.iter().map(move |lane| at(slide, *lane)));
-    tiles.find(|tile| frame.is_free(*tile, taken)).unwrap_or(at(0.0, 0.0))
+fn free_tile(frame: &Frame, position: u32, size: Size, lanes: &[f64], taken: &[Rect]) -> Rect {
+    for slide in zigzag(SLIDES, 0.5) {
+        let position = frame.advance(position, slide * size.height);
+        for lane in lanes {
+            let tile = snapped(frame.point(position, lane * size.height), size);
+            if frame.is_free(tile, taken) {
+                return tile;
+            }
+        }
+    }
+    snapped(frame.point(position, 0.0), size)
+}
+
+/// Offsets of fewer than `steps` pitches to both sides, the nearest first: 0, 1, −1, 2, −2 and so on.
+pub fn zigzag(steps: u32, pitch: f64) -> impl Iterator<Item = f64> {
+    (0..steps).flat_map(move |step| [pitch * f64::from(step), -pitch * f64::from(step)]).skip(1)
+}
+
+/// A rectangle whose center is rounded to whole units.
+fn snapped(center: Point, size: Size) -> Rect {
+    Rect::around(Point::new(center.x.round(), center.y.round()), size.width, size.height)
 }
 
 /// Places for `count` nodes beside the ring, the farthest from it first.
 fn corners(frame: &Frame, count: usize) -> Vec<Rect> {
-    let (width, height) = if count <= 8 && frame.radius >= 70.0 && frame.area.width >= 340.0 {
-        (50.0, 40.0)
-    } else {
-        (if count <= 8 { 42.0 } else { 26.0 }, 24.0)
+    let is_roomy = frame.radius >= 70.0 && frame.area.width >= 340.0;
+    let size = match count {
+        ..=WIDE_CORNERS_MAX if is_roomy => Size::new(50.0, 40.0),
+        ..=WIDE_CORNERS_MAX => Size::new(42.0, 24.0),
+        _ => Size::new(26.0, 24.0),
     };
-    let room =
-        Rect::around(frame.center, frame.area.width.min(2.0 * frame.radius + 220.0), frame.area.height).grown(-6.0);
-    let steps = |room: f64, size: f64| {
-        (0..((room / 2.0 / (size + 6.0)) as u32).max(1))
-            .map(move |it| (room - size) / 2.0 - f64::from(it) * (size + 6.0))
-    };
-    let mut offsets: Vec<(f64, f64)> =
-        steps(room.width, width).flat_map(|dx| steps(room.height, height).map(move |dy| (dx, dy))).collect();
-    offsets.sort_by_key(|(dx, dy)| -(dx * dx + dy * dy) as i64);
-    let mirrored = offsets.into_iter().flat_map(|(dx, dy)| [(-dx, -dy), (-dx, dy), (dx, dy), (dx, -dy)]);
-    let body = |(dx, dy): (f64, f64)| {
-        Rect::around(Point::new((frame.center.x + dx).round(), (frame.center.y + dy).round()), width, height)
-    };
-    mirrored.take(count).map(body).collect()
+    let width = frame.area.width.min(2.0 * (frame.radius + CORNER_REACH));
+    let room = Rect::around(frame.center, width, frame.area.height).grown(-CORNER_GAP);
+
+    let mut quadrant = Vec::new();
+    for x in offsets_from_middle(room.width, size.width) {
+        quadrant.extend(offsets_from_middle(room.height, size.height).map(|y| Point::new(x, y)));
+    }
+    quadrant.sort_by_key(|Point { x, y }| -(x * x + y * y) as i64);
+
+    let mirrored = |Point { x, y }| [Point::new(-x, -y), Point::new(-x, y), Point::new(x, y), Point::new(x, -y)];
+    quadrant.into_iter().flat_map(mirrored).take(count).map(|offset| snapped(frame.center + offset, size)).collect()
+}
+
+/// The centers of the tiles that fit into one half of `room`, the outermost first.
+fn offsets_from_middle(room: f64, tile: f64) -> impl Iterator<Item = f64> {
+    let pitch = tile + CORNER_GAP;
+    let count = ((room / 2.0 / pitch) as u32).max(1);
+    (0..count).map(move |index| (room - tile) / 2.0 - f64::from(index) * pitch)
 }
 
 /// Routes every pair of nodes, in the order of [`view::placement::Placement::routes`].
@@ -132,22 +166,31 @@ pub fn routes(frame: &Frame, bodies: &[Rect]) -> Vec<((usize, usize), Vec<Point>
 
 /// A curve between two nodes that passes around the lookup field. Between neighbors it bows inward, off the band.
 pub fn route(frame: &Frame, from: Rect, to: Rect) -> Vec<Point> {
-    let (a, b) = (from.center(), to.center());
-    let length = b.distance(a).max(1.0);
-    let (middle, normal) = (along(&[a, b], 0.5), ((a.y - b.y) / length, (b.x - a.x) / length));
-    let distance = (middle.x - frame.center.x) * normal.0 + (middle.y - frame.center.y) * normal.1;
-    let is_chord = [a, b].iter().all(|end| frame.locate(*end).1 < frame.band);
-    let is_bent = is_chord || view::geometry::distance_to_segment(frame.center, [a, b]) < 0.5 * frame.radius;
-    let wanted = distance.abs().clamp(0.52 * frame.radius, 0.72 * frame.radius).copysign(distance);
-    let bend = if is_bent { 2.0 * (wanted - distance).clamp(-0.8 * length, 0.8 * length) } else { 0.0 };
-    let control = Point::new(middle.x + bend * normal.0, middle.y + bend * normal.1);
-    let rim = |body: Rect| {
-        let Point { x, y } = body.center();
-        let reach =
-            ((control.x - x).abs() / (body.width / 2.0 + 5.0)).max((control.y - y).abs() / (body.height / 2.0 + 5.0));
-        along(&[Point::new(x, y), control], 1.0 / reach.max(1.0))
-    };
-    let (start, end) = (rim(from), rim(to));
-    let point = |share: f64| along(&[along(&[start, control], share), along(&[control, end], share)], share);
-    (0..=SEGMENTS).map(|step| point(f64::from(step) / f64::from(SEGMENTS))).collect()
+    let control = control_point(frame, from.center(), to.center());
+    let curve = [rim(from, control), control, rim(to, control)];
+    (0..=SEGMENTS).map(|step| bezier(curve, f64::from(step) / f64::from(SEGMENTS))).collect()
+}
+
+fn control_point(frame: &Frame, from: Point, to: Point) -> Point {
+    let middle = from.lerp(to, 0.5);
+    let is_chord = frame.offset(from) < frame.band && frame.offset(to) < frame.band;
+    let crosses_hub = distance_to_segment(frame.center, [from, to]) < 0.5 * frame.radius;
+    if !is_chord && !crosses_hub {
+        return middle;
+    }
+
+    let length = to.distance(from).max(1.0);
+    let normal = Point::new((from.y - to.y) / length, (to.x - from.x) / length);
+    let passing = (middle.x - frame.center.x) * normal.x + (middle.y - frame.center.y) * normal.y;
+    let wanted = passing.abs().clamp(PASSING_MIN * frame.radius, PASSING_MAX * frame.radius).copysign(passing);
+    let bow = (wanted - passing).clamp(-BOW_MAX * length, BOW_MAX * length);
+    // A quadratic curve gets halfway to its control point.
+    middle + normal * (2.0 * bow)
+}
+
+/// The point just outside a node on the way from its center to `goal`.
+fn rim(body: Rect, goal: Point) -> Point {
+    let way = goal - body.center();
+    let reach = (way.x.abs() / (body.width / 2.0 + ROUTE_GAP)).max(way.y.abs() / (body.height / 2.0 + ROUTE_GAP));
+    body.center().lerp(goal, 1.0 / reach.max(1.0))
 }

@@ -31,6 +31,7 @@ pub fn lay_out(model: &Model<'_>) -> Layout {
     let top = readout_height.max(READOUT_HEIGHT);
     let height = (bounds.height - top - SERVER_HEIGHT - LABELS_HEIGHT - 4.0).max(ROW_MIN);
     let room = Rect { y: top, height, ..bounds };
+
     let bodies = place_nodes(model, room);
     let mut taken = bodies.clone();
     let hub = readout::draw(model, Point::new(room.center().x, 2.0 + readout_height / 2.0), room.width, &mut taken);
@@ -73,15 +74,21 @@ fn draw_labels(model: &Model<'_>, bodies: &[Rect], taken: &mut Vec<Rect>) -> Dra
         let Some(body) = model.node_of(load.server).map(|node| bodies[node]) else { continue };
         let mut labels = Vec::new();
         if has_remainders && let Some(member) = circle.member(&ring.servers[load.server].name) {
-            labels.push([format!("remainder {member}"), member.to_string()]);
+            labels.push(("remainder", [format!("remainder {member}"), member.to_string()]));
         }
         if reveal.shows(Part::Bars) {
-            labels.push([count(load.keys, "key"), load.keys.to_string()]);
+            labels.push(("keys", [count(load.keys, "key"), load.keys.to_string()]));
         }
-        for (row, forms) in labels.iter().enumerate() {
+        for (row, (topic, forms)) in labels.iter().enumerate() {
             let rect = Rect::new(body.x, body.bottom() + 4.0 + 14.0 * row as f64, body.width, 14.0);
             if let Some(text) = forms.iter().find(|text| Font::SMALL.width(text) <= 1.15 * rect.width) {
-                out.text(rect.center(), text, Font::SMALL, Anchor::Middle, Color::Ink);
+                out.scope((&ring.servers[load.server].name, topic)).text(
+                    rect.center(),
+                    text,
+                    Font::SMALL,
+                    Anchor::Middle,
+                    Color::Ink,
+                );
                 taken.push(rect);
             }
         }
@@ -94,33 +101,30 @@ fn draw_keys(model: &Model<'_>, room: Rect, bodies: &[Rect], taken: &mut Vec<Rec
     let Model { ring, tally, reveal, .. } = model;
     let stride = ring.keys.len().div_ceil(keys::DOTS_MAX).max(1);
     let sample: Vec<_> = ring.keys.iter().zip(&tally.keys).step_by(stride).collect();
-    let (mut pile, mut stacks) = (Vec::new(), vec![Vec::new(); bodies.len()]);
+    let mut pile = Vec::new();
+    let mut stacks = vec![Vec::new(); bodies.len()];
     for (index, (key, owner)) in sample.iter().enumerate().filter(|(_, (key, _))| model.shows_key(key)) {
         let is_looked_up = model.is_example(key) && !lookup::shown_replicas(model).is_empty();
-        match owner
-            .now
-            .filter(|&server| is_looked_up || model.shows_owner(server))
-            .and_then(|server| model.node_of(server))
-        {
+        let server = owner.now.filter(|&server| is_looked_up || model.shows_owner(server));
+        match server.and_then(|server| model.node_of(server)) {
             Some(node) => stacks[node].push(index),
             None if !reveal.shows(Part::Owners) => pile.push(index),
             None => {}
         }
     }
+
     let mut sprites = vec![Sprite::default(); sample.len()];
     let mut put = |index: usize, rect: Rect| {
         let (key, owner) = sample[index];
         sprites[index] = Sprite { center: rect.center(), figures: draw_key(model, key, owner, rect).figures };
         taken.push(rect);
     };
-    let pile_room = Rect::around(
-        Point::new(room.center().x, room.y + 0.3 * room.height),
-        room.width.min(380.0) - 16.0,
-        0.6 * room.height,
-    );
+    let pile_center = Point::new(room.center().x, room.y + 0.3 * room.height);
+    let pile_room = Rect::around(pile_center, room.width.min(380.0) - 16.0, 0.6 * room.height);
     for &index in &pile {
         put(index, cell(pile_room, PILE_COLUMNS, sample.len(), index).grown(-1.0));
     }
+
     let tallest = stacks.iter().map(Vec::len).max().unwrap_or(0);
     let columns = tallest.div_ceil((room.height / ROW_MIN) as usize);
     for (mut stack, body) in stacks.into_iter().zip(bodies) {
@@ -142,19 +146,18 @@ fn cell(room: Rect, columns: usize, total: usize, place: usize) -> Rect {
 
 /// Draws a key. One that has moved is bold, and keeps the color of the server that it came from.
 fn draw_key(model: &Model<'_>, key: &Key, owner: &Ownership, rect: Rect) -> Drawing {
-    let mut out = Drawing::default();
-    let (name, is_example) = (&key.name, model.is_example(key));
+    let mut out = Drawing::of(&key.name);
+    let name = &key.name;
+    let is_example = model.is_example(key);
     let origin = owner.before.filter(|&server| model.shows_owner(server));
     let (style, ink) = match origin.map(|server| model.ring.servers[server].hue) {
         Some(hue) if owner.has_moved() => (fill(Color::Hue(hue)).stroke(Color::Ink, 1.8), Color::OnHue),
         Some(hue) => (fill(Color::Tint(hue)), Color::Ink),
         None => (fill(Color::Chip).stroke(Color::Cut, 1.0), Color::Ink),
     };
-    out.rect(
-        rect,
-        rect.height.min(rect.width) / 2.0,
-        if is_example { style.stroke(Color::Accent, 2.4) } else { style },
-    );
+    let style = if is_example { style.stroke(Color::Accent, 2.4) } else { style };
+    out.rect(rect, rect.height.min(rect.width) / 2.0, style);
+
     let font = Font { size: (0.6 * rect.height).round().max(Font::SMALL.size), bold: is_example || owner.has_moved() };
     let is_named = model.shows_example() || model.reveal.shows(Part::Owners);
     if is_named && font.width(name) <= rect.width && font.size <= rect.height {

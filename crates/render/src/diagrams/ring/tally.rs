@@ -53,6 +53,7 @@ impl Tally {
             };
             return Self { keys: ring.keys.iter().map(preview).collect(), is_preview: true, by_modulo: None };
         }
+
         let actual =
             |key: &Key| Ownership { before: key.previous, now: ring.owner(key), after: key.newest().first().copied() };
         let resize =
@@ -85,6 +86,7 @@ impl Tally {
                 loads[server].keys_before += 1;
             }
         }
+
         for (server, ppm) in ring.servers_of(circle).into_iter().zip(circle.fair_ppm()) {
             if let Some(server) = server {
                 loads[server].fair = self.keys.len() as f64 * f64::from(ppm) / 1e6;
@@ -103,8 +105,8 @@ impl Tally {
         let only_in = |a: &Membership, b: &Membership| {
             a.servers.iter().map(|(name, _)| name).find(|name| b.servers.iter().all(|it| it.0 != **name)).cloned()
         };
-        let (joined, left) =
-            (only_in(&change.after, &change.before.membership), only_in(&change.before.membership, &change.after));
+        let joined = only_in(&change.after, &change.before.membership);
+        let left = only_in(&change.before.membership, &change.after);
         Some(match (joined, left, ring.next.is_some()) {
             (Some(name), _, true) => format!("Keys that move as {name} joins"),
             (Some(name), _, false) => format!("Keys that moved when {name} joined"),

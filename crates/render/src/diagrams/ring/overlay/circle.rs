@@ -4,9 +4,9 @@ use std::f64::consts::TAU;
 
 use view::geometry::{Point, Size};
 use view::scene::overlay::Overlay;
-use view::shapes::along;
 
-use super::super::frame::{Frame, POSITIONS};
+use super::super::frame::{Frame, POSITIONS, RADIUS_MIN};
+use super::super::paths::bezier;
 use super::table;
 use crate::layout::Viewport;
 use crate::shapes::rect::Rect;
@@ -51,6 +51,7 @@ impl Circle {
         for (&rank, &position) in ranks.iter().zip(&positions) {
             seats[rank] = Seat { position, turn: f64::from(position) / f64::from(overlay.size) };
         }
+
         let length = TAU * frame.radius;
         let pitch = length / count.max(1) as f64;
         let node_radius = (0.1 * frame.radius).clamp(14.0, 18.0).min(0.4 * pitch);
@@ -81,18 +82,20 @@ impl Circle {
             steps if steps + 1 == self.seats.len() => Some(clockwise - 1.0),
             _ => None,
         };
+
         let ends = [from, to].map(|node| self.bodies[node].center());
-        let control = along(&[along(&ends, 0.5), self.frame.center], 0.45);
+        let control = ends[0].lerp(ends[1], 0.5).lerp(self.frame.center, 0.45);
         let speed = match arc {
             Some(turn) => turn.abs() * TAU * self.frame.radius,
             None => 2.0 * control.distance(ends[0]),
         };
         let inset = ((self.node_radius + 4.0) / speed).min(0.49);
+
         let at = |step: u32| {
             let share = inset + (1.0 - 2.0 * inset) * f64::from(step) / f64::from(SEGMENTS);
             match arc {
                 Some(turn) => point(&self.frame, self.seats[start].turn + share * turn, 0.0),
-                None => along(&[along(&[ends[0], control], share), along(&[control, ends[1]], share)], share),
+                None => bezier([ends[0], control, ends[1]], share),
             }
         };
         (0..=SEGMENTS).map(at).collect()
@@ -115,6 +118,7 @@ pub fn divide(viewport: Viewport) -> (Frame, Rect) {
     let scale = fit.clamp(viewport.scale_min, viewport.scale_max);
     let bounds @ Rect { width, height, .. } =
         Rect::new(0.0, 0.0, (viewport.width / scale).round(), (viewport.height / scale).round());
+
     let (area, table) = if width >= height + table::WIDTH {
         let room = width - table::WIDTH - 12.0;
         let ring_width = room.min(height + 130.0);
@@ -125,7 +129,7 @@ pub fn divide(viewport: Viewport) -> (Frame, Rect) {
         let center = Point::new(width / 2.0, area.height + table::STRIP_HEIGHT / 2.0);
         (area, Rect::around(center, (width - 16.0).min(480.0), table::STRIP_HEIGHT))
     };
-    let radius = (area.width.min(area.height) / 2.0 - 30.0).max(24.0).floor();
+    let radius = (area.width.min(area.height) / 2.0 - 30.0).max(RADIUS_MIN).floor();
     (Frame { bounds, scale, area, center: area.center(), radius, band: 2.0, ..Frame::default() }, table)
 }
 

@@ -35,6 +35,7 @@ pub fn overlay_frame(viewport: Viewport) -> Frame {
 /// The parts of a stage's node that are drawn.
 #[derive(PartialEq)]
 struct NodeStyle {
+    id: String,
     name: String,
     is_renamed: bool,
     hue: Option<u32>,
@@ -77,6 +78,7 @@ impl OverlayArranger {
         }
 
         let style = |(index, node): (usize, &view::Node)| NodeStyle {
+            id: node.id.clone(),
             name: node.identity.name.clone(),
             is_renamed: node.is_renamed,
             hue: node.hue,
@@ -97,12 +99,14 @@ impl OverlayArranger {
 impl Model {
     fn lay_out(&self) -> Layout {
         let circle = Circle::new(&self.overlay, self.nodes.len(), self.viewport);
-        let (mut out, mut taken) = (Drawing::default(), circle.bodies.clone());
+        let mut out = Drawing::default();
+        let mut taken = circle.bodies.clone();
         if self.nodes.iter().any(|node| !node.is_hidden) {
             self.draw_backdrop(&mut out, &circle, &mut taken);
         }
         let nodes = (0..self.nodes.len()).map(|node| self.draw_node(&circle, node, &mut taken)).collect();
         taken.push(circle.table);
+
         let layers = vec![("overlay", out.figures.into())];
         let description = self.preview.as_ref().map_or_else(|| self.overlay.spoken(), |it| it.lines().join(". ") + ".");
         let picture = CustomPicture { layers, description, sprites: Vec::new(), nodes, taken };
@@ -117,10 +121,9 @@ impl Model {
         if let Some(preview) = &self.preview {
             return preview.draw(out, circle, taken);
         }
-        if let Some(peer) = self
-            .overlay
-            .focused(self.selected)
-            .filter(|peer| !peer.table.is_empty() && !self.nodes[peer.node].is_hidden)
+        if let Some(peer) = self.overlay.focused(self.selected)
+            && !peer.table.is_empty()
+            && !self.nodes[peer.node].is_hidden
         {
             self.draw_shortcuts(out, circle, peer);
             table::draw(out, &self.overlay, peer, &self.nodes[peer.node].name, circle.table);
@@ -142,6 +145,7 @@ impl Model {
         out.circle(circle.frame.center, circle.frame.radius, stroke(Color::Line, 1.5));
         for peer in &self.overlay.peers {
             if let Some(line) = peer.successor.and_then(|next| self.line(circle, peer.position, next)) {
+                let out = &mut out.scope(&self.nodes[peer.node].id);
                 draw_arrow(out, &line, self.nodes[peer.node].hue.map_or(Color::Cut, Color::Hue), 2.2);
             }
         }
@@ -150,15 +154,17 @@ impl Model {
     fn draw_shortcuts(&self, out: &mut Drawing, circle: &Circle, peer: &Peer) {
         let mut targets: Vec<u32> = peer.table.iter().filter_map(|entry| entry.target).collect();
         targets.dedup();
-        for line in targets.into_iter().filter_map(|target| self.line(circle, peer.position, target)) {
-            out.line(&line, stroke(Color::Cut, 1.2).dashed_if(true));
+        for target in targets {
+            let Some(line) = self.line(circle, peer.position, target) else { continue };
+            out.scope((peer.position, target)).line(&line, stroke(Color::Cut, 1.2).dashed_if(true));
         }
     }
 
     /// Each hop is an arrow. The last node only names the owner, so that step is dashed.
     fn draw_route(&self, out: &mut Drawing, circle: &Circle, route: &Route) {
-        for line in route.path.windows(2).filter_map(|hop| self.line(circle, hop[0], hop[1])) {
-            draw_arrow(out, &line, Color::Accent, 3.4);
+        for hop in route.path.windows(2) {
+            let Some(line) = self.line(circle, hop[0], hop[1]) else { continue };
+            draw_arrow(&mut out.scope(hop), &line, Color::Accent, 3.4);
         }
         if let Some(line) = route.path.last().zip(route.owner).and_then(|(&last, owner)| self.line(circle, last, owner))
         {
@@ -167,11 +173,14 @@ impl Model {
     }
 
     fn draw_node(&self, circle: &Circle, node: usize, taken: &mut Vec<Rect>) -> Vec<Figure> {
-        let (style, body, mut out) = (&self.nodes[node], circle.bodies[node], Drawing::default());
+        let style = &self.nodes[node];
+        let body = circle.bodies[node];
+        let mut out = Drawing::of(&style.id);
         let (center, radius) = (body.center(), body.width / 2.0);
         let position = self.overlay.peers.iter().find(|peer| peer.node == node).map(|peer| peer.position);
         let route = self.overlay.route.as_ref().zip(position);
         let is_end = route.is_some_and(|(route, at)| route.path.first() == Some(&at) || route.owner == Some(at));
+
         let (ground, edge, ink) = match style.status {
             Some(StatusKind::Crashed) => (Color::FaultGround, Color::Fault, Color::Fault),
             _ if is_end => (Color::Hue(style.hue.unwrap_or(0)), Color::Ink, Color::OnHue),
@@ -179,6 +188,7 @@ impl Model {
         };
         out.circle(center, radius, fill(Color::Panel));
         out.circle(center, radius, fill(ground).stroke(edge, 1.5).dashed_if(style.status.is_some()));
+
         let number = position.map(|position| position.to_string()).unwrap_or_default();
         let widest = self.overlay.size.to_string();
         let font =
@@ -186,17 +196,21 @@ impl Model {
         if let Some(font) = font {
             out.text(center, &number, font, Anchor::Middle, ink);
         }
+
         if let Some(kind) = style.status {
             let offset = if font.is_some() { 0.7 * radius + 3.0 } else { 0.0 };
-            let (at, (ground, ink)) = (Point::new(center.x + offset, center.y + offset), marks::status_colors(kind));
+            let at = center.moved(offset, offset);
+            let (ground, ink) = marks::status_colors(kind);
             out.circle(at, radius.min(7.5), fill(ground).stroke(Color::Frame, 1.0));
             marks::status_icon(&mut out, kind, at, 10.0, ink);
         }
+
         // In a crowd, only the nodes that matter now have their numbers beside them.
         let matters = is_end
             || route.is_some_and(|(route, at)| route.path.contains(&at))
             || self.overlay.focused(self.selected).is_some_and(|peer| peer.node == node);
-        if let Some(text) = style.is_renamed.then_some(&style.name).or((font.is_none() && matters).then_some(&number)) {
+        if style.is_renamed || font.is_none() && matters {
+            let text = if style.is_renamed { &style.name } else { &number };
             draw_label(&mut out, circle, center, text, Color::Ink, taken);
         }
         out.figures

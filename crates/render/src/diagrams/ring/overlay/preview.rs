@@ -94,12 +94,13 @@ impl Preview {
             let [start, end] = [transfer.from, transfer.to].map(|key| frame.locate(circle.key_point(key, 0.0)).0);
             let step = end.wrapping_sub(start) / SEGMENTS;
             let arc: Vec<_> = (0..=SEGMENTS).map(|index| frame.point(start.wrapping_add(index * step), lane)).collect();
-            out.line(&arc, stroke(Color::Accent, 4.0).dashed_if(!transfer.is_gain));
+            out.scope(transfer.is_gain).line(&arc, stroke(Color::Accent, 4.0).dashed_if(!transfer.is_gain));
         }
 
         let lines = self.lines();
         let top = frame.center.y - LEADING * (lines.len() - 1) as f64 / 2.0;
         for (index, line) in lines.iter().enumerate() {
+            let out = &mut out.scope(index);
             let font = if index == 0 { Font::NAME } else { Font::BODY };
             let rect =
                 Rect::around(Point::new(frame.center.x, top + LEADING * index as f64), font.width(line) + 8.0, LEADING);

@@ -30,7 +30,9 @@ pub fn draw(out: &mut Drawing, overlay: &Overlay, peer: &Peer, name: &str, room:
         target: entry.target.map_or_else(|| "?".to_owned(), |target| target.to_string()),
         is_used: Some(entry) == used,
     });
-    let (title, entries) = (format!("{} of {name}", overlay.table_title), Vec::from_iter(entries));
+    let title = format!("{} of {name}", overlay.table_title);
+    let entries = Vec::from_iter(entries);
+
     if room.height > STRIP_HEIGHT {
         let fitting = ((room.height - TITLE_HEIGHT - PADDING) / 17.0) as usize;
         draw_card(out, &title, peer.position, longest(&entries, fitting), room);
@@ -51,14 +53,11 @@ fn draw_card(out: &mut Drawing, title: &str, position: u32, entries: &[Entry], r
     let card = Rect::around(room.center(), room.width, TITLE_HEIGHT + count * pitch + PADDING);
     let (left, right) = (card.x + 2.0 * PADDING, card.right() - 2.0 * PADDING);
     out.rect(card, 12.0, fill(Color::Panel).stroke(Color::Line, 1.0));
-    out.text(
-        Point::new(left, card.y + 22.0),
-        &Font::NAME.shorten(title, right - left + PADDING),
-        Font::NAME,
-        Anchor::Start,
-        Color::Ink,
-    );
+    let title = Font::NAME.shorten(title, right - left + PADDING);
+    out.text(Point::new(left, card.y + 22.0), &title, Font::NAME, Anchor::Start, Color::Ink);
+
     for (index, entry) in entries.iter().enumerate() {
+        let out = &mut out.scope(entry.offset);
         let y = card.y + TITLE_HEIGHT + (index as f64 + 0.5) * pitch;
         highlight(out, entry, Rect::around(Point::new(card.center().x, y), card.width - 2.0 * PADDING, pitch - 2.0));
         out.text(Point::new(left, y), &format!("{position} + {}", entry.offset), Font::BODY, Anchor::Start, Color::Ink);
@@ -71,6 +70,7 @@ fn draw_strip(out: &mut Drawing, title: &str, entries: &[Entry], room: Rect) {
     out.rect(room, 10.0, fill(Color::Panel).stroke(Color::Line, 1.0));
     out.text(Point::new(room.center().x, room.y + 13.0), title, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
     for (index, entry) in entries.iter().enumerate() {
+        let out = &mut out.scope(entry.offset);
         let (x, y) = (room.x + PADDING / 2.0 + (index as f64 + 0.5) * pitch, room.y + 42.0);
         highlight(out, entry, Rect::around(Point::new(x, y), pitch - 2.0, 36.0));
         out.text(Point::new(x, y - 8.0), &format!("+{}", entry.offset), Font::SMALL, Anchor::Middle, Color::Ink);
