@@ -62,6 +62,7 @@ impl Diagnostics {
         for warning in warnings {
             let message = warning.problem.clone();
             self.list.push(Diagnostic {
+                kind: scenario::DiagnosticKind::Suspicious,
                 severity: Severity::Warning,
                 line: warning.line,
                 columns: 0..0,

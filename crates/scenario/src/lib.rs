@@ -7,7 +7,7 @@
 //! | `play` | the story, to a tour and an outcome for each line | the session, but no source text |
 //! | `print` | a typed line, to its canonical text | the nodes' names |
 //!
-//! `read` drives the first two steps. It offers a line that is outside the grammar to `frozen`, which reads the phrases of
+//! `read` drives the first two steps. `read::interpret` decides between the grammar and `frozen`, which reads the phrases of
 //! released scenarios.
 
 mod compile;
@@ -31,7 +31,7 @@ pub use compile::check;
 pub use parse::lines::{BYTES_MAX, LINES_MAX, is_blank};
 pub use read::canonical_lines;
 pub use reference::{Reference, example_lines, reference};
-pub use report::{Diagnostic, Fix, Outcome, Report, Severity};
+pub use report::{Diagnostic, DiagnosticKind, Fix, Outcome, Report, Severity};
 
 /// Whether a text is a scenario or a Mermaid sequence diagram, as opposed to TOML or JSON.
 #[must_use]

@@ -5,7 +5,8 @@ use session::catalog::Catalog;
 use tours::TourError;
 
 use crate::parse::read_lines;
-use crate::read::{by_grammar, differences, scope_of, set_up};
+use crate::print;
+use crate::read::{by_grammar, changed_settings, scope_of, set_up};
 use crate::resolve::scope::Scope;
 use crate::resolve::{naming, operation};
 use crate::story::Dialect;
@@ -87,7 +88,7 @@ pub fn reference(catalog: &Catalog, lab: &str) -> Result<Reference, TourError> {
         actions: actions(&scope),
         claims: claims(&scope),
         events: scope.notes.iter().map(|note| note.replace('-', " ")).collect(),
-        settings: differences(&run, &Settings::default()),
+        settings: print::assignments(&changed_settings(&run, &Settings::default())),
     })
 }
 
@@ -134,7 +135,9 @@ fn claims(scope: &Scope) -> Vec<String> {
     let mut claims: Vec<String> =
         scenario.claims.iter().chain(scenario.events).map(|(words, _)| first(words).to_owned()).collect();
     claims.extend(scenario.states.iter().map(|(words, _)| format!("X is {}", first(words))));
-    if let Some(role) = scope.info.roles.map(|roles| roles.holder).filter(|_| scope.is_role("leader")) {
+    if scope.is_role("leader")
+        && let Some(role) = scope.info.roles.map(|roles| roles.holder)
+    {
         claims.extend([format!("X is {role}"), format!("new {role}")]);
     }
     if scope.has_data {

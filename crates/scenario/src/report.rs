@@ -48,9 +48,36 @@ pub enum Severity {
     Error,
 }
 
+/// What a [`Diagnostic`] is about. Code tests this, and never the message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DiagnosticKind {
+    /// The line cannot be read or played.
+    Invalid,
+    /// A claim is false, never comes true, or is true too early.
+    FalseClaim,
+    /// The line is a released phrase, and the fix gives its canonical form.
+    OutsideGrammar,
+    /// The line is a released phrase without a canonical form. `objection` is the grammar's error.
+    Guess { objection: String },
+    /// The line is valid, but may not do what its author expects.
+    Suspicious,
+}
+
+impl DiagnosticKind {
+    pub(crate) const fn severity(&self) -> Severity {
+        match self {
+            Self::Invalid => Severity::Error,
+            Self::FalseClaim => Severity::Failure,
+            Self::OutsideGrammar | Self::Guess { .. } | Self::Suspicious => Severity::Warning,
+        }
+    }
+}
+
 /// A message about one line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
+    pub kind: DiagnosticKind,
+    /// It follows from the kind.
     pub severity: Severity,
     /// Counted from 1.
     pub line: u32,
@@ -72,7 +99,22 @@ pub struct Fix {
 impl Diagnostic {
     /// An error without a place in its line.
     pub(crate) fn of_error(error: &TourError) -> Self {
-        Self { severity: Severity::Error, line: error.line, columns: 0..0, message: error.problem.clone(), fix: None }
+        Self {
+            kind: DiagnosticKind::Invalid,
+            severity: Severity::Error,
+            line: error.line,
+            columns: 0..0,
+            message: error.problem.clone(),
+            fix: None,
+        }
+    }
+
+    /// Turns a warning into an error, because the run has refuted the line's reading.
+    pub(crate) fn reject_reading(&mut self) {
+        if let DiagnosticKind::Guess { objection } = std::mem::replace(&mut self.kind, DiagnosticKind::Invalid) {
+            self.message = objection;
+        }
+        self.severity = Severity::Error;
     }
 }
 
@@ -82,7 +124,8 @@ impl Report {
         outcomes.sort_by_key(|outcome| outcome.line);
         diagnostics.sort_by_key(|diagnostic| (diagnostic.line, std::cmp::Reverse(diagnostic.severity)));
 
-        let mut tour = tour.filter(|_| diagnostics.iter().all(|it| it.severity != Severity::Error));
+        let has_error = diagnostics.iter().any(|it| it.severity == Severity::Error);
+        let mut tour = if has_error { None } else { tour };
         if let Some(plan) = tour.as_mut().and_then(|tour| tour.scenario.as_mut()) {
             plan.warnings = with_severity(&diagnostics, Severity::Warning);
             plan.failures = with_severity(&diagnostics, Severity::Failure);

@@ -5,7 +5,8 @@ use sim::clock::DRIFT_PPM_MAX;
 use sim::{Command, DiskMode, LinkChange, Manual, MessageAct, NodeId};
 
 use super::{
-    BANDWIDTH_BPS_MAX, FAR, OFFSET_US_MAX, PPM_MAX, Roster, add_to_group, check_ends, check_span, read_message_id,
+    BANDWIDTH_BPS_MAX, FAR, OFFSET_US_MAX, PPM_MAX, Roster, SPAN_US_MAX, add_to_group, check_ends, check_span,
+    read_message_id, span_error,
 };
 use crate::input::error::InputError;
 
@@ -154,6 +155,16 @@ impl OpArg {
 }
 
 impl NamedCommand {
+    /// A [`NamedCommand::Clock`] with a drift that may not fit its field.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the drift is out of range.
+    pub fn clock(node: String, offset_us: i64, drift_ppm: i64) -> Result<Self, InputError> {
+        check_magnitude("drift_ppm", drift_ppm, DRIFT_PPM_MAX.into())?;
+        Ok(Self::Clock { node, offset_us, drift_ppm: drift_ppm as i32 })
+    }
+
     /// Looks up the names and checks the ranges. `read_op` validates a request's operation.
     ///
     /// # Errors
@@ -244,6 +255,13 @@ fn resolve_groups(groups: &[Vec<String>], roster: &Roster) -> Result<Vec<Vec<Nod
 }
 
 fn check_link_change(change: &LinkChange) -> Result<(), InputError> {
+    // A fixed latency is reported as one number, not as a range.
+    if let Some((low, high)) = change.latency_us
+        && low == high
+        && high > SPAN_US_MAX
+    {
+        return Err(span_error("latency_us", high));
+    }
     check_span("latency_us", change.latency_us)?;
     check_at_most("loss_ppm", change.loss_ppm.map(u64::from), PPM_MAX)?;
     check_at_most("duplicate_ppm", change.duplicate_ppm.map(u64::from), PPM_MAX)?;
@@ -367,6 +385,11 @@ mod tests {
         let unchanged = LinkChange::default();
         let too_likely = Some(1_000_001);
         for (field, typed, json) in [
+            (
+                "latency_us",
+                link(LinkChange { latency_us: Some((u64::MAX, u64::MAX)), ..unchanged }),
+                link_json("latency_us", u64::MAX.into()),
+            ),
             ("node", Crash("n9".into()), json!({"do": "crash", "node": "n9"})),
             ("op", request(NamedOp::new("bad")), json!({"do": "request", "node": "n1", "op": "bad"})),
             ("from", Cut(LinkRef::between("n9", "n1")), json!({"do": "cut", "from": "n9", "to": "n1"})),

@@ -54,18 +54,23 @@ fn ends_in_comment(text: &str, last_line: &str) -> bool {
 }
 
 fn statements(outline: &Outline) -> Vec<Completion> {
-    let (info, servers, mut all) = (outline.run.entry.info, outline.servers(), Vec::new());
+    let info = outline.run.entry.info;
+    let servers = outline.servers();
+    let mut all = Vec::new();
     let mut add = |line: String, detail| all.push(Completion { line, detail });
     for line in dialect_lines(outline) {
         add(line, "");
     }
-    for op in info.ops.iter().filter(|_| Dialect::of(info) != Dialect::Clocks) {
+
+    let ops = if Dialect::of(info) == Dialect::Clocks { &[] } else { info.ops };
+    for op in ops {
         let example = operation::example(op, &outline.cast);
         if let Some(at) = example.find(&format!(" {}", op.id)) {
             add(example[at + 1..].to_owned(), op.title);
         }
         add(example, op.title);
     }
+
     let elect = Request::with_verb(info, "elect", None).map(|_| "elect");
     for verb in ["crash", "restart", "pause", "resume", "isolate"].into_iter().chain(elect) {
         for server in &servers {
@@ -78,16 +83,21 @@ fn statements(outline: &Outline) -> Vec<Completion> {
         add(format!("split {one} | {}", servers[1..].join(", ")), "A partition");
         add(format!("clock {one} +90ms"), "A wall clock’s offset");
     }
-    for line in elect.iter().flat_map(|_| ["wait for leader", "wait for new leader"]) {
-        add(line.to_owned(), "");
+
+    if elect.is_some() {
+        add("wait for leader".to_owned(), "");
+        add("wait for new leader".to_owned(), "");
     }
     for (words, _) in info.scenario.claims.iter().chain(info.scenario.events) {
         add(format!("wait for {}", first(words)), "");
         add(format!("expect {}", first(words)), "");
     }
     for (words, _) in info.scenario.states {
-        servers.iter().for_each(|server| add(format!("expect {server} is {}", first(words)), ""));
+        for server in &servers {
+            add(format!("expect {server} is {}", first(words)), "");
+        }
     }
+
     for &(line, detail) in COMMON_LINES {
         add(line.to_owned(), detail);
     }

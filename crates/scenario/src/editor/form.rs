@@ -7,7 +7,7 @@ use super::names::{renamed, resized};
 use super::outline::Outline;
 use crate::parse::lines::Line;
 use crate::parse::read_lines;
-use crate::read::set_up;
+use crate::read::{set_up, settings_of};
 use crate::resolve::lab_choice::split_header;
 use crate::resolve::settings;
 use crate::words::{after, after_any, items};
@@ -37,6 +37,7 @@ pub fn fields(catalog: &Catalog, text: &str) -> Vec<Field> {
     let Some(outline) = Outline::read(catalog, text) else { return Vec::new() };
     let (info, servers) = (outline.run.entry.info, outline.servers());
     let field = |key, title: &str, value, choices| Field { key, title: title.to_owned(), value, choices };
+
     let mut fields = Vec::new();
     let is_fixed = |key: &str| outline.run.sites().fixed_setting(key, info.scenario.size).is_some();
     if info.params.iter().any(|param| param.key == info.scenario.size && !is_fixed(param.key)) {
@@ -49,6 +50,7 @@ pub fn fields(catalog: &Catalog, text: &str) -> Vec<Field> {
         outline.run.variant.id.to_owned(),
         info.variants.iter().map(|it| (it.id, it.title)).collect(),
     ));
+
     for param in
         info.params.iter().filter(|param| !param.live && param.key != info.scenario.size && !is_fixed(param.key))
     {
@@ -83,8 +85,7 @@ pub fn with_field(catalog: &Catalog, text: &str, key: &str, value: &str) -> Resu
                 .and_then(|param| settings::value(param, value))
                 .map_err(|problem| refuse(problem.text))?;
             let sets_key = |line: &Line| {
-                set_up::settings_of(info, line)
-                    .is_some_and(|(settings, _)| matches!(settings[..], [(param, _)] if param.key == key))
+                settings_of(info, line).is_some_and(|it| matches!(it.settings[..], [(param, _)] if param.key == key))
             };
             with_line(text, &lines, sets_key, format!("set {setting}"))
         }

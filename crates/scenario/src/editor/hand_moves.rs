@@ -22,8 +22,11 @@ pub fn line(session: &mut Session, stamped: &Stamped<Value>, name: &dyn Fn(NodeI
             timers => Some(format!("time out {} {}", name(node), timers.get(index as usize)?)),
         },
         (&Command::Message { id, act: act @ (MessageAct::Deliver | MessageAct::Drop | MessageAct::Duplicate) }, _) => {
+            if !session.is_by_hand() {
+                return None;
+            }
             let waiting = session.waiting_messages();
-            let label = &waiting.iter().find(|it| it.id == id).filter(|_| session.is_by_hand())?.label;
+            let label = &waiting.iter().find(|it| it.id == id)?.label;
             let on_link = waiting.iter().filter(|it| (it.id.from, it.id.to) == (id.from, id.to));
             let alike: Vec<_> = on_link.filter(|it| has_kind(it, label)).map(|it| it.id).collect();
 

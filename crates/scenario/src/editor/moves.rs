@@ -27,8 +27,9 @@ pub struct Insertion {
 /// Adds a line after a step for each command that `run` has beyond that step's own. Without such commands, it is `None`.
 pub fn with_moves(catalog: &Catalog, text: &str, step: usize, run: &Run) -> Result<Option<Insertion>, InputError> {
     let tour = check(catalog, text).into_tour().map_err(|error| error.as_input())?;
-    let Some(scenario) = tour.scenario.as_ref().filter(|_| step < tour.steps.len()) else { return Ok(None) };
-    let stop = &scenario.plan.stops[step];
+    let Some(scenario) = &tour.scenario else { return Ok(None) };
+    let Some(stop) = scenario.plan.stops.get(step) else { return Ok(None) };
+
     let mut commands: Vec<_> = run.commands.iter().map(|it| (it, to_json(&it.command, run))).collect();
     for planned in stop.run.commands.iter().map(|it| to_json(&it.command, &stop.run)) {
         if let Some(index) = commands.iter().position(|(_, json)| *json == planned) {
@@ -43,6 +44,7 @@ pub fn with_moves(catalog: &Catalog, text: &str, step: usize, run: &Run) -> Resu
     if mermaid::is_diagram(text) {
         return Err(InputError::new("", "To change a Mermaid diagram, edit its text."));
     }
+
     let mut session = stop.run.open()?;
     session.seek(stop.end_us);
     session.set_reveal(tour.steps[step].reveal.clone());
@@ -57,8 +59,9 @@ pub fn with_moves(catalog: &Catalog, text: &str, step: usize, run: &Run) -> Resu
     let name = |node| writer.name(&ids.of(node).into());
     let mut line =
         |(stamped, json): &(&_, Value)| writer.line(json).or_else(|| hand_moves::line(&mut replay, stamped, &name));
+
     let mut added = Vec::new();
-    for instant in commands.chunk_by(|one, other| one.0.at_us == other.0.at_us) {
+    for instant in commands.chunk_by(|(one, _), (other, _)| one.at_us == other.at_us) {
         let stamped: Vec<_> = instant.iter().map(|(stamped, _)| *stamped).collect();
         let lines =
             super::sites::faults(run.sites(), ids.len(), &stamped).or_else(|| instant.iter().map(&mut line).collect());
@@ -148,6 +151,7 @@ impl Writer {
             "local" if self.is_exercise => return Some(format!("{node} ticks")),
             _ => {}
         }
+
         let arguments = info
             .args
             .iter()

@@ -72,8 +72,10 @@ fn as_whole(scope: &Scope, text: &str, caption: &str) -> Result<Statement, Probl
     // A line that only tells what happens, such as `the lease expires`, waits for that.
     let action = Reader { scope }.read(text).or_else(|problem| {
         let may_be_claim = !text.contains('=') && after_any(text, &["read", "wait", "sleep"]).is_none();
-        let claim = ClaimReader::for_wait(scope).without_guesses().read(text).ok().filter(|_| may_be_claim);
-        claim.map(Action::WaitFor).ok_or(problem)
+        match ClaimReader::for_wait(scope).without_guesses().read(text) {
+            Ok(claim) if may_be_claim => Ok(Action::WaitFor(claim)),
+            _ => Err(problem),
+        }
     })?;
     match action {
         Action::Say(text) if text.is_empty() && caption.is_empty() => Err(Problem::new("the caption is missing")),

@@ -87,7 +87,9 @@ impl ClaimReader<'_> {
         let claim = |test| Claim::Node(NodeClaim { test, ..subject.clone() });
         let text = skip(skip(skip(whole, &["still", "now"]), COPULAS), &["still", "now"]);
         // `gets no requests`
-        if let Some((event, count)) = self.event(&text.replace(" no ", " 0 ")).filter(|_| text.contains(" no ")) {
+        if text.contains(" no ")
+            && let Some((event, count)) = self.event(&text.replace(" no ", " 0 "))
+        {
             return Ok(claim(NodeTest::Event(event, count)));
         }
         if let Some(rest) =

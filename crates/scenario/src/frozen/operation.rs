@@ -159,7 +159,7 @@ fn arguments(scope: &Scope, request: &mut Request, text: &str) -> Result<(), Pro
     }
 
     let mut words = split_words(text);
-    let mut nodes: Vec<Node> = request.subject.iter().filter(|_| request.is_subject_argument).cloned().collect();
+    let mut nodes = if request.is_subject_argument { request.subject.as_slice().to_vec() } else { Vec::new() };
     let room: usize = op
         .args
         .iter()

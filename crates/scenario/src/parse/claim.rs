@@ -48,10 +48,8 @@ fn request<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
     )))
     .parse_next(input)?;
 
-    if let Some(is_plural) = opt(preceded(keyword(&["stale"]), request_noun.verify(|it| it.0 == Some(Kind::Read))))
-        .parse_next(input)?
-        .map(|(_, is_plural)| is_plural)
-    {
+    let read_noun = request_noun.verify(|&(kind, _)| kind == Some(Kind::Read));
+    if let Some((_, is_plural)) = opt(preceded(keyword(&["stale"]), read_noun)).parse_next(input)? {
         let (selection, is_negated) =
             written.unwrap_or((if is_plural { Selection::Any } else { Selection::Last }, false));
         return Ok(Form::Request {

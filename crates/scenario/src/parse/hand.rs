@@ -92,7 +92,8 @@ pub fn numbers(words: Words<'_>) -> Option<Numbers<'_>> {
         (keyword(&["log"]), name, keyword(&["is"]), list()).map(|((), node, (), it)| Numbers::Log(node, it)),
         (keyword(&["fingers of"]), name, keyword(&["are"]), list())
             .map(|((), node, (), it)| Numbers::Fingers(node, it)),
-        (keyword(&["index"]), number(), is(), keyword(&["committed"])).map(|it| Numbers::Committed(it.1, it.2)),
+        (keyword(&["index"]), number(), is(), keyword(&["committed"]))
+            .map(|((), index, is_negated, ())| Numbers::Committed(index, is_negated)),
         (value, is(), keyword(&["chosen"])).map(|(value, is_negated, ())| Numbers::Chosen(value, is_negated)),
         (name, keyword(&["->"]), until(records()), records(), list())
             .map(|(from, (), to, (), it)| Numbers::Channel(Link { from, to, is_one_way: true }, it)),

@@ -6,7 +6,8 @@ use tours::TourError;
 
 use super::hash_names::{Hash, HashNames};
 use crate::story::event::Event;
-use crate::words::{is_invisible, plain};
+use crate::story::{Keyword, Phrasing};
+use crate::words::{after, after_any, is_invisible, plain, skip, splits};
 
 /// The most lines of a scenario.
 pub const LINES_MAX: usize = 200;
@@ -34,6 +35,7 @@ pub struct Line {
     pub source: String,
     /// The place of [`Self::action`] in `source`.
     pub span: Range<usize>,
+    pub phrasing: Phrasing,
     /// Its meaning, if it comes from a Mermaid diagram.
     pub diagram: Option<DiagramPart>,
 }
@@ -48,17 +50,26 @@ pub enum DiagramPart {
 impl Line {
     /// A line that is not in the author's text.
     pub fn generated(number: u32, statement: &str, caption: String) -> Self {
-        Self { number, statement: statement.to_owned(), caption, ..Self::default() }
+        Self { number, statement: statement.to_owned(), caption, phrasing: phrasing(statement), ..Self::default() }
+    }
+
+    pub const fn is_generated(&self) -> bool {
+        self.source.is_empty()
     }
 
     /// The statement as it was written, and its offset in the line.
     pub fn written(&self) -> (&str, usize) {
-        if self.source.is_empty() { (&self.statement, 0) } else { (&self.source[self.span.clone()], self.span.start) }
+        if self.is_generated() { (&self.statement, 0) } else { (&self.source[self.span.clone()], self.span.start) }
     }
 
     /// The statement without its final punctuation.
     pub fn action(&self) -> &str {
         self.statement.trim_end_matches(['.', ';'])
+    }
+
+    /// The statement without the keyword before its claim, for a message to quote.
+    pub fn claim_text(&self) -> &str {
+        skip(self.action(), &["expect", "assert", "wait for", "wait until"])
     }
 
     /// The offset in `source` of a comment that follows the statement.
@@ -190,14 +201,32 @@ fn split(number: u32, source: &str, is_name: IsName<'_>) -> Option<Line> {
 
     let start = source.trim_end_matches(|it: char| it.is_whitespace() || is_invisible(it)).len() - line.len();
     let length = statement.trim_end().trim_end_matches(['.', ';']).len();
+    let statement = plain(statement);
     Some(Line {
         number,
-        statement: plain(statement),
+        phrasing: phrasing(&statement),
+        statement,
         caption: caption.trim().to_owned(),
         source: source.to_owned(),
         span: start..start + length,
         diagram: None,
     })
+}
+
+fn phrasing(statement: &str) -> Phrasing {
+    const KEYWORDS: [(&str, Keyword); 5] = [
+        ("expect", Keyword::Expect),
+        ("assert", Keyword::Expect),
+        ("wait", Keyword::Wait),
+        ("sleep", Keyword::Sleep),
+        ("say", Keyword::Say),
+    ];
+    let action = statement.trim_end_matches(['.', ';']);
+    Phrasing {
+        keyword: KEYWORDS.iter().find(|(word, _)| after(action, word).is_some()).map(|&(_, keyword)| keyword),
+        starts_cold: after_any(statement, &["elect", "wait", "by hand"]).is_some(),
+        is_receipt: !splits(statement, " receives ").is_empty(),
+    }
 }
 
 /// In a caption, only a `#` that stands alone begins a comment: "order #1" is text.

@@ -36,9 +36,10 @@ impl Player<'_> {
         let mut sentences = Vec::new();
         for request in self.open_requests.extract_if(.., |it| attempts[it.attempt].end.is_some()) {
             let attempt = &attempts[request.attempt];
-            let Some(named) = attempt.server.filter(|_| attempt.is_served()) else { continue };
+            let Some(named) = attempt.server else { continue };
             // After a later fault or repair, such as the end of a partition, any server may answer.
-            if playhead.fault_us > attempt.at_us && request.line != line {
+            let has_later_fault = playhead.fault_us > attempt.at_us && request.line != line;
+            if has_later_fault || !attempt.is_served() {
                 continue;
             }
             let servers = answering_servers(playhead, attempt, request.base_step);

@@ -73,7 +73,7 @@ impl Playhead {
         let Some(to) = &links.to else { return Ok(LinkSet::around(from, &self.cast)) };
         let set = LinkSet { from, to: self.nodes(to)?, is_one_way: links.is_one_way };
         match links.from {
-            Nodes::Everyone if set.pairs().count() > LINKS_MAX => {
+            Nodes::Everyone if set.iter().count() > LINKS_MAX => {
                 Err(Problem::new("with this many nodes, name the links: `drop 30% of messages on A - B`"))
             }
             Nodes::Everyone => Ok(set),

@@ -1,8 +1,8 @@
 //! The sentences for lines that have no caption.
 
+use lab::commands::OpArg;
 use lab::commands::ops::ArgKind;
 use lab::narration::commands::capital;
-use serde_json::Value;
 use view::duration;
 
 use super::judge::Judge;
@@ -150,20 +150,22 @@ fn access(request: &Request) -> Option<(&'static str, String)> {
 /// A request's arguments in parentheses after a space, if it has any.
 fn arguments(request: &Request, playhead: &Playhead) -> Result<String, Problem> {
     let cast = &playhead.cast;
-    let show = |value: &Value| {
-        let one = |value: &Value| {
-            value
-                .as_str()
-                .map_or_else(|| value.to_string(), |id| cast.with_id(id).map_or(id, |it| &cast[it].name).to_owned())
-        };
-        value.as_array().map_or_else(|| one(value), |list| list.iter().map(one).collect::<Vec<_>>().join(" and "))
-    };
     let values = request.values(cast, &|node| playhead.node(node))?;
     let arguments = request.op.args.iter().zip(&values).map(|(arg, value)| match arg.kind {
-        ArgKind::Text(..) => format!("“{}”", show(value)),
-        _ => labeled(&arg.name.to_lowercase(), &show(value)),
+        ArgKind::Text(..) => format!("“{}”", argument(value, cast)),
+        _ => labeled(&arg.name.to_lowercase(), &argument(value, cast)),
     });
     Ok(if values.is_empty() { String::new() } else { format!(" ({})", arguments.collect::<Vec<_>>().join(", ")) })
+}
+
+/// An argument, with names in place of the nodes' ids.
+fn argument(value: &OpArg, cast: &Cast) -> String {
+    let name = |id: &String| cast.with_id(id).map_or(id, |node| &cast[node].name).clone();
+    match value {
+        OpArg::Number(number) => number.to_string(),
+        OpArg::Text(text) => name(text),
+        OpArg::Nodes(ids) => ids.iter().map(name).collect::<Vec<_>>().join(" and "),
+    }
 }
 
 /// Words an argument: "3 jobs", "extra time 200 ms" or "from Alice".

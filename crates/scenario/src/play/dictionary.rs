@@ -1,8 +1,8 @@
 //! Translates between an author's keys and values and a lab's, which may be numbers or mere versions.
 
 use lab::commands::ops::{ArgKind, OpInfo};
+use lab::commands::{NamedOp, OpArg};
 use lab::info::scenario::{Store, Values};
-use serde_json::Value;
 
 use crate::problem::Problem;
 use crate::story::cast::MemberId;
@@ -34,17 +34,17 @@ impl Dictionary {
     }
 
     /// The operation that reads or writes a datum.
-    pub fn encode(&mut self, store: &Store, op: &OpInfo, datum: &Datum) -> Result<Value, Problem> {
+    pub fn encode(&mut self, store: &Store, op: &OpInfo, datum: &Datum) -> Result<NamedOp, Problem> {
         let key_number = self.key_number(store, &datum.key)?;
         let arguments = op.args.iter().map(|arg| match arg.kind {
             ArgKind::Key(example, _) if arg.name == "Key" => {
-                if datum.key.is_empty() { example } else { &datum.key }.into()
+                OpArg::Text(if datum.key.is_empty() { example } else { &datum.key }.to_owned())
             }
-            ArgKind::Number(..) if arg.name == "Key" => key_number.into(),
-            ArgKind::Number(..) => code_of(&mut self.numbers, &datum.value).into(),
-            _ => datum.value.as_str().into(),
+            ArgKind::Number(..) if arg.name == "Key" => OpArg::Number(key_number as i64),
+            ArgKind::Number(..) => OpArg::Number(code_of(&mut self.numbers, &datum.value)),
+            _ => OpArg::Text(datum.value.clone()),
         });
-        Ok(op.written(arguments.collect()))
+        Ok(NamedOp { id: op.id, args: arguments.collect() })
     }
 
     fn key_number(&mut self, store: &Store, key: &str) -> Result<usize, Problem> {

@@ -115,6 +115,7 @@ impl History {
             return;
         }
         let Some((completions, access)) = session.ask(&LatestStep(session.step_count())) else { return };
+
         let mut ended = None;
         for work in completions {
             // Work begins with its request, unless its client was busy.
@@ -137,6 +138,7 @@ impl History {
                     Some(End { service: work.service, time_us: session.time_us(), is_unanswered });
             }
         }
+
         match (access, ended, ended.map_or(self.attempts.last(), |index| self.attempts.get(index))) {
             (Some(Access::Write { id, label }), _, Some(write)) => {
                 self.dictionary.add_version(id, &label, write.node, write.datum.clone());

@@ -30,12 +30,14 @@ impl Player<'_> {
         if let Some(&(repair_us, _)) = playhead.scheduled.last() {
             playhead.play_to(repair_us)?;
         }
+
         let expected = closing
             .iter()
             .filter_map(|line| if let Statement::Expect(claim) = &line.statement { Some(claim) } else { None });
         if expected.clone().any(|claim| ends_story(claim, playhead)) {
             return Ok(());
         }
+
         let start = playhead.bookmark();
         playhead.play_until_calm()?;
         let holds = |playhead: &Playhead, claim: &Claim| Judge::for_expect(playhead).holds(claim);

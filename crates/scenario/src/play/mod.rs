@@ -67,9 +67,9 @@ pub fn play(story: &Story, derailed_at: Option<u32>) -> Result<Played, Problem> 
         }
         player.play_line(line, &story.lines[index + 1..]);
     }
-    player.check_doomed_messages();
-    player.check_traps();
     if player.derailed_at.is_none() {
+        player.check_doomed_messages();
+        player.check_traps();
         player.remarks.extend(player.picture_check.warnings(story));
     }
 
@@ -322,13 +322,17 @@ impl<'a> Player<'a> {
     /// Warns if a node is called Leader, but another one is the first to lead.
     fn check_names(&mut self, action: &Action) {
         let cast = &self.performer.playhead.cast;
-        let Some(leader) = cast.leader().filter(|_| !self.has_checked_names) else { return };
+        let Some(leader) = cast.leader() else { return };
+        if self.has_checked_names {
+            return;
+        }
         self.has_checked_names = true;
 
         let is_called_leader = |&node: &usize| cast[node].name.split(' ').any(|word| is_listed(LEADER, word));
-        let named = cast.servers().find(is_called_leader).filter(|_| !is_called_leader(&leader));
-        if let Some(node) =
-            named.filter(|_| !matches!(action, Action::Elect(_)) && self.performer.playhead.fault_us == 0)
+        let is_authors_choice = matches!(action, Action::Elect(_)) || self.performer.playhead.fault_us > 0;
+        if !is_authors_choice
+            && !is_called_leader(&leader)
+            && let Some(node) = cast.servers().find(is_called_leader)
         {
             let text = format!("{} leads here, not {}", cast[leader].name, cast[node].name);
             let remedy = Remedy::InsertBefore(Action::Elect(Node::Named(node)));
@@ -340,7 +344,7 @@ impl<'a> Player<'a> {
     fn check_traps(&mut self) {
         let is_trap = |line: &&StoryLine| matches!(line.action(), Some(Action::Hand(Hand::Act(act, _))) if *act != MessageAct::Deliver);
         let is_unused = self.performer.playhead.traps.iter().any(|trap| !trap.has_caught);
-        if let Some(line) = self.story.lines.iter().rfind(is_trap).filter(|_| is_unused && self.derailed_at.is_none()) {
+        if is_unused && let Some(line) = self.story.lines.iter().rfind(is_trap) {
             let text = "no later message matches this line or one like it above".to_owned();
             self.remarks.push((line.number, Remark::Warning(text, None)));
         }
@@ -351,8 +355,10 @@ impl<'a> Player<'a> {
         let is_drop = |line: &&StoryLine| {
             line.action().is_some_and(|it| it.parts().iter().any(|it| matches!(it, Action::DropNext(..))))
         };
-        let (playhead, last) = (&self.performer.playhead, self.story.lines.iter().rfind(is_drop));
-        if let (Some(&(from, to)), Some(line), None) = (playhead.doomed.first(), last, self.derailed_at) {
+        let playhead = &self.performer.playhead;
+        if let Some(&(from, to)) = playhead.doomed.first()
+            && let Some(line) = self.story.lines.iter().rfind(is_drop)
+        {
             let text = format!(
                 "{} sends no more messages to {}, so none is lost",
                 playhead.cast[from].name, playhead.cast[to].name

@@ -1,8 +1,45 @@
 //! The link faults that a story has made, so that the end of one undoes no other.
 
-use serde_json::{Value, json};
+use lab::commands::{LinkChange, LinkRef, NamedCommand};
 
 use crate::story::cast::{Cast, MemberId};
+
+/// The link between two nodes, or one direction of it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Link {
+    from: MemberId,
+    to: MemberId,
+    is_one_way: bool,
+}
+
+impl Link {
+    pub fn named(self, cast: &Cast) -> LinkRef {
+        LinkRef { from: cast[self.from].id.clone(), to: cast[self.to].id.clone(), both: !self.is_one_way }
+    }
+
+    const fn both_ways(self) -> Self {
+        Self { is_one_way: false, ..self }
+    }
+
+    const fn carries(self, from: MemberId, to: MemberId) -> bool {
+        self.from == from && self.to == to || !self.is_one_way && self.from == to && self.to == from
+    }
+
+    const fn has_same_ends(self, other: Self) -> bool {
+        self.both_ways().carries(other.from, other.to)
+    }
+
+    /// The same link with `new` in place of `old`, if that is one of its ends.
+    const fn with_end(self, old: MemberId, new: MemberId) -> Option<Self> {
+        if self.from == old {
+            Some(Self { from: new, ..self })
+        } else if self.to == old {
+            Some(Self { to: new, ..self })
+        } else {
+            None
+        }
+    }
+}
 
 /// The links from some nodes to others.
 #[derive(Clone, Debug)]
@@ -23,15 +60,11 @@ impl LinkSet {
         Self::between(from, to)
     }
 
-    pub fn pairs(&self) -> impl Iterator<Item = (MemberId, MemberId)> {
-        let all = self.from.iter().flat_map(|&from| self.to.iter().map(move |&to| (from, to)));
+    pub fn iter(&self) -> impl Iterator<Item = Link> {
+        let is_one_way = self.is_one_way;
+        let all = self.from.iter().flat_map(move |&from| self.to.iter().map(move |&to| Link { from, to, is_one_way }));
         // Within one group, each link counts once.
-        all.filter(|(from, to)| self.from != self.to || from < to)
-    }
-
-    /// The command for each link.
-    pub fn commands(&self, command: &Value, cast: &Cast) -> Vec<Value> {
-        self.pairs().map(|pair| on_link(command.clone(), pair, self.is_one_way, cast)).collect()
+        all.filter(|link| self.from != self.to || link.from < link.to)
     }
 
     /// A sentence: "The link between Oslo and Paris is cut."
@@ -39,7 +72,9 @@ impl LinkSet {
         let (from, to) = (cast.names(&self.from), cast.names(&self.to));
         let ends = |nodes| cast.each_name(nodes, |_| "").len();
         let is_one_link = self.from != self.to && ends(&self.from) == 1 && ends(&self.to) == 1;
-        match if is_one_link { 1 } else { self.pairs().count() } {
+        let count = if is_one_link { 1 } else { self.iter().count() };
+
+        match count {
             1 if self.is_one_way => format!("The link from {from} to {to} is {state}."),
             1 => format!("The link between {from} and {to} is {state}."),
             _ if self.from == self.to => format!("All links are {state}."),
@@ -52,16 +87,10 @@ impl LinkSet {
     }
 }
 
-fn on_link(mut command: Value, (from, to): (MemberId, MemberId), is_one_way: bool, cast: &Cast) -> Value {
-    command["both"] = (!is_one_way).into();
-    (command["from"], command["to"]) = (cast[from].id.as_str().into(), cast[to].id.as_str().into());
-    command
-}
-
 /// The end of a fault that has a length.
 #[derive(Clone, Debug)]
 pub enum Repair {
-    Command(Value),
+    Command(NamedCommand),
     Links(FaultId),
 }
 
@@ -74,29 +103,24 @@ pub enum Damage {
     /// A cut around the link's first node.
     Isolation,
     Split,
-    /// A field of the `link` command, and its value.
-    Degraded(&'static str, u64),
+    Slow {
+        latency_us: u64,
+    },
+    Lossy {
+        loss_ppm: u32,
+    },
 }
 
 #[derive(Clone, Copy, Debug)]
 struct LinkFault {
     id: FaultId,
-    pair: (MemberId, MemberId),
-    is_one_way: bool,
+    link: Link,
     damage: Damage,
 }
 
 impl LinkFault {
     const fn is_cut(&self) -> bool {
-        !matches!(self.damage, Damage::Degraded(..))
-    }
-
-    fn joins(&self, (a, b): (MemberId, MemberId)) -> bool {
-        self.pair == (a, b) || self.pair == (b, a)
-    }
-
-    fn covers(&self, pair: (MemberId, MemberId)) -> bool {
-        self.pair == pair || !self.is_one_way && self.joins(pair)
+        !matches!(self.damage, Damage::Slow { .. } | Damage::Lossy { .. })
     }
 }
 
@@ -114,37 +138,29 @@ impl Network {
     }
 
     pub fn record(&mut self, links: &LinkSet, damage: Damage) {
-        let (id, is_one_way) = (self.current, links.is_one_way);
-        self.faults.extend(links.pairs().map(|pair| LinkFault { id, pair, is_one_way, damage }));
+        self.faults.extend(links.iter().map(|link| LinkFault { id: self.current, link, damage }));
     }
 
     /// Extends the faults that all nodes of a site have to a server that joins it, and returns the commands for its links.
-    pub fn share_faults(&mut self, server: MemberId, site: &[MemberId], cast: &Cast) -> Vec<Value> {
+    pub fn share_faults(&mut self, server: MemberId, site: &[MemberId], cast: &Cast) -> Vec<NamedCommand> {
         let mut shared = Vec::new();
         for fault in &self.faults {
-            let pair_of = |node| match fault.pair {
-                (from, to) if from == site[0] => Some((node, to)),
-                (from, to) if to == site[0] => Some((from, node)),
-                _ => None,
-            };
-            let has_fault =
-                |&node: &MemberId| self.faults.iter().any(|it| it.id == fault.id && Some(it.pair) == pair_of(node));
-            if let Some(pair) = pair_of(server)
-                && site.iter().all(has_fault)
-            {
-                shared.push(LinkFault { pair, ..*fault });
+            let Some(link) = fault.link.with_end(site[0], server) else { continue };
+            let mut links_of_site = site.iter().filter_map(|&node| fault.link.with_end(site[0], node));
+            if links_of_site.all(|link| self.is_part_of(fault.id, link)) {
+                shared.push(LinkFault { link, ..*fault });
             }
         }
-
         self.faults.extend(&shared);
+
         let command = |fault: &LinkFault| {
-            if fault.is_cut() {
-                on_link(json!({"do": "cut"}), fault.pair, fault.is_one_way, cast)
-            } else {
-                self.link_command(fault.pair, fault.is_one_way, cast)
-            }
+            if fault.is_cut() { NamedCommand::Cut(fault.link.named(cast)) } else { self.link_command(fault.link, cast) }
         };
         shared.iter().map(command).collect()
+    }
+
+    fn is_part_of(&self, id: FaultId, link: Link) -> bool {
+        self.faults.iter().any(|fault| fault.id == id && fault.link == link)
     }
 
     pub fn forget_cuts(&mut self) {
@@ -153,51 +169,63 @@ impl Network {
 
     /// Whether a fault of the story is on a node's links. Another node's isolation does not count.
     pub fn affects(&self, node: MemberId) -> bool {
-        self.faults.iter().any(|it| it.pair.0 == node || it.pair.1 == node && it.damage != Damage::Isolation)
+        self.faults.iter().any(|it| it.link.from == node || it.link.to == node && it.damage != Damage::Isolation)
     }
 
     /// An isolated node that healing these links would reconnect, although they are not its own.
     pub fn bystander(&self, links: &LinkSet) -> Option<MemberId> {
-        let is_healed = |it: &&LinkFault| it.damage == Damage::Isolation && links.from.contains(&it.pair.1);
-        self.faults.iter().filter(is_healed).map(|it| it.pair.0).find(|node| !links.from.contains(node))
+        let is_healed = |it: &&LinkFault| it.damage == Damage::Isolation && links.from.contains(&it.link.to);
+        self.faults.iter().filter(is_healed).map(|it| it.link.from).find(|node| !links.from.contains(node))
     }
 
     /// The command that gives a link all of its latency and loss.
-    pub fn link_command(&self, pair: (MemberId, MemberId), is_one_way: bool, cast: &Cast) -> Value {
-        let mut command = json!({"do": "link"});
-        for fault in self.faults.iter().filter(|it| it.joins(pair)) {
-            if let Damage::Degraded(field, value) = fault.damage {
-                command[field] = value.into();
+    pub fn link_command(&self, link: Link, cast: &Cast) -> NamedCommand {
+        let mut change = LinkChange::default();
+        for fault in self.faults.iter().filter(|it| it.link.has_same_ends(link)) {
+            match fault.damage {
+                Damage::Slow { latency_us } => change.latency_us = Some((latency_us, latency_us)),
+                Damage::Lossy { loss_ppm } => change.loss_ppm = Some(loss_ppm),
+                Damage::Cut | Damage::Isolation | Damage::Split => {}
             }
         }
-        on_link(command, pair, is_one_way, cast)
+        NamedCommand::Link(link.named(cast), change)
     }
 
     /// Forgets the faults of some links, or of all, and returns the commands that reset the slow and lossy ones.
-    pub fn heal(&mut self, links: Option<&LinkSet>, cast: &Cast) -> Vec<Value> {
-        let is_healed = |fault: &mut LinkFault| links.is_none_or(|links| links.pairs().any(|pair| fault.joins(pair)));
+    pub fn heal(&mut self, links: Option<&LinkSet>, cast: &Cast) -> Vec<NamedCommand> {
+        let is_healed =
+            |fault: &mut LinkFault| links.is_none_or(|links| links.iter().any(|link| link.has_same_ends(fault.link)));
         let healed = self.faults.extract_if(.., is_healed).filter(|fault| !fault.is_cut());
-        healed.map(|fault| on_link(json!({"do": "link"}), fault.pair, false, cast)).collect()
+        healed.map(|fault| NamedCommand::Link(fault.link.both_ways().named(cast), LinkChange::default())).collect()
     }
 
     /// Ends one fault, and returns the commands that repair the links that no other holds.
-    pub fn end(&mut self, id: FaultId, cast: &Cast) -> Vec<Value> {
+    pub fn end(&mut self, id: FaultId, cast: &Cast) -> Vec<NamedCommand> {
         let ended: Vec<_> = self.faults.extract_if(.., |fault| fault.id == id).collect();
         if ended.first().is_some_and(|it| it.damage == Damage::Split) && !self.faults.iter().any(LinkFault::is_cut) {
-            return vec![json!({"do": "heal-all"})];
+            return vec![NamedCommand::HealAll];
         }
 
-        let is_free = |pair| !self.faults.iter().any(|it| it.is_cut() && it.covers(pair));
-        let repair = |fault: &LinkFault| {
-            let (forth, back) = (fault.pair, (fault.pair.1, fault.pair.0));
-            let heal = |pair, is_one_way| Some(on_link(json!({"do": "heal"}), pair, is_one_way, cast));
-            match (is_free(forth), !fault.is_one_way && is_free(back)) {
-                _ if !fault.is_cut() => Some(self.link_command(forth, false, cast)),
-                (true, has_back) => heal(forth, !has_back),
-                (false, true) => heal(back, true),
-                (false, false) => None,
-            }
+        ended.iter().filter_map(|fault| self.repair_command(fault, cast)).collect()
+    }
+
+    fn repair_command(&self, ended: &LinkFault, cast: &Cast) -> Option<NamedCommand> {
+        if !ended.is_cut() {
+            return Some(self.link_command(ended.link.both_ways(), cast));
+        }
+
+        let Link { from, to, is_one_way } = ended.link;
+        let heals_forward = !self.is_cut(from, to);
+        let heals_backward = !is_one_way && !self.is_cut(to, from);
+        let healed = match (heals_forward, heals_backward) {
+            (true, _) => Link { from, to, is_one_way: !heals_backward },
+            (false, true) => Link { from: to, to: from, is_one_way: true },
+            (false, false) => return None,
         };
-        ended.iter().filter_map(repair).collect()
+        Some(NamedCommand::Heal(healed.named(cast)))
+    }
+
+    fn is_cut(&self, from: MemberId, to: MemberId) -> bool {
+        self.faults.iter().any(|fault| fault.is_cut() && fault.link.carries(from, to))
     }
 }

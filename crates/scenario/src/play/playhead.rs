@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use lab::commands::{MessageAct, NamedCommand};
+use lab::commands::{MessageAct, NamedCommand, NamedOp};
 use lab::info::LabInfo;
-use serde_json::{Value, json};
+use serde_json::Value;
 use session::run::Run;
 use session::{Session, WaitingMessage};
 use view::narration::Weight;
@@ -18,7 +18,6 @@ use super::trace::{last_due_us, messages, receiver_of, receivers};
 use crate::problem::Problem;
 use crate::story::cast::{Cast, MemberId};
 use crate::story::datum::Datum;
-use crate::story::hand::verb_of;
 use crate::words::is_listed;
 
 /// The most simulation steps that a scenario may take, looking ahead included.
@@ -26,7 +25,8 @@ const STEPS_MAX: u32 = 400_000;
 /// The latest time of a scenario, in µs.
 const TIME_US_MAX: u64 = 3_600_000_000;
 /// The least and the most time that a line waits for something, in seconds at the lab's speed.
-const PATIENCE_SECONDS: (u64, u64) = (20, 100);
+const PATIENCE_SECONDS_MIN: u64 = 20;
+const PATIENCE_SECONDS_MAX: u64 = 100;
 /// A `wait for` goes on for this many times its patience, if that takes at most so many steps.
 const EXTRA_PATIENCE: u64 = 5;
 const EXTRA_STEPS_MAX: u64 = 30_000;
@@ -67,7 +67,8 @@ pub struct Playhead {
 #[derive(Clone)]
 pub struct Bookmark {
     pub time_us: u64,
-    commands: (usize, usize),
+    applied_commands: usize,
+    scheduled_repairs: usize,
     cast: Cast,
     history: History,
 }
@@ -110,7 +111,8 @@ impl Playhead {
     pub fn bookmark(&self) -> Bookmark {
         Bookmark {
             time_us: self.now_us(),
-            commands: (self.session.applied(), self.scheduled.len()),
+            applied_commands: self.session.applied(),
+            scheduled_repairs: self.scheduled.len(),
             cast: self.cast.clone(),
             history: self.history.clone(),
         }
@@ -118,11 +120,13 @@ impl Playhead {
 
     /// Returns to a moment unless a command has been applied since, and returns whether it did.
     pub fn go_back(&mut self, bookmark: Bookmark) -> bool {
-        if bookmark.commands != (self.session.applied(), self.scheduled.len()) {
+        if bookmark.applied_commands != self.session.applied() || bookmark.scheduled_repairs != self.scheduled.len() {
             return false;
         }
         self.session.seek(bookmark.time_us);
-        (self.cast, self.history, self.seen_step) = (bookmark.cast, bookmark.history, self.session.step_count());
+        self.cast = bookmark.cast;
+        self.history = bookmark.history;
+        self.seen_step = self.session.step_count();
         true
     }
 
@@ -165,7 +169,7 @@ impl Playhead {
         limits
             .deadline_us
             .saturating_mul(2)
-            .clamp(PATIENCE_SECONDS.0 * self.second_us(), PATIENCE_SECONDS.1 * self.second_us())
+            .clamp(PATIENCE_SECONDS_MIN * self.second_us(), PATIENCE_SECONDS_MAX * self.second_us())
             .max(limits.deadline_us.min(TIME_US_MAX / 60))
     }
 
@@ -173,11 +177,21 @@ impl Playhead {
         self.steps_left == 0
     }
 
-    pub fn apply(&mut self, command: &Value) -> Result<(), Problem> {
-        self.changes += usize::from(self.session.would_change(command)?);
-        self.session.apply(command)?;
+    pub fn apply(&mut self, command: &NamedCommand) -> Result<(), Problem> {
+        self.changes += usize::from(self.would_change(command)?);
+        self.session.execute(command)?;
         self.observe();
         Ok(())
+    }
+
+    /// Fails if the command is invalid.
+    pub fn would_change(&self, command: &NamedCommand) -> Result<bool, Problem> {
+        self.session.resolve(command)?;
+        Ok(self.session.has_effect(command))
+    }
+
+    pub fn request(&mut self, node_id: String, op: NamedOp) -> Result<(), Problem> {
+        self.apply(&NamedCommand::Request { node: node_id, op })
     }
 
     /// Executes one step by hand, and plays until its effects have ended.
@@ -197,8 +211,8 @@ impl Playhead {
         Ok(())
     }
 
-    pub fn apply_if_needed(&mut self, command: &Value) -> Result<(), Problem> {
-        if self.session.would_change(command)? { self.apply(command) } else { Ok(()) }
+    pub fn apply_if_needed(&mut self, command: &NamedCommand) -> Result<(), Problem> {
+        if self.would_change(command)? { self.apply(command) } else { Ok(()) }
     }
 
     pub fn schedule(&mut self, at_us: u64, repair: Repair) {
@@ -208,7 +222,8 @@ impl Playhead {
 
     /// Starts the period that `wait for` looks back on.
     pub fn mark_fault(&mut self) {
-        (self.history.old_notes, self.fault_us) = (self.history.notes.len(), self.now_us());
+        self.history.old_notes = self.history.notes.len();
+        self.fault_us = self.now_us();
         self.cast_before_fault = self.cast.clone();
     }
 
@@ -253,7 +268,7 @@ impl Playhead {
         for (id, act) in std::mem::take(&mut self.caught) {
             self.advance(self.now_us())?;
             if self.session.stage().messages.iter().any(|message| message.id == id) {
-                self.apply(&json!({"do": "message", "id": id, "act": verb_of(act)}))?;
+                self.apply(&NamedCommand::Message { id, act })?;
             }
         }
         Ok(())
@@ -316,6 +331,7 @@ impl Playhead {
             }
             true
         })?;
+
         let is_busy = event_us - start_us > self.patience_us() * 3 / 4;
         let end_us = if is_busy { election_us.max(start_us + BUSY_SECONDS * self.second_us()) } else { event_us };
         self.play_to(end_us + self.second_us())
@@ -324,10 +340,13 @@ impl Playhead {
     /// The time at which the latest command's messages and disk writes end, with those that they cause, and the nodes that they go to.
     /// If it began a client's work, the time includes that, unless only another leader's election ends it.
     pub fn follow_request(&mut self) -> Result<(u64, BTreeSet<MemberId>), Problem> {
-        let mut reached = receivers(self.session.event(self.session.step_count()).as_ref());
-        let (step, start_us) = (self.session.step_count(), self.now_us());
-        let (mut effects, mut due_us, mut end_us) =
-            (BTreeSet::from([step]), last_due_us(self.session.event(step).as_ref()), start_us);
+        let step = self.session.step_count();
+        let request = self.session.event(step);
+        let mut reached = receivers(request.as_ref());
+        let mut due_us = last_due_us(request.as_ref());
+        let mut effects = BTreeSet::from([step]);
+        let mut end_us = self.now_us();
+
         self.look_ahead(|session| {
             let event = session.event(session.step_count());
             let is_effect = event.as_ref().is_some_and(|it| {
@@ -336,10 +355,12 @@ impl Playhead {
             if is_effect {
                 reached.extend(receivers(event.as_ref()));
                 effects.insert(session.step_count());
-                (due_us, end_us) = (due_us.max(last_due_us(event.as_ref())), session.time_us());
+                due_us = due_us.max(last_due_us(event.as_ref()));
+                end_us = session.time_us();
             }
             session.time_us() <= due_us
         })?;
+
         let waiting = waiting_work(&self.session);
         if waiting > 0 {
             let mut cast = self.cast.clone();
@@ -348,11 +369,9 @@ impl Playhead {
                 if has_ended {
                     let leader = cast.leader();
                     cast.update(&session.stage());
-                    end_us = if leader.is_none() || cast.leader() == leader {
-                        end_us.max(session.time_us())
-                    } else {
-                        end_us
-                    };
+                    if leader.is_none() || cast.leader() == leader {
+                        end_us = end_us.max(session.time_us());
+                    }
                 }
                 !has_ended
             })?;
@@ -384,7 +403,7 @@ impl Playhead {
     fn client_behind(&self, event: &Value) -> Option<MemberId> {
         let receipt = if event["what"] == "synced" { &self.session.event(event["cause"].as_u64()?)? } else { event };
         let sender = receipt["message"].as_str()?.split('>').next()?;
-        self.cast.with_id(sender).filter(|_| sender.starts_with('c'))
+        if sender.starts_with('c') { self.cast.with_id(sender) } else { None }
     }
 
     /// Records the notes of the latest steps, and the servers that clients use.
@@ -401,6 +420,7 @@ impl Playhead {
                     receiver.map_or((node, self.client_behind(&event)), |receiver| (receiver, Some(node)));
                 self.history.notes.push(Note { step, name: note.note, node, origin });
             }
+
             self.mark_doomed(node, &event);
             self.cast.members[node].is_used |= event["what"] == "deliver" && !self.cast[node].is_client;
             if self.cast[node].is_client
@@ -409,6 +429,7 @@ impl Playhead {
                 self.cast.members[node].server = self.cast.with_id(only);
             }
         }
+
         if self.seen_step < self.session.step_count() {
             self.history.observe(&self.session, is_answer);
             self.watch();

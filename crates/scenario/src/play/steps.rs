@@ -14,7 +14,8 @@ use crate::story::action::Action;
 use crate::story::{Setup, Shown, Statement, Story};
 
 /// The shortest and the longest time that a step takes to watch, unless its caption takes longer to read.
-const STEP_SECONDS: (f64, f64) = (2.0, 5.0);
+const STEP_SECONDS_MIN: f64 = 2.0;
+const STEP_SECONDS_MAX: f64 = 5.0;
 const CHARS_READ_PER_SECOND: f64 = 17.0;
 
 /// A step whose end is not known yet: a later line may have to wait for something first.
@@ -97,7 +98,7 @@ fn still_warnings(story: &Story, playhead: &Playhead) -> Vec<TourError> {
 fn step(setup: &Setup, performer: &Performer, draft: &Draft, stop: &StepPlan) -> Step {
     let playhead = &performer.playhead;
     let length_us = stop.end_us - stop.start_us;
-    let watch_seconds = (length_us as f64 / playhead.second_us() as f64).clamp(STEP_SECONDS.0, STEP_SECONDS.1);
+    let watch_seconds = (length_us as f64 / playhead.second_us() as f64).clamp(STEP_SECONDS_MIN, STEP_SECONDS_MAX);
     let seconds = watch_seconds.max(draft.caption.chars().count() as f64 / CHARS_READ_PER_SECOND);
     let commands = stop.run.commands[draft.first_command..].iter().map(|it| StepCommand {
         at_us: Some(it.at_us),

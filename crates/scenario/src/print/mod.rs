@@ -115,8 +115,12 @@ pub fn action(action: &Action, cast: &Cast) -> String {
 }
 
 pub fn settings(settings: &Settings) -> String {
-    let assignments = settings.iter().map(|&(param, value)| format!("{} = {}", param.key, setting(param, value)));
-    format!("set {}", assignments.collect::<Vec<_>>().join(", "))
+    format!("set {}", assignments(settings).join(", "))
+}
+
+/// Each setting in the form `w = 2`.
+pub fn assignments(settings: &Settings) -> Vec<String> {
+    settings.iter().map(|&(param, value)| format!("{} = {}", param.key, setting(param, value))).collect()
 }
 
 /// A setting's value. A range with equal ends is one number.

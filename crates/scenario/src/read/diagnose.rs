@@ -4,13 +4,34 @@ use std::ops::Range;
 
 use crate::parse::lines::Line;
 use crate::problem::Problem;
-use crate::report::{Diagnostic, Fix, Severity};
+use crate::report::{Diagnostic, DiagnosticKind, Fix};
 
-pub fn diagnose(line: &Line, severity: Severity, problem: Problem) -> Diagnostic {
-    let place =
-        problem.span.or_else(|| find_word(&line.source, problem.word.as_deref()?)).filter(|_| !line.source.is_empty());
+pub fn diagnose(line: &Line, kind: DiagnosticKind, problem: Problem) -> Diagnostic {
+    let place = place_of(&problem, line);
     let fix = place.clone().zip(problem.replacement).map(|(span, text)| replace(line, span, &text, &text));
-    Diagnostic { severity, line: line.number, columns: place.unwrap_or(line.span.clone()), message: problem.text, fix }
+    let columns = place.unwrap_or(line.span.clone());
+    Diagnostic { severity: kind.severity(), kind, line: line.number, columns, message: problem.text, fix }
+}
+
+pub fn invalid(line: &Line, problem: Problem) -> Diagnostic {
+    diagnose(line, DiagnosticKind::Invalid, problem)
+}
+
+pub fn suspicious(line: &Line, problem: Problem) -> Diagnostic {
+    diagnose(line, DiagnosticKind::Suspicious, problem)
+}
+
+/// The warning for a released phrase, whose fix is the canonical line. `caution` ends the message.
+pub fn outside_grammar(line: &Line, canonical: &str, caution: &str) -> Diagnostic {
+    let problem = Problem::new(format!("this line is outside the grammar, and is read as `{canonical}`{caution}"));
+    diagnose(line, DiagnosticKind::OutsideGrammar, problem.at(line.span.clone()).replaced_by(canonical))
+}
+
+fn place_of(problem: &Problem, line: &Line) -> Option<Range<usize>> {
+    if line.is_generated() {
+        return None;
+    }
+    problem.span.clone().or_else(|| find_word(&line.source, problem.word.as_deref()?))
 }
 
 /// The fix that puts `text` in a place. `label` is the part of it that is new.

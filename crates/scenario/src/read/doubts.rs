@@ -1,10 +1,10 @@
 //! Warnings about text that is read, but may not do what its author expects.
 
-use super::diagnose::{diagnose, replace};
+use super::diagnose::{replace, suspicious};
 use crate::parse::hash_names::Hash;
 use crate::parse::lines::Line;
 use crate::problem::Problem;
-use crate::report::{Diagnostic, Fix, Severity};
+use crate::report::{Diagnostic, Fix};
 use crate::story::cast::Cast;
 use crate::story::{Shown, Statement, Story};
 use crate::words::after;
@@ -31,7 +31,7 @@ pub fn comment(line: &Line, cast: &Cast) -> Option<Diagnostic> {
 
     let text = format!("this `#` completes no name, so it begins a comment, and the line is `{}`", line.action());
     let problem = Problem::new(text).at(offset..line.source.trim_end().len());
-    Some(Diagnostic { fix: Some(fix), ..diagnose(line, Severity::Warning, problem) })
+    Some(Diagnostic { fix: Some(fix), ..suspicious(line, problem) })
 }
 
 /// Warns if the first line's last name may have been meant to end before a comment, as in `raft: A, B #two servers`.
@@ -48,7 +48,7 @@ pub fn comment_in_header(header: &Line) -> Option<Diagnostic> {
     let text = "this `#` is part of a name; put that name in quotes, or begin a comment with `# `";
     let problem = Problem::new(text).at(offset..header.source.trim_end().len());
     let fix = Fix { label: "Make it a comment".to_owned(), ..replace(header, offset..offset + 1, "# ", "") };
-    Some(Diagnostic { fix: Some(fix), ..diagnose(header, Severity::Warning, problem) })
+    Some(Diagnostic { fix: Some(fix), ..suspicious(header, problem) })
 }
 
 fn ends_with_name(statement: &str, cast: &Cast) -> bool {
@@ -79,5 +79,5 @@ pub fn unlisted_clients(story: &Story, lines: &[Line], cast: &Cast) -> Option<Di
         cast.info.id,
         cast.names(&unlisted)
     );
-    Some(diagnose(line, Severity::Warning, Problem::new(text)))
+    Some(suspicious(line, Problem::new(text)))
 }

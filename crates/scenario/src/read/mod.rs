@@ -3,12 +3,13 @@
 pub mod diagnose;
 mod doubts;
 mod given;
+mod interpret;
 mod line;
 pub mod set_up;
 mod sites;
 
 use lab::commands::MessageAct;
-use lab::input::params::Settings;
+use lab::input::params;
 use session::catalog::Catalog;
 use session::run::Run;
 use tours::TourError;
@@ -16,17 +17,17 @@ use tours::TourError;
 use crate::parse::lines::{Line, empty_error};
 use crate::parse::read_lines;
 use crate::problem::Problem;
-use crate::report::{Diagnostic, Severity};
+use crate::report::{Diagnostic, DiagnosticKind, Severity};
 use crate::resolve::scope::Scope;
 use crate::resolve::{implied, stages};
-use crate::story::action::Action;
+use crate::story::action::{Action, Settings};
 use crate::story::cast::Cast;
 use crate::story::hand::Hand;
 use crate::story::{Story, StoryLine};
-use crate::words::{after_any, splits};
 use crate::{frozen, print};
-use diagnose::diagnose;
-pub use line::{GUESSED, by_grammar, scope_of};
+use diagnose::{invalid, suspicious};
+pub use interpret::{by_grammar, settings_of};
+pub use line::scope_of;
 
 /// The line that a receipt implies.
 pub const BY_HAND: &str = "by hand";
@@ -36,7 +37,9 @@ pub struct Reading {
     pub story: Story,
     pub diagnostics: Vec<Diagnostic>,
     /// The settings that the story has implied, such as `anti-entropy = off`.
-    pub implied: Vec<String>,
+    pub implied: Settings,
+    /// Whether a line such as `B receives m1` has implied [`BY_HAND`].
+    pub implies_by_hand: bool,
     /// The first line of the story that could not be read.
     pub first_unread: Option<u32>,
     /// The canonical text of each line, after its number.
@@ -54,15 +57,15 @@ pub fn story(catalog: &Catalog, lines: &[Line]) -> Result<Reading, Vec<Diagnosti
 
 fn read(catalog: &Catalog, lines: &[Line], diagnostics: &mut Vec<Diagnostic>) -> Result<Reading, Diagnostic> {
     let (header, rest) = lines.split_first().ok_or_else(|| Diagnostic::of_error(&empty_error()))?;
-    let in_header = |problem: Problem| diagnose(header, Severity::Error, problem);
+    let in_header = |problem: Problem| invalid(header, problem);
     let (mut builder, mut sources) = set_up::read(catalog, header, rest, diagnostics)?;
 
     // The lines decide some settings, and those may change the nodes that the lines can name.
     let before = builder.setup.run.settings.clone();
     let mut body = read_body(&builder.setup.run, &sources).map_err(in_header)?;
-    let implies_by_hand = orders_receipts(&body.lines, &sources);
+    let implies_by_hand = orders_receipts(&body.lines);
     if implies_by_hand {
-        sources.insert(0, Line { number: header.number, statement: BY_HAND.to_owned(), ..Line::default() });
+        sources.insert(0, Line::generated(header.number, BY_HAND, String::new()));
         body = read_body(&builder.setup.run, &sources).map_err(in_header)?;
     }
     implied::apply(&mut builder, &body.lines).map_err(in_header)?;
@@ -73,11 +76,10 @@ fn read(catalog: &Catalog, lines: &[Line], diagnostics: &mut Vec<Diagnostic>) ->
 
     for (number, warning) in stages::merge(&mut body.lines) {
         let source = sources.iter().find(|source| source.number == number).unwrap_or(header);
-        body.diagnostics.push(diagnose(source, Severity::Warning, warning));
+        body.diagnostics.push(suspicious(source, warning));
     }
-    let mut implied = differences(run, &before);
-    implied.extend(implies_by_hand.then(|| BY_HAND.to_owned()));
-    let starts_cold = !run.settings.state.is_empty() || starts_cold(&body.lines, &sources);
+    let implied = changed_settings(run, &before);
+    let starts_cold = !run.settings.state.is_empty() || starts_cold(&body.lines);
     let story = Story { setup: builder.setup, lines: body.lines, starts_cold };
 
     body.diagnostics.extend(doubts::unlisted_clients(&story, rest, &body.cast));
@@ -92,6 +94,7 @@ fn read(catalog: &Catalog, lines: &[Line], diagnostics: &mut Vec<Diagnostic>) ->
         story,
         diagnostics: body.diagnostics,
         implied,
+        implies_by_hand,
         first_unread: body.first_unread,
         canonical: body.canonical,
     })
@@ -121,7 +124,7 @@ fn read_body(run: &Run, sources: &[Line]) -> Result<Body, Problem> {
     for (source, loose) in sources.iter().zip(&loose) {
         match line::read(&scope, source, loose, &mut body.lines) {
             Ok((line, warning)) => {
-                if warning.as_ref().is_none_or(|warning| !warning.message.contains(GUESSED)) {
+                if warning.as_ref().is_none_or(|warning| !matches!(warning.kind, DiagnosticKind::Guess { .. })) {
                     body.canonical.push((line.number, print::statement(&line.statement, &scope.cast)));
                 }
                 body.diagnostics.extend(warning);
@@ -149,38 +152,29 @@ fn error_of(scope: &Scope, source: &Line, problem: Problem) -> Diagnostic {
         && let Err(problem) = by_grammar(scope, text, offset, &whole.caption)
         && problem.replacement.as_ref().is_some_and(|name| name.contains('#'))
     {
-        return diagnose(&whole, Severity::Error, problem);
+        return invalid(&whole, problem);
     }
-    diagnose(source, Severity::Error, problem)
+    invalid(source, problem)
 }
 
-/// The settings of a run that differ from earlier ones, such as `w = 2`.
-pub fn differences(run: &Run, before: &Settings) -> Vec<String> {
-    let value = |settings: &Settings, param| settings.get(run.variant.overrides, param);
+/// The settings of a run that differ from earlier ones.
+pub fn changed_settings(run: &Run, before: &params::Settings) -> Settings {
+    let value = |settings: &params::Settings, param| settings.get(run.variant.overrides, param);
     let changed = run.entry.info.params.iter().filter(|param| value(&run.settings, param) != value(before, param));
-    changed.map(|param| format!("{} = {}", param.key, print::setting(param, value(&run.settings, param)))).collect()
+    changed.map(|param| (param, value(&run.settings, param))).collect()
 }
 
 /// Whether a story has a line such as `B receives m1`, and nothing else that makes the message wait for it.
-fn orders_receipts(lines: &[StoryLine], sources: &[Line]) -> bool {
-    let is_receipt = |line: &StoryLine| {
-        let has_verb =
-            |source: &Line| source.number == line.number && !splits(&source.statement, " receives ").is_empty();
-        matches!(line.action(), Some(Action::Hand(_))) && sources.iter().any(has_verb)
-    };
+fn orders_receipts(lines: &[StoryLine]) -> bool {
+    let is_receipt = |line: &StoryLine| line.phrasing.is_receipt && matches!(line.action(), Some(Action::Hand(_)));
     let holds =
         |line: &StoryLine| matches!(line.action(), Some(Action::Hand(Hand::Start | Hand::Act(MessageAct::Hold, _))));
     lines.iter().any(is_receipt) && !lines.iter().any(holds)
 }
 
-/// A story whose first action is `elect`, `wait` or `by hand` shows the cluster's start.
-fn starts_cold(lines: &[StoryLine], sources: &[Line]) -> bool {
+fn starts_cold(lines: &[StoryLine]) -> bool {
     let first = lines.iter().find(|line| line.action().is_some_and(|action| !matches!(action, Action::Say(_))));
-    first.is_none_or(|line| {
-        sources.iter().any(|source| {
-            source.number == line.number && after_any(&source.statement, &["elect", "wait", "by hand"]).is_some()
-        })
-    })
+    first.is_none_or(|line| line.phrasing.starts_cold)
 }
 
 /// The canonical statement of each line after the set-up, with its line number.

@@ -1,25 +1,23 @@
 //! Reads the first line and the set-up lines, which together describe the run.
 
-use lab::info::LabInfo;
 use lab::input::given::GivenField;
 use session::catalog::Catalog;
 
-use super::diagnose::diagnose;
+use super::diagnose::{invalid, outside_grammar, suspicious};
 use super::given;
-use super::line::{by_grammar, scope_of};
+use super::interpret::{Origin, SettingsLine, interpret, settings_of};
+use super::line::scope_of;
 use super::sites::Deployment;
 use crate::parse::lines::{DiagramPart, Line};
-use crate::parse::syntax::Statement;
-use crate::parse::token::tokenize;
 use crate::problem::Problem;
-use crate::report::{Diagnostic, Fix, Severity};
+use crate::report::{Diagnostic, Fix};
 use crate::resolve::naming::{self, Group, Members, NodeList, check_list};
 use crate::resolve::set_up::SetupBuilder;
-use crate::resolve::{lab_choice, ring, settings};
-use crate::story::Dialect;
+use crate::resolve::{lab_choice, ring};
 use crate::story::action::{Keys, Settings};
+use crate::story::{Dialect, Keyword};
 use crate::words::{self, after, after_any, plain, skip, splits};
-use crate::{frozen, parse, print};
+use crate::{frozen, print};
 
 /// The words that begin a set-up line.
 const KEYWORDS: &[&str] = &["clients", "servers", "nodes", "variant", "seed", "title", "traffic"];
@@ -31,7 +29,7 @@ pub fn read(
     rest: &[Line],
     diagnostics: &mut Vec<Diagnostic>,
 ) -> Result<(SetupBuilder, Vec<Line>), Diagnostic> {
-    let in_header = |problem| diagnose(header, Severity::Error, problem);
+    let in_header = |problem| invalid(header, problem);
     let choice = lab_choice::choose(catalog, header, rest).map_err(in_header)?;
     let builder = SetupBuilder::new(&choice, header.number).map_err(in_header)?;
     let mut reader = Reader {
@@ -53,45 +51,20 @@ pub fn read(
             continue;
         }
         if let Err(problem) = reader.read_line(line) {
-            reader.diagnostics.push(diagnose(line, Severity::Error, problem));
+            reader.diagnostics.push(invalid(line, problem));
         }
     }
 
     // Without its nodes, every later line would be wrong too.
     let Reader { mut builder, story, given, .. } = reader;
     let at = |number| rest.iter().find(|line| line.number == number && line.number != header.number).unwrap_or(header);
+    let error = |(number, problem)| invalid(at(number), problem);
     let mut warnings = Vec::new();
-    deployment
-        .apply(&mut builder, &mut warnings)
-        .map_err(|(number, problem)| diagnose(at(number), Severity::Error, problem))?;
-    let about_nodes = builder
-        .place_nodes()
-        .map_err(|(number, problem)| diagnose(at(number), Severity::Error, in_terms_of(header, problem)))?;
-    warnings.extend(about_nodes);
-    diagnostics.extend(warnings.into_iter().map(|(number, warning)| diagnose(at(number), Severity::Warning, warning)));
-    given::apply(&mut builder.setup, &given)
-        .map_err(|(number, problem)| diagnose(at(number), Severity::Error, problem))?;
+    deployment.apply(&mut builder, &mut warnings).map_err(error)?;
+    warnings.extend(builder.place_nodes().map_err(error)?);
+    diagnostics.extend(warnings.into_iter().map(|(number, warning)| suspicious(at(number), warning)));
+    given::apply(&mut builder.setup, &given).map_err(error)?;
     Ok((builder, story))
-}
-
-/// A diagram has participants, not servers.
-fn in_terms_of(header: &Line, mut problem: Problem) -> Problem {
-    if header.diagram.is_some() {
-        problem.text = problem.text.replace("clocks has", "a diagram here has").replace(" servers", " participants");
-    }
-    problem
-}
-
-/// The settings of a line, and whether it is in the grammar.
-pub fn settings_of(info: &'static LabInfo, line: &Line) -> Option<(Settings, bool)> {
-    let by_grammar = || {
-        let tokens = tokenize(line.written().0, 0).ok()?;
-        let Statement::Steps(steps) = parse::statement(&tokens).ok()? else { return None };
-        let [step] = &steps[..] else { return None };
-        settings::of_action(info, step.common.as_ref()?.as_ref().ok()?)?.ok().filter(|_| step.timing.is_none())
-    };
-    line.check_length().ok()?;
-    by_grammar().map(|it| (it, true)).or_else(|| Some((frozen::settings::statement(info, line.action())?.ok()?, false)))
 }
 
 struct Reader<'a> {
@@ -108,7 +81,7 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     fn warn(&mut self, line: &Line, problem: Problem) {
-        self.diagnostics.push(diagnose(line, Severity::Warning, problem));
+        self.diagnostics.push(suspicious(line, problem));
     }
 
     /// Warns if an earlier set-up line has given the same thing its value.
@@ -138,13 +111,14 @@ impl Reader<'_> {
         let text =
             format!("{}\n{}say: {}", &line.source[..line.span.end], &line.source[..line.span.start], line.caption);
         let fix = Fix { label: "Move it to a “say” line".to_owned(), text };
-        self.diagnostics.push(Diagnostic { fix: Some(fix), ..diagnose(line, Severity::Warning, problem) });
+        self.diagnostics.push(Diagnostic { fix: Some(fix), ..suspicious(line, problem) });
     }
 
     fn read_header(&mut self, header: &Line) -> Result<(), Problem> {
         if let Some(DiagramPart::Participants(names)) = &header.diagram {
             let members = if names.is_empty() { Members::Count(0) } else { Members::Names(names.clone()) };
-            return self.builder.add_list(NodeList { line: header.number, group: Group::Servers, members });
+            let list = NodeList { line: header.number, group: Group::Servers, members, is_diagram: true };
+            return self.builder.add_list(list);
         }
 
         // `quorum: A, B, C (W=1, R=1)`
@@ -163,12 +137,12 @@ impl Reader<'_> {
     fn read_list(&mut self, line: &Line, group: Group, list: &str) -> Result<(), Problem> {
         check_list(list)?;
         let (first, rest) = list.split_once(' ').unwrap_or((list, ""));
-        let members = match first.parse().ok().filter(|_| !rest.contains([',', '>'])) {
-            Some(count) => {
+        let members = match first.parse() {
+            Ok(count) if !rest.contains([',', '>']) => {
                 self.read_after_count(line, rest);
                 Members::Count(count)
             }
-            None => {
+            _ => {
                 // An arrow separates names too, except in quotes.
                 let pieces = list
                     .split('"')
@@ -178,7 +152,7 @@ impl Reader<'_> {
                 Members::Names(words::items(&list).into_iter().map(str::to_owned).collect())
             }
         };
-        self.builder.add_list(NodeList { line: line.number, group, members })
+        self.builder.add_list(NodeList { line: line.number, group, members, is_diagram: false })
     }
 
     /// Reads the words after the number in `5 servers with pre-vote`.
@@ -223,7 +197,9 @@ impl Reader<'_> {
             }
         }
 
-        if let Some(field) = given::field_of(info, line).filter(|_| !self.has_story_begun) {
+        if !self.has_story_begun
+            && let Some(field) = given::field_of(info, line)
+        {
             line.check_length().map_err(|error| Problem::new(error.problem))?;
             if field.key == given::CHANNELS {
                 self.check_no_caption(line);
@@ -231,9 +207,9 @@ impl Reader<'_> {
             self.given.push((field, line.clone()));
             return Ok(());
         }
-        if let Some((settings, is_canonical)) = settings_of(info, line) {
+        if let Some(SettingsLine { settings, is_in_grammar }) = settings_of(info, line) {
             if !self.has_story_begun {
-                self.choose(line, &settings, is_canonical);
+                self.choose(line, &settings, is_in_grammar);
             }
             // With a caption, it is a step too.
             return if self.has_story_begun || !line.caption.is_empty() {
@@ -251,7 +227,7 @@ impl Reader<'_> {
             }
             return self.read_list(line, Group::Role(kind), &list);
         }
-        self.add_to_story(line, after(line.action(), "say").is_none())
+        self.add_to_story(line, line.phrasing.keyword != Some(Keyword::Say))
     }
 
     fn add_keys(&mut self, line: &Line, keys: Keys) -> Result<(), Problem> {
@@ -268,22 +244,20 @@ impl Reader<'_> {
         Ok(())
     }
 
-    fn choose(&mut self, line: &Line, settings: &Settings, is_canonical: bool) {
+    fn choose(&mut self, line: &Line, settings: &Settings, is_in_grammar: bool) {
         self.builder.choose(settings);
         if line.caption.is_empty() {
             for (param, _) in settings {
                 self.assign(line, param.key);
             }
         }
-        if !is_canonical && line.caption.is_empty() {
-            let canonical = print::settings(settings);
-            let problem = Problem::new(format!("this line is outside the grammar, and is read as `{canonical}`"));
-            self.warn(line, problem.at(line.span.clone()).replaced_by(canonical));
+        if !is_in_grammar && line.caption.is_empty() {
+            self.diagnostics.push(outside_grammar(line, &print::settings(settings), ""));
         }
         if !self.story.is_empty() && settings.iter().all(|(param, _)| param.live) {
             let problem = Problem::new("this setting holds from the start, because no action comes before it");
             let fix = Fix { label: "Add “wait 1s” above".to_owned(), text: format!("wait 1s\n{}", line.source) };
-            self.diagnostics.push(Diagnostic { fix: Some(fix), ..diagnose(line, Severity::Warning, problem) });
+            self.diagnostics.push(Diagnostic { fix: Some(fix), ..suspicious(line, problem) });
         }
     }
 
@@ -326,25 +300,30 @@ impl Reader<'_> {
         if self.has_story_begun || line.diagram.is_some() || line.check_length().is_err() {
             return None;
         }
-        let found = naming::kinds(&self.builder.setup.run).ok()?.into_iter().find_map(|kind| {
-            let list = match after(&line.statement, &naming::plural(&kind)) {
-                Some(list) if !list.is_empty() => list.to_owned(),
-                _ => after_any(&line.statement, &[&naming::plural(&kind), &kind])
-                    .filter(|rest| rest.is_empty())
-                    .map(|_| plain(&line.caption))?,
-            };
-            (!list.is_empty()).then_some((kind, list))
-        })?;
 
-        // `participants are prepared` is no list.
+        for kind in naming::kinds(&self.builder.setup.run).ok()? {
+            let list = match after(&line.statement, &naming::plural(&kind)) {
+                Some("") => plain(&line.caption),
+                // `participants are prepared` is no list.
+                Some(rest) if rest.starts_with(char::is_lowercase) && self.is_story_line(line) => return None,
+                Some(list) => list.to_owned(),
+                None if after(&line.statement, &kind) == Some("") => plain(&line.caption),
+                None => continue,
+            };
+            if !list.is_empty() {
+                return Some((kind, list));
+            }
+        }
+        None
+    }
+
+    /// Whether a line has a meaning in the story, with the nodes so far. A line about messages does not count.
+    fn is_story_line(&self, line: &Line) -> bool {
         let mut builder = self.builder.clone();
-        let scope = builder.place_nodes().ok().and_then(|_| scope_of(&builder.setup.run).ok());
-        let is_action = after_any(&line.statement, &[&naming::plural(&found.0)])
-            .is_some_and(|rest| rest.starts_with(char::is_lowercase))
-            && scope.is_some_and(|scope| {
-                by_grammar(&scope, line.written().0, 0, &line.caption).is_ok()
-                    || frozen::statement(&scope, line.action(), &line.caption).is_ok()
-            });
-        (!is_action).then_some(found)
+        if builder.place_nodes().is_err() {
+            return false;
+        }
+        let Ok(scope) = scope_of(&builder.setup.run) else { return false };
+        matches!(interpret(&scope, line, line.action()), Ok((_, Origin::Grammar | Origin::Released(_))))
     }
 }

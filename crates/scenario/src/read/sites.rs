@@ -78,7 +78,7 @@ impl Deployment {
 
         if sites.is_empty() {
             let line = listed.map_or(first.number, |list| list.line);
-            let list = NodeList { line, group: Group::Servers, members: Members::Names(names) };
+            let list = NodeList { line, group: Group::Servers, members: Members::Names(names), is_diagram: false };
             return builder.add_list(list).map_err(at(first));
         }
         if let Some(clients) = builder.take_list(&Group::Clients) {

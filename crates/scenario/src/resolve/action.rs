@@ -122,8 +122,10 @@ fn untimed(scope: &Scope, step: &Step<'_>, caption: &str) -> Result<Action, Prob
 /// `Ann proposes tea with ballot 7`
 fn with_ballot(scope: &Scope, words: Words<'_>) -> Option<Result<Action, Problem>> {
     let [proposal @ .., with, ballot, number] = words else { return None };
-    let param = scope.info.params.iter().find(|param| param.key == BALLOT_KEY);
-    let param = param.filter(|_| with.is(&["with"]) && ballot.is(&["ballot"]))?;
+    if !with.is(&["with"]) || !ballot.is(&["ballot"]) {
+        return None;
+    }
+    let param = scope.info.params.iter().find(|param| param.key == BALLOT_KEY)?;
 
     let Some(round) = number.text.parse().ok().filter(|round| (1..=param.max).contains(round)) else {
         return Some(
@@ -141,7 +143,10 @@ fn with_ballot(scope: &Scope, words: Words<'_>) -> Option<Result<Action, Problem
 
 /// `add D to Dublin`
 fn addition_to_site(scope: &Scope, words: Words<'_>) -> Option<Result<Action, Problem>> {
-    let at = words.iter().position(|word| word.is(&["to", "in"])).filter(|_| !scope.cast.sites.is_empty())?;
+    if scope.cast.sites.is_empty() {
+        return None;
+    }
+    let at = words.iter().position(|word| word.is(&["to", "in"]))?;
     let (addition, place) = (&words[..at], &words[at + 1..]);
     let names = match parse::common(addition)?.ok()? {
         syntax::Action::AddSome(count, noun) if noun.is(&["server", "servers", "node", "nodes"]) => unnamed(count),
@@ -242,10 +247,9 @@ pub fn recover(nodes: Nodes) -> Action {
 }
 
 fn on_nodes(scope: &Scope, verb: NodeVerb, list: &List<'_>) -> Result<Action, Problem> {
-    let picked = || {
-        scope
-            .nodes(list)
-            .or_else(|problem| scope.some_of_group(&text(list[0])).filter(|_| list.len() == 1).ok_or(problem))
+    let picked = || match scope.nodes(list) {
+        Err(problem) if list.len() == 1 => scope.some_of_group(&text(list[0])).ok_or(problem),
+        nodes => nodes,
     };
     Ok(match verb {
         NodeVerb::Crash => Action::Crash(picked()?),
@@ -286,7 +290,8 @@ fn unknown_action(scope: &Scope, words: Words<'_>) -> Problem {
     }
     let verb_at = (1..words.len()).find(|&at| Request::with_verb(info, &text(&words[at..]), None).is_some());
     let rest = subject.map_or(words, |(_, rest)| rest);
-    if let Some(at) = verb_at.filter(|_| rest.len() == words.len())
+    if rest.len() == words.len()
+        && let Some(at) = verb_at
         && let Err(problem) = scope.node(&words[..at])
         && problem.replacement.is_some()
     {

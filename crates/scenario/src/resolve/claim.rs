@@ -48,8 +48,8 @@ fn term(scope: &Scope, term: &Term<'_>) -> Result<Claim, Problem> {
     let has_copula = words.iter().any(|token| token.is(&["is", "are"]));
     let is_about_request = term.forms.iter().any(|form| matches!(form, Form::Request { .. }));
     let is_declared = scope.info.scenario.events.iter().any(|(list, _)| is_listed(list, &text(words)));
-    if let Some(event) =
-        counter::declared_event(scope, words).filter(|_| is_declared || !has_copula && !is_about_request)
+    if (is_declared || !has_copula && !is_about_request)
+        && let Some(event) = counter::declared_event(scope, words)
     {
         return Ok(Claim::Event(event, Bound::SOME));
     }
@@ -62,9 +62,9 @@ fn term(scope: &Scope, term: &Term<'_>) -> Result<Claim, Problem> {
         return Ok(claim);
     }
 
-    let plain = || {
-        let note = counter::note(scope, words).filter(|_| !has_copula).map(|note| Claim::Event(note, Bound::SOME));
-        note.or_else(|| counter::event_at_nodes(scope, words, Bound::SOME)).map(Ok)
+    let plain = || match counter::note(scope, words) {
+        Some(note) if !has_copula => Some(Ok(Claim::Event(note, Bound::SOME))),
+        _ => counter::event_at_nodes(scope, words, Bound::SOME).map(Ok),
     };
     let forms = term.forms.iter().filter_map(|it| form(scope, it, words));
     let readings = forms.chain(node_claim::with_lab_verb(scope, words)).chain(ring::moves(scope, None, words).map(Ok));
@@ -153,8 +153,10 @@ fn form(scope: &Scope, form: &Form<'_>, words: Words<'_>) -> Option<Result<Claim
         Form::Vector(..) | Form::Order(..) => return None,
         Form::Compare(name, bound) => {
             let is_id = scope.metrics.contains(&text(name).as_str());
-            let by_id = counter::metric(scope, name, *bound).filter(|_| is_id && words[name.len()].is(&["=", "is"]));
-            by_id.map_or_else(|| counter::counted(scope, name, *bound), Ok)
+            match counter::metric(scope, name, *bound) {
+                Some(claim) if is_id && words[name.len()].is(&["=", "is"]) => Ok(claim),
+                _ => counter::counted(scope, name, *bound),
+            }
         }
         Form::Count(bound, counted) => count(scope, *bound, counted),
         Form::Is(subject, verb, state) => node_claim::is(scope, subject, *verb, state),
@@ -201,9 +203,9 @@ fn count(scope: &Scope, bound: Bound, words: Words<'_>) -> Result<Claim, Problem
     if let Some(claim) = ring::moves(scope, Some(bound), words) {
         return Ok(claim);
     }
-    match keyword(scope, words).filter(|_| bound == Bound::NONE) {
-        Some(claim) => Ok(claim?.at_any_time().negated()),
-        None => counter::counted(scope, words, bound),
+    match keyword(scope, words) {
+        Some(claim) if bound == Bound::NONE => Ok(claim?.at_any_time().negated()),
+        _ => counter::counted(scope, words, bound),
     }
 }
 

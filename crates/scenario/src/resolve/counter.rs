@@ -62,20 +62,26 @@ pub fn metric(scope: &Scope, words: Words<'_>, bound: Bound) -> Option<Claim> {
 
 /// `3 requests rejected`, `Bank charged twice`, `p99 under 200ms`.
 pub fn counted(scope: &Scope, words: Words<'_>, bound: Bound) -> Result<Claim, Problem> {
-    let event = |find: fn(&Scope, Words<'_>) -> Option<Word>| {
-        find(scope, words).filter(|_| bound.unit == Unit::Count).map(|event| Claim::Event(event, bound))
-    };
-    let found = units_of_work(scope, words, bound)
-        .or_else(|| event(declared_event))
+    if bound.unit != Unit::Count {
+        return metric(scope, words, bound).ok_or_else(|| unknown(scope, words, bound));
+    }
+
+    let occurs = |event| Claim::Event(event, bound);
+    units_of_work(scope, words, bound)
+        .or_else(|| declared_event(scope, words).map(occurs))
         .or_else(|| metric(scope, words, bound))
-        .or_else(|| event(note));
-    found.or_else(|| event_at_nodes(scope, words, bound)).ok_or_else(|| unknown(scope, words, bound))
+        .or_else(|| note(scope, words).map(occurs))
+        .or_else(|| event_at_nodes(scope, words, bound))
+        .ok_or_else(|| unknown(scope, words, bound))
 }
 
 /// `4 jobs are done`, where a metric counts the jobs. The event of that name also occurs for a job that is done again.
 fn units_of_work(scope: &Scope, words: Words<'_>, bound: Bound) -> Option<Claim> {
-    let noun = words.first().filter(|_| words.len() > 1 && bound.unit == Unit::Count)?.text.trim_end_matches('s');
-    let event = declared_event(scope, words).filter(|_| is_listed(scope.info.scenario.nouns, noun))?;
+    let [noun, _, ..] = words else { return None };
+    if !is_listed(scope.info.scenario.nouns, noun.text.trim_end_matches('s')) {
+        return None;
+    }
+    let event = declared_event(scope, words)?;
     // The event's own name may begin with the noun: `lease expires`.
     let id = scope.metrics.iter().copied().find(|id| *id == event.meaning && text(words) != event.text)?;
     Some(Claim::Metric { id, factor: 1, bound })
@@ -83,9 +89,11 @@ fn units_of_work(scope: &Scope, words: Words<'_>, bound: Bound) -> Option<Claim>
 
 /// `A steps down`, `any follower votes` or `rejected at A`.
 pub fn event_at_nodes(scope: &Scope, words: Words<'_>, bound: Bound) -> Option<Claim> {
+    if bound.unit != Unit::Count {
+        return None;
+    }
     let claim = |nodes: Words<'_>, event: Words<'_>| {
-        let event =
-            declared_event(scope, event).or_else(|| note(scope, event)).filter(|_| bound.unit == Unit::Count)?;
+        let event = declared_event(scope, event).or_else(|| note(scope, event))?;
         let (quantifier, nodes) = quantified_nodes(scope, nodes)?;
         Some(Claim::Node(NodeClaim { quantifier, ..NodeClaim::new(nodes, NodeTest::Event(event, bound)) }))
     };
@@ -117,8 +125,10 @@ fn unknown(scope: &Scope, words: Words<'_>, bound: Bound) -> Problem {
         .filter_map(|id| endings(bound.unit).iter().find_map(|(ending, _)| id.strip_suffix(ending)));
     let mut known: Vec<&str> = metrics.collect();
     if bound.unit == Unit::Count {
-        let claims = scope.lab_claims.iter().map(|(words, _)| words::first(words)).filter(|_| bound == Bound::NONE);
-        known.splice(0..0, claims.chain(events));
+        known.splice(0..0, events);
+        if bound == Bound::NONE {
+            known.splice(0..0, scope.lab_claims.iter().map(|(words, _)| words::first(words)));
+        }
     }
     let known: Vec<_> =
         known.iter().enumerate().filter(|&(at, it)| !known[..at].contains(it)).map(|(_, it)| *it).collect();

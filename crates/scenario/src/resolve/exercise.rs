@@ -24,8 +24,11 @@ pub fn clock_named(text: &str) -> Option<Part> {
 
 /// The clocks that a `show` line asks for, if it is about clocks.
 pub fn shown_clocks(scope: &Scope, list: &List<'_>) -> Option<Vec<Part>> {
+    if scope.dialect != Dialect::Clocks {
+        return None;
+    }
     let names = list.iter().map(|words| text(words)).filter(|name| !name.eq_ignore_ascii_case("none"));
-    names.map(|name| clock_named(&name)).collect::<Option<_>>().filter(|_| scope.dialect == Dialect::Clocks)
+    names.map(|name| clock_named(&name)).collect()
 }
 
 pub fn process(scope: &Scope, name: &str) -> Result<MemberId, Problem> {

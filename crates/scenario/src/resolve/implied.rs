@@ -62,7 +62,7 @@ fn apply_phrases(builder: &mut SetupBuilder, requests: &[&Request]) -> Result<()
         if builder.chosen.contains(&key) || has_own_requests && builder.info.scenario.traffic.contains(&key) {
             continue;
         }
-        if let Some((_, other)) = implied.iter().find(|it| it.0 == key && it.1 != value) {
+        if let Some((_, other)) = implied.iter().find(|&&(known, other)| known == key && other != value) {
             return Err(Problem::new(format!(
                 "one line needs {key} = {other}, and another {key} = {value}; keep to one"
             )));
@@ -75,8 +75,10 @@ fn apply_phrases(builder: &mut SetupBuilder, requests: &[&Request]) -> Result<()
 
 fn apply_majorities(builder: &mut SetupBuilder) -> Result<(), Problem> {
     let (run, info) = (&mut builder.setup.run, builder.info);
-    let size = info.params.iter().find(|param| param.key == info.scenario.size);
-    let Some(size) = size.filter(|_| !info.scenario.majorities.is_empty()) else { return Ok(()) };
+    if info.scenario.majorities.is_empty() {
+        return Ok(());
+    }
+    let Some(size) = info.params.iter().find(|param| param.key == info.scenario.size) else { return Ok(()) };
     let size = u64::from(run.config().count(size));
 
     let others = match Cast::of(run)?.servers().count() as u64 {

@@ -31,6 +31,8 @@ pub struct NodeList {
     pub line: u32,
     pub group: Group,
     pub members: Members,
+    /// Whether these are the participants of a Mermaid diagram.
+    pub is_diagram: bool,
 }
 
 impl Group {
@@ -101,9 +103,10 @@ fn is_named(run: &Run, id: &str) -> bool {
 }
 
 /// Sets the number of a group's nodes, and their names. It returns warnings.
-pub fn arrange(run: &mut Run, NodeList { group, members, .. }: &NodeList) -> Result<Vec<Problem>, Problem> {
-    let all = match members {
-        Members::Count(count) => return resize(run, group, *count, &[]).map(|()| Vec::new()),
+pub fn arrange(run: &mut Run, list: &NodeList) -> Result<Vec<Problem>, Problem> {
+    let group = &list.group;
+    let all = match &list.members {
+        Members::Count(count) => return resize(run, list, *count, &[]).map(|()| Vec::new()),
         Members::Names(names) => names,
     };
     if let Some((_, name)) = all.iter().enumerate().find(|&(index, name)| all[..index].contains(name)) {
@@ -117,7 +120,7 @@ pub fn arrange(run: &mut Run, NodeList { group, members, .. }: &NodeList) -> Res
     if !names.is_empty() {
         // Servers that a line with a role has named come on top.
         let placed = group.members(run)?.iter().filter(|it| *group == Group::Servers && is_named(run, &it.id)).count();
-        resize(run, group, placed + names.len(), &names)?;
+        resize(run, list, placed + names.len(), &names)?;
     }
     let mut warnings = Vec::new();
     if *group == Group::Servers {
@@ -173,6 +176,7 @@ fn take_special<'a>(run: &Run, names: &mut Vec<&'a str>) -> Result<Vec<(String, 
     let is_free = |given: &[(String, &str)], id: &str| given.iter().all(|(taken, _)| taken != id) && !is_named(run, id);
     let is_resizable = info.params.iter().any(|param| param.key == info.scenario.size);
     let all = names.clone();
+
     // In a list of all of a caller's services, the lab's own name for one is that service. A shorter list begins with
     // the first, to which requests go by default.
     let first = info.scenario.named_first;
@@ -186,9 +190,11 @@ fn take_special<'a>(run: &Run, names: &mut Vec<&'a str>) -> Result<Vec<(String, 
         given.extend(found.map(|it| (it.id.clone(), *name)));
         found.is_none()
     });
+
     if !first.is_empty() && is_free(&given, first) && all.len() > 1 && names.first() == all.first() {
         given.push((first.to_owned(), names.remove(0)));
     }
+
     // With more names than servers, the first ones are for the infrastructure or a client.
     if !is_resizable {
         let room = cast.members.iter().filter(|it| it.takes_name && is_free(&given, &it.id)).count();
@@ -207,11 +213,12 @@ fn take_special<'a>(run: &Run, names: &mut Vec<&'a str>) -> Result<Vec<(String, 
 
 /// The setting of which one more gives one more node of a kind, such as `replicas` for brokers.
 pub fn size_param(run: &Run, group: &Group) -> Option<&'static ParamInfo> {
+    let Group::Role(_) = group else { return None };
     let count = |run: &Run| {
         let cast = Cast::of(&Run { custom_names: CustomNames::default(), ..run.clone() }).ok()?;
         Some(cast.members.iter().filter(|it| group.has(it)).count())
     };
-    let size = count(run).filter(|_| matches!(group, Group::Role(_)))?;
+    let size = count(run)?;
     run.entry.info.params.iter().filter(|param| !param.live && param.kind() == "number").find(|param| {
         let (mut changed, value) = (run.clone(), run.settings.get(run.variant.overrides, param).low);
         let is_growing = value < param.max;
@@ -223,8 +230,11 @@ pub fn size_param(run: &Run, group: &Group) -> Option<&'static ParamInfo> {
 }
 
 /// Gives a group `count` nodes if a setting can.
-fn resize(run: &mut Run, group: &Group, count: usize, names: &[&str]) -> Result<(), Problem> {
-    let (info, members, noun) = (run.entry.info, group.members(run)?, group.plural());
+fn resize(run: &mut Run, list: &NodeList, count: usize, names: &[&str]) -> Result<(), Problem> {
+    let info = run.entry.info;
+    let group = &list.group;
+    let noun = group.plural();
+    let members = group.members(run)?;
     let size = members.len();
     let is_servers = *group == Group::Servers
         || *group != Group::Clients
@@ -233,7 +243,8 @@ fn resize(run: &mut Run, group: &Group, count: usize, names: &[&str]) -> Result<
             && size == Cast::of(run)?.servers().count();
     let key = if is_servers { info.scenario.size.to_owned() } else { kebab(&noun) };
     let named = info.params.iter().find(|param| param.key == key);
-    let Some(param) = named.or_else(|| size_param(run, group).filter(|_| count != size)) else {
+
+    let Some(param) = named.or_else(|| if count == size { None } else { size_param(run, group) }) else {
         if count > size || names.is_empty() && count != size {
             return Err(Problem::new(match Cast::of(run)?.members.len() {
                 1 => format!("{} runs on one machine, and its threads and workers take no names", info.id),
@@ -250,7 +261,8 @@ fn resize(run: &mut Run, group: &Group, count: usize, names: &[&str]) -> Result<
     let (min, max) = (param.min + fixed, param.max + fixed);
     if !(min..=max).contains(&(count as u64)) {
         let hint = if matches!(names, [name] if name.contains(' ')) { "; separate names with commas" } else { "" };
-        return Err(Problem::new(format!("{} has {min} to {max} {noun}, not {count}{hint}", info.id)));
+        let (owner, noun) = if list.is_diagram { ("a diagram here", "participants") } else { (info.id, noun.as_str()) };
+        return Err(Problem::new(format!("{owner} has {min} to {max} {noun}, not {count}{hint}")));
     }
     run.settings.put(param, Setting::number(count as u64 - fixed));
     Ok(())

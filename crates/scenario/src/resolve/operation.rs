@@ -26,7 +26,7 @@ pub fn action(scope: &Scope, words: Words<'_>) -> Option<Result<Action, Problem>
         from_verb(scope, Some(&subject), &words[at..])
     });
     // A ring has its own lines for the operations without a subject.
-    let without = from_verb(scope, None, words).filter(|_| scope.dialect != Dialect::Ring);
+    let without = if scope.dialect == Dialect::Ring { None } else { from_verb(scope, None, words) };
     with_subject.chain(without).reduce(first_valid)
 }
 
@@ -245,7 +245,7 @@ fn datum(request: &Request, words: Words<'_>) -> Result<Datum, Problem> {
 /// Gives each node, number and text to the first free argument of its type: `10 from Alice to Bob`.
 fn fill_arguments(scope: &Scope, request: &mut Request, mut words: Words<'_>) -> Result<(), Problem> {
     let (all, args) = (words, request.op.args);
-    let mut nodes: Vec<Node> = request.subject.iter().filter(|_| request.is_subject_argument).cloned().collect();
+    let mut nodes = if request.is_subject_argument { request.subject.as_slice().to_vec() } else { Vec::new() };
     let has_list = args.iter().any(|arg| matches!(arg.kind, ArgKind::Nodes(..)));
 
     while let [first, others @ ..] = words {
@@ -253,7 +253,7 @@ fn fill_arguments(scope: &Scope, request: &mut Request, mut words: Words<'_>) ->
             words = others;
         }
         let has_room = has_list || nodes.len() < args.iter().filter(|arg| is_node(arg)).count();
-        if let Some((node, rest)) = scope.leading_node(words).filter(|_| has_room) {
+        if has_room && let Some((node, rest)) = scope.leading_node(words) {
             // `to B from A` has the same order as `from A to B`.
             let is_source = first.is(&["from"]) && !request.is_subject_argument;
             nodes.insert(if is_source { 0 } else { nodes.len() }, node);
@@ -272,7 +272,9 @@ fn fill_value(scope: &Scope, request: &mut Request, words: Words<'_>, has_room_f
     let free =
         |fits: fn(ArgKind) -> bool| (0..args.len()).find(|&at| request.arguments[at].is_none() && fits(args[at].kind));
 
-    if let Some(index) = free(|kind| matches!(kind, ArgKind::Number(..))).filter(|_| token.kind == TokenKind::Word) {
+    if token.kind == TokenKind::Word
+        && let Some(index) = free(|kind| matches!(kind, ArgKind::Number(..)))
+    {
         let time_ms = words::duration(&token.text)
             .filter(|us| request.default(index).ends_with("ms") && us.is_multiple_of(1_000));
         if let Some(value) = token.text.parse().ok().or(time_ms.map(|us| (us / 1_000) as i64)) {

@@ -106,8 +106,10 @@ pub fn check_keys(keys: &Keys, info: &LabInfo) -> Result<(), Problem> {
 
 /// `3 keys moved`, `only B's keys moved`, `user:1 moved to D`, `user:1 stayed`. `amount` stands before the words.
 pub fn moves(scope: &Scope, amount: Option<Bound>, words: Words<'_>) -> Option<Claim> {
-    let at =
-        words.iter().position(|token| token.is(&["moved", "stayed"])).filter(|_| scope.dialect == Dialect::Ring)?;
+    if scope.dialect != Dialect::Ring {
+        return None;
+    }
+    let at = words.iter().position(|token| token.is(&["moved", "stayed"]))?;
     let target = match &words[at + 1..] {
         [] => None,
         rest => Some(scope.find(after(&text(rest), "to")?).ok()?),

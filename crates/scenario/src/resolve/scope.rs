@@ -183,7 +183,9 @@ impl Scope {
         }
         let key =
             after(bare, "owner of").filter(|key| !key.is_empty() && (!key.contains(' ') || unquoted(key) != *key));
-        if let Some(key) = key.filter(|_| self.dialect == Dialect::Ring) {
+        if self.dialect == Dialect::Ring
+            && let Some(key) = key
+        {
             return Ok(Node::Owner(unquoted(key).to_owned()));
         }
 

@@ -136,11 +136,11 @@ impl SetupBuilder {
     fn set_rate(&mut self, text: &str) -> Result<(), Problem> {
         let (rate, unit) = text.split_at(text.find(|it: char| !it.is_ascii_digit()).unwrap_or(text.len()));
         let is_rate = unit.is_empty() || ["ps", "/s", "per second"].iter().any(|end| unit.ends_with(end));
-        let Some(param) = find_param(self.info, "arrivals-per-s").filter(|_| is_rate) else {
-            return Err(Problem::new("write `traffic` alone to start the lab's background traffic"));
-        };
-        self.chosen.push(param.key);
-        Ok(self.setup.run.settings.set(self.info.params, param.key, rate)?)
+        if is_rate && let Some(param) = find_param(self.info, "arrivals-per-s") {
+            self.chosen.push(param.key);
+            return Ok(self.setup.run.settings.set(self.info.params, param.key, rate)?);
+        }
+        Err(Problem::new("write `traffic` alone to start the lab's background traffic"))
     }
 
     pub fn start_traffic(&mut self, rate: &str) -> Result<(), Problem> {

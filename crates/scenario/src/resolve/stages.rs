@@ -12,7 +12,7 @@ pub fn merge(lines: &mut [StoryLine]) -> Vec<(u32, Problem)> {
     for index in 0..lines.len() {
         let Some(request) = request_of(&lines[index]).cloned() else { continue };
         let is_stage = last_op.replace(request.phrase.op) == Some(request.phrase.op) && request.phrase.is_outcome;
-        if let Some(midpoint) = request.midpoint.clone().filter(|_| is_stage) {
+        if is_stage && let Some(midpoint) = request.midpoint.clone() {
             lines[index].statement = Statement::Act(Action::WaitFor(midpoint));
             continue;
         }

@@ -275,9 +275,13 @@ impl Cast {
 
     /// Finds the node that `N28` or `Node 28` means, however its name writes the number.
     fn with_identifier(&self, text: &str) -> Option<MemberId> {
-        let number = number_in(text).filter(|_| self.is_identifier(text))?;
+        if !self.is_identifier(text) {
+            return None;
+        }
+        let number = number_in(text)?;
         let mut nodes = (0..self.members.len()).filter(|&node| number_in(&self[node].name) == Some(number));
-        nodes.next().filter(|_| nodes.next().is_none())
+        let first = nodes.next()?;
+        nodes.next().is_none().then_some(first)
     }
 
     /// Whether a new node cannot have this name. Where `N5` is the node with that identifier, it is not the id n5.

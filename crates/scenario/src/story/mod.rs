@@ -66,6 +66,26 @@ pub struct StoryLine {
     pub caption: String,
     /// The line's own words, if they are a sentence.
     pub sentence: Option<String>,
+    pub phrasing: Phrasing,
+}
+
+/// The facts about a line's wording that matter beyond its [`Statement`]. They hold for released phrases too.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Phrasing {
+    pub keyword: Option<Keyword>,
+    /// Whether it begins with `elect`, `wait` or `by hand`. As the first action, such a line shows the cluster's start.
+    pub starts_cold: bool,
+    /// Whether it has the form `B receives m1`, as opposed to `deliver m1 to B`.
+    pub is_receipt: bool,
+}
+
+/// The first word of a line.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Keyword {
+    Expect,
+    Wait,
+    Sleep,
+    Say,
 }
 
 #[derive(Clone, Debug)]

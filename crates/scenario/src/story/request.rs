@@ -1,9 +1,9 @@
 //! A request for one of the lab's operations.
 
 use lab::commands::ops::{OpFault, OpInfo, OpTarget};
+use lab::commands::{NamedOp, OpArg};
 use lab::info::LabInfo;
 use lab::info::scenario::Phrase;
-use serde_json::Value;
 
 use super::cast::{Cast, Find, MemberId};
 use super::claim::Claim;
@@ -56,8 +56,8 @@ pub struct Dispatch {
     pub node: MemberId,
     /// The server that the author wants a client to reach.
     pub server: Option<MemberId>,
-    /// The operation, unless the request has a datum.
-    pub op: Value,
+    /// The operation. It has no arguments yet if the request has a datum.
+    pub op: NamedOp,
 }
 
 /// The phrases that a text may begin with, most likely first, each with the rest of the text.
@@ -161,7 +161,7 @@ impl Request {
 
     /// Chooses its nodes.
     pub fn dispatch(&self, cast: &Cast, find: Find<'_>) -> Result<Dispatch, Problem> {
-        let subject = self.subject.as_ref().filter(|_| !self.is_subject_argument).map(find).transpose()?;
+        let subject = if self.is_subject_argument { None } else { self.subject.as_ref().map(find).transpose()? };
         let target = self.target.as_ref().map(find).transpose()?;
         let taker = subject.into_iter().chain(target).find(|&node| self.is_taken_by(node, cast));
         let node = match taker.or_else(|| cast.with_id(self.phrase.node)) {
@@ -182,29 +182,29 @@ impl Request {
             )));
         }
 
-        let op = if self.datum.is_some() { Value::Null } else { self.op.written(self.values(cast, find)?) };
-        Ok(Dispatch { node, server, op })
+        let args = if self.datum.is_some() { Vec::new() } else { self.values(cast, find)? };
+        Ok(Dispatch { node, server, op: NamedOp { id: self.op.id, args } })
     }
 
-    /// Its arguments in the run format, with the defaults filled in.
-    pub fn values(&self, cast: &Cast, find: Find<'_>) -> Result<Vec<Value>, Problem> {
-        let id = |node: &Node| Ok::<_, Problem>(Value::from(cast[find(node)?].id.as_str()));
-        let mut values: Vec<Value> = Vec::new();
+    /// Its arguments, with the defaults filled in.
+    pub fn values(&self, cast: &Cast, find: Find<'_>) -> Result<Vec<OpArg>, Problem> {
+        let id = |node: &Node| find(node).map(|node| cast[node].id.clone());
+        let mut values: Vec<OpArg> = Vec::new();
         for (index, argument) in self.arguments.iter().enumerate() {
             let default = self.default(index);
             values.push(match argument {
-                Some(Argument::Number(number)) if default.starts_with('-') => number.saturating_neg().into(),
-                Some(Argument::Number(number)) => (*number).into(),
-                Some(Argument::Text(text)) => text.as_str().into(),
-                Some(Argument::Node(node)) => id(node)?,
-                Some(Argument::Nodes(nodes)) => nodes.iter().map(id).collect::<Result<_, _>>()?,
+                Some(Argument::Number(number)) if default.starts_with('-') => OpArg::Number(number.saturating_neg()),
+                Some(Argument::Number(number)) => OpArg::Number(*number),
+                Some(Argument::Text(text)) => OpArg::Text(text.clone()),
+                Some(Argument::Node(node)) => OpArg::Text(id(node)?),
+                Some(Argument::Nodes(nodes)) => OpArg::Nodes(nodes.iter().map(id).collect::<Result<_, _>>()?),
                 None if default == "*" => {
-                    let servers = cast.members.iter().filter(|it| it.takes_name).map(|it| it.id.as_str());
-                    servers.filter(|id| !values.iter().any(|value| value == id)).collect()
+                    let servers = cast.members.iter().filter(|it| it.takes_name).map(|it| it.id.clone());
+                    OpArg::Nodes(servers.filter(|id| !values.contains(&OpArg::Text(id.clone()))).collect())
                 }
                 None => {
                     let number = default.replace('#', "1").trim_end_matches("ms").parse::<i64>();
-                    number.map_or_else(|_| default.into(), Value::from)
+                    number.map_or_else(|_| OpArg::Text(default.to_owned()), OpArg::Number)
                 }
             });
         }

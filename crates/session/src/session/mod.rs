@@ -518,7 +518,8 @@ impl Session {
         commands::read_untimed(value, &roster, |op| self.check_op(op, &roster))
     }
 
-    fn resolve(&self, command: &NamedCommand) -> Result<Command<Value>, InputError> {
+    /// Validates a command, and looks up its names.
+    pub fn resolve(&self, command: &NamedCommand) -> Result<Command<Value>, InputError> {
         let roster = self.roster();
         command.resolve(&roster, |op| self.check_op(op, &roster))
     }

@@ -10,6 +10,7 @@ mod effects;
 mod errors;
 mod hash_names;
 mod identifiers;
+mod kinds;
 mod lines;
 mod mermaid;
 mod misreadings;

@@ -140,6 +140,7 @@ impl Reader {
             self.blocks.push(Block { line: self.line, divider, is_skipped: word == "break" });
             return Ok(());
         }
+
         match word.as_str() {
             "participant" | "actor" => self.declare(rest)?,
             "create" if after_any(rest, &["participant", "actor"]).is_some() => self.read(rest)?,
@@ -225,10 +226,12 @@ impl Reader {
         })?;
         let left = self.participant(left.trim_end_matches("()"))?;
         let right = self.participant(right.trim_start_matches("()").trim_start_matches(['+', '-']))?;
+
         let Numbering { next, step, is_shown } = self.numbering;
         let name = if is_shown { format!("{next}. {}", decode(text)) } else { decode(text) };
         let name = shortened(&name, CAPTION_CHARS_MAX);
         self.numbering.next = ((next + step) * 100.0).round() / 100.0;
+
         let send = |from, to, fate| {
             Event::Send(Message { from, to, name: name.clone(), fate, is_arrow: true, ..Message::default() })
         };

@@ -2,21 +2,21 @@
 
 use view::lens::space_time::{Relation, SpaceTime};
 
+use super::Verdict;
 use crate::play::playhead::Playhead;
 use crate::problem::Problem;
 use crate::story::cast::{Cast, MemberId};
 use crate::story::claim::ClockClaim;
 use crate::words::skip;
 
-/// Whether a claim holds, and the truth in words.
-pub fn judge(playhead: &Playhead, claim: &ClockClaim) -> Result<(bool, String), Problem> {
+pub(super) fn judge(playhead: &Playhead, claim: &ClockClaim) -> Result<Verdict, Problem> {
     let diagram = playhead.session.displayed_space_time();
     let events = Events { diagram, cast: &playhead.cast, names: &playhead.history.event_names };
     match claim {
         ClockClaim::Stamp(subject, expected) => events.compare_timestamp(subject, expected),
         ClockClaim::Order(first, claimed, second) => {
             let (actual, words) = events.relation(events.find(first)?, events.find(second)?);
-            Ok((actual == *claimed, format!("{first} {words} {second}")))
+            Ok(Verdict::new(actual == *claimed, format!("{first} {words} {second}")))
         }
     }
 }
@@ -29,7 +29,7 @@ struct Events<'a> {
 }
 
 impl Events<'_> {
-    fn compare_timestamp(&self, subject: &str, expected: &[u64]) -> Result<(bool, String), Problem> {
+    fn compare_timestamp(&self, subject: &str, expected: &[u64]) -> Result<Verdict, Problem> {
         let event = match self.cast.named(subject) {
             Some(node) if self.names.iter().all(|(name, _)| name != subject) || self.cast[node].name == subject => {
                 self.latest(node)
@@ -39,14 +39,16 @@ impl Events<'_> {
         let stamp = event.map(|index| self.diagram.events[index].stamp.clone()).unwrap_or_default();
         if let [expected] = *expected {
             let actual = stamp.lamport.unwrap_or(0);
-            return Ok((actual == expected, format!("the Lamport timestamp of {subject} is {actual}")));
+            return Ok(Verdict::new(actual == expected, format!("the Lamport timestamp of {subject} is {actual}")));
         }
 
         let processes = &self.diagram.processes;
-        let count = |name: &String| stamp.vector.iter().find(|entry| entry.0 == *name).map_or(0, |entry| entry.1);
-        let restarted = stamp.vector.iter().filter(|entry| !processes.contains(&entry.0)).map(|entry| entry.1);
+        let count =
+            |name: &String| stamp.vector.iter().find(|(process, _)| process == name).map_or(0, |&(_, count)| count);
+        let restarted =
+            stamp.vector.iter().filter(|(process, _)| !processes.contains(process)).map(|&(_, count)| count);
         let actual: Vec<u64> = processes.iter().map(count).chain(restarted).collect();
-        Ok((actual == expected, format!("{subject} is {}", format!("{actual:?}").replace(',', ""))))
+        Ok(Verdict::new(actual == expected, format!("{subject} is {}", format!("{actual:?}").replace(',', ""))))
     }
 
     /// It follows the messages, not the clocks.
@@ -70,7 +72,7 @@ impl Events<'_> {
     /// The index of an event in the diagram. A message's name means its send, and a process its latest event.
     fn find(&self, text: &str) -> Result<usize, Problem> {
         let name = if self.names.iter().any(|(name, _)| name == text) { text } else { skip(text, &["send"]) };
-        let is_named = |step: u64| self.names.iter().any(|known| known.0 == name && known.1 == step);
+        let is_named = |step: u64| self.names.iter().any(|(known, at)| known == name && *at == step);
         let events = &self.diagram.events;
         let found: Vec<_> = (0..events.len()).filter(|&index| is_named(events[index].step)).collect();
 

@@ -46,11 +46,10 @@ impl Judge<'_> {
             Claim::Agree(Some(nodes)) => joined(ids(nodes).into_iter().map(|node| self.copy(node)), ", "),
             Claim::Agree(None) | Claim::Everywhere(_) => self.copies(),
             Claim::Committed(datum) | Claim::Uncommitted(datum) => self.commitment(datum),
-            Claim::Lost(datum) => {
-                self.excuse(datum).filter(|_| self.holders(datum).is_empty()).unwrap_or_else(|| self.copies())
-            }
+            Claim::Lost(datum) if self.holders(datum).is_empty() => self.excuse(datum).unwrap_or_else(|| self.copies()),
+            Claim::Lost(_) => self.copies(),
             Claim::Event(event, _) => self.tally(*event),
-            Claim::Numbers(claim) => super::numbers::judge(playhead, claim).1,
+            Claim::Numbers(claim) => super::numbers::judge(playhead, claim).evidence,
             Claim::Metric { id, factor, bound } => match (playhead.metric(id), bound.unit) {
                 (value, Unit::Count) => format!("{id} is {value}"),
                 (ppm, Unit::Ppm) => format!("it is {}", print::share(ppm)),
@@ -63,8 +62,8 @@ impl Judge<'_> {
                     format!("of these requests, {}", count_fates(&fates))
                 }
             },
-            Claim::Ring(claim) => self.of_ring(claim).unwrap_or_default().1,
-            Claim::Clock(claim) => clocks::judge(playhead, claim).unwrap_or_default().1,
+            Claim::Ring(claim) => ring::judge(playhead, claim).unwrap_or_default().evidence,
+            Claim::Clock(claim) => clocks::judge(playhead, claim).unwrap_or_default().evidence,
             Claim::Calm => String::new(),
             Claim::Named(_, claim) | Claim::Not(claim) => self.evidence(claim),
             Claim::SoFar(claim) => Judge::for_expect(playhead).evidence(claim),
@@ -95,10 +94,8 @@ impl Judge<'_> {
                 .owner(key)
                 .map_or_else(|problem| problem.text, |owner| format!("{} owns {key}", playhead.cast[owner].name)),
             (NodeTest::Keys(_), _) => {
-                format!(
-                    "{name} has {}",
-                    view::lens::ring::count(ring::keys_of(playhead, node).unwrap_or_default().0, "key")
-                )
+                let (owned, _) = ring::keys_of(playhead, node).unwrap_or_default();
+                format!("{name} has {}", view::lens::ring::count(owned, "key"))
             }
             (NodeTest::Event(event, _), _) if self.is_others_event(*event, node) => {
                 format!("{}; name that node, or none", self.tally(*event))

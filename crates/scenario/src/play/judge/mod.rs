@@ -20,13 +20,24 @@ use super::playhead::Playhead;
 use crate::problem::Problem;
 use crate::story::bound::Bound;
 use crate::story::cast::MemberId;
-use crate::story::claim::{
-    Claim, NodeClaim, NodeTest, Quantifier, RequestClaim, RequestTest, RingClaim, Selection, Tense, Word,
-};
+use crate::story::claim::{Claim, NodeClaim, NodeTest, Quantifier, RequestClaim, RequestTest, Selection, Tense, Word};
 use crate::story::datum::{Datum, Kind};
 use crate::story::nodes::{Node, Nodes};
 use crate::words::is_listed;
 pub use evidence::count_fates;
+
+/// Whether a claim holds, if that can be told, and the evidence as a clause.
+#[derive(Default)]
+struct Verdict {
+    truth: Option<bool>,
+    evidence: String,
+}
+
+impl Verdict {
+    const fn new(is_true: bool, evidence: String) -> Self {
+        Self { truth: Some(is_true), evidence }
+    }
+}
 
 /// Judges claims that the playhead has [bound](Playhead::bind).
 #[derive(Clone, Copy)]
@@ -125,9 +136,9 @@ impl<'a> Judge<'a> {
                 let truths = self.attempts(claim).into_iter().map(truth);
                 return if is_any { any(truths) } else { all(truths) };
             }
-            Claim::Ring(claim) => self.of_ring(claim)?.0,
-            Claim::Clock(claim) => clocks::judge(playhead, claim).ok()?.0,
-            Claim::Numbers(claim) => numbers::judge(playhead, claim).0?,
+            Claim::Ring(claim) => ring::judge(playhead, claim).ok()?.truth?,
+            Claim::Clock(claim) => clocks::judge(playhead, claim).ok()?.truth?,
+            Claim::Numbers(claim) => numbers::judge(playhead, claim).truth?,
             Claim::Calm => false,
             Claim::Named(_, claim) => return self.truth(claim),
             Claim::SoFar(claim) => return Self::for_expect(playhead).truth(claim),
@@ -135,10 +146,6 @@ impl<'a> Judge<'a> {
             Claim::Any(claims) => return any(claims.iter().map(|claim| self.truth(claim))),
             Claim::Not(claim) => !self.truth(claim)?,
         })
-    }
-
-    fn of_ring(&self, claim: &RingClaim) -> Option<(bool, String)> {
-        ring::judge(self.playhead, claim).ok()
     }
 
     /// The properties that have broken, whether or not the lab guarantees them in this run.
@@ -217,9 +224,8 @@ impl<'a> Judge<'a> {
         // A leader's data wins over that of a node that comes back.
         let is_down = |node: MemberId| playhead.present().is(node, "down");
         let keeper = playhead.history.data_at_crash.iter().find(|&(&node, data)| is_down(node) && datum.is_in(data));
-        keeper
-            .filter(|_| cast.leader().is_none())
-            .map(|(&node, _)| format!("{} had it when it crashed", cast[node].name))
+        let (&node, _) = keeper?;
+        cast.leader().is_none().then(|| format!("{} had it when it crashed", cast[node].name))
     }
 
     /// The requests that a claim is about.

@@ -3,34 +3,33 @@
 use lab::info::scenario::NumbersOf;
 use sim::NodeId;
 
+use super::Verdict;
 use crate::play::playhead::Playhead;
 use crate::story::numbers::{NumbersClaim, spaced};
 use crate::words::listed;
 
-/// Whether a claim holds, if that can be told, and the evidence as a clause.
-pub fn judge(playhead: &Playhead, claim: &NumbersClaim) -> (Option<bool>, String) {
+pub(super) fn judge(playhead: &Playhead, claim: &NumbersClaim) -> Verdict {
     let ask = |subject| playhead.session.ask(&subject);
     match claim {
         NumbersClaim::Are(subject, expected) => {
             let actual = ask(*subject);
-            (actual.as_ref().map(|actual| actual == expected), describe(playhead, *subject, actual.as_deref()))
+            let evidence = describe(playhead, *subject, actual.as_deref());
+            Verdict { truth: actual.map(|actual| actual == *expected), evidence }
         }
         NumbersClaim::Delivered(node, expected) => {
             let name = &playhead.cast[node.index()].name;
             let Some(stored) = playhead.history.stored(&playhead.session, node.index()) else {
-                return (None, format!("{name} is down"));
+                return Verdict { truth: None, evidence: format!("{name} is down") };
             };
             let posts: Vec<_> = stored.iter().map(|datum| datum.value.as_str()).collect();
             let mut later = posts.iter();
             let is_in_order = expected.iter().all(|post| later.any(|it| it == post));
-            (
-                Some(is_in_order),
-                format!("{name} delivers {}", if posts.is_empty() { "nothing".to_owned() } else { posts.join(", ") }),
-            )
+            let delivered = if posts.is_empty() { "nothing".to_owned() } else { posts.join(", ") };
+            Verdict::new(is_in_order, format!("{name} delivers {delivered}"))
         }
         NumbersClaim::Committed(index) => {
             let highest = ask(NumbersOf::Committed).and_then(|it| it.first().copied()).unwrap_or(0);
-            (Some(highest >= *index), format!("the highest committed index is {highest}"))
+            Verdict::new(highest >= *index, format!("the highest committed index is {highest}"))
         }
         NumbersClaim::Chosen(value) => {
             let codes = ask(NumbersOf::Chosen).unwrap_or_default();
@@ -40,7 +39,7 @@ pub fn judge(playhead: &Playhead, claim: &NumbersClaim) -> (Option<bool>, String
                 [only] => format!("{only} is chosen"),
                 both => format!("{} are both chosen", listed(both)),
             };
-            (Some(chosen.contains(value)), evidence)
+            Verdict::new(chosen.contains(value), evidence)
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use view::lens::ring::{Key, count, percent};
 
+use super::Verdict;
 use crate::play::playhead::Playhead;
 use crate::problem::Problem;
 use crate::story::cast::MemberId;
@@ -17,12 +18,11 @@ pub fn keys_of(playhead: &Playhead, node: MemberId) -> Option<(usize, usize)> {
     Some((ring.keys.iter().filter(|key| playhead.owner_in(&ring, key) == Some(node)).count(), ring.keys.len()))
 }
 
-/// Whether a claim holds, and the truth in words.
-pub fn judge(playhead: &Playhead, claim: &RingClaim) -> Result<(bool, String), Problem> {
+pub(super) fn judge(playhead: &Playhead, claim: &RingClaim) -> Result<Verdict, Problem> {
     let ring = playhead.ring(None)?;
     let RingClaim::Moves { keys, is_move, target } = claim else {
         let (largest_ppm, _) = ring.newest().spread_ppm();
-        return Ok((
+        return Ok(Verdict::new(
             largest_ppm <= BALANCED_PPM_MAX,
             format!("the largest share is {} of a fair one", percent(largest_ppm)),
         ));
@@ -41,10 +41,15 @@ pub fn judge(playhead: &Playhead, claim: &RingClaim) -> Result<(bool, String), P
     let summary = format!("the last change moved {} of {} ({percent}%)", moved.len(), count(ring.keys.len(), "key"));
 
     Ok(match keys {
-        KeySet::Amount(bound) => (bound.admits_part(ring.keys.iter().filter(fits).count(), ring.keys.len()), summary),
+        KeySet::Amount(bound) => {
+            Verdict::new(bound.admits_part(ring.keys.iter().filter(fits).count(), ring.keys.len()), summary)
+        }
         KeySet::OnlyOf(node) => {
             let source = place(node)?;
-            (!moved.is_empty() && moved.iter().all(|key| key.previous == Some(source) && fits(key)), summary)
+            Verdict::new(
+                !moved.is_empty() && moved.iter().all(|key| key.previous == Some(source) && fits(key)),
+                summary,
+            )
         }
         KeySet::One(name) => {
             let known = || ring.keys.iter().map(|key| key.name.as_str()).collect::<Vec<_>>();
@@ -54,7 +59,7 @@ pub fn judge(playhead: &Playhead, claim: &RingClaim) -> Result<(bool, String), P
                 .find(|key| key.name == *name)
                 .ok_or_else(|| Problem::unknown("key", name, &known()))?;
             let owner = &playhead.cast[playhead.owner(name)?].name;
-            (fits(&key), format!("it {} {owner}", if has_moved(&key) { "moved to" } else { "stayed on" }))
+            Verdict::new(fits(&key), format!("it {} {owner}", if has_moved(&key) { "moved to" } else { "stayed on" }))
         }
     })
 }

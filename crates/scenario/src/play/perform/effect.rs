@@ -1,6 +1,6 @@
 //! Warns about a fault, a repair or a setting that changes nothing.
 
-use serde_json::json;
+use lab::commands::NamedCommand;
 use view::Condition;
 
 use super::Performer;
@@ -21,11 +21,12 @@ impl Performer {
         self.apply(action)?;
 
         let is_idle = is_repeated_split || self.playhead.changes == changes_before;
-        let Some(reason) = reason.filter(|_| is_idle) else { return Ok(()) };
-        self.descriptions.pop();
-        self.descriptions.push(format!("Nothing changes: {reason}."));
-        if self.remarks.len() == remarks_before {
-            self.warn_about_idle(action, &reason);
+        if is_idle && let Some(reason) = reason {
+            self.descriptions.pop();
+            self.descriptions.push(format!("Nothing changes: {reason}."));
+            if self.remarks.len() == remarks_before {
+                self.warn_about_idle(action, &reason);
+            }
         }
         Ok(())
     }
@@ -77,7 +78,7 @@ impl Performer {
     /// Whether each node has a crash or a pause with a length.
     fn all_end_by_themselves(&self, nodes: &Nodes) -> Result<bool, Problem> {
         let now_us = self.playhead.now_us();
-        let ends = |node: &MemberId| self.timed.iter().any(|(timed, end_us)| timed == node && *end_us > now_us);
+        let ends = |node: &MemberId| self.outage_ends_us.get(node).is_some_and(|&end_us| end_us > now_us);
         Ok(self.playhead.nodes(nodes)?.iter().all(ends))
     }
 
@@ -95,13 +96,12 @@ impl Performer {
         let playhead = &self.playhead;
         let sides = playhead.sides(sides, *has_rest)?;
 
-        let groups: Vec<Vec<_>> = sides.iter().map(|side| side.iter().map(|&node| self.id(node)).collect()).collect();
-        if playhead.session.would_change(&json!({"do": "partition", "groups": groups}))? {
+        if playhead.would_change(&self.partition_command(&sides))? {
             return Ok(false);
         }
         for side in sides {
-            for command in LinkSet::between(side.clone(), side).commands(&json!({"do": "heal"}), &playhead.cast) {
-                if playhead.session.would_change(&command)? {
+            for link in LinkSet::between(side.clone(), side).iter() {
+                if playhead.would_change(&NamedCommand::Heal(link.named(&playhead.cast)))? {
                     return Ok(false);
                 }
             }

@@ -1,6 +1,6 @@
 //! Plays the events of a clock exercise.
 
-use serde_json::{Value, json};
+use lab::commands::{MessageAct, NamedCommand, NamedOp};
 use session::moment::Moment;
 
 use super::Performer;
@@ -28,8 +28,8 @@ impl Performer {
     }
 
     fn play_local(&mut self, node: MemberId, name: &str) -> Result<String, Problem> {
-        let moment =
-            self.request_event(node, &json!({"event": label(if name.is_empty() { "local" } else { name })}))?;
+        let text = label(if name.is_empty() { "local" } else { name });
+        let moment = self.request_event(node, NamedOp::new("event").text(&text))?;
         self.remember(&[name], moment.step);
 
         let process = self.name(node);
@@ -42,19 +42,20 @@ impl Performer {
 
     fn play_send(&mut self, message: &Message) -> Result<String, Problem> {
         let [send, receipt] = message.labels().map(|text| label(&text));
-        let moment = self.request_event(message.from, &json!({"one-way": [self.id(message.to), send, receipt]}))?;
+        let op = NamedOp::new("one-way").text(&self.id(message.to)).text(&send).text(&receipt);
+        let moment = self.request_event(message.from, op)?;
         self.remember(&[&message.name, &message.send_name], moment.step);
 
         let id = moment.sent.first().map(|sent| sent.id.clone()).unwrap_or_default();
         let is_lost = match message.fate {
             _ if !moment.lost.is_empty() => true,
             Fate::Held => {
-                self.act_on(&id, "hold")?;
+                self.act_on(&id, MessageAct::Hold)?;
                 self.held.insert(message.line, (id, message.clone()));
                 false
             }
             Fate::Lost => {
-                self.act_on(&id, "drop")?;
+                self.act_on(&id, MessageAct::Drop)?;
                 true
             }
             Fate::Delivered => !self.await_receipt(&id, message)?,
@@ -67,7 +68,7 @@ impl Performer {
     fn release(&mut self, receipt: &Receipt) -> Result<String, Problem> {
         let gone = || Problem::in_run("a cut link or a stopped process has kept this message from arriving");
         let (id, message) = self.held.remove(&receipt.send_line).ok_or_else(gone)?;
-        self.act_on(&id, if receipt.is_lost { "drop" } else { "deliver" })?;
+        self.act_on(&id, if receipt.is_lost { MessageAct::Drop } else { MessageAct::Deliver })?;
         if !receipt.is_lost && !self.await_receipt(&id, &message)? {
             return Err(gone());
         }
@@ -91,13 +92,13 @@ impl Performer {
         Ok(receipt.is_some())
     }
 
-    fn act_on(&mut self, message_id: &str, act: &str) -> Result<(), Problem> {
-        self.playhead.apply(&json!({"do": "message", "id": message_id, "act": act}))
+    fn act_on(&mut self, message_id: &str, act: MessageAct) -> Result<(), Problem> {
+        self.playhead.apply(&NamedCommand::Message { id: message_id.to_owned(), act })
     }
 
     /// Requests an operation, and returns the event that it is.
-    fn request_event(&mut self, node: MemberId, op: &Value) -> Result<Moment, Problem> {
-        self.playhead.apply(&json!({"do": "request", "node": self.id(node), "op": op}))?;
+    fn request_event(&mut self, node: MemberId, op: NamedOp) -> Result<Moment, Problem> {
+        self.playhead.request(self.id(node), op)?;
         let (session, member) = (&self.playhead.session, &self.playhead.cast[node]);
         let moment = session.moment(session.step_count()).filter(|moment| moment.stamp.lamport.is_some());
         moment.ok_or_else(|| Problem::in_run(format!("{} is {}, so it has no events", member.name, member.state())))

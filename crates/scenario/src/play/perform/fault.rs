@@ -1,6 +1,6 @@
 //! Makes and repairs the faults of nodes, links and clocks.
 
-use serde_json::{Value, json};
+use lab::commands::{LinkRef, NamedCommand};
 use view::Condition;
 
 use super::Performer;
@@ -12,6 +12,13 @@ use crate::story::cast::MemberId;
 use crate::story::nodes::{Links, Nodes};
 use crate::story::request::Request;
 
+/// The error that the story has given a node's clock.
+#[derive(Clone, Copy, Default)]
+pub struct ClockSkew {
+    offset_us: i64,
+    drift_ppm: i64,
+}
+
 impl Performer {
     pub(super) fn apply_fault(&mut self, action: &Action) -> Result<(), Problem> {
         self.playhead.network.begin_fault();
@@ -21,8 +28,10 @@ impl Performer {
     fn apply_part_of_fault(&mut self, action: &Action) -> Result<(), Problem> {
         let playhead = &self.playhead;
         match action {
-            Action::Crash(nodes) => playhead.nodes(nodes)?.into_iter().try_for_each(|node| self.on_node("crash", node)),
-            Action::Pause(nodes) => playhead.nodes(nodes)?.into_iter().try_for_each(|node| self.on_node("pause", node)),
+            Action::Crash(nodes) => playhead.nodes(nodes)?.into_iter().try_for_each(|node| self.crash(node)),
+            Action::Pause(nodes) => {
+                playhead.nodes(nodes)?.into_iter().try_for_each(|node| self.on_node(NamedCommand::Pause, node))
+            }
             Action::Restart(nodes) => {
                 playhead.stopped_nodes(nodes)?.into_iter().try_for_each(|node| self.restart(node))
             }
@@ -32,22 +41,24 @@ impl Performer {
             Action::Cut(links) => {
                 let links = playhead.links(links)?;
                 self.playhead.network.record(&links, Damage::Cut);
-                self.on_links(&links, &json!({"do": "cut"}))
+                self.on_links(&links, NamedCommand::Cut)
             }
             Action::Slow(links, latency_us) => {
                 let links = playhead.links(links)?;
                 self.playhead.slowest_us = self.playhead.slowest_us.max(*latency_us);
-                self.degrade(&links, Damage::Degraded("latency_us", *latency_us))
+                self.degrade(&links, Damage::Slow { latency_us: *latency_us })
             }
-            Action::Lose(links, ppm) => self.degrade(&playhead.links(links)?, Damage::Degraded("loss_ppm", *ppm)),
+            Action::Lose(links, ppm) => self.degrade(&playhead.links(links)?, Damage::Lossy { loss_ppm: *ppm as u32 }),
             Action::DropNext(from, to) => {
                 let pair = (playhead.node(from)?, playhead.node(to)?);
                 self.playhead.doomed.push(pair);
                 Ok(())
             }
             Action::Heal(links) => self.heal(links.as_ref()),
-            Action::Clock(node, offset_us) => self.set_clock(playhead.node(node)?, |clock| clock.0 = *offset_us),
-            Action::Drift(node, ppm) => self.set_clock(playhead.node(node)?, |clock| clock.1 = *ppm),
+            Action::Clock(node, offset_us) => {
+                self.set_clock(playhead.node(node)?, |clock| clock.offset_us = *offset_us)
+            }
+            Action::Drift(node, ppm) => self.set_clock(playhead.node(node)?, |clock| clock.drift_ppm = *ppm),
             Action::Timed(fault, length_us) => self.apply_timed(fault, *length_us),
             _ => Ok(()),
         }
@@ -60,9 +71,9 @@ impl Performer {
             Action::Crash(nodes) | Action::Pause(nodes) => {
                 let nodes = self.playhead.nodes(nodes)?;
                 self.apply_part_of_fault(fault)?;
-                self.timed.extend(nodes.iter().map(|&node| (node, end_us)));
-                let verb = if matches!(fault, Action::Crash(_)) { "restart" } else { "resume" };
-                nodes.into_iter().map(|node| Repair::Command(json!({"do": verb, "node": self.id(node)}))).collect()
+                self.outage_ends_us.extend(nodes.iter().map(|&node| (node, end_us)));
+                let undo = if matches!(fault, Action::Crash(_)) { NamedCommand::Restart } else { NamedCommand::Resume };
+                nodes.into_iter().map(|node| Repair::Command(undo(self.id(node)))).collect()
             }
             Action::Request(request) => {
                 let node = self.send(request)?.node;
@@ -76,15 +87,17 @@ impl Performer {
         };
 
         self.playhead.play_for(0)?;
-        repairs.into_iter().for_each(|repair| self.playhead.schedule(end_us, repair));
+        for repair in repairs {
+            self.playhead.schedule(end_us, repair);
+        }
         Ok(())
     }
 
     /// The lab's own repair of a node that is slow or failing.
-    fn repair_command(&self, node: MemberId) -> Result<Option<Value>, Problem> {
+    fn repair_command(&self, node: MemberId) -> Result<Option<NamedCommand>, Problem> {
         let Some(request) = Request::with_verb(self.playhead.info(), "recover", Some(node)) else { return Ok(None) };
         let dispatch = request.dispatch(&self.playhead.cast, &|node| self.playhead.node(node))?;
-        Ok(Some(json!({"do": "request", "node": self.id(dispatch.node), "op": dispatch.op})))
+        Ok(Some(NamedCommand::Request { node: self.id(dispatch.node), op: dispatch.op }))
     }
 
     /// Undoes the fault that the nodes have.
@@ -113,25 +126,29 @@ impl Performer {
         repairs.iter().try_for_each(|repair| self.perform(repair))
     }
 
-    pub(super) fn on_node(&mut self, verb: &str, node: MemberId) -> Result<(), Problem> {
-        self.timed.retain(|it| it.0 != node);
-        if let Some(data) = self.playhead.stored(node).filter(|_| verb == "crash") {
+    fn crash(&mut self, node: MemberId) -> Result<(), Problem> {
+        if let Some(data) = self.playhead.stored(node) {
             self.playhead.history.data_at_crash.insert(node, data);
         }
-        self.playhead.cast.members[node].is_used = true;
-        self.playhead.apply(&json!({"do": verb, "node": self.id(node)}))
+        self.on_node(NamedCommand::Crash, node)
     }
 
-    pub(super) fn on_links(&mut self, links: &LinkSet, command: &Value) -> Result<(), Problem> {
-        links
-            .commands(command, &self.playhead.cast)
-            .iter()
-            .try_for_each(|command| self.playhead.apply_if_needed(command))
+    pub(super) fn on_node(&mut self, command: fn(String) -> NamedCommand, node: MemberId) -> Result<(), Problem> {
+        self.outage_ends_us.remove(&node);
+        self.playhead.cast.members[node].is_used = true;
+        self.playhead.apply(&command(self.id(node)))
+    }
+
+    pub(super) fn on_links(&mut self, links: &LinkSet, command: fn(LinkRef) -> NamedCommand) -> Result<(), Problem> {
+        for link in links.iter() {
+            self.playhead.apply_if_needed(&command(link.named(&self.playhead.cast)))?;
+        }
+        Ok(())
     }
 
     /// Plays to the end of a node's crash or pause, and returns whether it has one.
     fn play_out_timed(&mut self, node: MemberId) -> Result<bool, Problem> {
-        let Some((_, end_us)) = self.timed.extract_if(.., |it| it.0 == node).last() else { return Ok(false) };
+        let Some(end_us) = self.outage_ends_us.remove(&node) else { return Ok(false) };
         self.playhead.play_to(end_us).map(|()| true)
     }
 
@@ -140,8 +157,8 @@ impl Performer {
         if self.play_out_timed(node)? {
             return Ok(());
         }
-        self.playhead.apply_if_needed(&json!({"do": "crash", "node": self.id(node)}))?;
-        self.on_node("restart", node)
+        self.playhead.apply_if_needed(&NamedCommand::Crash(self.id(node)))?;
+        self.on_node(NamedCommand::Restart, node)
     }
 
     fn resume(&mut self, node: MemberId) -> Result<(), Problem> {
@@ -153,13 +170,13 @@ impl Performer {
             let (name, state) = (&member.name, member.state());
             return Err(Problem::in_run(format!("{name} is {state}, not paused; after a crash, use `restart`")));
         }
-        self.on_node("resume", node)
+        self.on_node(NamedCommand::Resume, node)
     }
 
     fn isolate(&mut self, nodes: Vec<MemberId>) -> Result<(), Problem> {
         let links = LinkSet::around(nodes, &self.playhead.cast);
         self.playhead.network.record(&links, Damage::Isolation);
-        self.partition(&[links.from, links.to])
+        self.playhead.apply(&self.partition_command(&[links.from, links.to]))
     }
 
     fn split(&mut self, sides: &[Vec<MemberId>]) -> Result<(), Problem> {
@@ -167,20 +184,19 @@ impl Performer {
         for (index, side) in sides.iter().enumerate() {
             self.playhead.network.record(&LinkSet::between(side.clone(), sides[index + 1..].concat()), Damage::Split);
         }
-        self.playhead.apply_if_needed(&json!({"do": "heal-all"}))?;
-        self.partition(sides)
+        self.playhead.apply_if_needed(&NamedCommand::HealAll)?;
+        self.playhead.apply(&self.partition_command(sides))
     }
 
-    fn partition(&mut self, sides: &[Vec<MemberId>]) -> Result<(), Problem> {
-        let groups: Vec<Vec<_>> = sides.iter().map(|side| side.iter().map(|&node| self.id(node)).collect()).collect();
-        self.playhead.apply(&json!({"do": "partition", "groups": groups}))
+    pub(super) fn partition_command(&self, sides: &[Vec<MemberId>]) -> NamedCommand {
+        NamedCommand::Partition(sides.iter().map(|side| side.iter().map(|&node| self.id(node)).collect()).collect())
     }
 
     /// Changes one property of some links, and keeps their others.
     fn degrade(&mut self, links: &LinkSet, damage: Damage) -> Result<(), Problem> {
         self.playhead.network.record(links, damage);
-        for pair in links.pairs() {
-            let command = self.playhead.network.link_command(pair, links.is_one_way, &self.playhead.cast);
+        for link in links.iter() {
+            let command = self.playhead.network.link_command(link, &self.playhead.cast);
             self.playhead.apply_if_needed(&command)?;
         }
         Ok(())
@@ -188,7 +204,10 @@ impl Performer {
 
     fn heal(&mut self, links: Option<&Links>) -> Result<(), Problem> {
         let timed = self.playhead.scheduled.iter().rfind(|(_, repair)| matches!(repair, Repair::Links(_)));
-        if let Some(left_us) = timed.filter(|_| links.is_none()).map(|(end_us, _)| end_us - self.playhead.now_us()) {
+        if links.is_none()
+            && let Some((end_us, _)) = timed
+        {
+            let left_us = end_us - self.playhead.now_us();
             let text = format!("this ends a fault that has {} left", view::duration(left_us));
             self.warn(text, Some(Remedy::InsertBefore(Action::Wait(left_us.div_ceil(1_000) * 1_000))));
         }
@@ -199,14 +218,16 @@ impl Performer {
                 if links.is_some_and(|links| links.to.is_none()) {
                     self.check_heal_of_nodes(set);
                 }
-                self.on_links(set, &json!({"do": "heal"}))?;
+                self.on_links(set, NamedCommand::Heal)?;
             }
-            None => self.playhead.apply(&json!({"do": "heal-all"}))?,
+            None => self.playhead.apply(&NamedCommand::HealAll)?,
         }
 
         let is_healed = |node: &mut MemberId| set.as_ref().is_none_or(|it| it.from.contains(node));
         for node in self.impaired.extract_if(.., is_healed).collect::<Vec<_>>() {
-            self.repair_command(node)?.map_or(Ok(()), |command| self.playhead.apply(&command))?;
+            if let Some(command) = self.repair_command(node)? {
+                self.playhead.apply(&command)?;
+            }
         }
         let resets = self.playhead.network.heal(set.as_ref(), &self.playhead.cast);
         resets.iter().try_for_each(|command| self.playhead.apply(command))
@@ -233,11 +254,10 @@ impl Performer {
         }
     }
 
-    fn set_clock(&mut self, node: MemberId, change: impl FnOnce(&mut (i64, i64))) -> Result<(), Problem> {
+    fn set_clock(&mut self, node: MemberId, change: impl FnOnce(&mut ClockSkew)) -> Result<(), Problem> {
         let clock = self.clocks.entry(node).or_default();
         change(clock);
-        let (offset_us, drift_ppm) = *clock;
-        self.playhead
-            .apply(&json!({"do": "clock", "node": self.id(node), "offset_us": offset_us, "drift_ppm": drift_ppm}))
+        let ClockSkew { offset_us, drift_ppm } = *clock;
+        self.playhead.apply(&NamedCommand::clock(self.id(node), offset_us, drift_ppm)?)
     }
 }

@@ -1,8 +1,7 @@
 //! Elects, adds and removes servers.
 
-use lab::commands::ADDED_MAX;
+use lab::commands::{ADDED_MAX, NamedCommand};
 use lab::info::scenario::Phrase;
-use serde_json::json;
 use sim::NodeId;
 
 use super::Performer;
@@ -97,7 +96,7 @@ impl Performer {
             if self.has_op("remove-server") {
                 self.administer("remove-server", None, Some(node))?;
             } else {
-                self.on_node("remove-node", node)?;
+                self.on_node(NamedCommand::RemoveNode, node)?;
             }
         }
         Ok(())
@@ -124,12 +123,15 @@ impl Performer {
         let id = ids.of(NodeId(index as u32)).to_owned();
         let name = if name.is_empty() { &id } else { name };
         self.base.set_name(&id, name).map_err(|error| Problem::new(format!("\"{name}\" {}", error.problem)))?;
-        if let Some(warning) = self.base.number_added_node(NodeId(index as u32), name).err().filter(|_| name != id) {
+        if let Err(warning) = self.base.number_added_node(NodeId(index as u32), name)
+            && name != id
+        {
             self.warn(warning, None);
         }
+
         self.base.settings.sites.place_added(NodeId(index as u32), site);
         self.playhead.follow_settings(&self.base)?;
-        self.playhead.apply(&json!({"do": "add-node", "node": id}))?;
+        self.playhead.apply(&NamedCommand::AddNode(id.clone()))?;
         self.playhead.play_for(0)?;
         name.clone_into(&mut self.playhead.cast.members[index].name);
         self.join_site(index, site)?;

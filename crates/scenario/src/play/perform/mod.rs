@@ -12,17 +12,19 @@ mod wait;
 
 use std::collections::BTreeMap;
 
+use lab::commands::NamedCommand;
 use lab::input::params::{ParamInfo, Setting};
-use serde_json::json;
 use session::run::Run;
 
 use super::playhead::Playhead;
 use super::remark::{Remark, Remedy};
+use crate::print;
 use crate::problem::Problem;
 use crate::story::action::Action;
 use crate::story::cast::MemberId;
 use crate::story::claim::Claim;
 use crate::story::event::Message;
+use fault::ClockSkew;
 use replies::SentRequest;
 
 /// The next action, as far as it decides where this one stops.
@@ -79,10 +81,9 @@ pub struct Performer {
     has_begun: bool,
     /// The nodes that one of the lab's operations has made slow or failing.
     impaired: Vec<MemberId>,
-    /// The nodes whose crash or pause has a length, with its end in µs.
-    timed: Vec<(MemberId, u64)>,
-    /// The offset in µs and the drift in parts per million of each clock that a line has set.
-    clocks: BTreeMap<MemberId, (i64, i64)>,
+    /// The end of each crash or pause that has a length.
+    outage_ends_us: BTreeMap<MemberId, u64>,
+    clocks: BTreeMap<MemberId, ClockSkew>,
     /// The messages of a clock exercise that wait, with their ids, by the numbers of their lines.
     held: BTreeMap<u32, (String, Message)>,
 }
@@ -101,7 +102,7 @@ impl Performer {
             came_true: None,
             has_begun: false,
             impaired: Vec::new(),
-            timed: Vec::new(),
+            outage_ends_us: BTreeMap::new(),
             clocks: BTreeMap::new(),
             held: BTreeMap::new(),
         }
@@ -180,7 +181,7 @@ impl Performer {
 
     fn set(&mut self, param: &ParamInfo, value: Setting) -> Result<(), Problem> {
         if param.live {
-            self.playhead.apply_if_needed(&json!({"do": "set", "key": param.key, "value": param.to_json(value)}))
+            self.playhead.apply_if_needed(&NamedCommand::Set { key: param.key, value: print::setting(param, value) })
         } else if self.base.settings.get(self.base.variant.overrides, param) == value {
             Ok(())
         } else {

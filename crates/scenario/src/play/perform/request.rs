@@ -1,9 +1,9 @@
 //! Sends a line's request, and plays it.
 
 use lab::clients::Service;
+use lab::commands::NamedCommand;
 use lab::commands::ops::{ArgInfo, ArgKind};
 use lab::info::scenario::NumbersOf;
-use serde_json::json;
 use sim::NodeId;
 
 use super::{Next, Performer};
@@ -74,7 +74,7 @@ impl Performer {
             }
             _ => return Err(Problem::new(format!("only an idle proposer can choose its ballot, and {name} is none"))),
         }
-        self.playhead.apply(&serde_json::json!({"do": "set", "key": BALLOT_KEY, "value": round}))
+        self.playhead.apply(&NamedCommand::Set { key: BALLOT_KEY, value: round.to_string() })
     }
 
     fn play_last_turn(&mut self, request: &Request, end_us: u64) -> Result<(), Problem> {
@@ -147,7 +147,9 @@ impl Performer {
     /// Notes whether the latest command has begun a client's work.
     fn mark_work(&mut self, request: &Request) {
         let session = &self.playhead.session;
-        if let Some(attempt) = self.playhead.history.attempts.last_mut().filter(|_| !request.is_fault()) {
+        if !request.is_fault()
+            && let Some(attempt) = self.playhead.history.attempts.last_mut()
+        {
             attempt.is_work = session.facts().request.is_some_and(|work| work.step == session.step_count());
         }
     }
@@ -165,8 +167,10 @@ impl Performer {
         let is_idle = messages(event.as_ref()).next().is_none()
             && last_due_us(event.as_ref()) == 0
             && session.notes(step).is_empty();
-        if let (ArgKind::Key(example, _) | ArgKind::Text(example, _), true) =
-            (arg.kind, is_idle && !is_work && self.playhead.metric("client-waiting") == 0)
+        if is_idle
+            && !is_work
+            && self.playhead.metric("client-waiting") == 0
+            && let ArgKind::Key(example, _) | ArgKind::Text(example, _) = arg.kind
         {
             self.warn(
                 format!(
@@ -212,8 +216,8 @@ impl Performer {
         if let Some(server) = dispatch.server.filter(|&server| cast[server].side != cast[node].side) {
             let (near, far) =
                 cast.present().filter(|&other| other != node).partition(|&other| cast[other].side == cast[server].side);
-            self.on_links(&LinkSet::between(vec![node], near), &json!({"do": "heal"}))?;
-            self.on_links(&LinkSet::between(vec![node], far), &json!({"do": "cut"}))?;
+            self.on_links(&LinkSet::between(vec![node], near), NamedCommand::Heal)?;
+            self.on_links(&LinkSet::between(vec![node], far), NamedCommand::Cut)?;
         }
 
         let mut op = dispatch.op.clone();
@@ -222,13 +226,13 @@ impl Performer {
             if !store.contact.is_empty() {
                 let cast = &self.playhead.cast;
                 let writer = cast.leader().or_else(|| cast.find(&Node::Role("server".to_owned())).ok());
-                let server = dispatch.server.or(writer.filter(|_| request.kind() == Kind::Write));
+                let server = if request.kind() == Kind::Write { dispatch.server.or(writer) } else { dispatch.server };
                 let number = server.map_or(0, |server| server + 1);
-                self.playhead.apply_if_needed(&json!({"do": "set", "key": store.contact, "value": number}))?;
+                self.playhead.apply_if_needed(&NamedCommand::Set { key: store.contact, value: number.to_string() })?;
             }
         }
         self.playhead.cast.members[node].is_used = true;
-        self.playhead.apply(&json!({"do": "request", "node": self.id(node), "op": op}))?;
+        self.playhead.request(self.id(node), op)?;
         self.follow_reply(caption::purpose(request, &self.playhead)?);
         Ok(())
     }

@@ -3,7 +3,7 @@
 //! Requests before the first step place the servers by their names and write the keys. A shared run therefore replays
 //! without the scenario, and display names have no effect on it.
 
-use serde_json::{Value, json};
+use lab::commands::NamedOp;
 use view::lens::ring::count;
 
 use super::Performer;
@@ -18,7 +18,8 @@ impl Performer {
     pub fn prepare_ring(&mut self, story: &Story) -> Result<(), Problem> {
         let names = self.hashed_names(story)?;
         if names.iter().any(|name| !name.is_empty()) {
-            self.administer_ring(&json!({"hash-names": names.join(",")}), "to place the servers by name".to_owned())?;
+            let op = NamedOp::new("hash-names").text(&names.join(","));
+            self.administer_ring(op, "to place the servers by name".to_owned())?;
         }
         self.write_keys(&story.setup.keys)?;
         self.playhead.mark_fault();
@@ -50,13 +51,16 @@ impl Performer {
             RingAction::AddKeys(keys) => self.add_keys(keys)?,
             RingAction::Add(names, site) => self.add_to_ring(names, *site)?,
             RingAction::Remove(nodes) => self.remove_from_ring(&self.playhead.nodes(nodes)?)?,
-            RingAction::LookUp(key) => format!("{key} belongs to {}.", self.access(key, &json!({"get": key}))?),
+            RingAction::LookUp(key) => {
+                format!("{key} belongs to {}.", self.access(key, NamedOp::new("get").text(key))?)
+            }
             RingAction::Write(key, value) => {
-                format!("{key}={value} goes to {}.", self.access(key, &json!({"put": [key, value]}))?)
+                format!("{key}={value} goes to {}.", self.access(key, NamedOp::new("put").text(key).number(*value))?)
             }
             RingAction::Vnodes(number) => {
                 let nodes = count(*number, "virtual node");
-                self.administer_ring(&json!({"virtual-nodes": number}), format!("to give each server {nodes}"))?;
+                let op = NamedOp::new("virtual-nodes").number(i64::try_from(*number).unwrap_or(i64::MAX));
+                self.administer_ring(op, format!("to give each server {nodes}"))?;
                 format!("Each server gets {nodes}.")
             }
         };
@@ -65,9 +69,9 @@ impl Performer {
     }
 
     /// Asks the administrator for a change, and plays until it is in effect or cannot go on.
-    fn administer_ring(&mut self, op: &Value, purpose: String) -> Result<(), Problem> {
+    fn administer_ring(&mut self, op: NamedOp, purpose: String) -> Result<(), Problem> {
         self.playhead.mark_fault();
-        self.playhead.apply(&json!({"do": "request", "node": self.playhead.ring(None)?.admin, "op": op}))?;
+        self.playhead.request(self.playhead.ring(None)?.admin, op)?;
         self.follow_reply(purpose);
 
         self.playhead
@@ -82,18 +86,18 @@ impl Performer {
     }
 
     /// Plays a request of the client, and returns whether it was answered.
-    fn ask_ring(&mut self, op: &Value) -> Result<bool, Problem> {
+    fn ask_ring(&mut self, op: NamedOp) -> Result<bool, Problem> {
         let playhead = &mut self.playhead;
         let clients = playhead.cast.members.iter().filter(|member| member.is_client);
         let client = clients.min_by_key(|member| !member.is_running()).map(|member| member.id.clone());
         playhead.history.forget_notes();
-        playhead.apply(&json!({"do": "request", "node": client.unwrap_or_default(), "op": op}))?;
+        playhead.request(client.unwrap_or_default(), op)?;
         playhead.history.follow_latest_request(&playhead.session);
         playhead.play_until(|it| it.history.has_new_note("answered"))
     }
 
     /// Reads or writes a key, and returns its owner for the end of a caption.
-    fn access(&mut self, key: &str, op: &Value) -> Result<String, Problem> {
+    fn access(&mut self, key: &str, op: NamedOp) -> Result<String, Problem> {
         let is_answered = self.ask_ring(op)?;
         Ok(match self.playhead.owner(key) {
             Ok(node) if let Some(reason) = self.latest_failure() => {
@@ -107,7 +111,7 @@ impl Performer {
 
     fn write_keys(&mut self, keys: &[String]) -> Result<(), Problem> {
         for key in keys {
-            if !self.ask_ring(&json!({"put": [key, 1]}))? {
+            if !self.ask_ring(NamedOp::new("put").text(key).number(1))? {
                 return Err(Problem::in_run(format!("no server stores {key}: {}", self.playhead.cast.describe())));
             }
         }
@@ -156,7 +160,7 @@ impl Performer {
 
             if !self.is_on_ring(node)? {
                 let purpose = caption::purpose_of_adding(node, &self.playhead.cast);
-                self.administer_ring(&json!({"add-server": self.id(node)}), purpose)?;
+                self.administer_ring(NamedOp::new("add-server").text(&self.id(node)), purpose)?;
             }
             if !self.is_on_ring(node)? {
                 let reason = self.latest_failure().unwrap_or_else(|| self.playhead.cast.describe());
@@ -176,7 +180,8 @@ impl Performer {
 
     fn remove_from_ring(&mut self, nodes: &[MemberId]) -> Result<String, Problem> {
         for &node in nodes {
-            self.administer_ring(&json!({"remove-server": self.id(node)}), format!("to remove {}", self.name(node)))?;
+            let op = NamedOp::new("remove-server").text(&self.id(node));
+            self.administer_ring(op, format!("to remove {}", self.name(node)))?;
             if self.playhead.history.has_new_note("change-refused") && self.is_on_ring(node)? {
                 let reason = self.latest_failure().unwrap_or_else(|| self.playhead.cast.describe());
                 return Err(Problem::in_run(format!("{} cannot leave: {reason}", self.name(node))));
