@@ -2,6 +2,7 @@
 
 pub mod architecture;
 pub(crate) mod arranger;
+mod layering;
 pub mod pane;
 pub mod ring;
 pub mod sequence;

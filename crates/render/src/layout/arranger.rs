@@ -12,8 +12,9 @@ use super::nudge::{self, Wish, footprint};
 use super::plan::Plan;
 use super::regions::gather::SplitSpec;
 use super::regions::{Regions, headings};
+use super::search::{self, ScaledPlan};
 use super::spec::Spec;
-use super::{Layout, Spread, Viewport, search};
+use super::{Layout, Spread, Viewport};
 
 /// Lays out scenes by their flow, reusing its last result as far as it can.
 #[derive(Default)]
@@ -22,13 +23,13 @@ pub struct FlowArranger {
     latest: Option<(Input, Rc<Layout>)>,
 }
 
-/// The plans for a scene in a viewport, each with its scale.
+/// The plans for a scene in a viewport.
 struct Plans {
     spec: Spec,
     viewport: Viewport,
-    whole: (Plan, f64),
+    whole: ScaledPlan,
     /// The plan for the latest partition whose nodes had to move.
-    gathered: Option<(Sides, (Plan, f64))>,
+    gathered: Option<(Sides, ScaledPlan)>,
 }
 
 /// The facts that a layout depends on, besides its plan.
@@ -48,10 +49,12 @@ impl FlowArranger {
     pub fn arrange(&mut self, stage: &mut Stage, held: Option<usize>, viewport: Viewport) -> Option<Rc<Layout>> {
         let spec = Spec::of(stage, stage.scene.as_ref()?);
         if self.plans.as_ref().is_none_or(|plans| plans.spec != spec || plans.viewport != viewport) {
-            let whole = search::best_plan(&spec, viewport);
-            (self.plans, self.latest) = (Some(Plans { spec, viewport, whole, gathered: None }), None);
+            let whole = search::best_plan(&spec, None, viewport);
+            self.plans = Some(Plans { spec, viewport, whole, gathered: None });
+            self.latest = None;
         }
         let plans = self.plans.as_mut()?;
+
         let input = Input {
             positions: stage.nodes.iter().map(|node| (node.position, node.moved)).collect(),
             held,
@@ -66,6 +69,7 @@ impl FlowArranger {
             }
             _ => Rc::new(plans.lay_out(&input)),
         };
+
         layout.place_nodes(stage);
         self.latest = Some((input, Rc::clone(&layout)));
         Some(layout)
@@ -75,7 +79,7 @@ impl FlowArranger {
     pub fn spread(&self, default_positions: &[Point]) -> Option<Spread> {
         let (input, layout) =
             self.latest.as_ref().filter(|(input, _)| input.positions.len() == default_positions.len())?;
-        let mut plan = self.plans.as_ref()?.plan_of(layout).0.clone();
+        let mut plan = self.plans.as_ref()?.plan_of(layout).plan.clone();
         let wishes = input.wishes(&plan);
 
         let positions = default_positions.iter().map(|&position| (position, false)).collect();
@@ -93,10 +97,12 @@ impl FlowArranger {
 
 impl Plans {
     fn lay_out(&mut self, input: &Input) -> Layout {
-        let (mut layout, sides) = (input.seat(&self.spec, &self.whole, None), &input.sides);
+        let mut layout = input.seat(&self.spec, &self.whole, None);
+        let sides = &input.sides;
         if sides.count() == 0 {
             return layout;
         }
+
         layout.plan.regions = Regions::in_place(&layout.plan, sides);
         input.add_headings(&mut layout);
         if self.spec.to_scale {
@@ -109,12 +115,12 @@ impl Plans {
         if layout.plan.regions.is_some() && may_stay && layout.headings.len() == input.summaries.len() {
             return layout;
         }
+
         self.gathered.take_if(|(known, _)| known != sides);
         let (_, gathered) = self.gathered.get_or_insert_with(|| {
             let split = SplitSpec::new(&self.spec, sides, &layout.plan, !input.summaries.is_empty());
-            let spec = Spec { split: Some(Box::new(split)), ..self.spec.clone() };
             let viewport = Viewport { scale_max: layout.scale.max(self.viewport.scale_min), ..self.viewport };
-            (sides.clone(), search::best_plan(&spec, viewport))
+            (sides.clone(), search::best_plan(&self.spec, Some(&split), viewport))
         });
         let mut layout = input.seat(&self.spec, gathered, None);
         input.add_headings(&mut layout);
@@ -122,9 +128,9 @@ impl Plans {
     }
 
     /// The plan that a layout was made from.
-    fn plan_of(&self, layout: &Layout) -> &(Plan, f64) {
+    fn plan_of(&self, layout: &Layout) -> &ScaledPlan {
         match &self.gathered {
-            Some((_, gathered)) if gathered.0.regions == layout.plan.regions => gathered,
+            Some((_, gathered)) if gathered.plan.regions == layout.plan.regions => gathered,
             _ => &self.whole,
         }
     }
@@ -139,7 +145,7 @@ impl Plans {
 }
 
 impl Input {
-    fn seat(&self, spec: &Spec, (plan, scale): &(Plan, f64), previous: Option<&Layout>) -> Layout {
+    fn seat(&self, spec: &Spec, ScaledPlan { plan, scale }: &ScaledPlan, previous: Option<&Layout>) -> Layout {
         Layout::new(plan.clone(), *scale, spec, &self.wishes(plan), previous)
     }
 

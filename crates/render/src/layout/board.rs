@@ -1,8 +1,9 @@
 //! Places the parts of the board that have no owner, in rows.
 
-use view::scene::{Content, Lesson, Scene};
+use view::geometry::Size;
 
 use super::essentials::{DATA_WEIGHT, PENALTY, lesson_factor};
+use super::spec::BoardSpec;
 use crate::board::SizeRange;
 use crate::shapes::rect::Rect;
 
@@ -19,30 +20,6 @@ const GROWTH: f64 = 1.35;
 /// The score for showing a part at all.
 const PART_SCORE: f64 = 260.0;
 
-/// The facts that decide a part's place.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct BoardSpec {
-    pub size: SizeRange,
-    pub owner: Option<usize>,
-    pub is_lesson: bool,
-    starts_row: bool,
-    /// Whether it can use more than its full height.
-    grows: bool,
-}
-
-impl BoardSpec {
-    pub fn of(scene: &Scene, index: usize) -> Self {
-        let part = &scene.board[index];
-        Self {
-            size: crate::board::size(part),
-            owner: part.owner,
-            is_lesson: scene.lesson == Some(Lesson::Part(index)),
-            starts_row: part.starts_row,
-            grows: !matches!(part.content, Content::Listing(_) | Content::Strips(_)),
-        }
-    }
-}
-
 /// The amount of room that parts get.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fit {
@@ -58,10 +35,10 @@ impl Fit {
     pub const CHOICES: [Self; 4] = [Self::Full, Self::Narrow, Self::Low, Self::Least];
 
     /// The width and height of a part that may be at most `room` wide, or `None` if it needs more.
-    pub fn size(self, size: SizeRange, room: f64) -> Option<(f64, f64)> {
+    pub fn size(self, size: SizeRange, room: f64) -> Option<Size> {
         let width = if matches!(self, Self::Full | Self::Low) { size.width.min(room) } else { size.width_min };
         let height = if matches!(self, Self::Full | Self::Narrow) { size.height } else { size.height_min };
-        (size.width_min <= room).then_some((width, height))
+        (size.width_min <= room).then_some(Size::new(width, height))
     }
 
     /// A rating of how much of a part it shows.
@@ -74,6 +51,13 @@ impl Fit {
                 Self::Least => 50.0,
             }
     }
+}
+
+/// The vertical alignment of the rows in their area.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Align {
+    Fill,
+    Bottom,
 }
 
 /// An arrangement of the parts that have no owner.
@@ -92,13 +76,12 @@ impl Rows {
     }
 }
 
-/// Returns the arrangements that fit into `area`, down to one that drops all parts. With `fill`, the rows are spread over
-/// the area. Otherwise they stand at its bottom.
-pub fn choices(parts: &[BoardSpec], area: Rect, fill: bool) -> Vec<Rows> {
+/// Returns the arrangements that fit into `area`, down to one that drops all parts.
+pub fn choices(parts: &[BoardSpec], area: Rect, align: Align) -> Vec<Rows> {
     let mut shown: Vec<usize> = (0..parts.len()).filter(|&index| parts[index].owner.is_none()).collect();
     let mut choices = Vec::new();
     while !shown.is_empty() {
-        choices.extend(Fit::CHOICES.into_iter().filter_map(|fit| arrange(parts, &shown, fit, area, fill)));
+        choices.extend(Fit::CHOICES.into_iter().filter_map(|fit| arrange(parts, &shown, fit, area, align)));
         // Parts are dropped from the end, and the lesson last.
         shown.remove(shown.iter().rposition(|&index| !parts[index].is_lesson).unwrap_or(0));
     }
@@ -113,75 +96,86 @@ fn penalty(parts: &[BoardSpec], shown: &[usize]) -> f64 {
     PENALTY * (DATA_WEIGHT * lacking) as f64
 }
 
-/// A part with its width and height.
-type Sized = (usize, (f64, f64));
-
-fn row_width(row: &[Sized]) -> f64 {
-    row.iter().map(|(_, (width, _))| width + GAP).sum::<f64>() - GAP
+/// A part in a row.
+struct Cell {
+    part: usize,
+    size: Size,
 }
 
-fn row_height(row: &[Sized]) -> f64 {
-    row.iter().map(|(_, (_, height))| *height).fold(0.0, f64::max)
+fn row_width(row: &[Cell]) -> f64 {
+    row.iter().map(|cell| cell.size.width + GAP).sum::<f64>() - GAP
 }
 
-fn arrange(parts: &[BoardSpec], shown: &[usize], fit: Fit, area: Rect, fill: bool) -> Option<Rows> {
-    let mut rows: Vec<Vec<Sized>> = Vec::new();
-    for &index in shown {
-        let size = fit.size(parts[index].size, area.width)?;
-        match rows.last_mut().filter(|row| !parts[index].starts_row && row_width(row) + GAP + size.0 <= area.width) {
-            Some(row) => row.push((index, size)),
-            None => rows.push(vec![(index, size)]),
+fn row_height(row: &[Cell]) -> f64 {
+    row.iter().map(|cell| cell.size.height).fold(0.0, f64::max)
+}
+
+fn total_height(rows: &[Vec<Cell>]) -> f64 {
+    rows.iter().map(|row| row_height(row) + GAP).sum::<f64>() - GAP
+}
+
+fn arrange(parts: &[BoardSpec], shown: &[usize], fit: Fit, area: Rect, align: Align) -> Option<Rows> {
+    let mut rows: Vec<Vec<Cell>> = Vec::new();
+    for &part in shown {
+        let size = fit.size(parts[part].size, area.width)?;
+        match rows.last_mut().filter(|row| !parts[part].starts_row && row_width(row) + GAP + size.width <= area.width) {
+            Some(row) => row.push(Cell { part, size }),
+            None => rows.push(vec![Cell { part, size }]),
         }
     }
-    let height = |rows: &[Vec<Sized>]| rows.iter().map(|row| row_height(row) + GAP).sum::<f64>() - GAP;
+
+    let fill = align == Align::Fill;
     if fill {
-        let growth = (area.height / height(&rows)).clamp(1.0, GROWTH);
-        for (_, (_, height)) in rows.iter_mut().flatten().filter(|(index, _)| parts[*index].grows) {
-            *height = (*height * growth).floor();
-        }
-        for row in &mut rows {
-            fill_row_height(parts, row);
-        }
+        grow_charts(parts, &mut rows, area.height);
     }
-    let spare = area.height - height(&rows);
+    let spare = area.height - total_height(&rows);
     if spare < 0.0 {
         return None;
     }
+
     let between = if fill { (spare / (rows.len() + 1) as f64).min(SPREAD) } else { 0.0 };
     let top = area.y + if fill { (spare - between * (rows.len() - 1) as f64) / 3.0 } else { spare };
-    let (mut placed, mut y) = (vec![None; parts.len()], top);
+    let mut placed = vec![None; parts.len()];
+    let mut y = top;
     for row in &rows {
         place_row(parts, row, Rect { y, ..area }, &mut placed);
         y += row_height(row) + GAP + between;
     }
+
     let weight: usize = shown.iter().map(|&index| lesson_factor(parts[index].is_lesson)).sum();
     let score = fit.score() * weight as f64 - penalty(parts, shown);
     Some(Rows { parts: placed, rest: Rect { height: top - GAP - area.y, ..area }, score })
 }
 
-/// Gives a low chart the room beside a taller part, up to its full height.
-fn fill_row_height(parts: &[BoardSpec], row: &mut [Sized]) {
-    let room = row_height(row);
-    for (index, (_, height)) in row.iter_mut().filter(|(index, _)| parts[*index].grows) {
-        *height = height.max(room.min(parts[*index].size.height));
+/// Makes charts taller to fill `height`. A low chart also gets the room beside a taller part, up to its full height.
+fn grow_charts(parts: &[BoardSpec], rows: &mut [Vec<Cell>], height: f64) {
+    let growth = (height / total_height(rows)).clamp(1.0, GROWTH);
+    for row in rows {
+        for cell in row.iter_mut().filter(|cell| parts[cell.part].grows) {
+            cell.size.height = (cell.size.height * growth).floor();
+        }
+        let room = row_height(row);
+        for cell in row.iter_mut().filter(|cell| parts[cell.part].grows) {
+            cell.size.height = cell.size.height.max(room.min(parts[cell.part].size.height));
+        }
     }
 }
 
 /// Widens the parts of a row in proportion to the room that each could use, and centers them.
-fn place_row(parts: &[BoardSpec], row: &[Sized], area: Rect, placed: &mut [Option<Rect>]) {
+fn place_row(parts: &[BoardSpec], row: &[Cell], area: Rect, placed: &mut [Option<Rect>]) {
     let gaps = (row.len() - 1) as f64;
     let spread = if gaps > 0.0 { (0.3 * (area.width - row_width(row)) / gaps).min(SPREAD) } else { 0.0 };
     let spare = area.width - row_width(row) - spread * gaps;
-    let growth = |(index, (width, _)): &Sized| {
-        parts[*index].size.width * if parts[*index].grows { STRETCH } else { STRETCH_FIXED } - width
+    let growth = |cell: &Cell| {
+        parts[cell.part].size.width * if parts[cell.part].grows { STRETCH } else { STRETCH_FIXED } - cell.size.width
     };
     let wanted: f64 = row.iter().map(growth).sum();
     let share = (spare / wanted.max(1.0)).min(1.0);
+
     let mut x = area.x + (spare - share * wanted) / 2.0;
-    for part in row {
-        let (index, (width, height)) = *part;
-        let rect = Rect::new(x, area.y, width + share * growth(part), height);
-        placed[index] = Some(rect);
+    for cell in row {
+        let rect = Rect::new(x, area.y, cell.size.width + share * growth(cell), cell.size.height);
+        placed[cell.part] = Some(rect);
         x = rect.right() + GAP + spread;
     }
 }

@@ -62,27 +62,15 @@ impl Layout {
     ) -> Self {
         let seats = bodies.iter().map(|body| Seat::new(0, Detail::Round, *body)).collect();
         let plan = Plan { bounds, map: bounds, flow: Flow::Mesh, seats, ..Plan::default() };
-        let placement =
-            Arc::new(Placement { size: Size::new(bounds.width, bounds.height), routes, ..Placement::default() });
-        Self {
-            scale,
-            custom: Some(picture),
-            diagram: None,
-            plan,
-            gates: Vec::new(),
-            headings: Vec::new(),
-            carrier: None,
-            placement,
-        }
+        let placement = Placement { size: Size::new(bounds.width, bounds.height), routes, ..Placement::default() };
+        Self { custom: Some(picture), ..Self::bare(plan, scale, placement) }
     }
 
-    /// Moves the stage's nodes to their places in a custom picture.
+    /// Moves the stage's nodes to their places in a custom picture, where every outline is a rectangle.
     pub(crate) fn place_custom(&self, stage: &mut Stage) {
+        self.place_nodes(stage);
         for (node, Seat { body, .. }) in stage.nodes.iter_mut().zip(&self.plan.seats) {
-            let Point { x, y } = body.center();
-            node.position = view::layout::Point { x: x.round() as i32, y: y.round() as i32 };
             node.outline = Some(Outline::Card(body.width / 2.0, body.height / 2.0));
         }
-        stage.placement = Some(Arc::clone(&self.placement));
     }
 }

@@ -12,6 +12,8 @@ const COMPACT_TITLE_HEIGHT: f64 = 30.0;
 pub const ROW_HEIGHT: f64 = 24.0;
 /// The space above the first row and below the last.
 pub const ROW_PADDING: f64 = 3.0;
+/// The least width of a card that is not compact.
+const FULL_WIDTH_MIN: f64 = 148.0;
 /// The widest that a compact card gets.
 pub const COMPACT_WIDTH_MAX: f64 = 124.0;
 /// The width of an upright queue with its count, and the least of the compact card below it. Six fit across a phone.
@@ -82,13 +84,16 @@ impl Detail {
         let lines = self.rows(node.rows) + usize::from(node.outcomes && self.shows_outcomes());
         let below = if lines == 0 { 0.0 } else { lines as f64 * ROW_HEIGHT + 2.0 * ROW_PADDING };
         let below = below + self.rows(node.rows) as f64 * self.label_height();
-        let (title, chars) = (node.title_width + 48.0, node.chars as f64);
+        let title = node.title_width + 48.0;
+        let chars = node.chars as f64;
         let compact_width_min = if node.queue { QUEUE_COLUMN_WIDTH } else { 68.0 };
         let compact_width_min = (node.label_width + 5.0).ceil().clamp(compact_width_min, COMPACT_WIDTH_MAX);
         match self {
-            Self::Full(_) => Size::new(title.max(chars * 7.0 + 48.0).max(148.0), TITLE_HEIGHT + below),
+            Self::Full(_) => Size::new(title.max(chars * 7.0 + 48.0).max(FULL_WIDTH_MIN), TITLE_HEIGHT + below),
             Self::Compact(_) => Size::new((chars * 4.0 + 4.0).max(compact_width_min), COMPACT_TITLE_HEIGHT + below),
-            Self::Line => Size::new((title + if node.rows > 0 { chars * 6.6 + 18.0 } else { 0.0 }).max(148.0), 32.0),
+            Self::Line => {
+                Size::new((title + if node.rows > 0 { chars * 6.6 + 18.0 } else { 0.0 }).max(FULL_WIDTH_MIN), 32.0)
+            }
             Self::Dot | Self::Round => Size::new(28.0, 28.0),
         }
     }

@@ -2,7 +2,6 @@
 
 use std::borrow::Cow;
 use std::rc::Rc;
-use std::sync::Arc;
 
 use view::Stage;
 use view::geometry::Point;
@@ -27,7 +26,7 @@ pub trait DiagramArranger {
     fn arrange(&mut self, stage: &mut Stage, viewport: Viewport, options: Options<'_>) -> Rc<Layout>;
 }
 
-/// The public fields of an [`Arranger`](super::Arranger).
+/// The public fields of an [`Arranger`](crate::Arranger).
 #[derive(Clone, Copy)]
 pub struct Options<'a> {
     pub held: Option<usize>,
@@ -86,8 +85,7 @@ pub fn obstacle(seat: &Seat) -> Rect {
 
 impl Layout {
     pub(crate) fn of_diagram(diagram: Diagram, plan: Plan, scale: f64, placement: Placement) -> Self {
-        let (diagram, placement) = (Some(diagram), Arc::new(placement));
-        Self { scale, custom: None, diagram, plan, gates: Vec::new(), headings: Vec::new(), carrier: None, placement }
+        Self { diagram: Some(diagram), ..Self::bare(plan, scale, placement) }
     }
 
     /// Whether it is the overview of a large system, which readers zoom into.

@@ -56,7 +56,8 @@ pub fn missing_label(node: &NodeSpec, seat: &Seat) -> Option<Missing> {
 /// Lists the essential parts that a plan lacks.
 pub fn missing(spec: &Spec, plan: &Plan) -> Vec<Missing> {
     let mut missing = Vec::new();
-    for node in spec.nodes.iter().filter(|_| !spec.is_one_machine()) {
+    let nodes: &[NodeSpec] = if spec.is_one_machine() { &[] } else { &spec.nodes };
+    for node in nodes {
         let seat = &plan.seats[node.node];
         let is_unnamed_client = plan.has_roles && !node.has_role && seat.detail == Detail::Round;
         missing.extend(if is_unnamed_client { Some(Missing::Name(node.node)) } else { missing_label(node, seat) });
@@ -67,6 +68,7 @@ pub fn missing(spec: &Spec, plan: &Plan) -> Vec<Missing> {
             missing.push(Missing::Shelf(node.node));
         }
     }
+
     for (index, part) in spec.board.iter().enumerate() {
         let place = part.owner.map_or_else(|| plan.board[index], |owner| plan.seats[owner].annex);
         if place.is_none() {

@@ -71,6 +71,7 @@ fn cut_stroke(stage: &Stage, layout: &Layout, ids: &[String]) -> Option<Vec<Poin
     if outside.is_empty() {
         return None;
     }
+
     let [near, far] =
         [&inside, &outside].map(|nodes| nodes.iter().map(|&it| layout.plan.seats[it].body).collect::<Vec<_>>());
     let around = near.iter().copied().reduce(|all, body| all.union(&body))?.grown(MARGIN);
@@ -78,22 +79,18 @@ fn cut_stroke(stage: &Stage, layout: &Layout, ids: &[String]) -> Option<Vec<Poin
     let mut lines: Vec<(f64, [Point; 2])> = angles.filter_map(|angle| dividing_line(&near, &far, angle)).collect();
     lines.sort_by(|a, b| b.0.total_cmp(&a.0));
 
-    let (left, top, right, bottom) = (around.x, around.y, around.right(), around.bottom());
-    let lasso = vec![
-        Point::new(left, top),
-        Point::new(right, top),
-        Point::new(right, bottom),
-        Point::new(left, bottom),
-        Point::new(left, top),
-    ];
+    let mut lasso = around.corners().to_vec();
+    lasso.push(lasso[0]);
     let bounds = layout.plan.bounds.grown(-MARGIN);
-    let strokes = lines.into_iter().map(|(_, line)| line.to_vec()).chain([lasso]);
-    strokes.map(|corners| evenly_spaced(&corners.iter().map(|&it| bounds.nearest(it)).collect::<Vec<_>>(), 32)).find(
-        |stroke| {
-            let cut = CutPreview::of_stroke(stage, stroke, true).nodes;
-            cut == inside || cut == outside
-        },
-    )
+    for corners in lines.into_iter().map(|(_, line)| line.to_vec()).chain([lasso]) {
+        let corners: Vec<Point> = corners.into_iter().map(|corner| bounds.nearest(corner)).collect();
+        let stroke = evenly_spaced(&corners, 32);
+        let cut = CutPreview::of_stroke(stage, &stroke, true).nodes;
+        if cut == inside || cut == outside {
+            return Some(stroke);
+        }
+    }
+    None
 }
 
 /// The width of the gap between two groups in one direction, and a line down its middle that crosses every link between them.
@@ -106,6 +103,7 @@ fn dividing_line(near: &[Rect], far: &[Rect], angle: f64) -> Option<(f64, [Point
     if far_edge <= near_edge {
         return None;
     }
+
     let middle = f64::midpoint(near_edge, far_edge);
     let crossing =
         |a: Point, b: Point| along(a) + (along(b) - along(a)) * (middle - across(a)) / (across(b) - across(a));

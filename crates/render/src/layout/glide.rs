@@ -4,7 +4,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use view::Stage;
-use view::geometry::Point;
 use view::placement::Placement;
 use view::sides::Sides;
 
@@ -43,6 +42,7 @@ impl Glide {
         {
             self.origin = now_ms.map(|now_ms| (shown, now_ms));
         }
+
         let mut layout = target;
         if let Some(((origin, start_ms), now_ms)) = self.origin.take().zip(now_ms)
             && now_ms < start_ms + DURATION_MS
@@ -62,11 +62,12 @@ impl Glide {
 
 /// The target layout with its nodes at a share of their way.
 fn between(origin: &Layout, target: &Layout, share: f64) -> Layout {
-    let (mut layout, zoom) = (target.clone(), origin.scale / target.scale);
+    let mut layout = target.clone();
+    let zoom = origin.scale / target.scale;
     for (seat, old) in layout.plan.seats.iter_mut().zip(&origin.plan.seats) {
         let (from, to) = (old.body.center(), seat.body.center());
         let part = target.plan.board.iter().position(|part| part.is_some() && *part == seat.annex);
-        seat.shift(Point::new((from.x * zoom - to.x) * (1.0 - share), (from.y * zoom - to.y) * (1.0 - share)));
+        seat.shift((from * zoom - to) * (1.0 - share));
         if let Some(part) = part {
             layout.plan.board[part] = seat.annex;
         }

@@ -1,6 +1,6 @@
 //! Computes the outlines and labels of groups from their members' places.
 
-use view::scene::Scene;
+use view::scene::{Group, Scene};
 
 use super::plan::{GROUP_LABEL_HEIGHT, Plan};
 use crate::shapes::rect::Rect;
@@ -36,47 +36,48 @@ fn place_labeled(plan: &Plan, scene: &Scene, shown_bytes: fn(&str) -> usize) -> 
     let mut seats = Vec::new();
     for (index, group) in scene.groups.iter().enumerate() {
         let second = scene.groups[..index].iter().any(|earlier| earlier.tier == group.tier);
-        let is_member = |node: &usize| group.members.contains(node);
-        let covers_others =
-            |rect: &Rect| (0..plan.seats.len()).any(|node| !is_member(&node) && plan.seats[node].body.intersects(rect));
-        let mut runs: Vec<Rect> = Vec::new();
-        let side_at = |rect: &Rect| plan.regions.as_ref().and_then(|regions| regions.side_at(rect.center()));
-        for node in scene.cards.iter().map(|card| card.node).filter(is_member) {
-            let slot = plan.seats[node].extent();
-            match runs.iter_mut().rfind(|run| side_at(run) == side_at(&slot)) {
-                Some(run) if !covers_others(&run.union(&slot)) => *run = run.union(&slot),
-                _ => runs.push(slot),
-            }
-        }
         let below = GROUP_LABEL_HEIGHT * if second { 2.0 } else { 1.0 } + 4.0;
         let (aside, above) = if second { (plan.group_padding - 2.0, -2.0) } else { (plan.group_padding, 3.0) };
         let outline =
             |run: &Rect| Rect::new(run.x - aside, run.y - above, run.width + 2.0 * aside, run.height + above + below);
-        let outlines: Vec<Rect> = runs.iter().map(outline).collect();
+        let outlines: Vec<Rect> = member_runs(plan, scene, group).iter().map(outline).collect();
         let Some(widest) = outlines.iter().reduce(|widest, it| if it.width > widest.width { it } else { widest })
         else {
             continue;
         };
+
         let label_bytes = shown_bytes(&group.label);
         let width = Font::SMALL_BOLD.width(&group.label[..label_bytes]).min(plan.bounds.width - 8.0);
         let x = if second { widest.right() - 10.0 - width } else { widest.x + 10.0 };
         let label = Rect::new(x, widest.bottom() - GROUP_LABEL_HEIGHT - 2.0, width, GROUP_LABEL_HEIGHT);
         let side = plan.seats.iter().find_map(|seat| seat.area.filter(|area| area.contains(widest.center())));
         let label = side.map_or(label, |area| Rect { y: label.y, ..label.within(&area) });
-        seats.push(GroupSeat {
-            group: index,
-            second,
-            label: label.within(&plan.bounds.grown(-4.0)),
-            label_bytes,
-            outlines,
-        });
+        let label = label.within(&plan.bounds.grown(-4.0));
+        seats.push(GroupSeat { group: index, second, outlines, label, label_bytes });
     }
     seats
 }
 
+/// The rectangle around each run of neighboring members. None covers another node or crosses a partition.
+fn member_runs(plan: &Plan, scene: &Scene, group: &Group) -> Vec<Rect> {
+    let is_member = |node: &usize| group.members.contains(node);
+    let covers_others =
+        |rect: &Rect| (0..plan.seats.len()).any(|node| !is_member(&node) && plan.seats[node].body.intersects(rect));
+    let mut runs: Vec<Rect> = Vec::new();
+    let side_at = |rect: &Rect| plan.regions.as_ref().and_then(|regions| regions.side_at(rect.center()));
+    for node in scene.cards.iter().map(|card| card.node).filter(is_member) {
+        let slot = plan.seats[node].extent();
+        match runs.iter_mut().rfind(|run| side_at(run) == side_at(&slot)) {
+            Some(run) if !covers_others(&run.union(&slot)) => *run = run.union(&slot),
+            _ => runs.push(slot),
+        }
+    }
+    runs
+}
+
 #[cfg(test)]
 mod tests {
-    use view::scene::{Card, Group};
+    use view::scene::Card;
 
     use super::super::detail::Detail;
     use super::super::plan::Seat;

@@ -11,6 +11,7 @@ use crate::shapes::rect::Rect;
 pub const HEAD_HEIGHT: f64 = 38.0;
 /// The least width of the column with the owners' names.
 const NAME_WIDTH_MIN: f64 = 30.0;
+const CELLS_MIN: usize = 6;
 const CELL_PITCH: f64 = 32.0;
 /// A mesh leaves more room than tiers do, so its cells hold five characters.
 const MESH_CELL_PITCH: f64 = 42.0;
@@ -51,6 +52,7 @@ impl LogTable {
         let [below, above] = [1, 2].map(|least| if flags && cursors >= least { FLAG_HEIGHT } else { 0.0 });
         let pitch = above + cell_height + below + if flags { 8.0 } else { 3.0 };
         let height = HEAD_HEIGHT + pitch * spec.log_owners().count() as f64;
+
         let room = if beside { area.width * if spec.has_terse_logs { 0.5 } else { 0.45 } } else { area.width };
         let cell_pitch = match spec.flow {
             _ if spec.has_terse_logs => TERSE_CELL_PITCH,
@@ -60,11 +62,13 @@ impl LogTable {
         let names_width = spec.log_owners().map(|node| node.label_width).fold(0.0, f64::max);
         let owner_width = (names_width.ceil() + 8.0).max(NAME_WIDTH_MIN);
         // Names are shortened only if the whole width of the stage is not enough.
-        let owner_width = owner_width.min((area.width - 6.0 * cell_pitch - 1.0).floor().max(NAME_WIDTH_MIN));
+        let owner_width =
+            owner_width.min((area.width - CELLS_MIN as f64 * cell_pitch - 1.0).floor().max(NAME_WIDTH_MIN));
         let count = (((room - owner_width) / cell_pitch) as usize).min(view::scene::Shelf::CELLS_MAX);
-        if count < 6 || height > if beside { area.height } else { area.height * 0.5 } {
+        if count < CELLS_MIN || height > if beside { area.height } else { area.height * 0.5 } {
             return None;
         }
+
         let width = owner_width + count as f64 * cell_pitch;
         let (table, nodes_area) = if beside {
             let table = Rect::new(area.right() - width, area.center().y - height / 2.0, width, height);
@@ -73,6 +77,7 @@ impl LogTable {
             let table = Rect::new(area.center().x - width / 2.0, area.bottom() - height, width, height);
             (table, Rect { height: area.height - height - 4.0, ..area })
         };
+
         let rows = spec.log_owners().enumerate().map(|(row, node)| {
             let top = table.y + HEAD_HEIGHT + row as f64 * pitch;
             let cells = Rect::new(table.x + owner_width, top + above, width - owner_width, cell_height);

@@ -2,7 +2,7 @@
 
 use view::geometry::{Point, Size};
 
-use super::board::{self, Rows};
+use super::board::{self, Align, Rows};
 use super::detail::Detail;
 use super::plan::{Plan, Seat};
 use super::spec::Spec;
@@ -18,6 +18,7 @@ pub fn plan(spec: &Spec, bounds: Rect, usable: Rect) -> Option<Plan> {
     let choices = [(beside, usable.y + HANDLE_ROOM / 2.0), (above, usable.bottom() - HANDLE_ROOM / 2.0)];
     let fitting = choices.into_iter().filter_map(|(area, y)| Some((best_rows(spec, area)?, y)));
     let (rows, y) = fitting.reduce(|best, it| if it.0.score > best.0.score { it } else { best })?;
+
     let node = spec.nodes.first()?;
     let Size { width, height } = Detail::Dot.size(node);
     let seat = Seat::new(node.tier, Detail::Dot, Rect::around(Point::new(usable.x + width / 2.0, y), width, height));
@@ -25,7 +26,7 @@ pub fn plan(spec: &Spec, bounds: Rect, usable: Rect) -> Option<Plan> {
 }
 
 fn best_rows(spec: &Spec, area: Rect) -> Option<Rows> {
-    let mut choices = board::choices(&spec.board, area, true);
+    let mut choices = board::choices(&spec.board, area, Align::Fill);
     // The last choice drops all parts.
     choices.pop();
     choices.into_iter().reduce(|best, rows| if rows.score > best.score { rows } else { best })

@@ -6,12 +6,14 @@ use view::scene::Flow;
 use view::shapes::NODE_RADIUS;
 
 use super::detail::Detail;
-use super::plan::{Plan, Seat};
+use super::plan::{BADGE_HEIGHT, Plan, Seat};
 use super::spec::Spec;
 use crate::shapes::rect::Rect;
 
 /// The radius of the circle on which labs put their peers, in run positions.
 pub const RING_RADIUS: f64 = 215.0;
+/// With less width than this, a node gets no token or status.
+const BADGE_WIDTH_MIN: f64 = 44.0;
 /// The width of a token or status with its full text.
 const BADGE_WIDTH_MAX: f64 = 150.0;
 
@@ -21,13 +23,14 @@ pub fn plan(spec: &Spec, area: Rect) -> Option<Plan> {
     if factor < 0.2 {
         return None;
     }
+
     let peers = spec.nodes.iter().filter(|node| !node.small).count().max(4);
     let spacing = 2.0 * RING_RADIUS * factor * (std::f64::consts::PI / peers as f64).sin();
     let radius = (NODE_RADIUS * factor.sqrt()).min(NODE_RADIUS).min(0.3 * spacing).max(4.0).round();
     let mut seats = vec![Seat::new(0, Detail::Round, Rect::default()); spec.nodes.len()];
     for node in &spec.nodes {
         let own_radius = match node.crowd {
-            _ if node.small => (radius * 0.6).max(radius.min(14.0)).round(),
+            _ if node.small => small_radius(radius),
             // A crowd need not stand on one circle, so only its lab knows how much room each node has.
             Some(crowd) => (f64::from(crowd) * factor.min(1.0)).floor().max(radius),
             None => radius,
@@ -35,8 +38,14 @@ pub fn plan(spec: &Spec, area: Rect) -> Option<Plan> {
         let diameter = 2.0 * own_radius;
         seats[node.node].body = Rect::new(0.0, 0.0, diameter, diameter);
     }
+
     let map = Rect::around(area.center(), f64::from(WIDTH) * factor, f64::from(HEIGHT) * factor);
     Some(Plan { flow: Flow::Mesh, seats, map, score: 260.0 * factor.min(0.7), group_padding: 4.0, ..Plan::default() })
+}
+
+/// The radius of a small node among nodes of this radius.
+pub fn small_radius(radius: f64) -> f64 {
+    (radius * 0.6).max(radius.min(14.0)).round()
 }
 
 /// Gives each node's token and status as much width as its neighbors and the edges of the stage leave.
@@ -44,21 +53,23 @@ pub fn size_badges(seats: &mut [Seat], bounds: Rect) {
     let bodies: Vec<Rect> = seats.iter().map(|seat| seat.body).collect();
     let tables: Vec<Rect> = seats.iter().filter_map(|seat| Some(seat.shelf?.room)).collect();
     for (index, seat) in seats.iter_mut().enumerate() {
-        let (Point { x, y }, bounds) = (seat.body.center(), seat.area.unwrap_or(bounds));
+        let Point { x, y } = seat.body.center();
+        let bounds = seat.area.unwrap_or(bounds);
         let mut width = BADGE_WIDTH_MAX.min(2.0 * (x - bounds.x).min(bounds.right() - x) - 4.0);
         for (_, other) in bodies.iter().enumerate().filter(|(other, _)| *other != index) {
-            if seat.body.gaps(other).height < 68.0 {
+            if seat.body.gaps(other).height < 2.0 * BADGE_HEIGHT {
                 width = width.min((other.center().x - x).abs() - 4.0);
             }
-            if seat.body.gaps(other).height < 34.0 {
+            if seat.body.gaps(other).height < BADGE_HEIGHT {
                 width = width.min(2.0 * (other.center().x - x).abs() - other.width);
             }
         }
-        let tall = |width: f64| Rect::around(Point::new(x, y), width, seat.body.height + 68.0);
+
+        let tall = |width: f64| Rect::around(Point::new(x, y), width, seat.body.height + 2.0 * BADGE_HEIGHT);
         for table in tables.iter().filter(|table| table.gaps(&tall(0.0)).height < 0.0) {
             width = width.min(2.0 * table.gaps(&tall(0.0)).width - 4.0);
         }
-        let fits = width >= 44.0 && seat.body.width >= 28.0 && bounds.encloses(&tall(width));
+        let fits = width >= BADGE_WIDTH_MIN && seat.body.width >= 28.0 && bounds.encloses(&tall(width));
         seat.badge_width = if fits { width } else { 0.0 };
     }
 }

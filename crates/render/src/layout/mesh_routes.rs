@@ -1,7 +1,6 @@
 //! Bends the links of a mesh around the nodes that stand in their way.
 
 use view::geometry::Point;
-use view::shapes::along;
 
 use super::plan::{Plan, Seat};
 
@@ -21,6 +20,7 @@ pub fn between(plan: &Plan, a: usize, b: usize) -> Option<Vec<Point>> {
         let nearest = others.map(|(_, seat)| seat.distance(*point)).fold(f64::MAX, f64::min);
         if nearest <= 2.0 || !area.contains(*point) { SAMPLES } else { u32::from(nearest < CLEARANCE) }
     };
+
     // Bending inward first keeps links away from the notes, which face outward.
     let inward = inward_sign(from.body.center(), to.body.center(), area.center());
     let (mut best, mut least) = (None, u32::MAX);
@@ -45,13 +45,12 @@ fn inward_sign(start: Point, end: Point, middle: Point) -> f64 {
 
 /// The points of a parabola between two nodes that lie outside both.
 fn curve(from: &Seat, to: &Seat, bend: f64) -> Vec<Point> {
-    let ends @ [start, end] = [from.body.center(), to.body.center()];
-    let (dx, dy) = (end.x - start.x, end.y - start.y);
-    let bend = bend / dx.hypot(dy).max(1.0);
+    let (start, end) = (from.body.center(), to.body.center());
+    let chord = end - start;
+    let bend = bend / chord.length().max(1.0);
     let point = |step: u32| {
         let share = f64::from(step) / f64::from(SAMPLES);
-        let (Point { x, y }, aside) = (along(&ends, share), 4.0 * share * (1.0 - share) * bend);
-        Point::new(x - dy * aside, y + dx * aside)
+        start.lerp(end, share) + Point::new(-chord.y, chord.x) * (4.0 * share * (1.0 - share) * bend)
     };
     (0..=SAMPLES).map(point).filter(|&point| from.distance(point) > 0.0 && to.distance(point) > 0.0).collect()
 }

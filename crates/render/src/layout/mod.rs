@@ -1,7 +1,16 @@
 //! Computes where everything in a scene goes.
 //!
-//! There are three steps: a [`Plan`] from the scene's [`Spec`] and the viewport; the seats and routes, once dragged nodes are taken
-//! into account; and the regions of a partition. The arranger caches each.
+//! `arranger` runs these steps, and repeats each only when its input changes:
+//!
+//! 1. `spec` reduces a scene to the facts that decide its layout.
+//! 2. `search` finds the `plan` that shows the most in a `viewport`. It sets room aside for the `board` and the `log_table`, and
+//!    seats the nodes with `tiers`, `mesh`, `peers`, `sites` or `machine`. `detail` and `essentials` rate the result.
+//! 3. `nudge` moves dragged nodes to free places, and `routes` bends the links around them. That gives a [`Layout`].
+//! 4. `regions` divides the stage for a partition. If nodes have to move for it, steps 2 and 3 run again.
+//!
+//! Before these steps, `reveal` removes what an explainer hides. After them, `glide` animates between layouts, and `groups`,
+//! `waiting`, `shelf_window` and `gesture_hint` place what changes during a run. `custom` and `diagram` hold the layouts that
+//! [`diagrams`](crate::diagrams) computes, and `time_axis` lays out the timeline.
 
 pub(crate) mod arranger;
 pub(crate) mod board;
@@ -161,6 +170,21 @@ impl Layout {
         taken
     }
 
+    /// A layout with nothing but a plan and its routes.
+    fn bare(plan: Plan, scale: f64, placement: Placement) -> Self {
+        let placement = Arc::new(placement);
+        Self {
+            scale,
+            custom: None,
+            diagram: None,
+            plan,
+            gates: Vec::new(),
+            headings: Vec::new(),
+            carrier: None,
+            placement,
+        }
+    }
+
     /// Seats the nodes that have a position of their own, and routes the links. Links whose ends are where they were in
     /// the `previous` layout keep their routes.
     fn new(mut plan: Plan, scale: f64, spec: &Spec, wishes: &[Wish], previous: Option<&Self>) -> Self {
@@ -175,6 +199,7 @@ impl Layout {
                 *rect = plan.seats[owner].annex;
             }
         }
+
         if !plan.sites.is_empty() {
             // Each note is below its node already.
         } else if plan.has_roles {
@@ -182,6 +207,7 @@ impl Layout {
         } else if plan.flow == Flow::Mesh {
             mesh::size_badges(&mut plan.seats, plan.bounds);
         }
+
         let gates = routes::gates(&plan, &spec.gates);
         let known_route = |a: usize, b: usize| {
             let previous = previous.filter(|previous| previous.gates == gates)?;
@@ -189,10 +215,11 @@ impl Layout {
             (stays(a) && stays(b)).then(|| previous.placement.route(a, b).unwrap_or_default())
         };
         let routes = routes::reusing(&plan, &gates, &known_route);
-        let placement = Arc::new(Placement { routes, ..plan.placement() });
+        let placement = Placement { routes, ..plan.placement() };
+
         let held = wishes.iter().position(|wish| matches!(wish, Wish::Held(_)));
         let carrier = held.filter(|&node| plan.seats[node].annex.is_some());
-        Self { scale, custom: None, diagram: None, plan, gates, headings: Vec::new(), carrier, placement }
+        Self { gates, carrier, ..Self::bare(plan, scale, placement) }
     }
 
     /// The rectangle of a target. A shelf or a part of the board that is not shown is represented by its owner.
@@ -212,7 +239,7 @@ impl Layout {
                 let owner = scene.board.get(place.part).and_then(|part| part.owner);
                 self.plan.seats.get(owner.unwrap_or(0)).map_or(self.plan.bounds, |seat| seat.body)
             }),
-            Target::Link(a, b) => match self.gates.iter().find(|gate| gate.ends == (a, b) || gate.ends == (b, a)) {
+            Target::Link(a, b) => match self.gates.iter().find(|gate| gate.joins(a, b)) {
                 Some(gate) => gate.switch,
                 None => Rect::around(shapes::point_on_link(stage, (a, b), 0.5), 24.0, 24.0),
             },

@@ -8,7 +8,7 @@ use view::geometry::Point;
 use view::scene::Flow;
 
 use super::detail::Detail;
-use super::plan::{Plan, Seat, ShelfStyle};
+use super::plan::{Plan, RIM, Seat, ShelfStyle};
 use crate::shapes::rect::Rect;
 
 /// The distance between the positions that are tried.
@@ -32,7 +32,7 @@ pub enum Wish {
 /// The rectangle around a node and everything that moves with it.
 pub fn footprint(seat: &Seat) -> Rect {
     if seat.detail == Detail::Round {
-        return seat.body.grown((seat.body.width / 8.0).min(8.0));
+        return seat.body.grown((seat.body.width / 8.0).min(RIM));
     }
     let extent = seat.extent();
     let grouped = Rect { height: extent.height + seat.group_height, ..extent };
@@ -66,7 +66,8 @@ impl Room {
 
 /// Seats every node as near to its wish as there is room. If a card finds none, the dropped cards keep their planned seats.
 pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
-    let (planned, area) = (plan.seats.clone(), plan.seat_area());
+    let planned = plan.seats.clone();
+    let area = plan.seat_area();
     let mut taken: Vec<Room> = Vec::new();
     let mut unsettled = Vec::new();
     for (node, (seat, wish)) in plan.seats.iter_mut().zip(wishes).enumerate() {
@@ -84,6 +85,7 @@ pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
             Wish::Default(_) | Wish::Planned => taken.push(Room::of(seat)),
         }
     }
+
     for &node in &unsettled {
         let area = plan.seats[node].area.unwrap_or(area);
         let is_round = plan.seats[node].detail == Detail::Round && matches!(wishes[node], Wish::Dropped(_));
@@ -103,25 +105,27 @@ pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
 }
 
 /// Centers a node on a point, or as near to it as `area` allows.
-pub fn move_to(seat: &mut Seat, Point { x, y }: Point, area: Rect) {
-    let (center, old) = (seat.body.center(), footprint(seat));
-    let new = old.moved(Point::new(x - center.x, y - center.y)).within(&area);
+pub fn move_to(seat: &mut Seat, point: Point, area: Rect) {
+    let old = footprint(seat);
+    let new = old.moved(point - seat.body.center()).within(&area);
     seat.shift(Point::new(new.x - old.x, new.y - old.y));
 }
 
 /// The nearest center for a node at which it covers nothing in `taken`, and `accepts` its footprint.
 pub fn nearest_free(seat: &Seat, area: Rect, taken: &[Rect], accepts: &dyn Fn(Rect) -> bool) -> Option<Point> {
-    let (start, Point { x, y }) = (footprint(seat), seat.body.center());
+    let start = footprint(seat);
+    let center = seat.body.center();
     let fits = |rect: Rect| !taken.iter().any(|room| room.intersects(&rect)) && accepts(rect);
     if fits(start) {
-        return Some(Point::new(x, y));
+        return Some(center);
     }
+
     let (mut best, mut least) = (None, f64::MAX);
     for rect in start.positions_in(area, GRID) {
         let (dx, dy) = (rect.x - start.x, rect.y - start.y);
         // The margin survives the rounding to a run position.
         if dx * dx + dy * dy < least && fits(rect.grown(2.0)) {
-            (best, least) = (Some(Point::new(x + dx, y + dy)), dx * dx + dy * dy);
+            (best, least) = (Some(center.moved(dx, dy)), dx * dx + dy * dy);
         }
     }
     best

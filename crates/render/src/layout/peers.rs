@@ -45,17 +45,19 @@ fn plan_with_radius(spec: &Spec, area: Rect, (radius, link_min): (f64, f64), in_
     let circle = layout::circle(peers.len());
     let map = fit_map(area, radius, &circle, spec.to_scale)?;
     let seat_at = |detail, Size { width, height }: Size, view::layout::Point { x, y }| {
-        let share = (f64::from(x) / f64::from(WIDTH), f64::from(y) / f64::from(HEIGHT));
+        let share = Point::new(f64::from(x) / f64::from(WIDTH), f64::from(y) / f64::from(HEIGHT));
         let mut seat = Seat::new(0, detail, Rect::new(0.0, 0.0, width, height));
-        move_to(&mut seat, Point::new(map.x + share.0 * map.width, map.y + share.1 * map.height), area);
+        move_to(&mut seat, Point::new(map.x + share.x * map.width, map.y + share.y * map.height), area);
         seat
     };
+
     let disc_at = |at: view::layout::Point| seat_at(Detail::Round, Size::new(2.0 * radius, 2.0 * radius), at);
     let discs: Vec<Seat> = circle.iter().copied().map(disc_at).collect();
     let is_cramped = |pair: &[Seat]| pair[0].distance(pair[1].body.center()) < radius + link_min;
     if discs.windows(2).any(is_cramped) {
         return None;
     }
+
     let mut seats = vec![Seat::new(0, Detail::Round, Rect::default()); spec.nodes.len()];
     let mut score = 2.0 * radius + 130.0 * (map.height.min(map.width) / f64::from(HEIGHT)).min(0.9);
     for (client, at) in clients.iter().zip(layout::corners(clients.len())) {
@@ -112,14 +114,16 @@ pub fn place_notes(seats: &mut [Seat], area: Rect) {
     for seat in seats.iter_mut().filter(|seat| seat.detail == Detail::Round) {
         let area = seat.area.unwrap_or(area);
         let middle = area.center();
-        let (Point { x, y }, reach) = (seat.body.center(), footprint(seat).width / 2.0 + 1.0);
-        let outward = (if x > middle.x + 2.0 { 1.0 } else { -1.0 }, if y > middle.y { 1.0 } else { -1.0 });
+        let Point { x, y } = seat.body.center();
+        let reach = footprint(seat).width / 2.0 + 1.0;
+        let outward = Point::new(if x > middle.x + 2.0 { 1.0 } else { -1.0 }, if y > middle.y { 1.0 } else { -1.0 });
         let places = |Size { width, height }: Size, sign: f64| {
-            let vertical = Point::new(x, y + sign * outward.1 * (reach + height / 2.0));
-            let beside = Point::new(x + sign * outward.0 * (reach + width / 2.0), y + outward.1 * reach / 2.0);
-            let shifted = Point::new(x + outward.0 * width / 3.0, vertical.y);
+            let vertical = Point::new(x, y + sign * outward.y * (reach + height / 2.0));
+            let beside = Point::new(x + sign * outward.x * (reach + width / 2.0), y + outward.y * reach / 2.0);
+            let shifted = Point::new(x + outward.x * width / 3.0, vertical.y);
             [vertical, shifted, beside].map(|center| Rect::around(center, width, height).within(&area))
         };
+
         let mut choices =
             [1.0, -1.0].into_iter().flat_map(|sign| sizes.iter().flat_map(move |&size| places(size, sign)));
         seat.note = choices.find(|rect| rect.width <= area.width && !taken.iter().any(|room| room.intersects(rect)));

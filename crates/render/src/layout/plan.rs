@@ -6,7 +6,7 @@ use view::placement::Placement;
 use view::scene::Flow;
 
 use super::detail::Detail;
-use super::regions::Regions;
+use super::spec::Spec;
 use crate::shapes::rect::Rect;
 
 /// The height of a line for a group's label.
@@ -14,6 +14,12 @@ pub const GROUP_LABEL_HEIGHT: f64 = 19.0;
 
 /// The space between a part of the board and the frame around it.
 pub const FRAME_PADDING: f64 = 8.0;
+
+/// The room above a round node for its token, and below it for its status.
+pub const BADGE_HEIGHT: f64 = 34.0;
+
+/// The room for a timer around a round node.
+pub const RIM: f64 = 8.0;
 
 /// The width of a single line in a node's note.
 pub const NOTE_LINE_WIDTH: f64 = 116.0;
@@ -56,11 +62,8 @@ pub struct Plan {
 impl Plan {
     /// The area that nodes stay within. Clients in the corners of a mesh keep their distance from the edge of a side's tint.
     pub fn seat_area(&self) -> Rect {
-        self.nodes_area.grown(if self.has_roles {
-            -0.02 * self.nodes_area.height.min(self.nodes_area.width)
-        } else {
-            0.0
-        })
+        let margin = if self.has_roles { 0.02 * self.nodes_area.height.min(self.nodes_area.width) } else { 0.0 };
+        self.nodes_area.grown(-margin)
     }
 
     /// The box of the side that two nodes are both on. Their link should stay inside it.
@@ -77,6 +80,31 @@ impl Plan {
             stretch: Size::new(self.map.width / f64::from(WIDTH), self.map.height / f64::from(HEIGHT)),
             ..Placement::default()
         }
+    }
+}
+
+/// The regions of a partition.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Regions {
+    /// Each box with its side. A side has exactly one, unless the boxes are islands.
+    pub boxes: Vec<(usize, Rect)>,
+    /// The lines between the boxes. An island has its own outline instead.
+    pub borders: Vec<[Point; 2]>,
+    /// The side that has all the space between the boxes, if those are islands.
+    pub surrounding: Option<usize>,
+    /// The room of the clients that are on no side.
+    pub(super) bridges: Vec<Rect>,
+}
+
+impl Regions {
+    /// The side that a point is on, or `None` among the clients that are on no side.
+    pub fn side_at(&self, point: Point) -> Option<usize> {
+        if self.bridges.iter().any(|it| it.contains(point)) {
+            return None;
+        }
+        let nearest = self.boxes.iter().min_by(|a, b| a.1.distance(point).total_cmp(&b.1.distance(point)));
+        let Some(&(side, rect)) = nearest else { return self.surrounding };
+        Some(if rect.contains(point) { side } else { self.surrounding.unwrap_or(side) })
     }
 }
 
@@ -177,6 +205,12 @@ impl Seat {
         }
     }
 
+    /// A placeholder for every index up to that of the last node.
+    pub fn blanks(spec: &Spec) -> Vec<Self> {
+        let count = spec.nodes.iter().map(|node| node.node + 1).max().unwrap_or(0);
+        vec![Self::new(0, Detail::Dot, Rect::default()); count]
+    }
+
     /// The distance from its outline to a point, which is not positive inside.
     pub fn distance(&self, point: Point) -> f64 {
         if self.detail.has_corners() {
@@ -199,8 +233,8 @@ impl Seat {
     pub fn slot(&self) -> Rect {
         let Rect { x, y, width, height } = self.body;
         if self.detail == Detail::Round {
-            let (badges, rim) = (if self.badge_width > 0.0 { 34.0 } else { 8.0 }, 8.0);
-            return Rect::around(self.body.center(), self.badge_width.max(width + 2.0 * rim), height + 2.0 * badges);
+            let badges = if self.badge_width > 0.0 { BADGE_HEIGHT } else { RIM };
+            return Rect::around(self.body.center(), self.badge_width.max(width + 2.0 * RIM), height + 2.0 * badges);
         }
         let above = self.detail.token_height();
         Rect::new(x, y - above, width, above + height + self.detail.status_height())
@@ -208,7 +242,8 @@ impl Seat {
 
     /// The frame around its part of the board, which reaches up behind the card.
     pub fn frame(&self) -> Option<Rect> {
-        let (annex, top) = (self.annex?.grown(FRAME_PADDING), self.body.y + self.body.height.min(36.0) / 2.0);
+        let annex = self.annex?.grown(FRAME_PADDING);
+        let top = self.body.y + self.body.height.min(36.0) / 2.0;
         Some(Rect { y: top, height: annex.bottom() - top, ..annex })
     }
 

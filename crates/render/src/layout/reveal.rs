@@ -228,11 +228,13 @@ impl Reveal {
         if let Some(by_hand) = &mut stage.by_hand {
             self.clear_unless(Part::Timers, &mut by_hand.timers);
         }
+
         center_lone_node(stage);
         let is_side_shown = |side: &usize| stage.sides.members(*side).any(|node| !stage.nodes[node].is_hidden);
         if (0..stage.sides.count()).filter(is_side_shown).count() < 2 {
             stage.sides = Sides::default();
         }
+
         let joins_shown = |a: usize, b: usize| !stage.nodes[a].is_hidden && !stage.nodes[b].is_hidden;
         stage.links.retain(|link| joins_shown(link.a, link.b) && (self.shows(Part::Links) || !link.up()));
         stage.messages.retain_mut(|message| {
@@ -243,6 +245,7 @@ impl Reveal {
             self.clear_unless(Part::Labels, &mut loss.label);
             self.shows(Part::Messages) && joins_shown(loss.from, loss.to)
         });
+
         if let Some(scene) = &mut stage.scene {
             scene.wires.retain(|wire| self.shows(Part::Links) && joins_shown(wire.from, wire.to));
             self.apply_to_scene(scene, &stage.nodes);
@@ -269,6 +272,7 @@ impl Reveal {
                 self.clear_unless(Part::Statuses, &mut component.status);
             }
         }
+
         self.clear_unless(Part::Quorums, &mut scene.quorum);
         self.clear_unless(Part::Quorums, &mut scene.groups);
         self.clear_unless(Part::Figures, &mut scene.headlines);
@@ -283,6 +287,7 @@ impl Reveal {
         for group in &mut scene.groups {
             group.members.retain(|&node| !nodes[node].is_hidden);
         }
+
         scene.shelves.retain(|shelf| self.shows(Part::Logs) && !nodes[shelf.owner].is_hidden);
         // The parts of a board refer to each other by index, so they appear together.
         if !self.shows(Part::Board)

@@ -4,14 +4,16 @@
 //! combination that shows the most. Text never goes below 12 px, or 18 px on a 1080p slide. With less room, logs move
 //! into a table.
 
+use view::geometry::Size;
 use view::scene::Flow;
 
-use super::board::Rows;
+use super::board::{self, Align};
 use super::log_table::LogTable;
 use super::plan::Plan;
+use super::regions::gather::SplitSpec;
 use super::spec::Spec;
-use super::tiers::Tiers;
-use super::{Viewport, essentials, mesh, peers, sites};
+use super::tiers::{LogPlace, Tiers};
+use super::{Viewport, essentials, machine, mesh, peers, sites};
 use crate::shapes::rect::Rect;
 
 /// Below this width, in stage units, margins are slim.
@@ -38,53 +40,62 @@ const SCROLL_STEP: f64 = 16.0;
 /// The most such steps.
 const SCROLL_STEPS_MAX: u32 = 128;
 
-/// Returns the best plan and its scale in pixels per unit. If the essential parts do not fit, the plan is taller than a viewport
-/// that scrolls. The scale is below 1 only if nothing else fits.
-pub fn best_plan(spec: &Spec, viewport: Viewport) -> (Plan, f64) {
-    // Whole units, so that the rounding of pixels does not give two sizes of a slide different plans.
+pub struct ScaledPlan {
+    pub plan: Plan,
+    /// The pixels per stage unit.
+    pub scale: f64,
+}
+
+/// Returns the best plan, in which the nodes of each side of a `split` stand together. If the essential parts do not fit, the plan
+/// is taller than a viewport that scrolls. The scale is below 1 only if nothing else fits.
+pub fn best_plan(spec: &Spec, split: Option<&SplitSpec>, viewport: Viewport) -> ScaledPlan {
     let unit = viewport.scale_min;
-    let (width, height) = ((viewport.width.max(40.0) / unit).round(), (viewport.height.max(40.0) / unit).round());
+    let Size { width, height } = viewport.size_in_units();
     let bounds = |zoom: f64| Rect::new(0.0, 0.0, width / zoom, height / zoom);
     let steps_to = |scale: f64| ((scale / unit - 1.0) / SCALE_STEP).round() as u32;
-    let mut best: Option<(Plan, f64)> = None;
+
+    let mut best: Option<ScaledPlan> = None;
     let fills_stage = viewport.scrolls && spec.has_lesson();
     let last_step = steps_to(if fills_stage { viewport.scale_max.max(LESSON_SCALE_MAX) } else { viewport.scale_max });
     // A partition has many more plans for each scale.
-    for step in (0..=last_step).filter(|step| spec.split.is_none() || [0, last_step / 2, last_step].contains(step)) {
+    for step in (0..=last_step).filter(|step| split.is_none() || [0, last_step / 2, last_step].contains(step)) {
         let zoom = 1.0 + SCALE_STEP * f64::from(step);
-        let Some(mut plan) = plan_stage(spec, bounds(zoom)) else { break };
+        let Some(mut plan) = plan_stage(spec, split, bounds(zoom)) else { break };
         let steps_too_small = steps_to(viewport.scale_wanted).saturating_sub(step);
         plan.score += SCALE_SCORE * (zoom - 1.0) - SMALL_TEXT_COST * f64::from(steps_too_small);
-        if best.as_ref().is_none_or(|(best, _)| plan.score > best.score) {
-            best = Some((plan, unit * zoom));
+        if best.as_ref().is_none_or(|best| plan.score > best.plan.score) {
+            best = Some(ScaledPlan { plan, scale: unit * zoom });
         }
     }
-    let lacking = best.as_ref().map_or(usize::MAX, |(plan, _)| essentials::missing(spec, plan).len());
+
+    let lacking = best.as_ref().map_or(usize::MAX, |best| essentials::missing(spec, &best.plan).len());
     // A drag between sites needs all of them in view.
     if viewport.scrolls
         && spec.sites.is_empty()
         && lacking > 0
-        && let Some(plan) = taller_plan(spec, bounds(1.0), lacking)
+        && let Some(plan) = taller_plan(spec, split, bounds(1.0), lacking)
     {
-        return (plan, unit);
+        return ScaledPlan { plan, scale: unit };
     }
+
     let mut zoom = 1.0;
     loop {
         if let Some(best) = best {
             return best;
         }
         zoom *= 0.8;
-        best = plan_stage(spec, bounds(zoom)).map(|plan| (plan, unit * zoom));
+        best = plan_stage(spec, split, bounds(zoom)).map(|plan| ScaledPlan { plan, scale: unit * zoom });
     }
 }
 
 /// The lowest plan that lacks as few essential parts as any does, if that is fewer than `lacking`.
-fn taller_plan(spec: &Spec, bounds: Rect, lacking: usize) -> Option<Plan> {
+fn taller_plan(spec: &Spec, split: Option<&SplitSpec>, bounds: Rect, lacking: usize) -> Option<Plan> {
     let plan_at = |steps: u32| {
-        let plan = plan_stage(spec, Rect { height: bounds.height + SCROLL_STEP * f64::from(steps), ..bounds })?;
+        let plan = plan_stage(spec, split, Rect { height: bounds.height + SCROLL_STEP * f64::from(steps), ..bounds })?;
         Some((essentials::missing(spec, &plan).len(), plan))
     };
     let (fewest, mut best) = plan_at(SCROLL_STEPS_MAX).filter(|(fewest, _)| *fewest < lacking)?;
+
     let (mut too_low, mut enough) = (0, SCROLL_STEPS_MAX);
     while enough - too_low > 1 {
         let middle = u32::midpoint(too_low, enough);
@@ -103,20 +114,16 @@ fn usable(bounds: Rect) -> Rect {
 }
 
 /// Divides the stage between the nodes and the board.
-fn plan_stage(spec: &Spec, bounds: Rect) -> Option<Plan> {
+fn plan_stage(spec: &Spec, split: Option<&SplitSpec>, bounds: Rect) -> Option<Plan> {
     let area = usable(bounds);
     if spec.is_one_machine() {
-        return Some(Plan { nodes_area: bounds, ..super::machine::plan(spec, bounds, area)? });
+        return Some(Plan { nodes_area: bounds, ..machine::plan(spec, bounds, area)? });
     }
+
     let mut best: Option<Plan> = None;
     let between = if spec.has_free_parts() { 8.0 } else { 0.0 };
-    let choices = if spec.board.is_empty() {
-        vec![Rows::none(&[], area)]
-    } else {
-        super::board::choices(&spec.board, area, false)
-    };
-    for rows in choices {
-        if let Some(plan) = plan_nodes(spec, Rect { height: rows.rest.height - between, ..rows.rest })
+    for rows in board::choices(&spec.board, area, Align::Bottom) {
+        if let Some(plan) = plan_nodes(spec, split, Rect { height: rows.rest.height - between, ..rows.rest })
             && best.as_ref().is_none_or(|best| plan.score + rows.score > best.score)
         {
             let map = if plan.flow == Flow::Mesh { plan.map } else { bounds };
@@ -126,7 +133,8 @@ fn plan_stage(spec: &Spec, bounds: Rect) -> Option<Plan> {
     best
 }
 
-fn plan_nodes(spec: &Spec, area: Rect) -> Option<Plan> {
+/// Chooses the direction and the place of the logs.
+fn plan_nodes(spec: &Spec, split: Option<&SplitSpec>, area: Rect) -> Option<Plan> {
     if area.height < 0.0 || area.width < AREA_WIDTH_MIN {
         return None;
     }
@@ -144,27 +152,32 @@ fn plan_nodes(spec: &Spec, area: Rect) -> Option<Plan> {
             best = Some(plan);
         }
     };
-    let seat = |area, flow, logs_beside| match &spec.split {
-        Some(split) => split.plan(area, flow, logs_beside),
-        None if !spec.sites.is_empty() => sites::plan(spec, area),
-        None if flow != Flow::Mesh => Tiers { spec, area, flow, logs_beside }.plan(),
-        None if spec.nodes.iter().any(|node| node.has_role) => peers::plan(spec, area),
-        None => mesh::plan(spec, area),
-    };
+
     let flows: &[Flow] = if spec.flow == Flow::Mesh { &[Flow::Mesh] } else { &[Flow::Right, Flow::Down] };
     for table in LogTable::choices(spec, area) {
         let is_beside = table.nodes_area.width < area.width;
-        let jumps = spec.split.as_ref().is_some_and(|split| split.is_table_beside != is_beside);
+        let jumps = split.is_some_and(|split| split.is_table_beside != is_beside);
         let score = table.score - if jumps { TABLE_JUMP_COST } else { 0.0 };
         for &flow in flows {
-            consider(seat(table.nodes_area, flow, false), score, Some(&table));
+            consider(seat_nodes(spec, split, table.nodes_area, flow, LogPlace::Table), score, Some(&table));
         }
     }
+
     // Logs can stand beside their owners only if no link has to cross them.
     let last_tier = spec.nodes.iter().map(|node| node.tier).max();
     let mut owner_tiers = spec.log_owners().map(|node| Some(node.tier)).peekable();
     if spec.flow != Flow::Mesh && owner_tiers.peek().is_some() && owner_tiers.all(|tier| tier == last_tier) {
-        consider(seat(area, Flow::Right, true), 0.0, None);
+        consider(seat_nodes(spec, split, area, Flow::Right, LogPlace::BesideOwner), 0.0, None);
     }
     best
+}
+
+fn seat_nodes(spec: &Spec, split: Option<&SplitSpec>, area: Rect, flow: Flow, logs: LogPlace) -> Option<Plan> {
+    match split {
+        Some(split) => split.plan(area, flow, logs),
+        None if !spec.sites.is_empty() => sites::plan(spec, area),
+        None if flow != Flow::Mesh => Tiers { spec, area, flow, logs }.plan(),
+        None if spec.nodes.iter().any(|node| node.has_role) => peers::plan(spec, area),
+        None => mesh::plan(spec, area),
+    }
 }

@@ -7,7 +7,7 @@ use view::shapes::along;
 use super::detail::Detail;
 use super::essentials::{self, PENALTY};
 use super::nudge::move_to;
-use super::plan::{LinkSeat, Plan, SITE_BUTTON_SIZE, SITE_HEAD_HEIGHT, Seat, SiteSeat};
+use super::plan::{LinkSeat, Plan, RIM, SITE_BUTTON_SIZE, SITE_HEAD_HEIGHT, Seat, SiteSeat};
 use super::spec::{NodeSpec, Spec};
 use crate::shapes::rect::Rect;
 
@@ -16,8 +16,8 @@ const LABEL_SIZE: Size = Size::new(56.0, 22.0);
 const BOX_MAX: Size = Size::new(440.0, 230.0);
 /// The radii that are tried for round nodes.
 const RADII: [f64; 8] = [40.0, 34.0, 30.0, 26.0, 22.0, 18.0, 14.0, 10.0];
-/// The room for a timer around a round node.
-const RIM: f64 = 8.0;
+/// In a narrower area, two boxes stand one above the other.
+const NARROW_WIDTH: f64 = 520.0;
 /// The number of segments in a message's route.
 const ROUTE_SEGMENTS: usize = 40;
 
@@ -34,11 +34,10 @@ pub fn plan(spec: &Spec, area: Rect) -> Option<Plan> {
     let rects = boxes(spec.sites.len(), area);
     let sites: Vec<SiteSeat> =
         rects.into_iter().zip(&spec.sites).map(|(rect, nodes)| SiteSeat { rect, nodes: nodes.clone() }).collect();
-    let is_client = |node: &NodeSpec| node.is_client;
-    let servers: Vec<&NodeSpec> = spec.nodes.iter().filter(|node| !is_client(node)).collect();
+    let servers: Vec<&NodeSpec> = spec.nodes.iter().filter(|node| !node.is_client).collect();
 
     let (size, mut seats) = sizes(&servers).find_map(|size| Some((size, seat_servers(spec, &sites, size)?)))?;
-    for client in spec.nodes.iter().filter(|node| is_client(node)) {
+    for client in spec.nodes.iter().filter(|node| node.is_client) {
         let site = sites.iter().find(|site| site.nodes.contains(&client.node))?;
         seats[client.node] = Seat::new(0, Detail::Round, site.button().moved(Point::new(-SITE_BUTTON_SIZE - 8.0, 0.0)));
     }
@@ -51,7 +50,7 @@ pub fn plan(spec: &Spec, area: Rect) -> Option<Plan> {
 
 /// The boxes of `count` sites, in reading order.
 fn boxes(count: usize, area: Rect) -> Vec<Rect> {
-    let is_narrow = area.width < 520.0;
+    let is_narrow = area.width < NARROW_WIDTH;
     let rows: &[usize] = match count {
         1 => &[1],
         2 if is_narrow => &[1, 1],
@@ -85,19 +84,15 @@ fn sizes<'a>(servers: &'a [&NodeSpec]) -> impl Iterator<Item = ServerSize> + 'a 
     let has_roles = servers.iter().any(|node| node.has_role);
     let card = |detail: Detail| {
         let sizes = servers.iter().map(|node| detail.size(node));
-        let body = sizes.fold(Size::new(0.0, 0.0), |Size { width, height }: Size, it| {
-            Size::new(width.max(it.width), height.max(it.height))
-        });
+        let body = sizes.fold(Size::default(), |a, b| Size::new(a.width.max(b.width), a.height.max(b.height)));
         ServerSize { detail, body, note_height: detail.status_height() }
     };
     let cards = [Detail::Full(1), Detail::Compact(1)].into_iter().filter(move |_| !has_roles).map(card);
     let circle = |radius: f64| {
-        let note_height = if radius >= 30.0 {
-            36.0
-        } else if radius >= 18.0 {
-            20.0
-        } else {
-            0.0
+        let note_height = match radius {
+            30.0.. => 36.0,
+            18.0.. => 20.0,
+            _ => 0.0,
         };
         ServerSize { detail: Detail::Round, body: Size::new(2.0 * radius, 2.0 * radius), note_height }
     };
@@ -107,28 +102,28 @@ fn sizes<'a>(servers: &'a [&NodeSpec]) -> impl Iterator<Item = ServerSize> + 'a 
 /// Seats the servers of all sites at one size, if they fit.
 fn seat_servers(spec: &Spec, sites: &[SiteSeat], size: ServerSize) -> Option<Vec<Seat>> {
     let rim = if size.detail == Detail::Round { RIM.min(size.body.width / 7.0) } else { 3.0 };
-    let cell = (size.body.width + 2.0 * rim, size.body.height + 2.0 * rim + size.note_height);
+    let cell = Size::new(size.body.width + 2.0 * rim, size.body.height + 2.0 * rim + size.note_height);
     let is_server = |index: &usize| spec.nodes.iter().any(|node| node.node == *index && !node.is_client);
 
-    let mut seats = spec.blank_seats();
+    let mut seats = Seat::blanks(spec);
     for site in sites {
         let servers: Vec<usize> = site.nodes.iter().copied().filter(is_server).collect();
         let Rect { x, y, width, height } = site.rect;
         let room = Rect::new(x + 3.0, y + SITE_HEAD_HEIGHT, width - 6.0, height - SITE_HEAD_HEIGHT - 3.0);
-        let rows = servers.len().div_ceil(((room.width / cell.0) as usize).max(1));
-        if rows as f64 * cell.1 > room.height || rows > 0 && cell.0 > room.width {
+        let rows = servers.len().div_ceil(((room.width / cell.width) as usize).max(1));
+        if rows as f64 * cell.height > room.height || rows > 0 && cell.width > room.width {
             return None;
         }
 
         for (row, nodes) in servers.chunks(servers.len().div_ceil(rows.max(1)).max(1)).enumerate() {
-            let pitch = (room.width / nodes.len() as f64).min(cell.0.max(164.0));
-            let top = room.y + (row as f64 + 0.5) * room.height / rows as f64 - cell.1 / 2.0;
+            let pitch = (room.width / nodes.len() as f64).min(cell.width.max(164.0));
+            let top = room.y + (row as f64 + 0.5) * room.height / rows as f64 - cell.height / 2.0;
             for (column, &node) in nodes.iter().enumerate() {
                 let middle = room.center().x + (column as f64 - (nodes.len() - 1) as f64 / 2.0) * pitch;
                 let mut seat = Seat::new(0, size.detail, Rect::new(0.0, 0.0, size.body.width, size.body.height));
                 move_to(&mut seat, Point::new(middle, top + rim + size.body.height / 2.0), site.rect);
                 if size.detail == Detail::Round && size.note_height > 0.0 {
-                    let center = Point::new(middle, top + cell.1 - size.note_height / 2.0);
+                    let center = Point::new(middle, top + cell.height - size.note_height / 2.0);
                     seat.note = Some(Rect::around(center, pitch - 2.0, size.note_height));
                 }
                 seats[node] = seat;
@@ -190,7 +185,6 @@ pub fn edge_toward(seat: &Seat, spot: Point) -> Point {
     if seat.detail.has_corners() {
         return seat.body.nearest(spot);
     }
-    let Point { x, y } = seat.body.center();
-    let share = seat.body.width / 2.0 / (spot.x - x).hypot(spot.y - y).max(1.0);
-    Point::new(x + (spot.x - x) * share, y + (spot.y - y) * share)
+    let center = seat.body.center();
+    center.lerp(spot, seat.body.width / 2.0 / spot.distance(center).max(1.0))
 }

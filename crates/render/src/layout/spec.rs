@@ -1,14 +1,9 @@
 //! The facts about a scene that decide its layout. They exclude every value that changes during a run.
 
 use view::Stage;
-use view::scene::{Flow, Lesson, Scene, ShelfKind};
+use view::scene::{Card, Content, Flow, Lesson, NodeKind, Scene, ShelfKind};
 
-use super::board::BoardSpec;
-use super::detail::Detail;
-use super::plan::Seat;
-use super::regions::gather::SplitSpec;
 use crate::board::SizeRange;
-use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
 /// The most nodes in a tier that are told apart by name.
@@ -26,8 +21,6 @@ pub struct Spec {
     /// The ends of the links that have a gate.
     pub gates: Vec<(usize, usize)>,
     pub board: Vec<BoardSpec>,
-    /// The partition, if each side's nodes are to move together.
-    pub split: Option<Box<SplitSpec>>,
     /// The nodes of each site, if there are sites.
     pub sites: Vec<Vec<usize>>,
     /// Whether the cells of its logs hold only short numbers.
@@ -67,7 +60,62 @@ pub struct NodeSpec {
     pub lesson_row: Option<usize>,
 }
 
+/// The facts that decide a part's place.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct BoardSpec {
+    pub size: SizeRange,
+    pub owner: Option<usize>,
+    pub is_lesson: bool,
+    pub starts_row: bool,
+    /// Whether it can use more than its full height.
+    pub grows: bool,
+}
+
+impl BoardSpec {
+    fn of(scene: &Scene, index: usize) -> Self {
+        let part = &scene.board[index];
+        Self {
+            size: crate::board::size(part),
+            owner: part.owner,
+            is_lesson: scene.lesson == Some(Lesson::Part(index)),
+            starts_row: part.starts_row,
+            grows: !matches!(part.content, Content::Listing(_) | Content::Strips(_)),
+        }
+    }
+}
+
 impl NodeSpec {
+    fn of(stage: &Stage, scene: &Scene, card: &Card, board: &[BoardSpec]) -> Self {
+        let node = &stage.nodes[card.node];
+        let shelf = scene.shelves.iter().find(|shelf| shelf.owner == card.node);
+        let annex = board.iter().find(|part| part.owner == Some(card.node));
+        let lesson_row = match scene.lesson {
+            Some(Lesson::Row { node, row }) if node == card.node && row < card.rows.len() => Some(row),
+            _ => None,
+        };
+
+        Self {
+            node: card.node,
+            tier: card.tier,
+            title_width: Font::NAME.width(stage.name(card.node)),
+            label_width: Font::SMALL_BOLD.width(stage.name(card.node)),
+            chars: card.chars,
+            rows: card.rows.len().min(3),
+            outcomes: card.outcomes.is_some(),
+            log_cursors: shelf.filter(|shelf| shelf.kind == ShelfKind::Log).map(|shelf| shelf.cursors.len()),
+            queue: shelf.is_some_and(|shelf| shelf.kind == ShelfKind::Queue),
+            small: node.small,
+            is_client: node.identity.kind == NodeKind::Client,
+            has_name: !node.identity.name.is_empty(),
+            has_role: node.title.is_some(),
+            is_one_of_many: scene.cards.iter().filter(|other| other.tier == card.tier).nth(NAMED_MAX).is_some(),
+            crowd: node.crowd,
+            annex: annex.map(|part| part.size),
+            annex_is_lesson: annex.is_some_and(|part| part.is_lesson),
+            lesson_row,
+        }
+    }
+
     /// Whether it has a log or a queue that must be shown.
     pub const fn needs_shelf(&self) -> bool {
         !self.is_one_of_many && (self.queue || self.log_cursors.is_some())
@@ -82,35 +130,7 @@ impl Spec {
 
     pub fn of(stage: &Stage, scene: &Scene) -> Self {
         let board: Vec<BoardSpec> = (0..scene.board.len()).map(|index| BoardSpec::of(scene, index)).collect();
-        let nodes = scene.cards.iter().map(|card| {
-            let node = &stage.nodes[card.node];
-            let shelf = scene.shelves.iter().find(|shelf| shelf.owner == card.node);
-            let annex = board.iter().find(|part| part.owner == Some(card.node));
-            let lesson_row = match scene.lesson {
-                Some(Lesson::Row { node, row }) if node == card.node && row < card.rows.len() => Some(row),
-                _ => None,
-            };
-            NodeSpec {
-                node: card.node,
-                tier: card.tier,
-                title_width: Font::NAME.width(stage.name(card.node)),
-                label_width: Font::SMALL_BOLD.width(stage.name(card.node)),
-                chars: card.chars,
-                rows: card.rows.len().min(3),
-                outcomes: card.outcomes.is_some(),
-                log_cursors: shelf.filter(|shelf| shelf.kind == ShelfKind::Log).map(|shelf| shelf.cursors.len()),
-                queue: shelf.is_some_and(|shelf| shelf.kind == ShelfKind::Queue),
-                small: node.small,
-                is_client: node.identity.kind == view::scene::NodeKind::Client,
-                has_name: !node.identity.name.is_empty(),
-                has_role: node.title.is_some(),
-                is_one_of_many: scene.cards.iter().filter(|other| other.tier == card.tier).nth(NAMED_MAX).is_some(),
-                crowd: node.crowd,
-                annex: annex.map(|part| part.size),
-                annex_is_lesson: annex.is_some_and(|part| part.is_lesson),
-                lesson_row,
-            }
-        });
+        let nodes = scene.cards.iter().map(|card| NodeSpec::of(stage, scene, card, &board));
         Self {
             flow: scene.flow,
             to_scale: scene.to_scale,
@@ -118,7 +138,6 @@ impl Spec {
             group_tiers: scene.groups.iter().map(|group| group.tier).collect(),
             gates: scene.wires.iter().filter(|wire| wire.gate.is_some()).map(|wire| (wire.from, wire.to)).collect(),
             board,
-            split: None,
             sites: stage.sites.list.iter().map(|site| site.nodes.clone()).collect(),
             has_terse_logs: scene.shelves.iter().any(|shelf| shelf.is_terse),
             is_subset: false,
@@ -131,12 +150,6 @@ impl Spec {
         subset.nodes.retain(|node| keeps(node.node));
         subset.gates.retain(|&(from, to)| keeps(from) && keeps(to));
         subset
-    }
-
-    /// A placeholder seat for every index up to that of the last node.
-    pub fn blank_seats(&self) -> Vec<Seat> {
-        let count = self.nodes.iter().map(|node| node.node + 1).max().unwrap_or(0);
-        vec![Seat::new(0, Detail::Dot, Rect::default()); count]
     }
 
     /// The number of nodes in each tier that has any.

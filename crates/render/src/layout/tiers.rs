@@ -53,25 +53,28 @@ struct Gap {
     most: f64,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum LogPlace {
+    Table,
+    BesideOwner,
+}
+
 /// The problem of fitting a scene's tiers into an area.
 pub struct Tiers<'a> {
     pub spec: &'a Spec,
     pub area: Rect,
     /// [`Flow::Right`] or [`Flow::Down`].
     pub flow: Flow,
-    /// Whether logs are drawn beside their owners.
-    pub logs_beside: bool,
+    pub logs: LogPlace,
 }
 
 impl Tiers<'_> {
     /// Returns the best arrangement, or `None` if there is not enough room for any.
     pub fn plan(&self) -> Option<Plan> {
-        let mut numbers: Vec<usize> = Vec::new();
-        for tier in 0..=self.spec.nodes.iter().map(|node| node.tier).max().unwrap_or(0) {
-            if self.spec.nodes.iter().any(|node| node.tier == tier) {
-                numbers.push(tier);
-            }
-        }
+        let mut numbers: Vec<usize> = self.spec.nodes.iter().map(|node| node.tier).collect();
+        numbers.sort_unstable();
+        numbers.dedup();
+
         let choices: Vec<Vec<Choice>> = numbers.iter().map(|&tier| self.choices(tier)).collect();
         let gaps: Vec<Gap> = numbers.iter().skip(1).map(|&tier| self.gap_before(tier)).collect();
         let (score, picked) = self.best(&choices, &gaps, self.oriented(self.area.width, self.area.height).0)?;
@@ -86,13 +89,12 @@ impl Tiers<'_> {
     fn gap_before(&self, tier: usize) -> Gap {
         let is_in_tier = |index: usize| self.spec.nodes.iter().any(|node| node.node == index && node.tier == tier);
         let gated = self.spec.gates.iter().any(|&(_, to)| is_in_tier(to));
-        let (least, wanted, most) = match (self.flow, gated) {
-            (Flow::Right, false) => (44.0, 140.0, 260.0),
-            (Flow::Right, true) => (124.0, 250.0, 330.0),
-            (_, false) => (14.0, 64.0, 130.0),
-            (_, true) => (64.0, 110.0, 170.0),
-        };
-        Gap { least, wanted, most }
+        match (self.flow, gated) {
+            (Flow::Right, false) => Gap { least: 44.0, wanted: 140.0, most: 260.0 },
+            (Flow::Right, true) => Gap { least: 124.0, wanted: 250.0, most: 330.0 },
+            (_, false) => Gap { least: 14.0, wanted: 64.0, most: 130.0 },
+            (_, true) => Gap { least: 64.0, wanted: 110.0, most: 170.0 },
+        }
     }
 
     /// Tries every combination of choices. `spare` is the depth that is left for them and the gaps.
@@ -106,6 +108,7 @@ impl Tiers<'_> {
             let roominess = if gaps.is_empty() { 1.0 } else { ((spare - least) / (wanted - least)).min(1.0) };
             return Some((60.0 * roominess, Vec::new()));
         };
+
         let mut best: Option<(f64, Vec<&Choice>)> = None;
         for choice in choices {
             if let Some((score, mut picked)) = self.best(later, gaps, spare - choice.total_depth())
@@ -120,18 +123,20 @@ impl Tiers<'_> {
 
     fn choices(&self, tier: usize) -> Vec<Choice> {
         let nodes: Vec<&NodeSpec> = self.spec.nodes.iter().filter(|node| node.tier == tier).collect();
-        let has_shelf = nodes.iter().any(|node| node.queue || self.logs_beside && node.log_cursors.is_some());
+        let has_shelf = nodes.iter().any(|node| self.has_shelf(node));
         let cell_counts: &[usize] = if has_shelf { &[Shelf::CELLS_MAX, 9, 6, 0] } else { &[0] };
+        let fits: &[Fit] = if nodes.iter().any(|node| node.annex.is_some()) { &Fit::CHOICES } else { &[] };
+
         let mut choices = Vec::new();
-        let has_annex = nodes.iter().any(|node| node.annex.is_some());
         for detail in Detail::CHOICES {
             choices.extend(cell_counts.iter().filter_map(|&cells| self.choice(&nodes, detail, cells, None)));
-            for fit in Fit::CHOICES.into_iter().filter(|_| has_annex) {
+            for &fit in fits {
                 // Between its least and its full width, a part takes a share of the stage.
                 let shares: &[f64] = if self.flow == Flow::Right { &[1.0, 0.55, 0.45, 0.36] } else { &[1.0] };
                 choices.extend(shares.iter().filter_map(|&share| self.choice(&nodes, detail, 0, Some((fit, share)))));
             }
         }
+
         // A choice that is deeper than another and no better is never picked.
         let is_beaten = |index: usize| {
             let (depth, score) = (choices[index].total_depth(), choices[index].score);
@@ -144,36 +149,30 @@ impl Tiers<'_> {
     }
 
     fn choice(&self, nodes: &[&NodeSpec], detail: Detail, cells: usize, annex: Option<(Fit, f64)>) -> Option<Choice> {
-        let (tier, count) = (nodes[0].tier, nodes.len());
-        let room = self.oriented(self.area.width, self.area.height).1;
-        let mut width = nodes.iter().map(|node| detail.size(node).width).fold(0.0, f64::max);
-        if matches!(detail, Detail::Compact(_)) {
-            let share = (room + NEIGHBOR_GAP) / count as f64 - NEIGHBOR_GAP;
-            // Above a board, three columns have to fit across a phone.
-            let column = if self.spec.has_free_parts() && self.area.width < 400.0 { 90.0 } else { 100.0 };
-            width = width.max(if self.flow == Flow::Down { share.min(COMPACT_WIDTH_MAX).floor() } else { column });
-            if self.spec.is_subset {
-                // A side's box can be narrower than any stage that a lab has fitted its texts to.
-                width = nodes.iter().map(|node| 5.2 * node.chars as f64 + 6.0).fold(width, f64::max);
-            }
-        }
+        let tier = nodes[0].tier;
+        let count = nodes.len();
+        let (_, room) = self.oriented(self.area.width, self.area.height);
+        let width = self.card_width(nodes, detail, room);
         let groups = self.spec.group_tiers.iter().filter(|&&grouped| grouped == tier).count().min(2);
         let group_height = if groups == 0 { 0.0 } else { groups as f64 * GROUP_LABEL_HEIGHT + 6.0 };
+
         let mut envelope = Rect::default();
-        let (mut seats, mut annexes) = (Vec::new(), 0.0);
+        let mut seats = Vec::new();
+        let mut annex_score = 0.0;
         for node in nodes {
             let mut seat = Seat::new(tier, detail, Rect::new(0.0, 0.0, width, detail.size(node).height));
-            (seat.shelf, seat.group_height) = (self.shelf(node, seat.body, cells), group_height);
+            seat.shelf = self.shelf(node, seat.body, cells);
+            seat.group_height = group_height;
             if let (Some(size), Some((fit, share))) = (node.annex, annex) {
                 let sharers = if self.flow == Flow::Down { count as f64 } else { 1.0 };
                 let room = (self.area.width * share + NEIGHBOR_GAP) / sharers - NEIGHBOR_GAP - 2.0 * FRAME_PADDING;
-                let (annex_width, height) = fit.size(size, room.floor())?;
+                let fitted = fit.size(size, room.floor())?;
                 // It is at least as wide as the card.
-                let annex_width = annex_width.max(width);
-                seat.annex =
-                    Some(Rect::new((width - annex_width) / 2.0, seat.slot().bottom() + 2.0, annex_width, height));
+                let annex_width = fitted.width.max(width);
+                let top = seat.slot().bottom() + 2.0;
+                seat.annex = Some(Rect::new((width - annex_width) / 2.0, top, annex_width, fitted.height));
                 let score = fit.score() + ANNEX_SCORE * (1.0 + (annex_width / size.width).min(1.0));
-                annexes += score * lesson_factor(node.annex_is_lesson) as f64;
+                annex_score += score * lesson_factor(node.annex_is_lesson) as f64;
             }
             let slot = seat.extent();
             envelope = seat.rooms().fold(envelope, |all, room| all.union(&room));
@@ -183,30 +182,41 @@ impl Tiers<'_> {
         for (_, seat) in &mut seats {
             seat.shift(Point::new(-envelope.x, -envelope.y));
         }
+
         let (depth, breadth) = self.oriented(envelope.width, envelope.height);
         let per_lane = ((room + NEIGHBOR_GAP) / (breadth + NEIGHBOR_GAP)) as usize;
         if per_lane == 0 || per_lane < count && nodes[0].is_one_of_many && (detail != Detail::Dot || cells > 0) {
             return None;
         }
-        let weight = 1.0 + 0.2 * (count.min(4) - 1) as f64;
-        let shelves = match cells {
-            0 => 0.0,
-            _ if nodes.iter().any(|node| node.queue) => 100.0 + 1.5 * cells as f64,
-            _ => 190.0 + 2.0 * cells as f64,
-        };
-        let cards = weight * nodes.iter().map(|node| detail.score(node)).sum::<f64>() / count as f64;
+
         let lacking: usize = nodes.iter().zip(&seats).map(|(node, (_, seat))| self.lacking(node, seat)).sum();
-        let score = cards + shelves + annexes
+        let score = content_score(nodes, detail, cells) + annex_score
             - PENALTY * lacking as f64
             - if per_lane < count && !nodes[0].is_one_of_many { WRAP_COST } else { 0.0 };
         Some(Choice { seats, depth, breadth, lanes: count.div_ceil(per_lane), score })
+    }
+
+    /// The common width of the cards in a tier that has this much `room` across the flow.
+    fn card_width(&self, nodes: &[&NodeSpec], detail: Detail, room: f64) -> f64 {
+        let mut width = nodes.iter().map(|node| detail.size(node).width).fold(0.0, f64::max);
+        if matches!(detail, Detail::Compact(_)) {
+            let share = (room + NEIGHBOR_GAP) / nodes.len() as f64 - NEIGHBOR_GAP;
+            // Above a board, three columns have to fit across a phone.
+            let column = if self.spec.has_free_parts() && self.area.width < 400.0 { 90.0 } else { 100.0 };
+            width = width.max(if self.flow == Flow::Down { share.min(COMPACT_WIDTH_MAX).floor() } else { column });
+            if self.spec.is_subset {
+                // A side's box can be narrower than any stage that a lab has fitted its texts to.
+                width = nodes.iter().map(|node| 5.2 * node.chars as f64 + 6.0).fold(width, f64::max);
+            }
+        }
+        width
     }
 
     /// Counts the essential parts that a node lacks in a seat. Without its name, it has no value either.
     fn lacking(&self, node: &NodeSpec, seat: &Seat) -> usize {
         let label =
             essentials::missing_label(node, seat).map_or(0, |it| if matches!(it, Missing::Name(_)) { 2 } else { 1 });
-        let shelf = node.needs_shelf() && (node.queue || self.logs_beside) && seat.shelf.is_none();
+        let shelf = node.needs_shelf() && self.has_shelf(node) && seat.shelf.is_none();
         let annex = node.annex.is_some() && seat.annex.is_none();
         let data = usize::from(shelf)
             + usize::from(annex) * lesson_factor(node.annex_is_lesson)
@@ -214,10 +224,15 @@ impl Tiers<'_> {
         label + DATA_WEIGHT * data
     }
 
+    /// Whether a node has a queue or a log that goes next to its card.
+    fn has_shelf(&self, node: &NodeSpec) -> bool {
+        node.queue || self.logs == LogPlace::BesideOwner && node.log_cursors.is_some()
+    }
+
     /// Places a node's shelf relative to its body.
     fn shelf(&self, node: &NodeSpec, body: Rect, count: usize) -> Option<ShelfSeat> {
         let cells = count as f64;
-        if count == 0 {
+        if count == 0 || !self.has_shelf(node) {
             None
         } else if node.queue {
             // The room includes the count of the items that do not fit.
@@ -230,7 +245,7 @@ impl Tiers<'_> {
             };
             Some(ShelfSeat { style: ShelfStyle::Queue, cells, count, room })
         } else {
-            let cursors = node.log_cursors.filter(|_| self.logs_beside)?;
+            let cursors = node.log_cursors?;
             let above = 20.0 + if cursors >= 2 { FLAG_HEIGHT } else { 0.0 };
             let below = if cursors >= 1 { FLAG_HEIGHT + 2.0 } else { 0.0 };
             let cells = Rect::new(body.right() + LOG_GAP, 3.0, cells * LOG_CELL_PITCH, LOG_CELL_HEIGHT);
@@ -246,8 +261,9 @@ impl Tiers<'_> {
         let spare = depth - tiers.iter().map(|tier| tier.total_depth()).sum::<f64>();
         let (least, most) = gaps.iter().fold((0.0, 0.0), |(least, most), gap| (least + gap.least, most + gap.most));
         let share = if gaps.is_empty() { 0.0 } else { ((spare - least) / (most - least)).min(1.0) };
+
         let mut along = start + (spare - least - share * (most - least)) / 2.0;
-        let mut seats = self.spec.blank_seats();
+        let mut seats = Seat::blanks(self.spec);
         let mut group_padding: f64 = 8.0;
         for (number, tier) in tiers.iter().enumerate() {
             let per_lane = tier.seats.len().div_ceil(tier.lanes);
@@ -272,4 +288,17 @@ impl Tiers<'_> {
         }
         Plan { flow: self.flow, seats, score, group_padding, ..Plan::default() }
     }
+}
+
+/// A rating of how much a tier's cards and shelves show.
+fn content_score(nodes: &[&NodeSpec], detail: Detail, cells: usize) -> f64 {
+    let count = nodes.len();
+    let weight = 1.0 + 0.2 * (count.min(4) - 1) as f64;
+    let shelves = match cells {
+        0 => 0.0,
+        _ if nodes.iter().any(|node| node.queue) => 100.0 + 1.5 * cells as f64,
+        _ => 190.0 + 2.0 * cells as f64,
+    };
+    let cards = weight * nodes.iter().map(|node| detail.score(node)).sum::<f64>() / count as f64;
+    cards + shelves
 }

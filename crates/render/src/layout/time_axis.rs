@@ -8,17 +8,19 @@ use view::timeline::{Band, BandKind, Mark, MarkKind, Strip, Target};
 const LENGTH_US_MIN: u64 = 1_000_000;
 const SLOW_LENGTH_US_MIN: u64 = 40_000;
 /// A generous average width of a letter, in pixels.
-const LETTER: f64 = 6.6;
+const LETTER_WIDTH: f64 = 6.6;
 /// Marks nearer to each other than this are drawn as one, in pixels.
-const APART: f64 = 15.0;
+const MARK_PITCH_MIN: f64 = 15.0;
 /// Numbers stand at least so far apart, in pixels.
-const NUMBERS_APART: f64 = 21.0;
+const NUMBER_PITCH_MIN: f64 = 21.0;
 /// Ticks are at least this far apart, in pixels.
-const TICKS_APART: f64 = 68.0;
+const TICK_PITCH_MIN: f64 = 68.0;
 /// A lane lower than this has no room for words, in pixels.
 const LABEL_HEIGHT: f64 = 14.0;
 /// The space on each side of a band's label, in pixels.
 const LABEL_MARGIN: f64 = 5.0;
+/// The most marks that the text of one flag lists.
+const MARKS_LISTED_MAX: usize = 3;
 /// Half the width of a mark's badge, in pixels.
 const BADGE_RADIUS: f64 = 11.0;
 
@@ -30,8 +32,8 @@ pub struct Window {
 }
 
 impl Window {
-    /// The window that shows a moment. It moves in leaps and only when it has to, and reaches further than anybody has
-    /// been, so that one can go there.
+    /// The window that shows a moment. It moves in leaps and only when it has to, and reaches beyond the explored
+    /// time, so that the user can seek there.
     pub fn around(zoom: Option<u64>, time_us: u64, explored_us: u64, before: Option<Self>) -> Self {
         let Some(length_us) = zoom else {
             return Self { from_us: 0, to_us: round_length(explored_us.max(LENGTH_US_MIN) * 11 / 10) };
@@ -42,7 +44,7 @@ impl Window {
             window.to_us - window.from_us == length_us && after_start && time_us + margin_us <= window.to_us
         };
         before.filter(fits).unwrap_or_else(|| {
-            // Forwards most of the window is for what comes, backwards for what was.
+            // Most of the window lies in the direction of travel.
             let forwards = before.is_none_or(|before| time_us >= before.from_us + margin_us);
             let behind_us = if forwards { length_us / 4 } else { length_us / 4 * 3 };
             let grid_us = length_us / 10;
@@ -105,9 +107,7 @@ impl Sizes {
             words: width >= 480.0,
         }
     }
-}
 
-impl Sizes {
     /// The upper edge and the height of a band.
     fn lane(self, band: &Band) -> (f64, f64) {
         let (top, all) = match band.kind {
@@ -154,7 +154,7 @@ pub fn bands(strip: &Strip, window: Window, explored_us: u64, sizes: Sizes) -> B
             continue;
         }
         let left = window.place(band.from_us, sizes.width).max(0.0);
-        // What is too short to be seen is seen all the same.
+        // Even the shortest band stays visible.
         let right = window.place(to_us, sizes.width).min(sizes.width).max(left + 1.5);
         let (y, height) = sizes.lane(band);
         let hue = band.hue.map_or(0, |hue| hue as usize % drawn.leads.len());
@@ -165,6 +165,7 @@ pub fn bands(strip: &Strip, window: Window, explored_us: u64, sizes: Sizes) -> B
         };
         let (x, bottom) = (tenth(left), tenth(y + height - 0.4));
         path.push_str(&format!("M{x} {}H{}V{bottom}H{x}z", tenth(y + 0.4), tenth(right)));
+
         let mut texts = [&*band.label, &*band.short].into_iter();
         if height >= LABEL_HEIGHT
             && let Some((text, x)) = texts.find_map(|text| Some((text, label_x(text, left, right, &flags)?)))
@@ -173,6 +174,7 @@ pub fn bands(strip: &Strip, window: Window, explored_us: u64, sizes: Sizes) -> B
             drawn.labels.push(Label { x, y: tenth(y + height / 2.0 + 3.8), text: text.to_owned(), on_hue });
         }
     }
+
     for &(from_us, to_us) in &strip.pauses_us {
         let place = |at_us| tenth(window.place(at_us, sizes.width).clamp(0.0, sizes.width));
         let (left, right) = (place(from_us), place(to_us.unwrap_or(explored_us)));
@@ -183,17 +185,20 @@ pub fn bands(strip: &Strip, window: Window, explored_us: u64, sizes: Sizes) -> B
     drawn
 }
 
+fn text_width(text: &str) -> f64 {
+    text.chars().count() as f64 * LETTER_WIDTH
+}
+
 /// The leftmost place between `left` and `right` at which a label is clear of the marks and their words.
 fn label_x(text: &str, left: f64, right: f64, flags: &[Flag]) -> Option<f64> {
-    let width_of = |text: &str| text.chars().count() as f64 * LETTER;
     let mut x = left + LABEL_MARGIN;
     for flag in flags {
-        if flag.x - BADGE_RADIUS >= x + width_of(text) {
+        if flag.x - BADGE_RADIUS >= x + text_width(text) {
             break;
         }
-        x = x.max(flag.x + BADGE_RADIUS + flag.word.as_deref().map_or(0.0, width_of) + LABEL_MARGIN);
+        x = x.max(flag.x + BADGE_RADIUS + flag.word.as_deref().map_or(0.0, text_width) + LABEL_MARGIN);
     }
-    (x + width_of(text) + LABEL_MARGIN <= right).then_some(x)
+    (x + text_width(text) + LABEL_MARGIN <= right).then_some(x)
 }
 
 /// Describes the band under the pointer.
@@ -229,13 +234,13 @@ pub fn flags(strip: &Strip, window: Window, sizes: Sizes) -> Vec<Flag> {
     for mark in strip.marks.iter().filter(inside) {
         let x = tenth(window.place(mark.at_us, sizes.width));
         let target = Target { at_us: mark.at_us, step: mark.step };
-        match flags.last_mut().filter(|(flag, _)| x - flag.x < APART) {
+        match flags.last_mut().filter(|(flag, _)| x - flag.x < MARK_PITCH_MIN) {
             Some((flag, count)) => {
                 *count += 1;
-                if *count <= 3 {
+                if *count <= MARKS_LISTED_MAX {
                     flag.text.push_str(&format!(" · {} {}", seconds(mark.at_us), mark.text));
                 }
-                // The worst gives it its shape, its word and the place to go to.
+                // The most severe mark decides the flag's shape, word and target.
                 let weight = |kind| (kind != MarkKind::Request, kind);
                 if weight(mark.kind) > weight(flag.kind) {
                     (flag.kind, flag.word, flag.target) = (mark.kind, Some(mark.short.clone()), target);
@@ -243,33 +248,29 @@ pub fn flags(strip: &Strip, window: Window, sizes: Sizes) -> Vec<Flag> {
             }
             None => {
                 let text = format!("{} {}", seconds(mark.at_us), mark.text);
-                let (kind, planned) = (mark.kind, mark.step.is_none());
+                let kind = mark.kind;
+                let planned = mark.step.is_none();
                 flags.push((Flag { x, kind, planned, text, word: Some(mark.short.clone()), target }, 1));
             }
         }
     }
-    let mut flags: Vec<Flag> = flags
-        .into_iter()
-        .map(|(mut flag, count)| {
-            if count > 3 {
-                flag.text.push_str(&format!(" · and {} more", count - 3));
-            }
-            flag
-        })
-        .collect();
+
     let mut end = sizes.width;
-    for flag in flags.iter_mut().rev() {
+    for (flag, count) in flags.iter_mut().rev() {
+        if *count > MARKS_LISTED_MAX {
+            flag.text.push_str(&format!(" · and {} more", *count - MARKS_LISTED_MAX));
+        }
         let room = end - flag.x - 20.0;
-        flag.word = flag.word.take().filter(|word| sizes.words && word.chars().count() as f64 * LETTER <= room);
+        flag.word = flag.word.take().filter(|word| sizes.words && text_width(word) <= room);
         end = flag.x;
     }
-    flags
+    flags.into_iter().map(|(flag, _)| flag).collect()
 }
 
 /// The ticks: round times with their positions.
 pub fn ticks(window: Window, sizes: Sizes) -> Vec<(f64, String)> {
     let length_us = window.to_us - window.from_us;
-    let fits = |step_us: u64| length_us.div_ceil(step_us) as f64 * TICKS_APART <= sizes.width;
+    let fits = |step_us: u64| length_us.div_ceil(step_us) as f64 * TICK_PITCH_MIN <= sizes.width;
     let steps = (0..9u32).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_000 * 10u64.pow(power)));
     let Some(step_us) = steps.into_iter().find(|&step_us| fits(step_us)) else { return Vec::new() };
     let first_us = window.from_us.div_ceil(step_us) * step_us;
@@ -295,15 +296,15 @@ pub fn tenth(pixels: f64) -> f64 {
 #[must_use]
 pub fn spread(wanted: &[f64], width: f64) -> Vec<f64> {
     let mut places = wanted.to_vec();
-    let mut most = width - NUMBERS_APART / 2.0;
+    let mut most = width - NUMBER_PITCH_MIN / 2.0;
     for place in places.iter_mut().rev() {
         *place = place.min(most);
-        most = *place - NUMBERS_APART;
+        most = *place - NUMBER_PITCH_MIN;
     }
-    let mut least = NUMBERS_APART / 2.0;
+    let mut least = NUMBER_PITCH_MIN / 2.0;
     for place in &mut places {
         *place = place.max(least);
-        least = *place + NUMBERS_APART;
+        least = *place + NUMBER_PITCH_MIN;
     }
     places
 }
@@ -439,13 +440,14 @@ mod tests {
         assert_eq!(label_x("n1", 0.0, 200.0, &[flag(10.0, None), flag(40.0, None)]), Some(56.0));
         assert_eq!(label_x("n1", 0.0, 60.0, &[flag(10.0, Some("crash n2"))]), None);
     }
+
     #[test]
     fn numbers_never_hide_each_other_and_stay_on_the_axis() {
         for wanted in [vec![100.0, 101.0, 101.5, 300.0], vec![0.0, 0.0, 0.0], vec![398.0, 399.0, 400.0, 400.0]] {
             let places = spread(&wanted, 400.0);
             let (first, last) = (places[0], places[places.len() - 1]);
-            assert!(places.windows(2).all(|pair| pair[1] - pair[0] >= NUMBERS_APART - 1e-9), "{places:?}");
-            assert!(first >= NUMBERS_APART / 2.0 && last <= 400.0 - NUMBERS_APART / 2.0, "{places:?}");
+            assert!(places.windows(2).all(|pair| pair[1] - pair[0] >= NUMBER_PITCH_MIN - 1e-9), "{places:?}");
+            assert!(first >= NUMBER_PITCH_MIN / 2.0 && last <= 400.0 - NUMBER_PITCH_MIN / 2.0, "{places:?}");
         }
         assert_eq!(spread(&[50.0, 200.0], 400.0), [50.0, 200.0]);
     }

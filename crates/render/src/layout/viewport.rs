@@ -54,6 +54,12 @@ impl Viewport {
         Self { scale_wanted: scale.max(self.scale_wanted), scale_max: scale.max(self.scale_max), ..self }
     }
 
+    /// Its size at the smallest scale. The units are whole, so that rounding does not give two sizes of a slide different plans.
+    pub(crate) fn size_in_units(self) -> Size {
+        let units = |pixels: f64| (pixels.max(40.0) / self.scale_min).round();
+        Size::new(units(self.width), units(self.height))
+    }
+
     /// The stage of a slide. Slides of the same shape get the same picture, whatever their resolution.
     #[must_use]
     pub const fn slide(width: f64, height: f64) -> Self {

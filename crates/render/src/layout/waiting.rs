@@ -139,13 +139,13 @@ impl Room<'_> {
     fn on_link(&self, ends: (usize, usize), size: Size, nearest: f64) -> Option<(Rect, f64)> {
         let [from, to] = [0.0, 1.0].map(|share| point_on_link(self.stage, ends, share));
         let length = to.distance(from).max(1.0);
-        let normal = ((from.y - to.y) / length, (to.x - from.x) / length);
+        let normal = Point::new((from.y - to.y) / length, (to.x - from.x) / length);
 
         let shares = (0..=PROBES).rev().map(|step| f64::from(step) / f64::from(PROBES));
         let points: Vec<(Point, f64)> =
             shares.filter(|&share| share <= nearest).map(|it| (point_on_link(self.stage, ends, it), it)).collect();
-        let place = |(offset, clearance): (f64, f64), &(Point { x, y }, share): &(Point, f64)| {
-            let rect = self.fit(Point::new(x + offset * normal.0, y + offset * normal.1), size);
+        let place = |(offset, clearance): (f64, f64), &(point, share): &(Point, f64)| {
+            let rect = self.fit(point + normal * offset, size);
             self.is_free(&rect, clearance).then_some((rect, share))
         };
         ATTEMPTS.into_iter().find_map(|attempt| points.iter().find_map(|point| place(attempt, point)))

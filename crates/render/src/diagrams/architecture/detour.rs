@@ -2,10 +2,10 @@
 
 use view::geometry::{Point, evenly_spaced, segments_cross, stroke_length};
 use view::scene::Flow;
-use view::shapes::along;
 
 use crate::layout::diagram::obstacle;
 use crate::layout::plan::Plan;
+use crate::layout::regions::flip;
 use crate::shapes::rect::Rect;
 
 const CURVE_STEPS: u32 = 16;
@@ -28,8 +28,8 @@ pub fn s_curve(from: Point, to: Point) -> impl Iterator<Item = Point> {
 /// Whether a line touches any of the rectangles.
 pub fn is_blocked(points: &[Point], obstacles: &[Rect]) -> bool {
     points.windows(2).any(|pair| {
-        let (line, bounds) =
-            ([pair[0], pair[1]], Rect::around(pair[0], 0.1, 0.1).union(&Rect::around(pair[1], 0.1, 0.1)));
+        let line = [pair[0], pair[1]];
+        let bounds = Rect::around(pair[0], 0.1, 0.1).union(&Rect::around(pair[1], 0.1, 0.1));
         obstacles.iter().filter(|rect| rect.intersects(&bounds)).any(|rect| {
             let [a, b, c, d] = rect.corners();
             line.iter().any(|&end| rect.contains(end)) || segments_cross(line, [a, c]) || segments_cross(line, [b, d])
@@ -42,7 +42,6 @@ pub fn route(plan: &Plan, (from, to): (usize, usize), edge: usize) -> Vec<Point>
     let (start, end) = (plan.seats[from].body, plan.seats[to].body);
     let others = (0..plan.seats.len()).filter(|&card| card != from && card != to);
     let obstacles: Vec<Rect> = others.map(|card| obstacle(&plan.seats[card]).grown(2.0)).collect();
-    let flip = |rect: Rect| Rect::new(rect.y, rect.x, rect.height, rect.width);
     let upright = level_curve(flip(start), flip(end))
         .map(|points| points.into_iter().map(|point| Point::new(point.y, point.x)).collect());
     let curves =
@@ -50,6 +49,7 @@ pub fn route(plan: &Plan, (from, to): (usize, usize), edge: usize) -> Vec<Point>
     if let Some(curve) = curves.into_iter().flatten().find(|curve| !is_blocked(curve, &obstacles)) {
         return curve;
     }
+
     // Edges that go around the same card keep different distances from it.
     let ends = [start.center(), end.center()];
     let distances = [8.0 + 5.0 * (edge % 3) as f64, 1.0];
@@ -76,18 +76,22 @@ fn level_curve(start: Rect, end: Rect) -> Option<Vec<Point>> {
 
 /// A* over the points at a distance from the obstacles' corners.
 fn shortest_path([start, end]: [Point; 2], obstacles: &[Rect], distance: f64, bounds: Rect) -> Option<Vec<Point>> {
+    const START: usize = 0;
+    const END: usize = 1;
     let corners = obstacles.iter().flat_map(|rect| rect.grown(distance).corners()).filter(|&it| bounds.contains(it));
     // It searches from the end, so that following `next` gives the path in order.
     let points: Vec<Point> = [start, end].into_iter().chain(corners).collect();
-    let length = |a: usize, b: usize| stroke_length(&[points[a], points[b]]);
-    let (mut cost, mut next) = (vec![f64::INFINITY; points.len()], vec![None; points.len()]);
+    let length = |a: usize, b: usize| points[a].distance(points[b]);
+
+    let mut cost = vec![f64::INFINITY; points.len()];
+    let mut next = vec![None; points.len()];
     let mut open: Vec<usize> = (0..points.len()).collect();
-    cost[1] = 0.0;
+    cost[END] = 0.0;
     loop {
         let reached = open.iter().copied().filter(|&point| cost[point].is_finite());
-        let current = reached.min_by_key(|&point| (cost[point] + length(point, 0)) as u32)?;
-        if current == 0 {
-            return Some(std::iter::successors(Some(0), |&point| next[point]).map(|point| points[point]).collect());
+        let current = reached.min_by_key(|&point| (cost[point] + length(point, START)) as u32)?;
+        if current == START {
+            return Some(std::iter::successors(Some(START), |&point| next[point]).map(|point| points[point]).collect());
         }
         open.retain(|&point| point != current);
         for &point in &open {
@@ -103,9 +107,9 @@ fn shortest_path([start, end]: [Point; 2], obstacles: &[Rect], distance: f64, bo
 fn rounded(path: &[Point], obstacles: &[Rect]) -> Vec<Point> {
     let mut points = vec![path[0]];
     for corner in path.windows(3) {
-        let toward = |end: Point| along(&[corner[1], end], (CORNER_RADIUS / stroke_length(&[corner[1], end])).min(0.5));
-        let legs = [[toward(corner[0]), corner[1]], [corner[1], toward(corner[2])]];
-        let arc: Vec<Point> = shares().map(|t| along(&legs.map(|leg| along(&leg, t)), t)).collect();
+        let toward = |end: Point| corner[1].lerp(end, (CORNER_RADIUS / end.distance(corner[1])).min(0.5));
+        let (entry, exit) = (toward(corner[0]), toward(corner[2]));
+        let arc: Vec<Point> = shares().map(|t| entry.lerp(corner[1], t).lerp(corner[1].lerp(exit, t), t)).collect();
         points.extend(if is_blocked(&arc, obstacles) { vec![corner[1]] } else { arc });
     }
     points.extend(path.last());

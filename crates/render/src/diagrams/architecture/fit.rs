@@ -5,7 +5,7 @@ use view::scene::Flow;
 
 use super::graph::Graph;
 use super::labels::LabelSize;
-use super::layers::Layers;
+use super::layers::ordered_layers;
 use super::place::{Route, Sizes, Style};
 use crate::layout::Viewport;
 use crate::layout::detail::Detail;
@@ -38,38 +38,34 @@ pub struct Fitted {
 }
 
 pub fn best(graph: &Graph, viewport: Viewport, may_grow: bool) -> Fitted {
-    // Whole units, so that two sizes of a slide get the same picture.
     let unit = viewport.scale_min;
-    let window = ((viewport.width.max(40.0) / unit).round(), (viewport.height.max(40.0) / unit).round());
-    let layers = Layers::of(graph);
+    let window = viewport.size_in_units();
+    let layers = ordered_layers(graph);
     let styles = LEVELS
         .iter()
         .flat_map(|&(detail, labels)| [Flow::Right, Flow::Down].map(|flow| Style { detail, labels, flow }));
     let choices: Vec<Sizes<'_>> = styles.map(|style| Sizes::new(graph, &layers, style)).collect();
-    let zoom_to_fit = |sizes: &Sizes<'_>| (window.0 / sizes.least().width).min(window.1 / sizes.least().height);
+
+    let zoom_to_fit =
+        |sizes: &Sizes<'_>| (window.width / sizes.least().width).min(window.height / sizes.least().height);
     let has_values = |sizes: &Sizes<'_>| sizes.style.detail != Detail::Compact(0);
     let fitted = |sizes: &Sizes<'_>, size: Size, zoom: f64| {
         let (plan, routes) = sizes.place(size);
-        Fitted {
-            plan,
-            routes,
-            scale: unit * zoom,
-            labels: sizes.style.labels,
-            is_overview: zoom < 1.0 || !has_values(sizes),
-        }
+        let is_overview = zoom < 1.0 || !has_values(sizes);
+        Fitted { plan, routes, scale: unit * zoom, labels: sizes.style.labels, is_overview }
     };
     let grown = |sizes: &Sizes<'_>, Size { width, height }: Size| {
-        fitted(sizes, Size::new(width.max(window.0).ceil(), height.max(window.1).ceil()), 1.0)
+        fitted(sizes, Size::new(width.max(window.width).ceil(), height.max(window.height).ceil()), 1.0)
     };
 
     // The picture gives up detail, and in a narrow window scrolls, before it turns. So a new label seldom turns it, and the two
     // sides of a comparison look alike.
-    let flow = if window.0 < NARROW_WIDTH { Flow::Down } else { Flow::Right };
+    let flow = if window.width < NARROW_WIDTH { Flow::Down } else { Flow::Right };
     let is_turned = |sizes: &Sizes<'_>| sizes.style.flow != flow;
     let fitting = choices.iter().filter(|it| zoom_to_fit(it) >= 1.0).min_by_key(|it| (!has_values(it), is_turned(it)));
     let is_small = graph.cards.len() <= SCROLLED_CARDS_MAX;
     let scrolled =
-        choices.iter().filter(|it| is_small && viewport.scrolls && has_values(it) && it.least().width <= window.0);
+        choices.iter().filter(|it| is_small && viewport.scrolls && has_values(it) && it.least().width <= window.width);
     if let Some(lowest) = scrolled.min_by_key(|it| (is_turned(it), it.least().height as u32))
         && fitting.is_none_or(|it| !has_values(it) || flow == Flow::Down && is_turned(it) && !is_turned(lowest))
     {
@@ -79,10 +75,11 @@ pub fn best(graph: &Graph, viewport: Viewport, may_grow: bool) -> Fitted {
         let Size { width, height } = choices[0].least();
         return grown(&choices[0], Size::new(1.1 * width, height));
     }
+
     let largest = || choices.iter().rev().max_by_key(|sizes| (1e3 * zoom_to_fit(sizes)) as u32);
     let sizes = fitting.or_else(largest).expect("there are levels");
     // Arrows get a share of any spare room before the cards are enlarged.
     let most = zoom_to_fit(sizes);
     let zoom = if most < 1.0 { most } else { (0.9 * most).min(viewport.scale_max / unit).max(1.0) };
-    fitted(sizes, Size::new(window.0 / zoom, window.1 / zoom), zoom)
+    fitted(sizes, Size::new(window.width / zoom, window.height / zoom), zoom)
 }

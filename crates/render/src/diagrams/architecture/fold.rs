@@ -6,6 +6,7 @@ use view::sides::Sides;
 use view::{Link, Stage};
 
 use super::graph::Graph;
+use crate::layout::regions::largest_side;
 
 /// Puts each component's replicas behind its first one, except in the first stack that has one of the `opened` ids.
 ///
@@ -20,10 +21,12 @@ pub fn stack_cards(stage: &mut Stage, opened: &[String]) -> Vec<usize> {
     }
     // An explainer may show only some of the replicas.
     stacks.retain(|stack| stack.nodes.iter().all(|&node| !stage.nodes[node].is_hidden));
+
     for stack in stacks {
         let top = stack.nodes[0];
         for &node in &stack.nodes[1..] {
-            (tops[node], stage.nodes[node].is_stacked) = (top, true);
+            tops[node] = top;
+            stage.nodes[node].is_stacked = true;
         }
         if let Some(card) = cards.iter_mut().find(|card| card.node == top) {
             card.rows.clone_from(&stack.rows);
@@ -38,7 +41,7 @@ pub fn stack_cards(stage: &mut Stage, opened: &[String]) -> Vec<usize> {
 
 /// The status of a stack whose replicas are on several sides of a partition.
 fn split_status(stack: &Component, sides: &Sides) -> Option<Status> {
-    let largest = (0..sides.count()).rev().max_by_key(|&side| sides.members(side).count())?;
+    let largest = largest_side(sides)?;
     let cut_off = stack.nodes.iter().filter(|&&node| sides.of(node) != Some(largest)).count();
     let is_split = stack.nodes.iter().any(|&node| sides.separate(node, stack.nodes[0]));
     is_split.then(|| Status::new(StatusKind::Trouble, format!("{cut_off}/{}\u{a0}cut\u{a0}off", stack.nodes.len())))
@@ -54,6 +57,7 @@ pub fn merge_links(stage: &mut Stage, graph: &Graph, tops: &[usize]) -> Vec<(usi
         if stage.nodes[a].is_hidden || stage.nodes[b].is_hidden {
             continue;
         }
+
         // A large stage lists no links across a partition.
         let separated = |node| stage.card_nodes(b).filter(|&other| stage.sides.separate(node, other)).count();
         let mut cuts: usize = if stage.sides.count() > 0 { stage.card_nodes(a).map(separated).sum() } else { 0 };
@@ -69,6 +73,7 @@ pub fn merge_links(stage: &mut Stage, graph: &Graph, tops: &[usize]) -> Vec<(usi
         }
         stage.links.push(merged);
     }
+
     let has_link = |from: usize, to: usize| {
         let pair = (tops[from.min(to)], tops[from.max(to)]);
         stage.links.iter().any(|link| (link.a, link.b) == pair)

@@ -62,6 +62,7 @@ impl Graph {
                 ..NodeSpec::default()
             });
         }
+
         graph.add_calls(architecture);
         for wire in &scene.wires {
             let (from, to) = (graph.card_of[wire.from], graph.card_of[wire.to]);

@@ -1,6 +1,6 @@
 //! Makes an arrow of each call, and finds a place on it for its label.
 
-use view::geometry::{Point, Size, stroke_length};
+use view::geometry::{Point, Size};
 use view::scene::Flow;
 use view::scene::architecture::Protection;
 
@@ -57,7 +57,8 @@ pub fn arrows(graph: &Graph, plan: &Plan, routes: &[Route], size: LabelSize) -> 
     let mut taken: Vec<Rect> = plan.seats.iter().map(obstacle).collect();
     let mut arrows = Vec::new();
     for (index, (edge, route)) in graph.edges.iter().zip(routes).enumerate() {
-        let (mut ends, mut points) = (graph.ends(edge), route.points.clone());
+        let mut ends = graph.ends(edge);
+        let mut points = route.points.clone();
         let wish = route.label.unwrap_or(points[points.len() / 2]);
         for call in &edge.calls {
             let has_opposite = edge.calls.len() > 1;
@@ -67,12 +68,14 @@ pub fn arrows(graph: &Graph, plan: &Plan, routes: &[Route], size: LabelSize) -> 
             let head = Rect::around(line[line.len() - 1], 14.0, 14.0);
             let is_free =
                 |rect: &Rect| plan.bounds.encloses(rect) && !taken.iter().chain([&head]).any(|it| it.intersects(rect));
+
             let mut sizes = [LabelSize::Full, LabelSize::Short, LabelSize::Tiny].into_iter().filter(|it| *it >= size);
             let label = sizes.find_map(|size| {
                 let label = label(call.label.as_ref()?, size);
                 let places = (0..line.len()).map(|step| label.rect.moved(center(step, label.rect))).filter(is_free);
                 Some(Label { rect: clearest(places.collect(), wish, routes, index)?, ..label })
             });
+
             taken.extend(label.iter().map(|label| label.rect.grown(1.0)));
             arrows.push(Arrow { call: call.index, ends, points: line, label });
             ends = (ends.1, ends.0);
@@ -84,17 +87,16 @@ pub fn arrows(graph: &Graph, plan: &Plan, routes: &[Route], size: LabelSize) -> 
 
 /// The center of a box that touches `point` on the side away from `origin`.
 fn beyond(origin: Point, point: Point, rect: Rect) -> Point {
-    let length = 2.0 * stroke_length(&[origin, point]).max(0.1);
-    Point::new(
-        point.x + (point.x - origin.x) * rect.width / length,
-        point.y + (point.y - origin.y) * rect.height / length,
-    )
+    let length = 2.0 * point.distance(origin).max(0.1);
+    let away = point - origin;
+    point.moved(away.x * rect.width / length, away.y * rect.height / length)
 }
 
 /// The place that is near `wish` and covers little of the other routes.
 fn clearest(mut places: Vec<Rect>, wish: Point, routes: &[Route], own: usize) -> Option<Rect> {
-    let distance = |rect: &Rect| stroke_length(&[rect.center(), wish]);
+    let distance = |rect: &Rect| wish.distance(rect.center());
     places.sort_by_key(|rect| distance(rect) as u32);
+
     let (mut best, mut least) = (None, f64::INFINITY);
     for rect in places {
         if distance(&rect) >= least {

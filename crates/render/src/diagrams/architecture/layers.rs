@@ -1,8 +1,7 @@
-//! The first phases of a Sugiyama layout: assigns cards to layers, gives long edges a lane in each layer that they pass, and
-//! orders the layers for few crossings.
+//! Puts an architecture's cards into layers, and orders each for few crossings.
 
 use super::graph::Graph;
-use crate::diagrams::pane::graph::layout::{acyclic, layers};
+use crate::diagrams::layering::Layers;
 
 /// The number of sweeps from one starting order.
 const SWEEPS: usize = 6;
@@ -10,70 +9,44 @@ const SWEEPS: usize = 6;
 const STARTS_MAX: usize = 12;
 const VERTICES_MAX: usize = 600;
 
-/// A graph whose edges join only adjacent layers. Its vertices are the cards, followed by the lanes.
-pub struct Layers {
-    /// The vertices of each layer, in order.
-    pub rows: Vec<Vec<usize>>,
-    pub layer_of: Vec<usize>,
-    /// The vertices of each edge, by ascending layer. It is empty for an edge that is not layered.
-    pub chains: Vec<Vec<usize>>,
-    /// Each vertex's neighbors in the previous layer and in the next.
-    pub neighbors: Vec<[Vec<usize>; 2]>,
+pub fn ordered_layers(graph: &Graph) -> Layers {
+    let ends: Vec<_> = graph.edges.iter().filter(|edge| edge.is_layered()).map(|edge| (edge.from, edge.to)).collect();
+    let mut layers = Layers::new(graph.cards.len(), &ends, usize::MAX);
+    for (index, _) in graph.edges.iter().enumerate().filter(|(_, edge)| !edge.is_layered()) {
+        layers.chains.insert(index, Vec::new());
+    }
+    layers.rows = best_order(&layers);
+    layers
 }
 
-impl Layers {
-    pub fn of(graph: &Graph) -> Self {
-        let layered: Vec<usize> = (0..graph.edges.len()).filter(|&edge| graph.edges[edge].is_layered()).collect();
-        let ends: Vec<_> = layered.iter().map(|&edge| (graph.edges[edge].from, graph.edges[edge].to)).collect();
-        let ends = acyclic(graph.cards.len(), &ends);
-        let mut layer_of = layers(graph.cards.len(), &ends);
-        let mut chains = vec![Vec::new(); graph.edges.len()];
-        for (edge, (from, to)) in layered.into_iter().zip(ends) {
-            let first_lane = layer_of.len();
-            layer_of.extend(layer_of[from] + 1..layer_of[to]);
-            chains[edge] = [from].into_iter().chain(first_lane..layer_of.len()).chain([to]).collect();
+/// Tries the order of the file and some fixed shuffles of it. The earliest result with the fewest crossings wins.
+fn best_order(layers: &Layers) -> Vec<Vec<usize>> {
+    let (mut best, mut fewest) = (Vec::new(), usize::MAX);
+    for start in 0..(VERTICES_MAX / layers.layer_of.len().max(1)).clamp(1, STARTS_MAX) {
+        let mut order = Order { neighbors: &layers.neighbors, index_of: vec![0; layers.layer_of.len()] };
+        let mut rows = layers.rows.clone();
+        for row in &mut rows {
+            row.sort_by_key(|vertex| (vertex + 1) * start * 37 % 101);
+            order.record(row);
         }
-        let mut neighbors = vec![[Vec::new(), Vec::new()]; layer_of.len()];
-        for pair in chains.iter().flat_map(|chain| chain.windows(2)) {
-            neighbors[pair[1]][0].push(pair[0]);
-            neighbors[pair[0]][1].push(pair[1]);
-        }
-        let mut rows = vec![Vec::new(); layer_of.iter().max().map_or(1, |last| last + 1)];
-        for (vertex, &layer) in layer_of.iter().enumerate() {
-            rows[layer].push(vertex);
-        }
-        let mut layers = Self { rows, layer_of, chains, neighbors };
-        layers.rows = layers.best_order();
-        layers
-    }
 
-    /// Tries the order of the file and some fixed shuffles of it. The earliest result with the fewest crossings wins.
-    fn best_order(&self) -> Vec<Vec<usize>> {
-        let mut best = (usize::MAX, Vec::new());
-        for start in 0..(VERTICES_MAX / self.layer_of.len().max(1)).clamp(1, STARTS_MAX) {
-            let mut order = Order { neighbors: &self.neighbors, index_of: vec![0; self.layer_of.len()] };
-            let mut rows = self.rows.clone();
-            for row in &mut rows {
-                row.sort_by_key(|vertex| (vertex + 1) * start * 37 % 101);
-                order.record(row);
+        for sweep in 0..SWEEPS {
+            let side = sweep % 2;
+            let count = rows.len();
+            for step in 1..count {
+                order.sort_by_barycenter(&mut rows[if side == 0 { step } else { count - 1 - step }], side);
             }
-            for sweep in 0..SWEEPS {
-                let (side, count) = (sweep % 2, rows.len());
-                for step in 1..count {
-                    order.sort_by_barycenter(&mut rows[if side == 0 { step } else { count - 1 - step }], side);
-                }
-                for row in &mut rows {
-                    order.swap_neighbors(row);
-                }
-                match rows.iter().map(|row| order.crossings_before(row)).sum() {
-                    0 => return rows,
-                    crossings if crossings < best.0 => best = (crossings, rows.clone()),
-                    _ => {}
-                }
+            for row in &mut rows {
+                order.swap_neighbors(row);
+            }
+            match rows.iter().map(|row| order.crossings_before(row)).sum() {
+                0 => return rows,
+                crossings if crossings < fewest => (best, fewest) = (rows.clone(), crossings),
+                _ => {}
             }
         }
-        best.1
     }
+    best
 }
 
 /// The position of each vertex within its layer.

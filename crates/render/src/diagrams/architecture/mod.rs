@@ -64,6 +64,7 @@ impl DiagramArranger for Cache {
             held: options.held.map(|node| graph.card_of[node]),
             sides: stage.sides.clone(),
         };
+
         if self.fitted.as_ref().is_some_and(|(known, size, _)| *known != graph || *size != viewport) {
             *self = Self::default();
         }
@@ -71,6 +72,7 @@ impl DiagramArranger for Cache {
             let fitted = fit::best(&graph, viewport, options.may_grow);
             (graph, viewport, fitted)
         });
+
         self.latest.take_if(|(known, _)| *known != input);
         let (_, layout) = self.latest.get_or_insert_with(|| {
             let layout = finish(graph, fitted, &input, tops);
@@ -84,6 +86,7 @@ impl DiagramArranger for Cache {
 fn finish(graph: &Graph, fitted: &Fitted, input: &Input, stack_tops: Vec<usize>) -> Layout {
     let mut plan = fitted.plan.clone();
     move_cards(&mut plan, input);
+
     let moved: Vec<Rect> = input.moved.iter().map(|&(card, _)| obstacle(&plan.seats[card]).grown(3.0)).collect();
     let mut routes = fitted.routes.clone();
     for (index, (route, edge)) in routes.iter_mut().zip(&graph.edges).enumerate() {
@@ -94,6 +97,7 @@ fn finish(graph: &Graph, fitted: &Fitted, input: &Input, stack_tops: Vec<usize>)
         let segments = (stroke_length(&route.points) / ROUTE_STEP) as usize;
         route.points = evenly_spaced(&route.points, segments.max(4));
     }
+
     let arrows = labels::arrows(graph, &plan, &routes, fitted.labels);
     let mut placement = Placement { stack_tops, ..plan.placement() };
     for (mut route, edge) in routes.into_iter().zip(&graph.edges) {
@@ -104,6 +108,7 @@ fn finish(graph: &Graph, fitted: &Fitted, input: &Input, stack_tops: Vec<usize>)
         placement.routes.push(((from.min(to), from.max(to)), route.points));
     }
     placement.routes.sort_by_key(|(pair, _)| *pair);
+
     plan.seats = graph.card_of.iter().map(|&card| plan.seats[card].clone()).collect();
     plan.regions = islands(&plan, &input.sides);
     let diagram = Diagram { arrows, partly_cut: input.partly_cut.clone(), is_overview: fitted.is_overview };
@@ -112,13 +117,16 @@ fn finish(graph: &Graph, fitted: &Fitted, input: &Input, stack_tops: Vec<usize>)
 
 /// Seats each moved card at the nearest free place. If one finds none, only a held card leaves its default seat.
 fn move_cards(plan: &mut Plan, input: &Input) {
-    let (placement, area) = (plan.placement(), plan.nodes_area);
+    let placement = plan.placement();
+    let area = plan.nodes_area;
     let room = |rect: Rect| {
         Rect::around(rect.center(), rect.width + 2.0 * CLEARANCE.width, rect.height + 2.0 * CLEARANCE.height)
     };
     let unmoved = (0..plan.seats.len()).filter(|card| input.moved.iter().all(|(moved, _)| moved != card));
     let mut taken: Vec<Rect> = unmoved.map(|card| room(obstacle(&plan.seats[card]))).collect();
-    let (mut seats, mut has_room) = (plan.seats.clone(), true);
+
+    let mut seats = plan.seats.clone();
+    let mut has_room = true;
     for &(card, position) in &input.moved {
         let seat = &mut seats[card];
         nudge::move_to(seat, placement.to_stage(position), area);

@@ -9,7 +9,7 @@ use view::scene::Flow;
 use super::detour::s_curve;
 use super::graph::Graph;
 use super::labels::{self, LabelSize};
-use super::layers::Layers;
+use crate::diagrams::layering::Layers;
 use crate::layout::detail::Detail;
 use crate::layout::diagram::STACK_OFFSET;
 use crate::layout::plan::{Plan, Seat};
@@ -19,6 +19,8 @@ use crate::shapes::rect::Rect;
 const MARGIN: f64 = 8.0;
 /// The width of a lane without a label.
 const LANE: f64 = 8.0;
+/// The space between the labels of adjacent lanes.
+const LABEL_GAP: f64 = 5.0;
 /// The straight end of an edge, for its arrowhead.
 const TIP: f64 = 8.0;
 /// The most that edges are apart where they meet a card.
@@ -27,6 +29,13 @@ const PORT_PITCH: f64 = 14.0;
 const GAP_SLACK_MAX: f64 = 110.0;
 const CARD_SLACK_MAX: f64 = 64.0;
 const ALIGNMENT_SWEEPS: usize = 12;
+
+/// A size along the main axis and the cross axis.
+#[derive(Clone, Copy)]
+struct Extent {
+    main: f64,
+    cross: f64,
+}
 
 #[derive(Clone, Copy)]
 pub struct Style {
@@ -41,9 +50,9 @@ impl Style {
         if self.flow == Flow::Down { Point::new(point.y, point.x) } else { point }
     }
 
-    /// The extent on the main axis and on the cross axis.
-    fn main_cross(self, Size { width, height }: Size) -> (f64, f64) {
-        if self.flow == Flow::Down { (height, width) } else { (width, height) }
+    fn extent(self, Size { width, height }: Size) -> Extent {
+        let (main, cross) = if self.flow == Flow::Down { (height, width) } else { (width, height) };
+        Extent { main, cross }
     }
 
     fn size(self, main: f64, cross: f64) -> Size {
@@ -90,12 +99,12 @@ struct Segment {
     edge: usize,
     ends: [usize; 2],
     /// The size of the label that it carries.
-    label: Option<(f64, f64)>,
+    label: Option<Extent>,
 }
 
 impl Segment {
     fn span(&self) -> Span {
-        Span::centered(self.label.map_or(LANE, |(_, cross)| cross + 5.0))
+        Span::centered(self.label.map_or(LANE, |label| label.cross + LABEL_GAP))
     }
 }
 
@@ -108,12 +117,12 @@ struct Gap {
     least: f64,
 }
 
-/// The sizes of a graph's parts in one style, as (main, cross).
+/// The sizes of a graph's parts in one style.
 pub struct Sizes<'a> {
     pub style: Style,
     graph: &'a Graph,
     layers: &'a Layers,
-    bodies: Vec<(f64, f64)>,
+    bodies: Vec<Extent>,
     /// By vertex.
     spans: Vec<Span>,
     /// The length of each layer on the main axis.
@@ -127,7 +136,7 @@ impl<'a> Sizes<'a> {
             style,
             graph,
             layers,
-            bodies: graph.cards.iter().map(|card| style.main_cross(style.card_size(card))).collect(),
+            bodies: graph.cards.iter().map(|card| style.extent(style.card_size(card))).collect(),
             spans: vec![Span::centered(LANE); layers.layer_of.len()],
             depths: vec![0.0; layers.rows.len()],
             gaps: vec![Gap::default(); layers.rows.len() - 1],
@@ -138,40 +147,39 @@ impl<'a> Sizes<'a> {
     }
 
     fn measure_cards(&mut self) {
-        let (status_main, status_cross) = self.style.main_cross(Size::new(0.0, self.style.detail.status_height()));
-        for (card, &(main, cross)) in self.bodies.iter().enumerate() {
-            let after = cross / 2.0 + status_cross.max(STACK_OFFSET + 2.0);
+        let status = self.style.extent(Size::new(0.0, self.style.detail.status_height()));
+        for (card, &Extent { main, cross }) in self.bodies.iter().enumerate() {
+            let after = cross / 2.0 + status.cross.max(STACK_OFFSET + 2.0);
             self.spans[card] = Span { before: cross / 2.0 + STACK_OFFSET, after };
             let depth = &mut self.depths[self.layers.layer_of[card]];
-            *depth = depth.max(main + status_main);
+            *depth = depth.max(main + status.main);
         }
         if self.style.flow == Flow::Right {
             for (body, &layer) in self.bodies.iter_mut().zip(&self.layers.layer_of) {
-                body.0 = self.depths[layer];
+                body.main = self.depths[layer];
             }
         }
     }
 
     fn measure_edges(&mut self) {
         for (index, (edge, chain)) in self.graph.edges.iter().zip(&self.layers.chains).enumerate() {
-            let mut label =
-                labels::room(edge, self.style.labels, self.style.flow).map(|size| self.style.main_cross(size));
+            let mut label = labels::room(edge, self.style.labels, self.style.flow).map(|size| self.style.extent(size));
             // A long edge has its label in its first lane.
-            if let Some((main, cross)) = label.take_if(|_| chain.len() > 2) {
-                self.spans[chain[1]] = Span::centered(cross + 5.0);
+            if chain.len() > 2
+                && let Some(Extent { main, cross }) = label.take()
+            {
+                self.spans[chain[1]] = Span::centered(cross + LABEL_GAP);
                 let depth = &mut self.depths[self.layers.layer_of[chain[1]]];
                 *depth = depth.max(main);
             }
             for pair in chain.windows(2) {
-                self.gaps[self.layers.layer_of[pair[0]]].segments.push(Segment {
-                    edge: index,
-                    ends: [pair[0], pair[1]],
-                    label,
-                });
+                let segment = Segment { edge: index, ends: [pair[0], pair[1]], label };
+                self.gaps[self.layers.layer_of[pair[0]]].segments.push(segment);
             }
         }
+
         for gap in &mut self.gaps {
-            let longest = gap.segments.iter().filter_map(|it| it.label).map(|(main, _)| main).fold(0.0, f64::max);
+            let longest = gap.segments.iter().filter_map(|it| it.label).map(|label| label.main).fold(0.0, f64::max);
             let bend = (14.0 + 3.0 * gap.segments.len() as f64).min(90.0);
             (gap.straight, gap.least) = match self.style.labels {
                 LabelSize::Tiny => (0.0, bend.max(longest + 8.0) + TIP),
@@ -195,14 +203,16 @@ impl<'a> Sizes<'a> {
 
     /// Fills a picture of this size, which is at least [`Self::least`].
     pub fn place(&self, size: Size) -> (Plan, Vec<Route>) {
-        let (main, cross) = self.style.main_cross(size);
-        let (starts, centers) = (self.layer_starts(main), self.centers(cross));
-        let seat = |(card, &body): (usize, &(f64, f64))| {
+        let Extent { main, cross } = self.style.extent(size);
+        let starts = self.layer_starts(main);
+        let centers = self.centers(cross);
+        let seat = |(card, &body): (usize, &Extent)| {
             let layer = self.layers.layer_of[card];
-            let center = Point::new(starts[layer] + body.0 / 2.0, centers[card]);
-            let Size { width, height } = self.style.size(body.0, body.1);
+            let center = Point::new(starts[layer] + body.main / 2.0, centers[card]);
+            let Size { width, height } = self.style.size(body.main, body.cross);
             Seat::new(layer, self.style.detail, Rect::around(self.style.turn(center), width, height))
         };
+
         let mut routes = vec![Route::default(); self.graph.edges.len()];
         for layer in 0..self.gaps.len() {
             self.route_gap(layer, &starts, &centers, cross, &mut routes);
@@ -219,15 +229,16 @@ impl<'a> Sizes<'a> {
                 route.points.reverse();
             }
         }
-        let (bounds, seats) =
-            (Rect::new(0.0, 0.0, size.width, size.height), self.bodies.iter().enumerate().map(seat).collect());
+
+        let bounds = Rect::new(0.0, 0.0, size.width, size.height);
+        let seats = self.bodies.iter().enumerate().map(seat).collect();
         let nodes_area = bounds.grown(-STACK_OFFSET - 1.0);
         (Plan { bounds, map: bounds, nodes_area, flow: self.style.flow, seats, ..Plan::default() }, routes)
     }
 
     /// The start of each layer on the main axis. A short gap with many edges gets more of the spare room.
     fn layer_starts(&self, length: f64) -> Vec<f64> {
-        let spare = (length - self.style.main_cross(self.least()).0).max(0.0);
+        let spare = (length - self.style.extent(self.least()).main).max(0.0);
         let slack = (spare - (spare / 3.0).min(24.0)).min(GAP_SLACK_MAX * self.gaps.len() as f64);
         let weight = |gap: &Gap| gap.segments.len() as f64 / gap.least.sqrt();
         let total: f64 = self.gaps.iter().map(weight).sum();
@@ -248,7 +259,8 @@ impl<'a> Sizes<'a> {
                 let others = || neighbors[vertex].iter().flatten().map(|&other| centers[other]);
                 let count = others().count();
                 let center = if count == 0 { centers[vertex] } else { others().sum::<f64>() / count as f64 };
-                let (span, extra) = (self.spans[vertex], slack / if vertex < self.bodies.len() { 2.0 } else { 8.0 });
+                let span = self.spans[vertex];
+                let extra = slack / if vertex < self.bodies.len() { 2.0 } else { 8.0 };
                 (center, Span { before: span.before + extra, after: span.after + extra })
             };
             let mut wishes: Vec<(f64, Span)> = row.iter().map(wish).collect();
@@ -261,6 +273,7 @@ impl<'a> Sizes<'a> {
                 centers[vertex] = center;
             }
         }
+
         let first = centers.iter().zip(&self.spans).map(|(center, span)| center - span.before).fold(length, f64::min);
         let last = centers.iter().zip(&self.spans).map(|(center, span)| center + span.after).fold(0.0, f64::max);
         centers.iter().map(|center| (center + (length - first - last) / 2.0).round()).collect()
@@ -269,11 +282,11 @@ impl<'a> Sizes<'a> {
     /// The place where a segment meets one of its ends. The edges of a card are in the order of their other ends.
     fn port(&self, segment: &Segment, end: usize, centers: &[f64]) -> f64 {
         let (vertex, other) = (segment.ends[end], segment.ends[1 - end]);
-        let Some((_, width)) = self.bodies.get(vertex) else { return centers[vertex] };
+        let Some(body) = self.bodies.get(vertex) else { return centers[vertex] };
         let siblings = &self.layers.neighbors[vertex][1 - end];
-        let (rank, count) =
-            (siblings.iter().filter(|&&it| centers[it] < centers[other]).count(), siblings.len() as f64);
-        centers[vertex] + (rank as f64 - (count - 1.0) / 2.0) * ((width - 4.0) / count).min(PORT_PITCH)
+        let rank = siblings.iter().filter(|&&it| centers[it] < centers[other]).count();
+        let count = siblings.len() as f64;
+        centers[vertex] + (rank as f64 - (count - 1.0) / 2.0) * ((body.cross - 4.0) / count).min(PORT_PITCH)
     }
 
     /// Extends the routes through the gap after a layer.
@@ -288,14 +301,18 @@ impl<'a> Sizes<'a> {
         let side = usize::from(crowding(1) <= crowding(0));
         segments.sort_by(|a, b| a.1[side].total_cmp(&b.1[side]));
         let lanes = spread(&segments.iter().map(|(it, ports)| (ports[side], it.span())).collect::<Vec<_>>(), length);
+
         let travel = |end: usize| {
             segments.iter().zip(&lanes).map(|(it, lane)| (it.1[end] - lane).abs()).fold(4.0, f64::max).sqrt()
         };
         let (start, end) = (starts[layer] + self.depths[layer], starts[layer + 1] - TIP);
         let straight_from = start + (end - start - gap.straight) * travel(0) / (travel(0) + travel(1));
+
         for (&(segment, [from, to]), &lane) in segments.iter().zip(&lanes) {
             let route = &mut routes[segment.edge];
-            route.points.extend(self.bodies.get(segment.ends[0]).map(|body| Point::new(starts[layer] + body.0, from)));
+            route
+                .points
+                .extend(self.bodies.get(segment.ends[0]).map(|body| Point::new(starts[layer] + body.main, from)));
             if gap.straight > 0.0 {
                 route.points.extend(s_curve(Point::new(start, from), Point::new(straight_from, lane)));
                 route.points.extend(s_curve(Point::new(straight_from + gap.straight, lane), Point::new(end, to)));
@@ -310,17 +327,26 @@ impl<'a> Sizes<'a> {
 
 /// Places items in order and without overlap, with the least squared distance from their wishes (pool adjacent violators).
 fn spread(wishes: &[(f64, Span)], length: f64) -> Vec<f64> {
-    // Each block of touching items has the sum of the shifts that they want from a tight packing, and their number.
-    let (mut blocks, mut packed, mut used) = (Vec::<(f64, usize)>::new(), Vec::new(), 0.0);
+    /// A run of touching items, with the sum of the shifts that they want from a tight packing.
+    struct Block {
+        sum: f64,
+        count: usize,
+    }
+    let mean = |block: &Block| block.sum / block.count as f64;
+
+    let mut blocks = Vec::new();
+    let mut packed = Vec::new();
+    let mut used = 0.0;
     for &(wish, span) in wishes {
         packed.push(used + span.before);
-        let (mut sum, mut count) = (wish - used - span.before, 1);
+        let mut block = Block { sum: wish - used - span.before, count: 1 };
         used += span.width();
-        while let Some(last) = blocks.pop_if(|last| last.0 / last.1 as f64 > sum / count as f64) {
-            (sum, count) = (sum + last.0, count + last.1);
+        while let Some(last) = blocks.pop_if(|last| mean(last) > mean(&block)) {
+            block = Block { sum: block.sum + last.sum, count: block.count + last.count };
         }
-        blocks.push((sum, count));
+        blocks.push(block);
     }
-    let shifts = blocks.into_iter().flat_map(|(sum, count)| std::iter::repeat_n(sum / count as f64, count));
+
+    let shifts = blocks.iter().flat_map(|block| std::iter::repeat_n(mean(block), block.count));
     shifts.zip(packed).map(|(shift, center)| center + shift.min(length - MARGIN - used).max(MARGIN)).collect()
 }

@@ -10,7 +10,7 @@ use super::{GAP, Regions, flip, headings, huddle};
 use crate::layout::detail::Detail;
 use crate::layout::plan::{Plan, Seat};
 use crate::layout::spec::Spec;
-use crate::layout::tiers::Tiers;
+use crate::layout::tiers::{LogPlace, Tiers};
 use crate::shapes::rect::Rect;
 
 /// The space between a box's edge and its nodes.
@@ -38,35 +38,37 @@ struct SideSpec {
     center: Point,
 }
 
+impl SideSpec {
+    fn new(whole: &Spec, sides: &Sides, side: usize, seats: &[Seat]) -> Self {
+        let mut spec = whole.subset(&|node| sides.of(node) == Some(side));
+        if spec.flow == Flow::Mesh && spec.nodes.len() == 2 {
+            // The two would otherwise glide through each other.
+            spec.nodes.sort_by_key(|it| seats[it.node].body.x as i32);
+        }
+
+        let count = spec.nodes.len() as f64;
+        let centers = sides.members(side).map(|node| seats[node].body.center());
+        Self { spec, center: centers.fold(Point::default(), |sum, it| sum.moved(it.x / count, it.y / count)) }
+    }
+}
+
 impl SplitSpec {
     /// `whole` is the plan without the partition.
     pub fn new(spec: &Spec, sides: &Sides, whole: &Plan, has_headings: bool) -> Self {
         let seats = &whole.seats;
         let is_table_beside =
             seats.iter().filter_map(|seat| seat.shelf).any(|it| it.room.x >= whole.nodes_area.right());
-        let side = |side| {
-            let mut spec = spec.subset(&|node| sides.of(node) == Some(side));
-            if spec.flow == Flow::Mesh && spec.nodes.len() == 2 {
-                // The two would otherwise glide through each other.
-                spec.nodes.sort_by_key(|it| seats[it.node].body.x as i32);
-            }
-            let (centers, count) = (sides.members(side).map(|node| seats[node].body.center()), spec.nodes.len() as f64);
-            SideSpec {
-                spec,
-                center: centers
-                    .fold(Point::new(0.0, 0.0), |sum, Point { x, y }| Point::new(sum.x + x / count, sum.y + y / count)),
-            }
-        };
+        let side = |side| SideSpec::new(spec, sides, side, seats);
         let bridges = spec.subset(&|node| sides.of(node).is_none());
         Self { sides: (0..sides.count()).map(side).collect(), bridges, has_headings, is_table_beside }
     }
 
     /// Returns the best plan for an area, with all boxes in the same flow.
-    pub fn plan(&self, area: Rect, flow: Flow, logs_beside: bool) -> Option<Plan> {
+    pub fn plan(&self, area: Rect, flow: Flow, logs: LogPlace) -> Option<Plan> {
         // The padding comes out of the stage's margins, so a box of full width has room for anything that the stage has.
         let outer = Rect::around(area.center(), area.width + 2.0 * PADDING, area.height + 4.0);
         let plans = self.divisions(outer).into_iter().filter_map(|(regions, bonus)| {
-            let plan = self.fill(regions, area, flow, logs_beside)?;
+            let plan = self.fill(regions, area, flow, logs)?;
             Some(Plan { score: plan.score + bonus, ..plan })
         });
         plans.reduce(|best, plan| if plan.score > best.score { plan } else { best })
@@ -85,6 +87,7 @@ impl SplitSpec {
             |spec| spec.tier_sizes().max().unwrap_or(1),
             stacked_height,
         ];
+
         let mut divisions = Vec::new();
         for is_flipped in [false, true] {
             let area = if is_flipped { flip(area) } else { area };
@@ -106,7 +109,7 @@ impl SplitSpec {
     }
 
     /// Lays out the nodes of each box.
-    fn fill(&self, regions: Regions, area: Rect, flow: Flow, logs_beside: bool) -> Option<Plan> {
+    fn fill(&self, regions: Regions, area: Rect, flow: Flow, logs: LogPlace) -> Option<Plan> {
         let top = if self.has_headings { headings::ROOM_HEIGHT } else { 1.0 };
         let inner = |it: Rect| Rect::new(it.x + PADDING, it.y + top, it.width - 2.0 * PADDING, it.height - top - 2.0);
         let mut rooms: Vec<_> =
@@ -115,8 +118,9 @@ impl SplitSpec {
         let parts = if flow == Flow::Mesh {
             huddle::plans(&rooms, area.center())?
         } else {
-            rooms.iter().map(|&(spec, area)| Tiers { spec, area, flow, logs_beside }.plan()).collect::<Option<_>>()?
+            rooms.iter().map(|&(spec, area)| Tiers { spec, area, flow, logs }.plan()).collect::<Option<_>>()?
         };
+
         let count = rooms.iter().map(|(spec, _)| spec.nodes.len()).sum();
         let seats = vec![Seat::new(0, Detail::Dot, Rect::default()); count];
         let mut plan =
@@ -144,6 +148,7 @@ fn grid(area: Rect, bridge_depth: f64, order: &[usize], length: usize, weight: &
     if bridge_depth > 0.0 {
         regions.bridges.push(Rect { height: bridge_depth, ..area });
     }
+
     let pitch = (area.height - bridge_depth + GAP) / order.len().div_ceil(length) as f64;
     for (index, row) in order.chunks(length).enumerate() {
         let mut rest = Rect { y: area.y + bridge_depth + index as f64 * pitch, height: pitch - GAP, ..area };

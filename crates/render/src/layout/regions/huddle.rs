@@ -8,6 +8,7 @@ use view::shapes::NODE_RADIUS;
 use super::flip;
 use crate::layout::detail::Detail;
 use crate::layout::essentials::{self, PENALTY};
+use crate::layout::mesh::small_radius;
 use crate::layout::nudge::{footprint, move_to};
 use crate::layout::peers::{CARD_WIDTH_MIN, RADII};
 use crate::layout::plan::{Plan, Seat};
@@ -28,6 +29,7 @@ pub fn plans(rooms: &[(&Spec, Rect)], middle: Point) -> Option<Vec<Plan>> {
     let has_roles = nodes().any(|node| node.has_role);
     let radius_max = nodes().filter_map(|node| node.crowd).max().map_or(f64::MAX, |it| f64::from(it.max(4)));
     let radii: &[(f64, f64)] = if has_roles { &RADII } else { &PLAIN_RADII };
+
     let mut fallback = None;
     for &(radius, space) in radii.iter().filter(|(radius, _)| *radius <= radius_max) {
         let huddle = Huddle { radius, space, has_roles, middle };
@@ -62,14 +64,17 @@ impl Huddle {
         let is_client = |node: &NodeSpec| self.has_roles && !node.has_role;
         let (cards, circles): (Vec<_>, Vec<_>) =
             spec.nodes.iter().partition(|it| is_client(it) && detail.has_corners());
-        let mut plan = Plan { seats: spec.blank_seats(), score: 2.0 * self.radius, ..Plan::default() };
+        let mut plan = Plan { seats: Seat::blanks(spec), score: 2.0 * self.radius, ..Plan::default() };
+
         let turn = |rect: Rect| if is_beside { rect } else { flip(rect) };
-        let (whole, mut depth) = (turn(area), 0.0_f64);
+        let whole = turn(area);
+        let mut depth = 0.0_f64;
         let is_first = is_beside && area.center().x <= self.middle.x;
         for (index, node) in cards.iter().enumerate() {
             let Size { width, height } = detail.size(node);
             let mut seat = Seat::new(0, detail, Rect::new(0.0, 0.0, width.max(CARD_WIDTH_MIN), height));
-            let (size, pitch) = (turn(footprint(&seat)), whole.height / cards.len() as f64);
+            let size = turn(footprint(&seat));
+            let pitch = whole.height / cards.len() as f64;
             if size.height > pitch || size.width > whole.width {
                 return None;
             }
@@ -77,12 +82,14 @@ impl Huddle {
             let x = if is_first { whole.x } else { whole.right() - width };
             let cell = turn(Rect::new(x, whole.y + index as f64 * pitch, width, pitch));
             move_to(&mut seat, cell.center(), cell);
-            (plan.seats[node.node], depth) = (seat, depth.max(width));
+            plan.seats[node.node] = seat;
+            depth = depth.max(width);
             plan.score += 0.2 * detail.score(node);
         }
+
         let rest = turn(Rect { x: whole.x + if is_first { depth } else { 0.0 }, width: whole.width - depth, ..whole });
         for (node, center) in circles.iter().zip(self.centers(circles.len(), rest)?) {
-            let radius = if node.small { (0.6 * self.radius).max(self.radius.min(14.0)).round() } else { self.radius };
+            let radius = if node.small { small_radius(self.radius) } else { self.radius };
             let seat = Seat::new(0, Detail::Round, Rect::around(center, 2.0 * radius, 2.0 * radius));
             if is_client(node) || essentials::missing_label(node, &seat).is_some() {
                 plan.score -= PENALTY;
@@ -105,17 +112,20 @@ impl Huddle {
         if count > POLYGON_MAX {
             return grid(count, inner, pitch);
         }
+
         let span_max = pitch * (0.5 + 0.35 * count as f64);
-        let polygons = [(1.0, 1.0), (0.0, 1.0), (0.0, 0.6), (0.0, 0.0)].into_iter().flat_map(|shares: (f64, f64)| {
-            let width = (inner.width - 2.0 * shares.0 * NOTE_ROOM.width).clamp(0.0, span_max);
-            let height = (inner.height - 2.0 * shares.1 * NOTE_ROOM.height).clamp(0.0, span_max);
-            [0.5, 0.75, 0.625].map(|start| polygon(count, Rect::around(inner.center(), width, height), start))
-        });
-        let is_spread = |points: &Vec<Point>| {
-            let is_apart = |a: &Point, b: &Point| a.distance(*b) >= pitch;
-            points.iter().enumerate().all(|(index, a)| points[..index].iter().all(|b| is_apart(a, b)))
-        };
-        polygons.into_iter().find(is_spread).or_else(|| grid(count, inner, pitch))
+        // The notes give up their room beside the circles first, and then that below them.
+        for (beside, below) in [(1.0, 1.0), (0.0, 1.0), (0.0, 0.6), (0.0, 0.0)] {
+            let width = (inner.width - 2.0 * beside * NOTE_ROOM.width).clamp(0.0, span_max);
+            let height = (inner.height - 2.0 * below * NOTE_ROOM.height).clamp(0.0, span_max);
+            for start in [0.5, 0.75, 0.625] {
+                let points = polygon(count, Rect::around(inner.center(), width, height), start);
+                if (0..count).all(|a| (0..a).all(|b| points[a].distance(points[b]) >= pitch)) {
+                    return Some(points);
+                }
+            }
+        }
+        grid(count, inner, pitch)
     }
 }
 
@@ -135,11 +145,11 @@ fn polygon(count: usize, area: Rect, start: f64) -> Vec<Point> {
 
 /// The points of the widest square grid in an area, if they are at least `pitch_min` apart.
 fn grid(count: usize, area: Rect, pitch_min: f64) -> Option<Vec<Point>> {
-    let gaps = |columns: usize| ((columns - 1) as f64, (count.div_ceil(columns) - 1) as f64);
-    let pitch = |columns: usize| (area.width / gaps(columns).0).min(area.height / gaps(columns).1);
+    let gaps = |columns: usize| Size::new((columns - 1) as f64, (count.div_ceil(columns) - 1) as f64);
+    let pitch = |columns: usize| (area.width / gaps(columns).width).min(area.height / gaps(columns).height);
     let columns = (1..=count).max_by(|&a, &b| pitch(a).total_cmp(&pitch(b)))?;
     let pitch = pitch(columns).min(1.5 * pitch_min);
-    let Rect { x, y, .. } = Rect::around(area.center(), pitch * gaps(columns).0, pitch * gaps(columns).1);
+    let Rect { x, y, .. } = Rect::around(area.center(), pitch * gaps(columns).width, pitch * gaps(columns).height);
     let point = |index: usize| Point::new(x + (index % columns) as f64 * pitch, y + (index / columns) as f64 * pitch);
     (pitch >= pitch_min).then(|| (0..count).map(point).collect())
 }

@@ -19,25 +19,15 @@ use view::sides::Sides;
 
 use super::nudge::footprint;
 use super::plan::Plan;
+pub use super::plan::Regions;
 use crate::shapes::rect::Rect;
 
 /// The space between two boxes.
 const GAP: f64 = 14.0;
+/// The number of steps in the search for the point where a link meets a border.
+const BISECTIONS: u32 = 9;
 /// The most that an island reaches beyond its node.
 pub const ISLAND_MARGIN: f64 = 5.0;
-
-/// The regions of a partition.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Regions {
-    /// Each box with its side. A side has exactly one, unless the boxes are islands.
-    pub boxes: Vec<(usize, Rect)>,
-    /// The lines between the boxes. An island has its own outline instead.
-    pub borders: Vec<[Point; 2]>,
-    /// The side that has all the space between the boxes, if those are islands.
-    pub surrounding: Option<usize>,
-    /// The room of the clients that are on no side.
-    bridges: Vec<Rect>,
-}
 
 impl Regions {
     /// Divides the stage into columns or rows without moving a node, if the sides already stand apart.
@@ -89,9 +79,10 @@ impl Regions {
 
     /// Puts a box around each node outside the largest side. It is for nodes that must not move, because their places have a meaning.
     pub fn islands(plan: &Plan, sides: &Sides) -> Option<Self> {
-        let largest = (0..sides.count()).rev().max_by_key(|&side| sides.members(side).count())?;
+        let largest = largest_side(sides)?;
         let island = |node: usize| {
-            let (side, body) = (sides.of(node).filter(|&side| side != largest)?, plan.seats[node].body);
+            let side = sides.of(node).filter(|&side| side != largest)?;
+            let body = plan.seats[node].body;
             Some((side, body.grown(ISLAND_MARGIN.min(body.height / 3.0))))
         };
         let boxes: Vec<(usize, Rect)> = (0..plan.seats.len()).filter_map(island).collect();
@@ -101,16 +92,6 @@ impl Regions {
             surrounding: Some(largest),
             bridges: sides.bridges().map(|node| plan.seats[node].body).collect(),
         })
-    }
-
-    /// The side that a point is on, or `None` among the clients that are on no side.
-    pub fn side_at(&self, point: Point) -> Option<usize> {
-        if self.bridges.iter().any(|it| it.contains(point)) {
-            return None;
-        }
-        let nearest = self.boxes.iter().min_by(|a, b| a.1.distance(point).total_cmp(&b.1.distance(point)));
-        let Some(&(side, rect)) = nearest else { return self.surrounding };
-        Some(if rect.contains(point) { side } else { self.surrounding.unwrap_or(side) })
     }
 
     /// Whether a rectangle lies on one side.
@@ -124,7 +105,7 @@ impl Regions {
             return None;
         }
         let (mut before, mut beyond) = (0.0, 1.0);
-        for _ in 0..9 {
+        for _ in 0..BISECTIONS {
             let share = f64::midpoint(before, beyond);
             let side = self.side_at(shapes::point_on_link(stage, ends, share));
             *(if side == stage.sides.of(ends.0) { &mut before } else { &mut beyond }) = share;
@@ -133,7 +114,12 @@ impl Regions {
     }
 }
 
+/// The first of the sides with the most nodes.
+pub fn largest_side(sides: &Sides) -> Option<usize> {
+    (0..sides.count()).rev().max_by_key(|&side| sides.members(side).count())
+}
+
 /// Swaps the axes.
-const fn flip(rect: Rect) -> Rect {
+pub const fn flip(rect: Rect) -> Rect {
     Rect::new(rect.y, rect.x, rect.height, rect.width)
 }

@@ -2,14 +2,18 @@
 
 use view::geometry::Point;
 
+use crate::diagrams::layering::Layers;
+
 /// The height of a node that holds nothing, in pixels.
 pub(super) const NODE_HEIGHT: f64 = 28.0;
 /// Between the middles of two layers, in pixels.
 pub(super) const LAYER_PITCH: f64 = 74.0;
 /// Room between two nodes beside each other, in pixels.
 const NODE_GAP: f64 = 26.0;
+/// The room for an edge that passes through a layer, in pixels.
+const LANE_WIDTH: f64 = 8.0;
 /// The number of sweeps for ordering nodes, and for positioning them.
-const ROUNDS: u32 = 6;
+const ROUNDS: usize = 6;
 /// If edges need more bends than this, all are drawn straight.
 const BENDS_MAX: usize = 2_000;
 
@@ -28,26 +32,26 @@ pub(super) fn circle(widths: &[f64]) -> Vec<Point> {
 /// Parents above the middle of their children. A node that several point at hangs below the first.
 pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Point> {
     let count = widths.len();
-    let mut children = vec![Vec::new(); count];
+    let mut children: Vec<Vec<usize>> = vec![Vec::new(); count];
     let mut has_parent = vec![false; count];
     for &(from, to) in edges.iter().filter(|(from, to)| from != to) {
         children[from].push(to);
         has_parent[to] = true;
     }
-    let mut spots = vec![None; count];
+
+    let mut spots: Vec<Option<Point>> = vec![None; count];
     let mut seen = vec![false; count];
     let mut right = 0.0;
-    // Roots first; what lies on cycles has none and comes last.
+    // Roots first; nodes on a cycle have no root and come last.
     let roots = (0..count).filter(|&node| !has_parent[node]).chain(0..count);
     for root in roots {
         // A node comes up twice: on the way down, and once its children have their places.
         let mut open = vec![(root, 0u32, false)];
         while let Some((node, depth, done)) = open.pop() {
             if done {
-                let below: Vec<f64> = children[node]
-                    .iter()
-                    .filter_map(|&child: &usize| spots[child].filter(|&(_, y)| y > f64::from(depth)).map(|(x, _)| x))
-                    .collect();
+                let y = f64::from(depth) * LAYER_PITCH;
+                let placed = children[node].iter().filter_map(|&child| spots[child]);
+                let below: Vec<f64> = placed.filter(|child| child.y > y).map(|child| child.x).collect();
                 let x = match (below.first(), below.last()) {
                     (Some(first), Some(last)) => (first + last) / 2.0,
                     _ => {
@@ -56,7 +60,7 @@ pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Point> {
                         x
                     }
                 };
-                spots[node] = Some((x, f64::from(depth)));
+                spots[node] = Some(Point::new(x, y));
             } else if !std::mem::replace(&mut seen[node], true) {
                 open.push((node, depth, true));
                 open.extend(
@@ -65,174 +69,85 @@ pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Point> {
             }
         }
     }
-    spots
-        .into_iter()
-        .map(|spot| spot.map_or(Point::new(0.0, 0.0), |(x, depth)| Point::new(x, depth * LAYER_PITCH)))
-        .collect()
+    spots.into_iter().map(Option::unwrap_or_default).collect()
 }
 
-/// Sugiyama layout: breaks cycles, assigns layers, adds dummy nodes to long edges, and orders each layer by
-/// barycenter. Returns the node positions and each edge's bends.
+/// Sugiyama layout. Returns the node positions and each edge's bends.
 pub(super) fn layered(widths: &[f64], edges: &[(usize, usize)]) -> (Vec<Point>, Vec<Vec<Point>>) {
-    let count = widths.len();
-    let down: Vec<(usize, usize)> = acyclic(count, edges);
-    let layer = layers(count, &down);
-    // The real nodes, followed by a dummy node for each layer that an edge crosses.
-    let mut of_layer = layer.clone();
-    let mut wide = widths.to_vec();
-    let mut chains: Vec<Vec<usize>> = Vec::with_capacity(down.len());
-    let passed: usize = down.iter().map(|&(from, to)| layer[to].saturating_sub(layer[from] + 1)).sum();
-    for &(from, to) in &down {
-        let between = if passed > BENDS_MAX { 0..0 } else { layer[from] + 1..layer[to] };
-        let mut chain = vec![from];
-        for layer in between {
-            chain.push(of_layer.len());
-            of_layer.push(layer);
-            wide.push(8.0);
+    let mut layers = Layers::new(widths.len(), edges, BENDS_MAX);
+    order_rows(&mut layers);
+    let x = align_rows(&layers, widths);
+
+    let center = |vertex: usize| Point::new(x[vertex], layers.layer_of[vertex] as f64 * LAYER_PITCH);
+    let mut bends = Vec::new();
+    for (chain, &(from, _)) in layers.chains.iter().zip(edges) {
+        let lanes = chain[1..chain.len() - 1].iter().copied().map(center);
+        bends.push(if chain[0] == from { lanes.collect() } else { lanes.rev().collect() });
+    }
+    ((0..widths.len()).map(center).collect(), bends)
+}
+
+/// Visits the layers downward and upward in turn. Each comes with the side in [`Layers::neighbors`] that was visited before it.
+fn sweeps(count: usize) -> impl Iterator<Item = (usize, usize)> {
+    let down = (0..count).map(|layer| (layer, 0));
+    let up = (0..count).rev().map(|layer| (layer, 1));
+    down.chain(up).cycle().take(ROUNDS * count)
+}
+
+/// The mean position of some vertices, if there are any.
+fn barycenter(vertices: &[usize], positions: &[f64]) -> Option<f64> {
+    let sum: f64 = vertices.iter().map(|&vertex| positions[vertex]).sum();
+    (!vertices.is_empty()).then(|| sum / vertices.len() as f64)
+}
+
+/// Sorts each layer by barycenter, to reduce crossings.
+fn order_rows(Layers { rows, neighbors, .. }: &mut Layers) {
+    let mut ranks = vec![0.0; neighbors.len()];
+    for (layer, side) in sweeps(rows.len()) {
+        for (rank, &vertex) in rows.iter().flat_map(|row| row.iter().enumerate()) {
+            ranks[vertex] = rank as f64;
         }
-        chain.push(to);
-        chains.push(chain);
+        let wanted = |vertex: usize| barycenter(&neighbors[vertex][side], &ranks).unwrap_or(ranks[vertex]);
+        rows[layer].sort_by(|&a, &b| wanted(a).total_cmp(&wanted(b)));
     }
-    let mut neighbors = vec![(Vec::new(), Vec::new()); of_layer.len()];
-    for pair in chains.iter().flat_map(|chain| chain.windows(2)).filter(|pair| pair[0] != pair[1]) {
-        neighbors[pair[0]].1.push(pair[1]);
-        neighbors[pair[1]].0.push(pair[0]);
-    }
-    let depth = of_layer.iter().copied().max().map_or(0, |deepest| deepest + 1);
-    let mut rows = vec![Vec::new(); depth];
-    for (node, &layer) in of_layer.iter().enumerate() {
-        rows[layer].push(node);
-    }
-    let mut place = vec![0.0; of_layer.len()];
-    let number = |rows: &[Vec<usize>], place: &mut Vec<f64>| {
-        for (at, node) in rows.iter().flat_map(|row| row.iter().enumerate()) {
-            place[*node] = at as f64;
-        }
-    };
-    number(&rows, &mut place);
-    let mean = |of: &[usize], place: &[f64], or: f64| {
-        if of.is_empty() { or } else { of.iter().map(|&node| place[node]).sum::<f64>() / of.len() as f64 }
-    };
-    // Down and up in turn: each node goes where its neighbors in the layer before are.
-    for round in 0..ROUNDS {
-        let order: Vec<usize> = if round % 2 == 0 { (0..depth).collect() } else { (0..depth).rev().collect() };
-        for at in order {
-            let pull = |node: usize| {
-                let (above, below) = &neighbors[node];
-                mean(if round % 2 == 0 { above } else { below }, &place, place[node])
-            };
-            rows[at].sort_by(|&a, &b| pull(a).total_cmp(&pull(b)));
-            number(&rows, &mut place);
-        }
-    }
-    // In this order, as near to the neighbors as there is room.
-    let apart = |a: usize, b: usize| (wide[a] + wide[b]) / 2.0 + NODE_GAP;
-    let mut x = vec![0.0; of_layer.len()];
-    for row in &rows {
+}
+
+/// The x of each vertex: as near to its neighbors as the order of its layer allows.
+fn align_rows(Layers { rows, neighbors, .. }: &Layers, widths: &[f64]) -> Vec<f64> {
+    let width = |vertex: usize| widths.get(vertex).copied().unwrap_or(LANE_WIDTH);
+    let pitch = |pair: &[usize]| (width(pair[0]) + width(pair[1])) / 2.0 + NODE_GAP;
+    let mut x = vec![0.0; neighbors.len()];
+    for row in rows {
         for pair in row.windows(2) {
-            x[pair[1]] = x[pair[0]] + apart(pair[0], pair[1]);
+            x[pair[1]] = x[pair[0]] + pitch(pair);
         }
         let middle = row.last().map_or(0.0, |&last| x[last] / 2.0);
-        row.iter().for_each(|&node| x[node] -= middle);
-    }
-    for round in 0..ROUNDS {
-        let order: Vec<usize> = if round % 2 == 0 { (0..depth).collect() } else { (0..depth).rev().collect() };
-        for at in order {
-            let wanted: Vec<f64> = rows[at]
-                .iter()
-                .map(|&node| {
-                    let (above, below) = &neighbors[node];
-                    mean(if round % 2 == 0 { above } else { below }, &x, x[node])
-                })
-                .collect();
-            for (index, &node) in rows[at].iter().enumerate() {
-                let least =
-                    index.checked_sub(1).map(|before| rows[at][before]).map(|before| x[before] + apart(before, node));
-                x[node] = least.map_or(wanted[index], |least| wanted[index].max(least));
-            }
-            // All were pushed to the right; back by what that is on average.
-            let shift = rows[at].iter().zip(&wanted).map(|(&node, wanted)| wanted - x[node]).sum::<f64>();
-            let shift = shift / rows[at].len().max(1) as f64;
-            rows[at].iter().for_each(|&node| x[node] += shift);
+        for &vertex in row {
+            x[vertex] -= middle;
         }
     }
-    let spot = |node: usize| Point::new(x[node], of_layer[node] as f64 * LAYER_PITCH);
-    let bends = chains.iter().zip(edges).zip(&down).map(|((chain, edge), turned)| {
-        let mut bends: Vec<Point> = chain[1..chain.len() - 1].iter().map(|&node| spot(node)).collect();
-        if edge != turned {
-            bends.reverse();
-        }
-        bends
-    });
-    let bends = bends.collect();
-    ((0..count).map(spot).collect(), bends)
-}
 
-/// Breaks cycles by reversing the back edges of a depth-first search.
-pub(crate) fn acyclic(count: usize, edges: &[(usize, usize)]) -> Vec<(usize, usize)> {
-    #[derive(Clone, Copy, PartialEq)]
-    enum State {
-        New,
-        Open,
-        Done,
-    }
-    let mut out = vec![Vec::new(); count];
-    for (edge, &(from, _)) in edges.iter().enumerate() {
-        out[from].push(edge);
-    }
-    let (mut state, mut down) = (vec![State::New; count], edges.to_vec());
-    for root in 0..count {
-        if state[root] != State::New {
-            continue;
+    for (layer, side) in sweeps(rows.len()) {
+        let row = &rows[layer];
+        let wanted: Vec<f64> = row.iter().map(|&it| barycenter(&neighbors[it][side], &x).unwrap_or(x[it])).collect();
+        for (index, &vertex) in row.iter().enumerate() {
+            let least = if index == 0 { f64::MIN } else { x[row[index - 1]] + pitch(&row[index - 1..=index]) };
+            x[vertex] = wanted[index].max(least);
         }
-        state[root] = State::Open;
-        let mut path = vec![(root, 0)];
-        while let Some((node, next)) = path.last_mut() {
-            let Some(&edge) = out[*node].get(*next) else {
-                state[*node] = State::Done;
-                path.pop();
-                continue;
-            };
-            *next += 1;
-            let to = edges[edge].1;
-            match state[to] {
-                State::Open => down[edge] = (to, edges[edge].0),
-                State::New => {
-                    state[to] = State::Open;
-                    path.push((to, 0));
-                }
-                State::Done => {}
-            }
-        }
-    }
-    down
-}
 
-/// The layer of each node: one below the lowest of those that point at it.
-pub(crate) fn layers(count: usize, down: &[(usize, usize)]) -> Vec<usize> {
-    let (mut layer, mut in_degree) = (vec![0; count], vec![0u32; count]);
-    let mut below = vec![Vec::new(); count];
-    for &(from, to) in down.iter().filter(|(from, to)| from != to) {
-        below[from].push(to);
-        in_degree[to] += 1;
-    }
-    let mut ready: Vec<usize> = (0..count).filter(|&node| in_degree[node] == 0).collect();
-    while let Some(node) = ready.pop() {
-        for &to in &below[node] {
-            layer[to] = layer[to].max(layer[node] + 1);
-            in_degree[to] -= 1;
-            if in_degree[to] == 0 {
-                ready.push(to);
-            }
+        // Overlaps pushed vertices to the right, so the row moves back by the average push.
+        let shift: f64 = row.iter().zip(&wanted).map(|(&vertex, wanted)| wanted - x[vertex]).sum();
+        for &vertex in row {
+            x[vertex] += shift / row.len() as f64;
         }
     }
-    layer
+    x
 }
 
 #[cfg(test)]
 pub(super) mod tests {
-
     use super::*;
+    use crate::diagrams::layering::{acyclic, layers};
 
     /// Pseudorandom graphs of seven nodes and up to twelve edges.
     pub fn random_graphs() -> impl Iterator<Item = Vec<(usize, usize)>> {
