@@ -8,6 +8,7 @@ use view::shapes::Anchor;
 
 use super::item::{ITEM_GAP, draw_item, item_key, item_width};
 use super::lines::dashes;
+use super::plot::Plot;
 use super::text::{LINE_HEIGHT, TextStyle, label, text, text_width};
 use crate::shapes::figure::{Drawing, Figure, fill, stroke};
 use crate::{Color, Rect};
@@ -116,14 +117,14 @@ impl BlockDrawing {
     }
 
     /// Draws the playhead, if `now` is on the axis.
-    pub(super) fn playhead(&mut self, now: Option<u64>, (from, until): (u64, u64), area: [f64; 4]) {
+    pub(super) fn playhead(&mut self, now: Option<u64>, plot: &Plot) {
+        let Plot { left, top, right, bottom, from, until } = *plot;
         let Some(now) = now.filter(|now| (from..=until).contains(now)) else { return };
-        let [left, top, right, bottom] = area;
-        let x = left + (now - from) as f64 / (until - from).max(1) as f64 * (right - left);
+        let x = plot.x(now);
         let out = self.decoration("now");
-        out.line(&[Point::new(x, top), Point::new(x, bottom)], stroke(Color::Ink, 1.5));
+        out.line(&plot.vertical(x), stroke(Color::Ink, 1.5));
         out.circle(Point::new(x, bottom), 5.0, fill(Color::Ink).stroke(Color::Panel, 1.5));
-        self.times = Some(TimeAxis { area, from, until, now });
+        self.times = Some(TimeAxis { area: [left, top, right, bottom], from, until, now });
     }
 
     /// Draws a labeled, dashed vertical line for each flag, given from left to right.
@@ -131,14 +132,16 @@ impl BlockDrawing {
     /// Each label has its own row. So that no line crosses a label, labels step down on the right of their lines,
     /// or step up on the left if the last one would not fit.
     pub(super) fn flags(&mut self, flags: &[(f64, String)], width: f64, top: f64, bottom: f64) {
-        let room = |name: &str| text_width(name, false) + 6.0;
-        let right = flags.last().is_none_or(|(x, name)| x + room(name) <= width);
-        let fits_before = |(x, name): &(f64, String)| !right && *x >= room(name);
-        let firsts = flags.iter().filter(|flag| !fits_before(flag)).count();
+        let room = |name: &str| text_width(name) + 6.0;
+        let all_fit_after = flags.last().is_none_or(|(x, name)| x + room(name) <= width);
+        let fits_before = |(x, name): &(f64, String)| !all_fit_after && *x >= room(name);
+        let count_after = flags.iter().filter(|flag| !fits_before(flag)).count();
         let last = flags.len().saturating_sub(1);
-        for (place, flag) in flags.iter().enumerate() {
-            let (before, (x, name)) = (fits_before(flag), flag);
-            let line = if before { (firsts + last - place).min(last) } else { place };
+
+        for (index, flag) in flags.iter().enumerate() {
+            let before = fits_before(flag);
+            let (x, name) = flag;
+            let line = if before { (count_after + last - index).min(last) } else { index };
             let y = top - FLAG_HEIGHT * (last + 1 - line) as f64;
             let (beside, anchor) = if before { (x - 5.0, Anchor::End) } else { (x + 5.0, Anchor::Start) };
             let out = self.decoration(&format!("flag {name}"));

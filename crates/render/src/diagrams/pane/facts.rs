@@ -5,7 +5,7 @@ use view::pane::{Facts, Item, Text};
 use view::shapes::Anchor;
 
 use super::drawing::{BlockDrawing, Draw};
-use super::item::{cell_width, draw_item, item_key, text_style};
+use super::item::{cell_width, draw_item, item_key, item_width, text_style};
 use super::text::{LINE_HEIGHT, TextStyle, label, text, text_width, wrap_text};
 use crate::shapes::figure::Drawing;
 use crate::{Color, Rect};
@@ -15,21 +15,16 @@ impl Draw for Facts {
     fn draw(&self, width: f64) -> BlockDrawing {
         let mut drawing = BlockDrawing::default();
         let facts = || self.groups.iter().flat_map(|group| &group.facts);
-        let names = facts().map(|fact| text_width(&fact.name, false)).fold(0.0, f64::max) + 16.0;
+        let names = facts().map(|fact| text_width(&fact.name)).fold(0.0, f64::max) + 16.0;
         let values = facts().map(|fact| cell_width(&fact.value)).fold(0.0, f64::max);
         let beside = names + values <= width;
+
         let mut y = 0.0;
         for group in &self.groups {
             if !group.title.is_empty() {
                 let out = drawing.decoration(&group.title);
-                text(
-                    out,
-                    Point::new(0.0, y + LINE_HEIGHT / 2.0),
-                    &group.title,
-                    TextStyle::Bold,
-                    Anchor::Start,
-                    Color::Mute,
-                );
+                let at = Point::new(0.0, y + LINE_HEIGHT / 2.0);
+                text(out, at, &group.title, TextStyle::Bold, Anchor::Start, Color::Mute);
                 y += LINE_HEIGHT;
             }
             for fact in &group.facts {
@@ -54,18 +49,19 @@ impl Draw for Text {
         let mut y = 0.0;
         for line in &self.lines {
             // Only the first row of a sentence can have a sign or a bar.
-            let lead = cell_width(&[Item { text: String::new(), ..line.clone() }]);
+            let lead = item_width(&Item { text: String::new(), ..line.clone() });
             let rows = wrap_text(&line.text, width - lead);
             let (_, style) = text_style(line);
+
             let top = y;
             let first = Item { text: rows.first().cloned().unwrap_or_default(), ..line.clone() };
-            let mut right = cell_width(std::slice::from_ref(&first));
+            let mut right = item_width(&first);
             let mut out = Drawing::default();
             draw_item(&mut out, &first, Point::new(0.0, y + LINE_HEIGHT / 2.0));
             for row in rows.iter().skip(1) {
                 y += 18.0;
                 text(&mut out, Point::new(lead, y + LINE_HEIGHT / 2.0), row, style, Anchor::Start, Color::Ink);
-                right = right.max(lead + text_width(row, false));
+                right = right.max(lead + text_width(row));
             }
             y += LINE_HEIGHT;
             *drawing.part(item_key(line), Some(line.clone()), Rect::new(0.0, top, right, y - top)) = out;

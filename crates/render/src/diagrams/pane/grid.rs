@@ -5,9 +5,9 @@ use view::pane::{Cell, Grid, Pattern, Sign};
 use view::shapes::Anchor;
 
 use super::drawing::{BlockDrawing, Draw};
-use super::item::{background_style, cell_width, item_key, text_style};
+use super::item::{background_style, item_key, item_width, text_style};
 use super::lines::dashed_box;
-use super::text::{LINE_HEIGHT, TextStyle, ellipsize, label, text, text_width};
+use super::text::{LINE_HEIGHT, TextStyle, bold_width, ellipsize, label, text, text_width};
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::{Color, Rect};
 
@@ -22,10 +22,11 @@ const SAMPLE: f64 = 16.0;
 impl Draw for Grid {
     fn draw(&self, width: f64) -> BlockDrawing {
         let mut drawing = BlockDrawing::default();
-        let heads = self.rows.iter().map(|row| cell_width(std::slice::from_ref(&row.head)));
-        let left = heads.fold(text_width(&self.corner, true), f64::max) + 10.0;
+        let heads = self.rows.iter().map(|row| item_width(&row.head));
+        let left = heads.fold(bold_width(&self.corner), f64::max) + 10.0;
         let count = self.columns.len().max(1) as f64;
         let pitch = ((width - left) / count).max(MIN_CELL_WIDTH);
+
         let mut y = drawing.caption(&self.caption);
         let out = drawing.decoration("columns");
         label(out, Point::new(0.0, y + LINE_HEIGHT / 2.0), &self.corner, Anchor::Start);
@@ -34,6 +35,7 @@ impl Draw for Grid {
             label(out, Point::new(x, y + LINE_HEIGHT / 2.0), title, Anchor::Middle);
         }
         y += LINE_HEIGHT;
+
         for row in &self.rows {
             let key = item_key(&row.head);
             drawing.cell(&format!("{key}/head"), std::slice::from_ref(&row.head), 0.0, y + CELL_HEIGHT / 2.0);
@@ -50,24 +52,30 @@ impl Draw for Grid {
             }
             y += CELL_HEIGHT + GAP;
         }
-        let right = left + pitch * count;
-        let (mut x, mut legend) = (0.0, Drawing::default());
-        for sample in &self.legend {
-            let room = SAMPLE + 6.0 + text_width(&sample.item.text, false) + 12.0;
-            if x > 0.0 && x + room > right {
-                (x, y) = (0.0, y + LINE_HEIGHT);
-            }
-            draw_cell(&mut legend, sample, Rect::new(x, y + 5.0, SAMPLE, LINE_HEIGHT - 10.0), "");
-            label(&mut legend, Point::new(x + SAMPLE + 6.0, y + LINE_HEIGHT / 2.0), &sample.item.text, Anchor::Start);
-            x += room;
-        }
+
+        drawing.grow_to(left + pitch * count, y);
         if !self.legend.is_empty() {
-            *drawing.decoration("legend") = legend;
-            y += LINE_HEIGHT;
+            add_legend(&mut drawing, &self.legend);
         }
-        drawing.grow_to(right.max(x), y);
         drawing
     }
+}
+
+/// Adds the samples below the drawing, wrapped to its width.
+fn add_legend(drawing: &mut BlockDrawing, samples: &[Cell]) {
+    let right = drawing.width;
+    let (mut x, mut y) = (0.0, drawing.height);
+    let out = drawing.decoration("legend");
+    for sample in samples {
+        let room = SAMPLE + 6.0 + text_width(&sample.item.text) + 12.0;
+        if x > 0.0 && x + room > right {
+            (x, y) = (0.0, y + LINE_HEIGHT);
+        }
+        draw_cell(out, sample, Rect::new(x, y + 5.0, SAMPLE, LINE_HEIGHT - 10.0), "");
+        label(out, Point::new(x + SAMPLE + 6.0, y + LINE_HEIGHT / 2.0), &sample.item.text, Anchor::Start);
+        x += room;
+    }
+    drawing.grow_to(x, y + LINE_HEIGHT);
 }
 
 fn draw_cell(out: &mut Drawing, cell: &Cell, area: Rect, content: &str) {
@@ -79,6 +87,7 @@ fn draw_cell(out: &mut Drawing, cell: &Cell, area: Rect, content: &str) {
         Pattern::Fault => out.polygons(&outline, fill(hue).stroke(Color::Ink, 1.5)),
         _ => out.polygons(&outline, background_style(&cell.item)),
     }
+
     let Point { x, y } = area.center();
     let (right, below) = (area.right() - 2.0, area.bottom() - 2.5);
     for sign in &cell.signs {

@@ -1,12 +1,12 @@
 //! Draws histograms, with a flag for each percentile.
 
 use view::geometry::Point;
-use view::pane::{Histogram, Limit, Scale, format_value, ticks};
+use view::pane::{Histogram, Limit, format_value, ticks};
 use view::shapes::Anchor;
 
-use super::chart::log_ticks;
 use super::drawing::{BlockDrawing, Draw, FLAG_HEIGHT};
-use super::text::{LINE_HEIGHT, label, text_width, wrap_text};
+use super::plot::{RIGHT_MARGIN, WIDTH_MIN, caption_lines, grid_line, value_ticks};
+use super::text::{LINE_HEIGHT, label, text_width};
 use crate::Color;
 use crate::shapes::figure::{fill, stroke};
 
@@ -20,55 +20,56 @@ const MIN_BAR_WIDTH: f64 = 7.0;
 impl Draw for Histogram {
     fn draw(&self, width: f64) -> BlockDrawing {
         let mut drawing = BlockDrawing::default();
-        let comma = if self.caption.is_empty() || self.unit.is_empty() { "" } else { ", " };
-        let caption = wrap_text(&format!("{}{comma}{}", self.caption, self.unit), width);
+        let caption = caption_lines(&self.caption, &self.unit, width);
         let out = drawing.decoration("caption");
         for (index, line) in caption.iter().enumerate() {
             label(out, Point::new(0.0, LINE_HEIGHT * (index as f64 + 0.5)), line, Anchor::Start);
         }
+
         let top = LINE_HEIGHT * caption.len() as f64 + FLAG_HEIGHT * self.marks.len() as f64 + 4.0;
         let bottom = top + PLOT_HEIGHT;
-        let room = |most: f64| text_width(&format!("{most:.0}"), false) + 10.0;
-        let wide = width.max(120.0);
-        let bars = self.bars(((wide - 40.0) / MIN_BAR_WIDTH) as usize);
+        let width = width.max(WIDTH_MIN);
+        let bars = self.bars(((width - 40.0) / MIN_BAR_WIDTH) as usize);
         let most = bars.counts.iter().copied().fold(1.0, f64::max);
-        let (left, right) = (room(most), wide - 12.0);
+        let left = text_width(&format!("{most:.0}")) + 10.0;
+        let right = width - RIGHT_MARGIN;
         let x = |share: f64| left + share * (right - left);
         for count in ticks(0, most as i64, 3) {
             let y = bottom - count as f64 / most * PLOT_HEIGHT;
             let out = drawing.decoration(&format!("count {count}"));
-            out.line(&[Point::new(left, y), Point::new(right, y)], stroke(Color::Mute, 0.3));
-            label(out, Point::new(left - 6.0, y), &count.to_string(), Anchor::End);
+            grid_line(out, Point::new(left, y), right, &count.to_string());
         }
+
         let step = (right - left) / bars.counts.len() as f64;
-        let bar = |(place, count): (usize, &f64)| {
-            let (from, y) = (left + step * place as f64, bottom - count / most * PLOT_HEIGHT);
+        let bar = |(index, count): (usize, &f64)| {
+            let from = left + step * index as f64;
+            let y = bottom - count / most * PLOT_HEIGHT;
             let until = from + step - (step / 4.0).min(1.0);
             [Point::new(from, bottom), Point::new(from, y), Point::new(until, y), Point::new(until, bottom)]
         };
         let points: Vec<Point> = bars.counts.iter().enumerate().flat_map(bar).collect();
         drawing.decoration("bars").polygons(&[points], fill(Color::Mute));
-        let marks = match self.scale {
-            Scale::Log => log_ticks(bars.low, bars.high),
-            Scale::Linear => ticks(bars.low, bars.high, ((right - left) / 44.0).clamp(2.0, 12.0) as u32),
-        };
+
+        let marks = value_ticks(self.scale, bars.low, bars.high, ((right - left) / 44.0).clamp(2.0, 12.0) as u32);
         let mut free = 0.0;
         for value in marks {
-            let (at, content) = (x(self.position(value, &bars)), format_value(value, self.decimals, false));
-            let half = text_width(&content, false) / 2.0;
+            let at = x(self.position(value, &bars));
+            let content = format_value(value, self.decimals, false);
+            let half = text_width(&content) / 2.0;
             let out = drawing.decoration(&format!("value {value}"));
             out.line(&[Point::new(at, bottom), Point::new(at, bottom + 4.0)], stroke(Color::Mute, 1.0));
             // Skip a label that would overlap the previous one.
             if at - half >= free {
-                label(out, Point::new(at.min(wide - half), bottom + 13.0), &content, Anchor::Middle);
+                label(out, Point::new(at.min(width - half), bottom + 13.0), &content, Anchor::Middle);
                 free = at + half + 5.0;
             }
         }
+
         let named = |mark: &Limit| {
             (x(self.position(mark.value, &bars)), format!("{} {}", mark.item.text, self.value_label(mark.value)))
         };
-        drawing.flags(&self.marks.iter().map(named).collect::<Vec<_>>(), wide, top, bottom);
-        drawing.grow_to(wide, bottom + AXIS_HEIGHT);
+        drawing.flags(&self.marks.iter().map(named).collect::<Vec<_>>(), width, top, bottom);
+        drawing.grow_to(width, bottom + AXIS_HEIGHT);
         drawing
     }
 }
@@ -88,7 +89,7 @@ mod tests {
             let mut lines: Vec<f64> = Vec::new();
             for name in names {
                 let Figure::Text { x, y, text, anchor, .. } = name else { panic!("{name:?} is no name") };
-                let wide = text_width(text, false);
+                let wide = text_width(text);
                 let left = if *anchor == Anchor::End { x - wide } else { *x };
                 assert!(left >= 0.0 && left + wide <= drawing.width, "{text} at {x} of {width}");
                 lines.push(*y);

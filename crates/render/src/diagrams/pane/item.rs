@@ -5,12 +5,16 @@ use view::pane::{Item, Mark, Pattern};
 use view::shapes::Anchor;
 
 use super::lines::dashed_box;
-use super::text::{TextStyle, text, text_width};
+use super::text::{TextStyle, bold_width, text, text_width};
 use crate::shapes::figure::{Drawing, Figure, Style, fill, stroke};
 use crate::{Color, Rect};
 
 /// The side of the square that a mark fills, in pixels.
 pub(super) const MARK_SIZE: f64 = 14.0;
+/// The width of a mark with the space after it.
+pub(super) const MARK_ADVANCE: f64 = MARK_SIZE + 4.0;
+/// The least width and height of a pointer target, in pixels.
+pub(super) const TARGET_SIZE: f64 = 24.0;
 /// The largest corner radius of an item's background, in pixels.
 pub(super) const PILL_RADIUS: f64 = 14.0;
 /// The gap between two items of one cell, in pixels.
@@ -47,10 +51,10 @@ fn bar_width(item: &Item) -> f64 {
 
 /// The width of an item, including its bar, mark and padding.
 pub(super) fn item_width(item: &Item) -> f64 {
-    let mark = if item.style.mark.is_some() { MARK_SIZE + 4.0 } else { 0.0 };
+    let mark = if item.style.mark.is_some() { MARK_ADVANCE } else { 0.0 };
     let bar = if item.filled_ppm.is_some() { bar_width(item) + 6.0 } else { 0.0 };
     let pad = if has_background(item) { 2.0 * PAD } else { 0.0 };
-    mark + bar + pad + text_width(&item.text, is_bold(item))
+    mark + bar + pad + if is_bold(item) { bold_width(&item.text) } else { text_width(&item.text) }
 }
 
 /// The width of a row of items, including the gaps.
@@ -111,12 +115,13 @@ pub(super) fn draw_item(out: &mut Drawing, item: &Item, Point { mut x, y }: Poin
     } else if has_background(item) {
         background(out, item, Rect::new(x, y - 10.0, item_width(item), 20.0));
     }
+
     if has_background(item) {
         x += PAD;
     }
     if let Some(mark) = item.style.mark {
         draw_mark(out, mark, Point::new(x, y), color);
-        x += MARK_SIZE + 4.0;
+        x += MARK_ADVANCE;
     }
     text(out, Point::new(x, y), &item.text, style, Anchor::Start, color);
 }

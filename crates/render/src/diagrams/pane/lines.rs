@@ -1,6 +1,7 @@
 //! Draws dashed lines, arrows, and the lines and markers of series.
 
 use view::geometry::Point;
+use view::pane::Pattern;
 
 use crate::shapes::figure::{Drawing, StyleClass, fill, stroke};
 use crate::{Color, Rect};
@@ -17,19 +18,16 @@ pub(super) fn series_line(out: &mut Drawing, points: &[Point], color: Color, ind
     out.line(points, stroke(color, width).dashed(SERIES_DASHES[index % SERIES_DASHES.len()]).class(StyleClass::Line));
 }
 
-pub(super) fn diamond(out: &mut Drawing, Point { x, y }: Point, color: Color) {
-    out.polygons(
-        &[vec![Point::new(x, y - 6.0), Point::new(x + 6.0, y), Point::new(x, y + 6.0), Point::new(x - 6.0, y)]],
-        fill(color).stroke(Color::Ink, 1.5),
-    );
+pub(super) fn diamond(out: &mut Drawing, center: Point, color: Color) {
+    let corners = [(0.0, -6.0), (6.0, 0.0), (0.0, 6.0), (-6.0, 0.0)].map(|(dx, dy)| center.moved(dx, dy));
+    out.polygons(&[corners.into()], fill(color).stroke(Color::Ink, 1.5));
 }
 
 /// Divides a line into a whole number of dashes, at most a hundred.
 pub(super) fn dashes(from: Point, to: Point) -> Vec<[Point; 2]> {
-    let (dx, dy) = (to.x - from.x, to.y - from.y);
-    let count = ((dx.hypot(dy) / 7.0) as usize).clamp(1, 100);
-    let at = |share: f64| Point::new(from.x + dx * share, from.y + dy * share);
-    (0..count).map(|dash| [at(dash as f64 / count as f64), at((dash as f64 + 0.6) / count as f64)]).collect()
+    let count = ((to.distance(from) / 7.0) as usize).clamp(1, 100);
+    let at = |dashes: f64| from.lerp(to, dashes / count as f64);
+    (0..count).map(|dash| [at(dash as f64), at(dash as f64 + 0.6)]).collect()
 }
 
 /// Draws a filled rectangle with a dashed outline.
@@ -40,20 +38,19 @@ pub(super) fn dashed_box(out: &mut Drawing, area: Rect, color: Color) {
     out.segments(&outline, stroke(Color::Ink, 1.5));
 }
 
-/// Draws a line through the points, with a head at the last one.
-pub(super) fn arrow(out: &mut Drawing, points: &[Point], color: Color, width: f64, dashed: bool) {
+/// Draws a line through the points, with a head at the last one. A tentative one is dashed.
+pub(super) fn arrow(out: &mut Drawing, points: &[Point], color: Color, width: f64, pattern: Pattern) {
     let [.., before, tip] = points else { return };
     let angle = (tip.y - before.y).atan2(tip.x - before.x);
-    let back = |turn: f64, distance: f64| {
-        Point::new(tip.x - distance * (angle + turn).cos(), tip.y - distance * (angle + turn).sin())
-    };
+    let back = |turn: f64, distance: f64| *tip - Point::new((angle + turn).cos(), (angle + turn).sin()) * distance;
     let head = vec![*tip, back(0.45, 10.0), back(-0.45, 10.0)];
+
     let mut lines: Vec<[Point; 2]> = points.windows(2).map(|pair| [pair[0], pair[1]]).collect();
     if let Some(last) = lines.last_mut() {
         // The line ends within the head, which would be blunt otherwise.
         last[1] = back(0.0, 6.0);
     }
-    if dashed {
+    if pattern == Pattern::Tentative {
         lines = lines.into_iter().flat_map(|[from, to]| dashes(from, to)).collect();
     }
     out.segments(&lines, stroke(color, width));

@@ -6,12 +6,13 @@ mod cdf;
 mod chart;
 mod drawing;
 mod facts;
-pub(crate) mod graph;
+mod graph;
 mod grid;
 mod histogram;
 mod item;
 mod lanes;
 mod lines;
+mod plot;
 mod table;
 mod text;
 

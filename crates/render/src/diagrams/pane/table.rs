@@ -5,8 +5,8 @@ use view::pane::{Align, Row, Table};
 use view::shapes::Anchor;
 
 use super::drawing::{BlockDrawing, Draw};
-use super::item::{cell_width, item_key};
-use super::text::{LINE_HEIGHT, TextStyle, text, text_width};
+use super::item::{cell_width, item_key, item_width};
+use super::text::{LINE_HEIGHT, TextStyle, bold_width, text, text_width};
 use crate::Color;
 use crate::shapes::figure::stroke;
 
@@ -19,20 +19,21 @@ impl Draw for Table {
     /// A table is as wide as it has to be.
     fn draw(&self, _width: f64) -> BlockDrawing {
         let mut drawing = BlockDrawing::default();
-        let head =
-            |(row, inner): (&Row, bool)| cell_width(std::slice::from_ref(&row.head)) + if inner { INDENT } else { 0.0 };
-        let mut widths = vec![self.lines().map(head).fold(text_width(&self.corner, true), f64::max)];
-        for (place, column) in self.columns.iter().enumerate() {
-            let cells = self.lines().filter_map(|(row, _)| row.cells.get(place));
-            widths.push(cells.map(|items| cell_width(items)).fold(text_width(&column.title, true), f64::max));
+        let head = |(row, inner): (&Row, bool)| item_width(&row.head) + if inner { INDENT } else { 0.0 };
+        let mut widths = vec![self.lines().map(head).fold(bold_width(&self.corner), f64::max)];
+        for (index, column) in self.columns.iter().enumerate() {
+            let cells = self.lines().filter_map(|(row, _)| row.cells.get(index));
+            widths.push(cells.map(|items| cell_width(items)).fold(bold_width(&column.title), f64::max));
         }
+
         let mut lefts = Vec::with_capacity(widths.len());
         let mut right = 0.0;
         for width in &widths {
             lefts.push(right);
             right += width + COLUMN_GAP;
         }
-        let right = (right - COLUMN_GAP).max(text_width(&self.caption, false));
+        let right = (right - COLUMN_GAP).max(text_width(&self.caption));
+
         let mut y = drawing.caption(&self.caption);
         let titles = std::iter::once((&self.corner, Align::Start));
         let titles = titles.chain(self.columns.iter().map(|column| (&column.title, column.align)));
@@ -46,17 +47,19 @@ impl Draw for Table {
         }
         y += LINE_HEIGHT;
         heads.line(&[Point::new(0.0, y), Point::new(right, y)], stroke(Color::Mute, 1.0));
+
         for (row, inner) in self.lines() {
-            let (middle, indent) = (y + 2.0 + LINE_HEIGHT / 2.0, if inner { INDENT } else { 0.0 });
+            let middle = y + 2.0 + LINE_HEIGHT / 2.0;
+            let indent = if inner { INDENT } else { 0.0 };
             let key = item_key(&row.head);
             drawing.cell(&format!("{key}/head"), std::slice::from_ref(&row.head), indent, middle);
-            for (place, (column, items)) in self.columns.iter().zip(&row.cells).enumerate() {
-                let (left, width) = (lefts[place + 1], widths[place + 1]);
+            for (index, (column, items)) in self.columns.iter().zip(&row.cells).enumerate() {
+                let (left, width) = (lefts[index + 1], widths[index + 1]);
                 let x = match column.align {
                     Align::Start => left,
                     Align::End => left + width - cell_width(items),
                 };
-                drawing.cell(&format!("{key}/{place}"), items, x, middle);
+                drawing.cell(&format!("{key}/{index}"), items, x, middle);
             }
             y += LINE_HEIGHT + 4.0;
             drawing.decoration("rule").line(&[Point::new(0.0, y), Point::new(right, y)], stroke(Color::Mute, 0.5));

@@ -17,28 +17,13 @@ pub(super) enum TextStyle {
 }
 
 /// Draws a line of text centered on `y`.
-pub(super) fn text(
-    out: &mut Drawing,
-    Point { x, y }: Point,
-    text: &str,
-    style: TextStyle,
-    anchor: Anchor,
-    fill: Color,
-) {
+pub(super) fn text(out: &mut Drawing, at: Point, text: &str, style: TextStyle, anchor: Anchor, fill: Color) {
     let weight = if style == TextStyle::Bold { 600 } else { 400 };
     let class = (style == TextStyle::Halo).then_some(StyleClass::Halo);
     if !text.is_empty() {
-        out.figures.push(Figure::Text {
-            key: out.owner.shape(),
-            x,
-            y: y + 4.2,
-            text: text.to_owned(),
-            size: 12.0,
-            weight,
-            anchor,
-            fill,
-            class,
-        });
+        let Point { x, y } = at.moved(0.0, 4.2);
+        let key = out.owner.shape();
+        out.figures.push(Figure::Text { key, x, y, text: text.to_owned(), size: 12.0, weight, anchor, fill, class });
     }
 }
 
@@ -48,13 +33,17 @@ pub(super) fn label(out: &mut Drawing, at: Point, content: &str, anchor: Anchor)
 }
 
 /// Estimates a text's width in pixels, generously because fonts differ.
-pub(super) fn text_width(text: &str, bold: bool) -> f64 {
-    text.chars().count() as f64 * if bold { 7.2 } else { 6.8 }
+pub(super) fn text_width(text: &str) -> f64 {
+    text.chars().count() as f64 * 6.8
+}
+
+pub(super) fn bold_width(text: &str) -> f64 {
+    text.chars().count() as f64 * 7.2
 }
 
 /// Shortens a text to `width` with an ellipsis, or to nothing if fewer than three characters fit.
 pub(super) fn ellipsize(text: &str, width: f64) -> String {
-    let room = (width / text_width("x", false)) as usize;
+    let room = (width / text_width("x")) as usize;
     match text.chars().count() {
         count if count <= room => text.to_owned(),
         _ if room < 3 => String::new(),
@@ -67,7 +56,7 @@ pub(super) fn wrap_text(text: &str, width: f64) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split_whitespace() {
         match lines.last_mut() {
-            Some(line) if text_width(line, false) + text_width(word, false) + 7.0 <= width => {
+            Some(line) if text_width(line) + text_width(word) + 7.0 <= width => {
                 line.push(' ');
                 line.push_str(word);
             }

@@ -3,6 +3,7 @@
 use view::geometry::{Point, Size};
 use view::pane::Edge;
 
+use crate::Rect;
 use crate::diagrams::pane::text::{text_width, wrap_text};
 
 /// The line height of an edge label, in pixels.
@@ -16,85 +17,125 @@ const LABEL_CLEARANCE: f64 = 8.0;
 /// How far a loop rises above its node, in pixels.
 const LOOP_HEIGHT: f64 = 13.0;
 
-/// Places edge labels clear of nodes, edges and each other. An area is a center, a half width and a half height.
+/// A box by its center and half extents, which suit overlap tests.
+#[derive(Clone, Copy)]
+pub(super) struct Area {
+    pub center: Point,
+    pub half: Size,
+}
+
+impl Area {
+    pub fn new(center: Point, Size { width, height }: Size) -> Self {
+        Self { center, half: Size::new(width / 2.0, height / 2.0) }
+    }
+
+    /// Its rectangle after a move downward.
+    pub fn lowered(self, by: f64) -> Rect {
+        Rect::around(self.center.moved(0.0, by), 2.0 * self.half.width, 2.0 * self.half.height)
+    }
+
+    /// The area that two boxes share, counting the clearance.
+    fn overlap(self, other: Self) -> f64 {
+        let offset = self.center - other.center;
+        let width = self.half.width + other.half.width + LABEL_CLEARANCE - offset.x.abs();
+        let height = self.half.height + other.half.height + LABEL_CLEARANCE - offset.y.abs();
+        width.max(0.0) * height.max(0.0)
+    }
+
+    /// The separating axis test against a segment.
+    fn is_crossed(self, from: Point, to: Point) -> bool {
+        let Size { width, height } = self.half;
+        let middle = from.midpoint(to) - self.center;
+        let reach = (to - from) * 0.5;
+        middle.x.abs() < width + reach.x.abs()
+            && middle.y.abs() < height + reach.y.abs()
+            && (middle.x * reach.y - middle.y * reach.x).abs() < width * reach.y.abs() + height * reach.x.abs()
+    }
+}
+
+pub(super) struct Label {
+    pub lines: Vec<String>,
+    pub area: Area,
+}
+
+/// Places edge labels clear of nodes, edges and each other.
 pub(super) struct LabelPlacer<'a> {
-    pub wide: f64,
-    pub taken: Vec<[f64; 4]>,
-    pub lines: &'a [Vec<Point>],
+    pub width: f64,
+    pub taken: Vec<Area>,
+    pub routes: &'a [Vec<Point>],
 }
 
 impl LabelPlacer<'_> {
     /// Wraps a label and reserves the area with the least overlap, preferring the edge's midpoint.
-    pub fn place(&mut self, label: &str, points: &[Point]) -> (Vec<String>, [f64; 4]) {
-        let (Point { x, y }, _) = along(points, 0.5);
-        let mut best = (f64::MAX, Vec::new(), [x, y, 0.0, 0.0]);
-        if label.is_empty() {
-            return (best.1, best.2);
+    pub fn place(&mut self, text: &str, points: &[Point]) -> Label {
+        let (middle, _) = along(points, 0.5);
+        let mut best = Label { lines: Vec::new(), area: Area::new(middle, Size::default()) };
+        if text.is_empty() {
+            return best;
         }
-        // Among very many lines there is no good place to be found.
-        let tries = if self.lines.len() > LINES_MAX { 1 } else { 5 };
+
+        let shares: &[f64] = if self.routes.len() > LINES_MAX { &[0.5] } else { &[0.5, 0.4, 0.6, 0.3, 0.7] };
+        let mut least = f64::MAX;
         for room in LABEL_WIDTHS {
-            let lines = wrap_text(label, room);
-            let wide = lines.iter().map(|line| text_width(line, false)).fold(0.0, f64::max) / 2.0;
-            let high = lines.len() as f64 * LABEL_LINE_HEIGHT / 2.0;
-            let shares = [0.5, 0.4, 0.6, 0.3, 0.7].into_iter().take(tries);
-            for (turn, share) in shares.flat_map(|share| [(1.0, share), (-1.0, share)]) {
-                let (Point { x, y }, heading) = along(points, share);
-                for far in [4.0, 17.0] {
-                    let (x, y) = (x - turn * heading.y * (wide + far), y + turn * heading.x * (high + far));
-                    // Words stay in the picture.
-                    let area = [x.clamp(wide, (self.wide - wide).max(wide)), y, wide, high];
-                    let cost = self.overlap_cost(area) + far + (share - 0.5).abs() * 100.0 + high;
-                    if cost < best.0 {
-                        best = (cost, lines.clone(), area);
+            let lines = wrap_text(text, room);
+            let widest = lines.iter().map(|line| text_width(line)).fold(0.0, f64::max);
+            let half = Size::new(widest / 2.0, lines.len() as f64 * LABEL_LINE_HEIGHT / 2.0);
+            for (side, share) in shares.iter().flat_map(|&share| [(1.0, share), (-1.0, share)]) {
+                let (point, heading) = along(points, share);
+                for gap in [4.0, 17.0] {
+                    let x = point.x - side * heading.y * (half.width + gap);
+                    let y = point.y + side * heading.x * (half.height + gap);
+                    // The label stays in the picture.
+                    let center = Point::new(x.clamp(half.width, (self.width - half.width).max(half.width)), y);
+                    let area = Area { center, half };
+                    let cost = self.overlap_cost(area) + gap + (share - 0.5).abs() * 100.0 + half.height;
+                    if cost < least {
+                        (best, least) = (Label { lines: lines.clone(), area }, cost);
                     }
                 }
             }
         }
-        self.taken.push(best.2);
-        (best.1, best.2)
+        self.taken.push(best.area);
+        best
     }
 
     /// The penalty for an area's overlap with reserved areas and edges.
-    fn overlap_cost(&self, [x, y, wide, high]: [f64; 4]) -> f64 {
-        let over = |other: &[f64; 4]| {
-            let across = wide + other[2] + LABEL_CLEARANCE - (x - other[0]).abs();
-            let upright = high + other[3] + LABEL_CLEARANCE - (y - other[1]).abs();
-            across.max(0.0) * upright.max(0.0)
-        };
-        // Separating axis test between a segment and the area.
-        let crossed = |pair: &[Point]| {
-            let middle = ((pair[0].x + pair[1].x) / 2.0 - x, (pair[0].y + pair[1].y) / 2.0 - y);
-            let (dx, dy) = ((pair[1].x - pair[0].x) / 2.0, (pair[1].y - pair[0].y) / 2.0);
-            middle.0.abs() < wide + dx.abs()
-                && middle.1.abs() < high + dy.abs()
-                && (middle.0 * dy - middle.1 * dx).abs() < wide * dy.abs() + high * dx.abs()
-        };
-        let crossed = self.lines.iter().flat_map(|line| line.windows(2)).filter(|pair| crossed(pair)).count();
-        self.taken.iter().map(over).sum::<f64>() + 1_000.0 * crossed as f64
+    fn overlap_cost(&self, area: Area) -> f64 {
+        let segments = self.routes.iter().flat_map(|route| route.windows(2));
+        let crossings = segments.filter(|pair| area.is_crossed(pair[0], pair[1])).count();
+        self.taken.iter().map(|&other| area.overlap(other)).sum::<f64>() + 1_000.0 * crossings as f64
     }
 }
 
-/// The points of an edge, from the rim of one node to that of the other. `back` says that there is one the other way.
-pub(super) fn route(edge: &Edge, bends: &[Point], spots: &[Point], sizes: &[Size], back: bool) -> Vec<Point> {
-    let (mut from, mut to) = (spots[edge.from], spots[edge.to]);
+/// Whether another edge joins the same nodes in the opposite direction.
+pub(super) fn has_opposite(edge: &Edge, edges: &[(usize, usize)]) -> bool {
+    edge.from != edge.to && edges.contains(&(edge.to, edge.from))
+}
+
+/// The points of an edge, from the rim of one node to that of the other.
+pub(super) fn route(
+    edge: &Edge,
+    bends: &[Point],
+    centers: &[Point],
+    sizes: &[Size],
+    edges: &[(usize, usize)],
+) -> Vec<Point> {
+    let (mut from, mut to) = (centers[edge.from], centers[edge.to]);
     if edge.from == edge.to {
         // A loop above its node.
-        let (x, top) = (from.x, from.y - sizes[edge.from].height / 2.0);
-        return vec![
-            Point::new(x - 16.0, top),
-            Point::new(x - 16.0, top - LOOP_HEIGHT),
-            Point::new(x + 16.0, top - LOOP_HEIGHT),
-            Point::new(x + 16.0, top - 1.0),
-        ];
+        let top = from.moved(0.0, -sizes[edge.from].height / 2.0);
+        let corners = [(-16.0, 0.0), (-16.0, -LOOP_HEIGHT), (16.0, -LOOP_HEIGHT), (16.0, -1.0)];
+        return corners.map(|(dx, dy)| top.moved(dx, dy)).into();
     }
-    if back {
+
+    if bends.is_empty() && has_opposite(edge, edges) {
         // Each keeps to its own right.
         let (dx, dy) = (to.x - from.x, to.y - from.y);
         let length = dx.hypot(dy).max(1.0);
         let aside = Point::new(-dy / length * 7.0, dx / length * 7.0);
         (from, to) = (from + aside, to + aside);
     }
+
     let first = bends.first().copied().unwrap_or(to);
     let last = bends.last().copied().unwrap_or(from);
     let mut points = vec![rim(from, first, sizes[edge.from])];
@@ -106,24 +147,24 @@ pub(super) fn route(edge: &Edge, bends: &[Point], spots: &[Point], sizes: &[Size
 /// Returns the point and direction at `share` of a polyline's length.
 pub(super) fn along(points: &[Point], share: f64) -> (Point, Point) {
     let length = |pair: &[Point]| pair[1].distance(pair[0]).max(1e-6);
-    let mut left = points.windows(2).map(length).sum::<f64>() * share;
+    let mut remaining = points.windows(2).map(length).sum::<f64>() * share;
     let mut at = (points[0], Point::new(1.0, 0.0));
     for pair in points.windows(2) {
-        let (long, Point { x, y }) = (length(pair), pair[0]);
-        let (dx, dy) = ((pair[1].x - x) / long, (pair[1].y - y) / long);
-        at = (Point::new(x + dx * left.min(long), y + dy * left.min(long)), Point::new(dx, dy));
-        if left <= long {
+        let step = length(pair);
+        let heading = Point::new((pair[1].x - pair[0].x) / step, (pair[1].y - pair[0].y) / step);
+        at = (pair[0] + heading * remaining.min(step), heading);
+        if remaining <= step {
             break;
         }
-        left -= long;
+        remaining -= step;
     }
     at
 }
 
-/// Where the line from the middle of a node towards a spot leaves the node.
-fn rim(node: Point, towards: Point, size: Size) -> Point {
-    let (dx, dy) = (towards.x - node.x, towards.y - node.y);
+/// Where the line from the middle of a node toward a spot leaves the node.
+fn rim(node: Point, toward: Point, size: Size) -> Point {
+    let (dx, dy) = (toward.x - node.x, toward.y - node.y);
     let share = |half: f64, along: f64| if along.abs() < 1e-6 { f64::MAX } else { (half + 3.0) / along.abs() };
     let share = share(size.width / 2.0, dx).min(share(size.height / 2.0, dy)).min(0.5);
-    Point::new(node.x + dx * share, node.y + dy * share)
+    node.lerp(toward, share)
 }

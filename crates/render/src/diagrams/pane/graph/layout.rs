@@ -39,7 +39,7 @@ pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Point> {
         has_parent[to] = true;
     }
 
-    let mut spots: Vec<Option<Point>> = vec![None; count];
+    let mut centers: Vec<Option<Point>> = vec![None; count];
     let mut seen = vec![false; count];
     let mut right = 0.0;
     // Roots first; nodes on a cycle have no root and come last.
@@ -50,7 +50,7 @@ pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Point> {
         while let Some((node, depth, done)) = open.pop() {
             if done {
                 let y = f64::from(depth) * LAYER_PITCH;
-                let placed = children[node].iter().filter_map(|&child| spots[child]);
+                let placed = children[node].iter().filter_map(|&child| centers[child]);
                 let below: Vec<f64> = placed.filter(|child| child.y > y).map(|child| child.x).collect();
                 let x = match (below.first(), below.last()) {
                     (Some(first), Some(last)) => (first + last) / 2.0,
@@ -60,7 +60,7 @@ pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Point> {
                         x
                     }
                 };
-                spots[node] = Some(Point::new(x, y));
+                centers[node] = Some(Point::new(x, y));
             } else if !std::mem::replace(&mut seen[node], true) {
                 open.push((node, depth, true));
                 open.extend(
@@ -69,7 +69,7 @@ pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Point> {
             }
         }
     }
-    spots.into_iter().map(Option::unwrap_or_default).collect()
+    centers.into_iter().map(Option::unwrap_or_default).collect()
 }
 
 /// Sugiyama layout. Returns the node positions and each edge's bends.
@@ -183,12 +183,12 @@ pub(super) mod tests {
     fn nodes_never_cover_each_other() {
         let widths: Vec<f64> = (0..7).map(|number| 40.0 + 15.0 * f64::from(number % 3)).collect();
         for edges in random_graphs() {
-            for spots in [layered(&widths, &edges).0, circle(&widths)] {
+            for centers in [layered(&widths, &edges).0, circle(&widths)] {
                 for a in 0..7 {
                     for b in 0..a {
-                        let (dx, dy) = ((spots[a].x - spots[b].x).abs(), (spots[a].y - spots[b].y).abs());
+                        let (dx, dy) = ((centers[a].x - centers[b].x).abs(), (centers[a].y - centers[b].y).abs());
                         let apart = dy >= NODE_HEIGHT || dx + 0.001 >= (widths[a] + widths[b]) / 2.0;
-                        assert!(apart, "{edges:?}: {a} at {:?} and {b} at {:?}", spots[a], spots[b]);
+                        assert!(apart, "{edges:?}: {a} at {:?} and {b} at {:?}", centers[a], centers[b]);
                     }
                 }
             }
@@ -197,9 +197,12 @@ pub(super) mod tests {
 
     #[test]
     fn a_parent_stands_above_the_middle_of_its_children() {
-        let spots = tree(&[40.0; 5], &[(0, 1), (0, 2), (1, 3), (1, 4)]);
-        assert_eq!((spots[1].x, spots[0].x), ((spots[3].x + spots[4].x) / 2.0, (spots[1].x + spots[2].x) / 2.0));
-        let depth: Vec<f64> = spots.iter().map(|spot| spot.y / LAYER_PITCH).collect();
+        let centers = tree(&[40.0; 5], &[(0, 1), (0, 2), (1, 3), (1, 4)]);
+        assert_eq!(
+            (centers[1].x, centers[0].x),
+            ((centers[3].x + centers[4].x) / 2.0, (centers[1].x + centers[2].x) / 2.0)
+        );
+        let depth: Vec<f64> = centers.iter().map(|center| center.y / LAYER_PITCH).collect();
         assert_eq!(depth, [0.0, 1.0, 1.0, 2.0, 2.0]);
         // What is no tree is drawn all the same.
         for edges in random_graphs() {

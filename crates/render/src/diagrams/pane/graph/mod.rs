@@ -1,18 +1,18 @@
 //! Draws graphs: nodes, the items they hold, and labeled edges.
 
 mod edges;
-pub(crate) mod layout;
+mod layout;
 
 use view::geometry::{Point, Size};
 use view::pane::{Edge, Graph, Item, Layout, Node, Pattern};
 use view::shapes::Anchor;
 
-use self::edges::{LABEL_LINE_HEIGHT, LabelPlacer, along, route};
+use self::edges::{Area, LABEL_LINE_HEIGHT, Label, LabelPlacer, along, has_opposite, route};
 use self::layout::{LAYER_PITCH, NODE_HEIGHT, circle, layered, tree};
 use super::drawing::{BlockDrawing, Draw};
-use super::item::{MARK_SIZE, PILL_RADIUS, background, cell_width, draw_mark, item_key, text_style};
+use super::item::{MARK_SIZE, PILL_RADIUS, TARGET_SIZE, background, draw_mark, item_key, item_width, text_style};
 use super::lines::arrow;
-use super::text::{LINE_HEIGHT, TextStyle, label, text, text_width};
+use super::text::{LINE_HEIGHT, TextStyle, bold_width, label, text, text_width};
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::{Color, Rect};
 
@@ -20,8 +20,10 @@ use crate::{Color, Rect};
 const TITLE_HEIGHT: f64 = 24.0;
 /// Room for a remark, in pixels: its least width, and its height.
 const REMARK_SIZE: Size = Size::new(68.0, 20.0);
-/// Half the height of a count on its edge, in pixels.
-const COUNT_RADIUS: f64 = 8.0;
+/// The height of a count on its edge, in pixels.
+const COUNT_HEIGHT: f64 = 16.0;
+/// The space around the graph, in pixels.
+const MARGIN: Size = Size::new(6.0, 8.0);
 /// The gap between chips in a node, in pixels.
 const CHIP_GAP: f64 = 4.0;
 /// The maximum number of chips in a row.
@@ -31,120 +33,133 @@ impl Draw for Graph {
     fn draw(&self, width: f64) -> BlockDrawing {
         let mut drawing = BlockDrawing::default();
         let top = drawing.caption(&self.caption);
-        drawing.grow_to(text_width(&self.caption, false), top);
-        let holds = container_size(self);
-        let size = |node: &Node| {
-            let name = cell_width(std::slice::from_ref(&node.item)).max(24.0) + 20.0;
-            let (wide, high) = node.holds.as_ref().map_or((name, NODE_HEIGHT), |_| (name.max(holds.wide), holds.high));
-            let Some(remark) = &node.remark else { return Size::new(wide, high) };
-            Size::new(
-                wide.max(text_width(&remark.text, false).max(REMARK_SIZE.width) + 16.0),
-                high + REMARK_SIZE.height,
-            )
-        };
-        let sizes: Vec<Size> = visible_nodes(self).iter().map(size).collect();
-        let widths: Vec<f64> = sizes.iter().map(|size| size.width).collect();
-        let edges: Vec<(usize, usize)> = visible_edges(self).map(|edge| (edge.from, edge.to)).collect();
-        let (mut spots, mut bends) = match self.layout {
-            Layout::Layered => layered(&widths, &edges),
-            Layout::Tree => (tree(&widths, &edges), vec![Vec::new(); edges.len()]),
-            Layout::Circle => (circle(&widths), vec![Vec::new(); edges.len()]),
-            Layout::Given => {
-                let spot =
-                    |node: &Node| node.at.map_or(Point::new(0.0, 0.0), |(x, y)| Point::new(f64::from(x), f64::from(y)));
-                (visible_nodes(self).iter().map(spot).collect(), vec![Vec::new(); edges.len()])
-            }
-        };
-        if spots.is_empty() {
+        drawing.grow_to(text_width(&self.caption), top);
+        let nodes = visible_nodes(self);
+        if nodes.is_empty() {
             return drawing;
         }
-        if self.layout != Layout::Given {
-            // Layers are as far apart as high nodes need.
-            let high = sizes.iter().map(|size| size.height).fold(NODE_HEIGHT, f64::max);
-            let stretch = (LAYER_PITCH + high - NODE_HEIGHT) / LAYER_PITCH;
-            spots.iter_mut().chain(bends.iter_mut().flatten()).for_each(|spot| spot.y *= stretch);
-        }
-        // Center the graph, and stretch a given layout to the full width.
-        let margin = 6.0;
-        let ends = |spots: &[Point], widths: &[f64]| {
-            let ends = spots.iter().zip(widths).map(|(Point { x, .. }, wide)| (x - wide / 2.0, x + wide / 2.0));
-            ends.fold((f64::MAX, f64::MIN), |(least, most), (low, high)| (least.min(low), most.max(high)))
-        };
-        if self.layout == Layout::Given {
-            let ((left, right), (first, last)) = (ends(&spots, &widths), ends(&spots, &vec![0.0; widths.len()]));
-            let more = (width - 2.0 * margin - (right - left)).max(0.0);
-            let stretch = if last > first { 1.0 + more / (last - first) } else { 1.0 };
-            spots.iter_mut().for_each(|spot| spot.x *= stretch);
-        }
-        let (left, right) = ends(&spots, &widths);
-        let wide = (right - left + 2.0 * margin).max(width);
-        let aside = wide / 2.0 - (left + right) / 2.0;
-        spots.iter_mut().chain(bends.iter_mut().flatten()).for_each(|spot| spot.x += aside);
-        let back = |&(from, to): &(usize, usize)| from != to && edges.contains(&(to, from));
-        let lines: Vec<Vec<Point>> = visible_edges(self)
-            .zip(&bends)
-            .map(|(edge, bends)| route(edge, bends, &spots, &sizes, bends.is_empty() && back(&(edge.from, edge.to))))
-            .collect();
-        let boxes =
-            spots.iter().zip(&sizes).map(|(&Point { x, y }, &size)| [x, y, size.width / 2.0, size.height / 2.0]);
-        let mut placer = LabelPlacer { wide, taken: boxes.collect(), lines: &lines };
-        // Opposite edges have their counts nearer to their sources, so that these do not collide.
-        let counted = |edge: &Edge, points: &[Point]| {
-            let (Point { x, y }, _) = along(points, if back(&(edge.from, edge.to)) { 0.36 } else { 0.5 });
-            let label = edge.count.map(|count| format!("{count}×"))?;
-            Some(([x, y, text_width(&label, true) / 2.0 + 5.0, COUNT_RADIUS], label))
-        };
-        let counts: Vec<_> = visible_edges(self).zip(&lines).map(|(edge, points)| counted(edge, points)).collect();
-        placer.taken.extend(counts.iter().flatten().map(|(area, _)| area));
-        let labels: Vec<_> =
-            visible_edges(self).zip(&lines).map(|(edge, points)| placer.place(&edge.item.text, points)).collect();
+
+        let grid = ChipGrid::new(nodes);
+        let sizes: Vec<Size> = nodes.iter().map(|node| node_size(node, &grid)).collect();
+        let ends: Vec<(usize, usize)> = visible_edges(self).map(|edge| (edge.from, edge.to)).collect();
+        let Placed { centers, routes, width } = place(self, &sizes, &ends, width);
+
+        let edges = || visible_edges(self).zip(&routes);
+        let counts: Vec<_> = edges().map(|(edge, points)| count_area(edge, points, &ends)).collect();
+        let mut taken: Vec<Area> = centers.iter().zip(&sizes).map(|(&center, &size)| Area::new(center, size)).collect();
+        taken.extend(counts.iter().flatten());
+        let mut placer = LabelPlacer { width, taken, routes: &routes };
+        let labels: Vec<Label> = edges().map(|(edge, points)| placer.place(&edge.item.text, points)).collect();
+
         // Shift everything below the caption.
-        let down = top + 8.0 - placer.taken.iter().map(|[_, y, _, high]| y - high).fold(f64::MAX, f64::min);
-        let shifted = |[x, y, half_width, half_height]: [f64; 4]| {
-            Rect::around(Point::new(x, y + down), 2.0 * half_width, 2.0 * half_height)
-        };
+        let highest = placer.taken.iter().map(|it| it.center.y - it.half.height).fold(f64::MAX, f64::min);
+        let lowest = placer.taken.iter().map(|it| it.center.y + it.half.height).fold(0.0, f64::max);
+        let down = top + MARGIN.height - highest;
+
         // Labels and counts are drawn above all edges and nodes.
         let mut overlay = Drawing::default();
-        for (((edge, points), count), (rows, area)) in visible_edges(self).zip(&lines).zip(counts).zip(labels) {
+        for (((edge, points), count), label) in edges().zip(counts).zip(labels) {
             let (color, thickness) = edge_style(self, edge);
-            let area = shifted(area);
-            let target = Rect::around(area.center(), area.width.max(24.0), area.height.max(24.0));
+            let area = label.area.lowered(down);
+            let target = Rect::around(area.center(), area.width.max(TARGET_SIZE), area.height.max(TARGET_SIZE));
             let key = format!("{}-{}/{}", edge.from, edge.to, item_key(&edge.item));
             let out = drawing.part(key, Some(edge_item(self, edge)), target);
-            let points: Vec<Point> = points.iter().map(|&Point { x, y }| Point::new(x, y + down)).collect();
-            arrow(out, &points, color, thickness, edge.item.style.pattern == Pattern::Tentative);
-            for (index, row) in rows.iter().enumerate() {
+            let points: Vec<Point> = points.iter().map(|point| point.moved(0.0, down)).collect();
+            arrow(out, &points, color, thickness, edge.item.style.pattern);
+
+            for (index, line) in label.lines.iter().enumerate() {
                 let y = area.y + (index as f64 + 0.5) * LABEL_LINE_HEIGHT;
-                text(&mut overlay, Point::new(area.center().x, y), row, TextStyle::Halo, Anchor::Middle, color);
+                text(&mut overlay, Point::new(area.center().x, y), line, TextStyle::Halo, Anchor::Middle, color);
             }
-            if let Some((area, count)) = count
+            if let Some(pill) = count.map(|area| area.lowered(down))
                 && edge.count != Some(0)
             {
-                overlay.rect(shifted(area), PILL_RADIUS, fill(color));
-                text(&mut overlay, shifted(area).center(), &count, TextStyle::Bold, Anchor::Middle, Color::Panel);
+                overlay.rect(pill, PILL_RADIUS, fill(color));
+                text(&mut overlay, pill.center(), &count_text(edge), TextStyle::Bold, Anchor::Middle, Color::Panel);
             }
         }
-        for (index, node) in visible_nodes(self).iter().enumerate() {
+
+        for (index, node) in nodes.iter().enumerate() {
             let Size { width, height } = sizes[index];
-            let area = Rect::around(spots[index], width, height).moved(Point::new(0.0, down));
+            let area = Rect::around(centers[index], width, height).moved(Point::new(0.0, down));
             let out = drawing.part(item_key(&node.item), Some(node.item.clone()), area);
             if self.cycle.contains(&index) {
                 out.rect(area.grown(3.0), PILL_RADIUS, fill(Color::Fault));
             }
             draw_node(out, node, area);
-            add_chips(&mut drawing, node.holds.as_deref().unwrap_or_default(), area, holds.columns);
+            add_chips(&mut drawing, node.holds.as_deref().unwrap_or_default(), area, grid.columns);
         }
         *drawing.decoration("words") = overlay;
-        let mut bottom = placer.taken.iter().map(|[_, y, _, high]| y + high).fold(0.0, f64::max) + down + 8.0;
-        let more = self.nodes.len() - visible_nodes(self).len();
+
+        let mut bottom = lowest + down + MARGIN.height;
+        let more = self.nodes.len() - nodes.len();
         if more > 0 {
-            let at = Point::new(wide / 2.0, bottom + LINE_HEIGHT / 2.0);
+            let at = Point::new(width / 2.0, bottom + LINE_HEIGHT / 2.0);
             label(drawing.decoration("more"), at, &format!("and {more} more"), Anchor::Middle);
             bottom += LINE_HEIGHT;
         }
-        drawing.grow_to(wide, bottom);
+        drawing.grow_to(width, bottom);
         drawing
     }
+}
+
+/// The positions of a graph's nodes and edges, in a drawing of this width.
+struct Placed {
+    centers: Vec<Point>,
+    routes: Vec<Vec<Point>>,
+    width: f64,
+}
+
+/// Lays out a graph and centers it in `width`, or in more if it needs that.
+fn place(graph: &Graph, sizes: &[Size], ends: &[(usize, usize)], width: f64) -> Placed {
+    let widths: Vec<f64> = sizes.iter().map(|size| size.width).collect();
+    let straight = vec![Vec::new(); ends.len()];
+    let (mut centers, mut bends) = match graph.layout {
+        Layout::Layered => layered(&widths, ends),
+        Layout::Tree => (tree(&widths, ends), straight),
+        Layout::Circle => (circle(&widths), straight),
+        Layout::Given => (given(visible_nodes(graph), &widths, width), straight),
+    };
+
+    // Layers are as far apart as tall nodes need.
+    let tallest = sizes.iter().map(|size| size.height).fold(NODE_HEIGHT, f64::max);
+    let stretch = if graph.layout == Layout::Given { 1.0 } else { (LAYER_PITCH + tallest - NODE_HEIGHT) / LAYER_PITCH };
+    let (left, right) = x_range(&centers, &widths);
+    let width = (right - left + 2.0 * MARGIN.width).max(width);
+    for point in centers.iter_mut().chain(bends.iter_mut().flatten()) {
+        point.x += width / 2.0 - (left + right) / 2.0;
+        point.y *= stretch;
+    }
+
+    let routes = visible_edges(graph).zip(&bends).map(|(edge, bends)| route(edge, bends, &centers, sizes, ends));
+    Placed { routes: routes.collect(), centers, width }
+}
+
+/// The nodes' own positions, stretched to the full width.
+fn given(nodes: &[Node], widths: &[f64], width: f64) -> Vec<Point> {
+    let positions = nodes.iter().map(|node| node.at.unwrap_or_default());
+    let centers: Vec<Point> = positions.map(|(x, y)| Point::new(f64::from(x), f64::from(y))).collect();
+    let (left, right) = x_range(&centers, widths);
+    let (first, last) = x_range(&centers, &vec![0.0; widths.len()]);
+    let spare = (width - 2.0 * MARGIN.width - (right - left)).max(0.0);
+    let stretch = if last > first { 1.0 + spare / (last - first) } else { 1.0 };
+    centers.into_iter().map(|center| Point::new(center.x * stretch, center.y)).collect()
+}
+
+/// The leftmost and rightmost edges of some nodes.
+fn x_range(centers: &[Point], widths: &[f64]) -> (f64, f64) {
+    let edges = centers.iter().zip(widths).map(|(center, width)| (center.x - width / 2.0, center.x + width / 2.0));
+    edges.fold((f64::MAX, f64::MIN), |(least, most), (left, right)| (least.min(left), most.max(right)))
+}
+
+fn count_text(edge: &Edge) -> String {
+    edge.count.map_or(String::new(), |count| format!("{count}×"))
+}
+
+/// The place of an edge's count. Opposite edges have theirs nearer to their sources, so that these do not collide.
+fn count_area(edge: &Edge, points: &[Point], ends: &[(usize, usize)]) -> Option<Area> {
+    let (center, _) = along(points, if has_opposite(edge, ends) { 0.36 } else { 0.5 });
+    edge.count.is_some().then(|| Area::new(center, Size::new(bold_width(&count_text(edge)) + 10.0, COUNT_HEIGHT)))
 }
 
 /// The color and thickness of an edge.
@@ -160,30 +175,38 @@ fn edge_style(graph: &Graph, edge: &Edge) -> (Color, f64) {
 /// An edge's item, with a text that names both ends and the count.
 fn edge_item(graph: &Graph, edge: &Edge) -> Item {
     let (from, to) = (&graph.nodes[edge.from].item.text, &graph.nodes[edge.to].item.text);
-    let detail = format!("{} {}", edge.item.text, edge.count.map_or(String::new(), |count| format!("{count}×")));
+    let detail = format!("{} {}", edge.item.text, count_text(edge));
     let colon = if detail.trim().is_empty() { "" } else { ": " };
     Item { text: format!("{from} to {to}{colon}{}", detail.trim()), ..edge.item.clone() }
+}
+
+fn node_size(node: &Node, grid: &ChipGrid) -> Size {
+    let mut size = if node.holds.is_some() { grid.node_size } else { Size::new(0.0, NODE_HEIGHT) };
+    size.width = size.width.max(item_width(&node.item).max(TARGET_SIZE) + 20.0);
+    if let Some(remark) = &node.remark {
+        size.width = size.width.max(text_width(&remark.text).max(REMARK_SIZE.width) + 16.0);
+        size.height += REMARK_SIZE.height;
+    }
+    size
 }
 
 fn draw_node(out: &mut Drawing, node: &Node, area: Rect) {
     background(out, &node.item, area);
     let (color, style) = text_style(&node.item);
-    let Point { x, y: middle } = area.center();
-    let y = if node.holds.is_some() || node.remark.is_some() { area.y + TITLE_HEIGHT / 2.0 } else { middle };
+    let Point { x, y } = area.center();
+    let y = if node.holds.is_some() || node.remark.is_some() { area.y + TITLE_HEIGHT / 2.0 } else { y };
     if let Some(mark) = node.item.style.mark {
         draw_mark(out, mark, Point::new(area.x + 10.0, y), color);
         text(out, Point::new(area.x + MARK_SIZE + 14.0, y), &node.item.text, style, Anchor::Start, color);
     } else {
         text(out, Point::new(x, y), &node.item.text, style, Anchor::Middle, color);
     }
+
     if let Some(remark) = &node.remark {
         text(out, Point::new(x, area.bottom() - 14.0), &remark.text, TextStyle::Plain, Anchor::Middle, color);
         let share = f64::from(remark.filled_ppm.unwrap_or(0).min(1_000_000)) / 1e6;
-        let (left, y) = (area.x + PILL_RADIUS, area.bottom() - 4.0);
-        out.line(
-            &[Point::new(left, y), Point::new(left + (area.width - 2.0 * PILL_RADIUS) * share, y)],
-            stroke(Color::Mute, 3.0),
-        );
+        let start = Point::new(area.x + PILL_RADIUS, area.bottom() - 4.0);
+        out.line(&[start, start.moved((area.width - 2.0 * PILL_RADIUS) * share, 0.0)], stroke(Color::Mute, 3.0));
     }
 }
 
@@ -198,40 +221,33 @@ fn visible_edges(graph: &Graph) -> impl Iterator<Item = &Edge> {
     graph.edges.iter().filter(move |edge| edge.from < count && edge.to < count)
 }
 
-/// Sizes a node to fit the chips of all nodes, so that its size is stable when chips move.
-fn container_size(graph: &Graph) -> ContainerSize {
-    let all: Vec<&Item> = visible_nodes(graph).iter().filter_map(|node| node.holds.as_ref()).flatten().collect();
-    let rows = if all.len() > 3 { 2 } else { 1 };
-    let columns = all.len().div_ceil(rows).clamp(1, ROW_MAX);
-    let rows = all.len().div_ceil(columns).max(1);
-    let widest = all.iter().map(|item| chip_width(item)).fold(0.0, f64::max);
-    ContainerSize {
-        columns,
-        wide: columns as f64 * (widest + CHIP_GAP) + 8.0,
-        high: if visible_nodes(graph).iter().any(|node| node.holds.is_some()) {
-            TITLE_HEIGHT + rows as f64 * LINE_HEIGHT
-        } else {
-            NODE_HEIGHT
-        },
-    }
-}
-
 fn is_on_cycle(graph: &Graph, from: usize, to: usize) -> bool {
     let next = graph.cycle.iter().cycle().skip(1);
     graph.cycle.iter().zip(next).any(|pair| pair == (&from, &to))
 }
 
-/// The size and column count of a node that holds chips.
-struct ContainerSize {
+/// Room for the chips of all nodes, so that no node changes its size when chips move.
+struct ChipGrid {
     columns: usize,
-    wide: f64,
-    high: f64,
+    node_size: Size,
+}
+
+impl ChipGrid {
+    fn new(nodes: &[Node]) -> Self {
+        let chips: Vec<&Item> = nodes.iter().filter_map(|node| node.holds.as_ref()).flatten().collect();
+        let rows_min = if chips.len() > 3 { 2 } else { 1 };
+        let columns = chips.len().div_ceil(rows_min).clamp(1, ROW_MAX);
+        let rows = chips.len().div_ceil(columns).max(1);
+        let widest = chips.into_iter().map(chip_width).fold(0.0, f64::max);
+        let node_size = Size::new(columns as f64 * (widest + CHIP_GAP) + 8.0, TITLE_HEIGHT + rows as f64 * LINE_HEIGHT);
+        Self { columns, node_size }
+    }
 }
 
 /// The width of a chip, at least that of a pointer target.
 fn chip_width(item: &Item) -> f64 {
     let mark = if item.style.mark.is_some() { MARK_SIZE } else { 0.0 };
-    (text_width(&item.text, false) + mark + 8.0).max(24.0)
+    (text_width(&item.text) + mark + 8.0).max(TARGET_SIZE)
 }
 
 /// The width of a row of chips.
@@ -279,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn what_nodes_hold_moves_and_no_node_changes_its_size() {
+    fn nodes_keep_their_size_when_chips_move() {
         let mut graph = graph(3, &[(0, 1), (1, 1), (1, 2)], Layout::Given);
         for (place, node) in graph.nodes.iter_mut().enumerate() {
             node.at = Some((150 * place as i32, 0));
@@ -309,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn whatever_a_lab_says_is_drawn() {
+    fn random_empty_and_oversized_graphs_are_drawn() {
         for layout in [Layout::Layered, Layout::Tree, Layout::Circle, Layout::Given] {
             for edges in random_graphs() {
                 let mut graph = graph(7, &edges, layout);
