@@ -4,7 +4,7 @@ use lab::cmd;
 use serde_json::json;
 use sim::{Outcome, Write};
 use testkit::Scenario;
-use testkit::scene::callout_title;
+use testkit::scene::callout_id;
 
 use super::super::database::BACKLOG_MAX;
 use super::super::oracle::{CONVERGENCE, NO_MISSED_CHANGE, ROW_ORDER};
@@ -125,7 +125,7 @@ fn a_removed_copy_lacks_every_row() {
         let run = scenario.run_until_ms(30_000);
         assert_eq!(run.assert_no_violation().metric("rows-wrong"), 5, "{settings}");
         assert_eq!(run.suspension(&CONVERGENCE), Some("the copy’s disk is gone"));
-        assert_eq!(callout_title(&scenario.session_at_ms(3_000)), "The copy is gone.");
+        assert_eq!(callout_id(&scenario.session_at_ms(3_000)), "copy-gone");
     }
 }
 

@@ -125,7 +125,6 @@ impl SceneModel<CaptureLab> for CaptureScene {
             cards: cards(world, oracle),
             wires: [DATABASE, SINK].map(|peer| Wire::new(CONNECTOR.index(), peer.index())).to_vec(),
             board: vec![board::rows(&keys, context), board::changes(context)],
-            callout: callout::callout(&keys, context),
             headlines: vec![
                 self.wrong.headline("Rows that differ", world.time_us()).warn_if(is_lost),
                 self.missed.headline("Recent changes missed", world.time_us()).warn_above(0),
@@ -134,6 +133,10 @@ impl SceneModel<CaptureLab> for CaptureScene {
             key_moment: config.method() != Capture::Poll && newest.is_some_and(|it| fate(it, context) == Fate::Waiting),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        callout::callout(&board::shown_keys(context), context)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

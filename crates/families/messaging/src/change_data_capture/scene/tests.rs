@@ -1,7 +1,7 @@
 //! Tests of what the stage shows at the key moments, and of its layout.
 
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, headline_values, message_labels, save, scene, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, message_labels, save, scene, still};
 
 use super::*;
 use crate::change_data_capture::{ENTRY, Op};
@@ -44,15 +44,15 @@ fn the_layout_has_no_faults() {
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, part) in [
-        ("poll-by-timestamp", "skipped a change"),
-        ("no-order-by", "jumped past"),
-        ("starts-at-newest", "never got"),
-        ("offset-before-apply", "is lost"),
+    for (variant, id) in [
+        ("poll-by-timestamp", "change-skipped"),
+        ("no-order-by", "cursor-jumped"),
+        ("starts-at-newest", "row-never-copied"),
+        ("offset-before-apply", "change-lost"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         save(&session, variant);
-        assert!(callout_title(&session).contains(part), "{variant}: {}", callout_title(&session));
+        assert_eq!(callout_id(&session), id, "{variant}");
     }
 }

@@ -4,7 +4,7 @@ use lab::cmd;
 use serde_json::json;
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{callout_title, problems, save, scene, still};
+use testkit::scene::{callout_id, problems, save, scene, step_to_callout, still};
 
 use super::{CqrsLab, ENTRY, Op};
 
@@ -132,15 +132,15 @@ fn bad_input_leaves_the_run_unchanged() {
 #[test]
 fn the_buttons_on_the_board_lead_through_the_callouts() {
     let mut session = Cqrs::opening(&ENTRY).set("wait-for-version=on").session_at_ms(500);
-    let steps = [(1, 800, "The write is saved, but not readable yet."), (2, 300, "The read model is being rebuilt.")];
-    for (button, after_ms, title) in steps {
+    let steps = [(1, 800, "query-waiting"), (2, 300, "rebuilding")];
+    for (button, after_ms, id) in steps {
         let Ok(BoardEffect::Commands(commands)) = session.board_effect(button, 0) else { panic!("no commands") };
         session.execute(&commands[0]).unwrap();
         session.advance(session.time_us() + after_ms * 1_000, u32::MAX);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
     }
-    assert_eq!(callout_title(&still(&ENTRY)), steps[0].2);
-    assert_eq!(callout_title(&deposit().session_at_ms(2_000)), "The answer includes the write.");
+    assert_eq!(callout_id(&still(&ENTRY)), steps[0].2);
+    assert_eq!(callout_id(&deposit().session_at_ms(2_000)), "fresh-read");
 }
 
 #[test]
@@ -175,7 +175,7 @@ fn writes_that_wait_for_the_store_are_counted_and_shown() {
     let mut session = outage.session_at_ms(30_000);
     let headline = scene(&session).headlines.remove(1);
     assert_eq!((&*headline.label, headline.value.as_str(), headline.warning), ("Writes waiting", "2", true));
-    assert_eq!(callout_title(&session), "A write is waiting.");
+    assert_eq!(callout_id(&session), "write-waiting");
     assert_eq!(problems(&mut session, 31_000_000, 2), [""; 0]);
 
     let mut run = outage.run_until_ms(30_000);
@@ -202,7 +202,7 @@ fn the_figures_outlast_their_query() {
 #[test]
 fn the_opening_reads_stale_data_which_is_allowed_until_queries_wait() {
     let stale = Cqrs::opening(&ENTRY).at_ms(500, cmd::request("c1", Op::Deposit(100)));
-    assert_eq!(testkit::scene::callout_title(&stale.session_at_ms(9_000)), "The write succeeded. The read missed it.");
+    assert_eq!(callout_id(&stale.session_at_ms(9_000)), "stale-read");
     let fixed = stale.at_ms(3_000, cmd::set_text("wait-for-version", "on"));
     let run = fixed.at_ms(3_000, cmd::request("c1", Op::Deposit(100))).run_until_ms(6_000);
     assert_eq!(run.assert_no_violation().metrics(["answered", "stale"]), [2, 1]);
@@ -210,9 +210,9 @@ fn the_opening_reads_stale_data_which_is_allowed_until_queries_wait() {
 
 #[test]
 fn a_stale_answer_is_held_beside_the_lagging_view() {
-    use testkit::scene::{callout_title, card, scene, step_until, values};
+    use testkit::scene::{card, scene, values};
     let mut session = Cqrs::opening(&ENTRY).at_ms(500, cmd::request("c1", Op::Deposit(100))).session_at_ms(500);
-    assert!(step_until(&mut session, 5_000_000, |session| callout_title(session).ends_with("The read missed it.")));
+    step_to_callout(&mut session, "stale-read", 5_000_000);
     assert!(scene(&session).key_moment);
     assert_eq!(values(&card(&session, "n2"))[1], "1 behind");
 }

@@ -9,7 +9,7 @@ use crate::cqrs::oracle::Answer;
 use crate::cqrs::{Node, READ_MODELS, words};
 use crate::events::STORE;
 
-pub(super) fn explain(scene: &CqrsScene, context: LabContext<'_, CqrsLab>) -> Option<Callout> {
+pub(super) fn explain(scene: &CqrsScene, context: LabContext<'_, CqrsLab>) -> Option<Finding> {
     let LabContext { world, oracle, .. } = context;
     let is_recent = |at_us: u64| world.time_us() < at_us + PACE.callout_us;
     if let Some(answer) = scene.wrong
@@ -23,14 +23,12 @@ pub(super) fn explain(scene: &CqrsScene, context: LabContext<'_, CqrsLab>) -> Op
         } else {
             "The event store is down, and read models cannot take writes."
         };
-        return Some(Callout::new(Target::Node(client.index()), "A write is waiting.", text));
+        return Some(Finding::at(client, "write-waiting", "A write is waiting.", text));
     }
-    let models = || {
-        READ_MODELS.into_iter().filter_map(|id| Some((Target::Node(id.index()), world.node(id).and_then(Node::model)?)))
-    };
+    let models = || READ_MODELS.into_iter().filter_map(|id| Some((id, world.node(id).and_then(Node::model)?)));
     if let Some((target, _)) = models().find(|(_, it)| it.view.version < it.rebuild_until) {
         let text = "It was emptied, and replays the stream. The events themselves are safe.";
-        return Some(Callout::new(target, "The read model is being rebuilt.", text));
+        return Some(Finding::at(target, "rebuilding", "The read model is being rebuilt.", text));
     }
     // Under background load, queries come and go too fast for a callout each.
     let is_quiet = world.config().write_every_us == 0;
@@ -41,14 +39,16 @@ pub(super) fn explain(scene: &CqrsScene, context: LabContext<'_, CqrsLab>) -> Op
         {
             let (needs, has) = (words::version(needs), words::version(model.view.version));
             let text = format!("The query needs {needs} and this read model is at {has}, so the query waits.");
-            return Some(Callout::new(target, "The write is saved, but not readable yet.", text));
+            return Some(Finding::at(target, "query-waiting", "The write is saved, but not readable yet.", text));
         }
     }
     if let Some((client, why, at_us)) = scene.refused
         && is_recent(at_us)
     {
         let title = format!("Refused: {}.", why.reason());
-        return Some(Callout::new(Target::Node(client.index()), title, "Nothing was written, so no query follows."));
+        return Some(
+            Finding::at(client, "refused", title, "Nothing was written, so no query follows.").keyed(why as u64),
+        );
     }
     let answer = oracle.last_answer?;
     let is_latest = world.node(answer.client).and_then(Node::client).is_some_and(|it| it.written == answer.needs);
@@ -62,18 +62,18 @@ pub(super) fn explain(scene: &CqrsScene, context: LabContext<'_, CqrsLab>) -> Op
         0 => "The read model already had it, so the query did not wait.".into(),
         wait_us => format!("The price was latency: the query waited {}.", duration(wait_us)),
     };
-    Some(Callout::new(Target::Node(answer.client.index()), "The answer includes the write.", text))
+    Some(Finding::at(answer.client, "fresh-read", "The answer includes the write.", text))
 }
 
-fn wrong_answer(answer: Answer) -> Callout {
-    let (target, version) = (Target::Node(answer.client.index()), words::version(answer.view.version));
+fn wrong_answer(answer: Answer) -> Finding {
+    let version = words::version(answer.view.version);
     if let Some(expected) = answer.expected {
         let [read, expected] = [answer.view.value, expected].map(|value| words::value(answer.model, value));
         let text = format!("It got the new version, {version}, with the old value: {read} instead of {expected}.");
-        Callout::new(target, "The query saw half of an update.", text)
+        Finding::at(answer.client, "torn-read", "The query saw half of an update.", text)
     } else {
         let text =
             format!("The client wrote {}, but the read model answered from {version}.", words::version(answer.needs));
-        Callout::new(target, "The write succeeded. The read missed it.", text)
+        Finding::at(answer.client, "stale-read", "The write succeeded. The read missed it.", text)
     }
 }

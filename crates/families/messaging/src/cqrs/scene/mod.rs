@@ -92,7 +92,6 @@ impl SceneModel<CqrsLab> for CqrsScene {
                 members: READ_MODELS.map(NodeId::index).into(),
                 hue: QUERY_HUE,
             }],
-            callout: callout::explain(self, context),
             headlines: self.headlines(context),
             controls: vec![
                 Control::slider("project-after-ms", "View delay", (0, 1_500), 100),
@@ -112,6 +111,10 @@ impl SceneModel<CqrsLab> for CqrsScene {
             }
         }
         scene
+    }
+
+    fn callout(&self, context: LabContext<'_, CqrsLab>) -> Option<Finding> {
+        callout::explain(self, context)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -8,6 +8,7 @@ use algorithms::bounded::LastN;
 use lab::prelude::*;
 
 use super::lab::{DeliveryLab, PACE};
+use super::oracle::History;
 use super::{
     CrashPoint, Msg, Node, Note, PROCESSOR, QUEUE, RECEIVER, RESULTS, Request, Response, SENDER, Status as EventStatus,
     TARGET,
@@ -62,6 +63,15 @@ impl DeliveryScene {
             self.incident = Some(Incident { id, at_us, is_outcome });
         }
     }
+
+    /// Returns the incident to explain now, and its event's history.
+    fn current_incident<'a>(&self, context: LabContext<'a, DeliveryLab>) -> Option<(Incident, &'a History)> {
+        let now_us = context.world.time_us();
+        let stuck = context.oracle.watched.filter(|&id| lamps::is_stuck(id, context.world));
+        let incident = stuck.map(|id| Incident { id, at_us: now_us, is_outcome: false }).or(self.incident)?;
+        let history = context.oracle.ledger.get(incident.id)?;
+        (now_us < incident.at_us + PACE.callout_us || history.is_queued()).then_some((incident, history))
+    }
 }
 
 impl SceneModel<DeliveryLab> for DeliveryScene {
@@ -106,25 +116,15 @@ impl SceneModel<DeliveryLab> for DeliveryScene {
         }
     }
 
-    fn scene(&self, LabContext { world, oracle, .. }: LabContext<'_, DeliveryLab>) -> Scene {
+    fn scene(&self, context @ LabContext { world, oracle, .. }: LabContext<'_, DeliveryLab>) -> Scene {
         let now_us = world.time_us();
-        let stuck = oracle.watched.filter(|&id| lamps::is_stuck(id, world));
-        let incident = stuck.map(|id| Incident { id, at_us: now_us, is_outcome: false }).or(self.incident);
-        let incident = incident.and_then(|incident| {
-            let history = oracle.ledger.get(incident.id)?;
-            (now_us < incident.at_us + PACE.callout_us || history.is_queued()).then_some((incident, history))
-        });
+        let incident = self.current_incident(context);
         let shown = lamps::shown(oracle, incident.map(|(_, history)| history));
-        let callout = incident.and_then(|(incident, history)| {
-            let row = shown.iter().position(|other| other.event.id == incident.id)?;
-            callout::explain(history, self.crash_of(incident.id), self.skipped.contains(&incident.id), row, world)
-        });
         Scene {
             cards: cards::all(oracle, world),
             default_role: "spare",
             wires: WIRES.iter().map(|(from, to)| Wire::new(from.index(), to.index())).collect(),
             board: vec![lamps::table(&shown, &|id| self.crash_of(id), world)],
-            callout,
             headlines: vec![
                 self.duplicates.headline("Double charges so far", now_us).warn_above(0),
                 self.losses.headline("Events lost so far", now_us).warn_above(0),
@@ -133,6 +133,12 @@ impl SceneModel<DeliveryLab> for DeliveryScene {
             key_moment: incident.is_some_and(|(it, _)| it.is_outcome && now_us < it.at_us + PACE.key_moment_us),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, DeliveryLab>) -> Option<Finding> {
+        let (Incident { id, .. }, history) = self.current_incident(context)?;
+        let row = lamps::shown(context.oracle, Some(history)).iter().position(|other| other.event.id == id)?;
+        callout::explain(history, self.crash_of(id), self.skipped.contains(&id), row, context.world)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

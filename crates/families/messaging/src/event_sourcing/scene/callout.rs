@@ -2,7 +2,7 @@
 
 use lab::prelude::*;
 
-use super::stream::{event_after, rejected_after};
+use super::stream::{event_after, has_gap, rejected_after};
 use super::{BankScene, client_name};
 use crate::event_sourcing::lab::{BankLab, PACE};
 use crate::event_sourcing::{BROKER, Node, PROJECTION, words};
@@ -21,49 +21,43 @@ pub(super) fn is_publication_lost(LabContext { world, oracle, .. }: LabContext<'
     oracle.unpublished.keys().next().is_some_and(|&position| position <= store.published)
 }
 
-pub(super) fn explain(model: &BankScene, has_gap: bool, context: LabContext<'_, BankLab>) -> Option<Callout> {
+pub(super) fn explain(model: &BankScene, context: LabContext<'_, BankLab>) -> Option<Finding> {
     let ledger = context.oracle.ledgers[ACCOUNT as usize];
     let newest = Target::Board(event_after(ledger.events.saturating_sub(1)));
-    let (target, title, text) = if ledger.balance < 0 {
-        (
-            newest,
-            "The same money was spent twice.",
-            "Both withdrawals passed the check. Nothing noticed the stale read.",
-        )
-    } else if has_gap {
-        (
-            Target::Node(STORE.index()),
-            "The stream has gaps.",
-            "Other accounts used those versions. A lost event would look the same.",
-        )
+    Some(if ledger.balance < 0 {
+        let text = "Both withdrawals passed the check. Nothing noticed the stale read.";
+        Finding::at(newest, "double-spend", "The same money was spent twice.", text)
+    } else if has_gap(model, context.world) {
+        let text = "Other accounts used those versions. A lost event would look the same.";
+        Finding::at(STORE, "stream-gaps", "The stream has gaps.", text)
     } else if has_drifted(context) {
-        (Target::Node(PROJECTION.index()), "The projection skipped an event.", "A balance stays wrong until a rebuild.")
+        let text = "A balance stays wrong until a rebuild.";
+        Finding::at(PROJECTION, "event-skipped", "The projection skipped an event.", text)
     } else if is_publication_lost(context) {
-        (Target::Node(BROKER.index()), "An event will never be published.", "The store crashed between its two writes.")
+        let text = "The store crashed between its two writes.";
+        Finding::at(BROKER, "publication-lost", "An event will never be published.", text)
     } else {
         let (note, node, at_us) = model.story?;
         return if context.world.time_us() < at_us + PACE.callout_us { retell(note, node) } else { None };
-    };
-    Some(Callout::new(target, title, text))
+    })
 }
 
-fn retell(note: StoreNote, node: NodeId) -> Option<Callout> {
+fn retell(note: StoreNote, node: NodeId) -> Option<Finding> {
     Some(match note {
-        StoreNote::Conflict { append, conflict } => Callout::new(
-            Target::Board(rejected_after(conflict.expected)),
-            format!("Two appends aimed at version {}.", conflict.expected + 1),
-            format!("{} came second, so it must load and decide again.", client_name(append.id.client)),
-        ),
-        StoreNote::Finished { reply: Reply::Refused(why), .. } => Callout::new(
-            Target::Node(node.index()),
-            format!("Refused: {}.", words::refusal(why)),
-            "A refused command appends nothing.",
-        ),
-        StoreNote::Finished { reply: Reply::Read(seen), .. } => Callout::new(
-            Target::Board(event_after(seen.version.saturating_sub(1))),
-            format!("At version {} the balance was {}.", seen.version, words::money(seen.state.balance)),
-            "The client replayed the stream up to there.",
-        ),
+        StoreNote::Conflict { append, conflict } => {
+            let title = format!("Two appends aimed at version {}.", conflict.expected + 1);
+            let text = format!("{} came second, so it must load and decide again.", client_name(append.id.client));
+            Finding::at(Target::Board(rejected_after(conflict.expected)), "append-conflict", title, text)
+        }
+        StoreNote::Finished { reply: Reply::Refused(why), .. } => {
+            let text = "A refused command appends nothing.";
+            Finding::at(node, "refused", format!("Refused: {}.", words::refusal(why)), text).keyed(why as u64)
+        }
+        StoreNote::Finished { reply: Reply::Read(seen), .. } => {
+            let title = format!("At version {} the balance was {}.", seen.version, words::money(seen.state.balance));
+            let text = "The client replayed the stream up to there.";
+            Finding::at(Target::Board(event_after(seen.version.saturating_sub(1))), "past-balance", title, text)
+        }
         _ => return None,
     })
 }

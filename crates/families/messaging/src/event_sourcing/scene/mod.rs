@@ -110,9 +110,12 @@ impl SceneModel<BankLab> for BankScene {
             scene.cards.push(self.client_card(client, world));
             scene.wires.push(Wire { hue: client_hue(client), ..Wire::new(client.index(), STORE.index()) });
         }
-        let has_gap = stream::add(self, context, &mut scene);
-        scene.callout = callout::explain(self, has_gap, context);
+        stream::add(self, context, &mut scene);
         scene
+    }
+
+    fn callout(&self, context: LabContext<'_, BankLab>) -> Option<Finding> {
+        callout::explain(self, context)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

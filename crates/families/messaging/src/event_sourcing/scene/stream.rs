@@ -1,12 +1,14 @@
 //! The account's stream on the board: versions with their snapshots, events with the cursor, and the append that bounced.
 
+use std::borrow::Cow;
+
 use lab::prelude::*;
 use sim::cell;
 
 use super::{BOUNCE_US, BankScene, client_hue};
 use crate::event_sourcing::lab::BankLab;
 use crate::event_sourcing::{Cell as DiskCell, Node, words};
-use crate::events::{ACCOUNT, Host, STORE, Store};
+use crate::events::{ACCOUNT, Host, Log, STORE, Store};
 
 /// The ids of the cursor and the buttons.
 pub(super) const CURSOR: u32 = 0;
@@ -27,21 +29,38 @@ pub(super) const fn rejected_after(version: u64) -> Place {
     Place::new(0, 2, version)
 }
 
-/// Adds the stream to a scene. Returns whether its versions have a gap.
-pub(super) fn add(model: &BankScene, context: LabContext<'_, BankLab>, scene: &mut Scene) -> bool {
+/// Returns the store's log, from its disk while it is down.
+fn log(world: &World<Node>) -> Cow<'_, Log> {
+    if let Some(Node::Store(node)) = world.node(STORE) {
+        return Cow::Borrowed(&node.store.log);
+    }
+    let disk = world.disk(STORE);
+    Cow::Owned(Store::recover(cell!(disk, DiskCell::Checkpoint), disk.entries(), Node::settings(world.config())).log)
+}
+
+/// Returns the first column on the board, and the column to keep in view.
+fn window(log: &Log, cursor: u64) -> (u64, u64) {
+    let follow = (cursor + 1).min(log.version(ACCOUNT));
+    let oldest = log.archive().stream(ACCOUNT).version;
+    ((follow + 1).saturating_sub(COLUMNS).max(oldest), follow)
+}
+
+/// Whether a version on the board has no event.
+pub(super) fn has_gap(model: &BankScene, world: &World<Node>) -> bool {
+    let log = log(world);
+    let replay = log.load(ACCOUNT, model.cursor.map(|(version, _)| version));
+    let (first, _) = window(&log, replay.version);
+    let mut shown = first + 1..=(first + COLUMNS).min(log.version(ACCOUNT));
+    shown.any(|version| log.records(ACCOUNT).all(|record| record.version != version))
+}
+
+/// Adds the stream to a scene.
+pub(super) fn add(model: &BankScene, context: LabContext<'_, BankLab>, scene: &mut Scene) {
     let LabContext { world, oracle, .. } = context;
-    let recovered;
-    let log = if let Some(Node::Store(node)) = world.node(STORE) {
-        &node.store.log
-    } else {
-        let disk = world.disk(STORE);
-        recovered = Store::recover(cell!(disk, DiskCell::Checkpoint), disk.entries(), Node::settings(world.config()));
-        &recovered.log
-    };
+    let log = log(world);
     let (oldest, head) = (log.archive().stream(ACCOUNT).version, log.version(ACCOUNT));
     let replay = log.load(ACCOUNT, model.cursor.map(|(version, _)| version));
-    let follow = (replay.version + 1).min(head);
-    let first = (follow + 1).saturating_sub(COLUMNS).max(oldest);
+    let (first, follow) = window(&log, replay.version);
     let strip = |label: &str| Strip { label: label.into(), first, follow: Some(follow), ..Strip::default() };
     let mut versions = strip("Version");
     let mut events = strip("Event");
@@ -70,7 +89,6 @@ pub(super) fn add(model: &BankScene, context: LabContext<'_, BankLab>, scene: &m
             versions.cells[column].hue = SNAPSHOT_HUE;
         }
     }
-    let has_gap = events.cells.iter().any(|cell| cell.state == CellState::AtRisk);
     if replay.snapshot.version > first {
         let label = format!("snapshot: {}", words::money(replay.snapshot.state.balance));
         versions.cursors.push(StripCursor {
@@ -113,5 +131,4 @@ pub(super) fn add(model: &BankScene, context: LabContext<'_, BankLab>, scene: &m
     let part = BoardPart::new("Bank account", Content::Strips(strips)).owned_by(STORE.index());
     scene.board.push(part.button(add).button(button("−100", WITHDRAW, "Withdraw 100")));
     scene.lesson = Some(Lesson::Part(0));
-    has_gap
 }

@@ -9,12 +9,13 @@ use crate::pub_sub::words::{SUBSCRIBERS, count};
 use crate::pub_sub::{Acks, Node};
 use algorithms::log::Partition;
 
-pub(super) fn explain(model: &PubSubScene, context: Context<'_>) -> Option<Callout> {
+pub(super) fn explain(model: &PubSubScene, context: Context<'_>) -> Option<Finding> {
     let LabContext { world, oracle, .. } = context;
     let is_recent = |at_us: u64| world.time_us() < at_us + PACE.callout_us;
     let recent = |incident: Option<Incident>| incident.filter(|it| is_recent(it.at_us));
-    let at = |it: Incident, title: &str, text: String| {
-        Callout::new(place(model, it.partition, it.offset), format!("{} {title}", SUBSCRIBERS[it.subscriber]), text)
+    let at = |it: Incident, id, what: &str, text: String| {
+        let title = format!("{} {what}", SUBSCRIBERS[it.subscriber]);
+        Finding::at(place(model, it.partition, it.offset), id, title, text).keyed(it.subscriber as u64)
     };
     if model.lost_us.is_some_and(is_recent) {
         let durability = &oracle.durability;
@@ -25,21 +26,26 @@ pub(super) fn explain(model: &PubSubScene, context: Context<'_>) -> Option<Callo
         let target = Target::Board(Place::new(0, 0, lost.last().map_or(0, |(position, _)| position)));
         return Some(match world.config().acks {
             _ if durability.lost_with_disk => {
-                Callout::new(target, "Stored orders are gone.", "The last broker that had them was removed.")
+                let text = "The last broker that had them was removed.";
+                Finding::at(target, "stored-orders-gone", "Stored orders are gone.", text)
             }
             Acks::None => {
-                Callout::new(target, "Orders were lost on the way.", "With acks=0, the shop never finds out.")
+                let text = "With acks=0, the shop never finds out.";
+                Finding::at(target, "orders-lost", "Orders were lost on the way.", text)
             }
-            _ => Callout::new(target, "Acknowledged orders are gone.", "The new leader never copied them."),
+            _ => {
+                let text = "The new leader never copied them.";
+                Finding::at(target, "acked-orders-gone", "Acknowledged orders are gone.", text)
+            }
         });
     }
     if let Some((zombie, _)) = oracle.zombie.filter(|&(_, at_us)| is_recent(at_us)) {
         let text = "It had lost the partition in a rebalance.";
-        return Some(Callout::new(Target::Node(zombie.index()), "The broker accepted a zombie’s commit.", text));
+        return Some(Finding::at(zombie, "zombie-commit", "The broker accepted a zombie’s commit.", text));
     }
     if let Some((it, skipped)) = model.skip.filter(|(it, _)| is_recent(it.at_us)) {
         let text = format!("The gap in its work starts at offset {} of {}.", it.offset, model.name(it.partition));
-        return Some(at(it, &format!("skipped {}.", count(skipped, "order")), text));
+        return Some(at(it, "orders-skipped", &format!("skipped {}.", count(skipped, "order")), text));
     }
     if model.config.is_replicated() {
         return replication(model, world);
@@ -53,7 +59,7 @@ pub(super) fn explain(model: &PubSubScene, context: Context<'_>) -> Option<Callo
     {
         let title = format!("{} was evicted for polling late.", model.consumer_name(node));
         let text = "Heartbeats do not help when a batch takes longer than the poll interval.";
-        return Some(Callout::new(Target::Node(node.index()), title, text));
+        return Some(Finding::at(node, "evicted", title, text).keyed(model.config.subscriber_of(node) as u64));
     }
     if let Some(it) = recent(model.rewind) {
         let text = format!(
@@ -61,17 +67,22 @@ pub(super) fn explain(model: &PubSubScene, context: Context<'_>) -> Option<Callo
             model.name(it.partition),
             it.offset
         );
-        return Some(at(it, "was rewound.", text));
+        return Some(at(it, "rewound", "was rewound.", text));
     }
     if let Some(it) = recent(model.repeat) {
-        return Some(at(it, "processed the red orders again.", "A group resumes at its committed offset.".to_owned()));
+        return Some(at(
+            it,
+            "reprocessed",
+            "processed the red orders again.",
+            "A group resumes at its committed offset.".to_owned(),
+        ));
     }
     let text = "Each order goes to only one of them.";
-    is_shared(world).then(|| Callout::new(Target::Node(0), "The subscribers share one group.", text))
+    is_shared(world).then(|| Finding::at(Target::Node(0), "shared-group", "The subscribers share one group.", text))
 }
 
 /// Points at the largest gap that a crashed consumer left between its work and its commits.
-fn crash(model: &PubSubScene, LabContext { world, oracle, .. }: Context<'_>) -> Option<Callout> {
+fn crash(model: &PubSubScene, LabContext { world, oracle, .. }: Context<'_>) -> Option<Finding> {
     let all = oracle.subscribers.iter().flat_map(|subscriber| &subscriber.partitions);
     let orphaned = all
         .filter_map(|(&partition, it)| Some((partition, it, it.owner.filter(|owner| !world.is_up(owner.node))?.node)));
@@ -82,21 +93,31 @@ fn crash(model: &PubSubScene, LabContext { world, oracle, .. }: Context<'_>) -> 
     let future =
         if world.config().durable { "That work will be done again." } else { "That work was never committed." };
     let title = format!("{} crashed before committing.", model.consumer_name(owner));
-    Some(Callout::new(place(model, partition, last), title, format!("It had processed {offsets} of {name}. {future}")))
+    Some(
+        Finding::at(
+            place(model, partition, last),
+            "uncommitted-crash",
+            title,
+            format!("It had processed {offsets} of {name}. {future}"),
+        )
+        .keyed(model.config.subscriber_of(owner) as u64),
+    )
 }
 
-fn replication(model: &PubSubScene, world: &World<Node>) -> Option<Callout> {
+fn replication(model: &PubSubScene, world: &World<Node>) -> Option<Finding> {
     let (config, leader) = (world.config(), model.leadership.leader);
     let controller = world.node(config.coordinator()).and_then(Node::controller)?;
-    let (title, text) = match model.leadership.in_sync.len() as u32 {
-        _ if controller.is_offline => ("The partition is offline.", "No in-sync replica is available to lead it."),
-        count if config.acks == Acks::All && count < config.min_in_sync.min(config.replicas) => {
-            ("The leader refuses writes.", "Too few replicas are in sync to keep them safe.")
+    let (id, title, text) = match model.leadership.in_sync.len() as u32 {
+        _ if controller.is_offline => {
+            ("partition-offline", "The partition is offline.", "No in-sync replica is available to lead it.")
         }
-        1 => ("Only the leader is in sync.", "New orders are acknowledged with a single copy."),
+        count if config.acks == Acks::All && count < config.min_in_sync.min(config.replicas) => {
+            ("writes-refused", "The leader refuses writes.", "Too few replicas are in sync to keep them safe.")
+        }
+        1 => ("single-copy", "Only the leader is in sync.", "New orders are acknowledged with a single copy."),
         _ => return None,
     };
-    Some(Callout::new(Target::Node(leader.index()), title, text))
+    Some(Finding::at(leader, id, title, text))
 }
 
 /// Returns the cell of an offset, or the broker if the partition is not on the board.

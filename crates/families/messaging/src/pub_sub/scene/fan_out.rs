@@ -119,7 +119,7 @@ fn copies(log: &Log<Order>, progress: Option<&Progress>, repeat_state: CellState
 }
 
 /// Points at a subscriber that misses orders, or says that all of them have the newest one.
-pub(super) fn callout(model: &PubSubScene, LabContext { world, oracle, .. }: Context<'_>) -> Option<Callout> {
+pub(super) fn callout(model: &PubSubScene, LabContext { world, oracle, .. }: Context<'_>) -> Option<Finding> {
     let log = oracle.durability.logs.get(&TOPIC)?;
     let (offset, newest) = log.read(log.end().saturating_sub(1)).next()?;
     let lacks_newest =
@@ -132,7 +132,7 @@ pub(super) fn callout(model: &PubSubScene, LabContext { world, oracle, .. }: Con
         if !world.is_up(node) && lacks_newest(index) && world.config().durable {
             let title = format!("{} is missing orders.", SUBSCRIBERS[index]);
             let text = "The topic keeps them until it is back, and the shop does not wait.";
-            return Some(Callout::new(Target::Node(node.index()), title, text));
+            return Some(Finding::at(node, "subscriber-behind", title, text).about(node));
         }
     }
     if (0..oracle.subscribers.len()).any(lacks_newest) {
@@ -140,5 +140,5 @@ pub(super) fn callout(model: &PubSubScene, LabContext { world, oracle, .. }: Con
     }
     let title = format!("Every subscriber has order {}.", number(newest));
     let text = "The shop sent it only to the broker, which gave each subscriber a copy.";
-    Some(Callout::new(Target::Board(Place::new(0, 0, offset)), title, text))
+    Some(Finding::at(Target::Board(Place::new(0, 0, offset)), "fanned-out", title, text))
 }

@@ -187,7 +187,6 @@ impl SceneModel<PubSubLab> for PubSubScene {
     fn scene(&self, context: Context<'_>) -> Scene {
         let now_us = context.world.time_us();
         let mut scene = Scene {
-            callout: callout::explain(self, context),
             headlines: self.headlines(now_us),
             lesson: Some(Lesson::Part(0)),
             key_moment: now_us < self.key_moment_until_us,
@@ -196,7 +195,6 @@ impl SceneModel<PubSubLab> for PubSubScene {
         cards::add(self, context, &mut scene);
         if self.is_fan_out {
             fan_out::add(self, context, &mut scene);
-            scene.callout = scene.callout.or_else(|| fan_out::callout(self, context));
             scene.controls = vec![Control::switch("offsets", "Show offsets")];
         } else if self.config.is_replicated() {
             scene.board = vec![board::replicas(self, context)];
@@ -216,6 +214,10 @@ impl SceneModel<PubSubLab> for PubSubScene {
                 vec![Control::switch("offsets", "Show offsets"), Control::switch("basic", "One partition")];
         }
         scene
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        callout::explain(self, context).or_else(|| if self.is_fan_out { fan_out::callout(self, context) } else { None })
     }
 
     fn states(&self, node: NodeId, context: Context<'_>) -> States {

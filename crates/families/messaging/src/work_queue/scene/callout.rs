@@ -107,8 +107,7 @@ impl News {
         Some(Move { from, to, text, hue: hue(receipt.id), at_us: time_us, lasts_us: MOVE_US })
     }
 
-    pub fn explain(&self, world: &World<Node>) -> Option<Callout> {
-        let at_broker = Target::Node(BROKER.index());
+    pub fn explain(&self, world: &World<Node>) -> Option<Finding> {
         if let Some(Loss { id, culprit, time_us }) = self.loss
             && is_recent(Some(time_us), 2 * PACE.callout_us, world)
         {
@@ -117,15 +116,15 @@ impl News {
             } else {
                 "It was acked before it was done, so the broker had deleted its copy."
             };
-            return Some(Callout::new(Target::Node(culprit.index()), format!("Job {id} is lost for good."), text));
+            return Some(Finding::at(culprit, "job-lost", format!("Job {id} is lost for good."), text));
         }
         let Some(broker) = broker(world) else {
             let text = "Accepted jobs are on its disk. The producer holds on to all others.";
-            return Some(Callout::new(at_broker, "The broker is down.", text));
+            return Some(Finding::at(BROKER, "broker-down", "The broker is down.", text));
         };
         if world.disk_mode(BROKER).0 == DiskMode::Full && world.unsynced_writes(BROKER) > 0 {
             let text = "Confirms and deliveries wait until it can write again.";
-            return Some(Callout::new(at_broker, "The broker’s disk is full.", text));
+            return Some(Finding::at(BROKER, "disk-full", "The broker’s disk is full.", text));
         }
         if let Some(returned) = self.returned
             && is_recent(Some(returned.time_us), PACE.callout_us, world)
@@ -135,18 +134,20 @@ impl News {
         explain_orphan(broker, world).or_else(|| self.explain_overload(broker, world)).or_else(|| explain_hoard(broker))
     }
 
-    fn explain_overload(&self, broker: &Broker, world: &World<Node>) -> Option<Callout> {
+    fn explain_overload(&self, broker: &Broker, world: &World<Node>) -> Option<Finding> {
         let config = world.config();
-        let (title, text) = if self.is_backpressure(world) {
-            ("The buffer filled up: backpressure.", "The producer holds its jobs until the broker has room.")
+        let (id, title, text) = if self.is_backpressure(world) {
+            let text = "The producer holds its jobs until the broker has room.";
+            ("backpressure", "The buffer filled up: backpressure.", text)
         } else if is_recent(self.rejected_us, PACE.callout_us, world) {
-            ("The buffer filled up: load shedding.", "The broker rejected jobs, and told the producer so.")
+            let text = "The broker rejected jobs, and told the producer so.";
+            ("load-shedding", "The buffer filled up: load shedding.", text)
         } else if self.has_overfilled && broker.queue.backlog() > config.buffer as usize {
-            ("Nothing slows the producer down.", "Each new job waits behind the whole backlog.")
+            ("unbounded-backlog", "Nothing slows the producer down.", "Each new job waits behind the whole backlog.")
         } else {
             return None;
         };
-        Some(Callout::new(Target::Node(PRODUCER.index()), title, text))
+        Some(Finding::at(PRODUCER, id, title, text))
     }
 }
 
@@ -173,27 +174,32 @@ fn target_of(id: u64, broker: &Broker) -> Target {
     }
 }
 
-fn explain_return(Return { receipt, fate, cause, .. }: Return, broker: &Broker, world: &World<Node>) -> Callout {
+fn explain_return(Return { receipt, fate, cause, .. }: Return, broker: &Broker, world: &World<Node>) -> Finding {
     let Receipt { id, attempt } = receipt;
     let limit = world.config().max_deliveries;
-    let (title, text) = match (fate, cause) {
+    let (finding_id, title, text) = match (fate, cause) {
         (Fate::DeadLettered, _) => (
+            "dead-letter",
             format!("Job {id} became a dead letter."),
             format!("Delivery {attempt} was its last. The broker set it aside and moved on."),
         ),
         (Fate::Requeued, Cause::Restart(consumer)) => (
+            "job-reclaimed",
             format!("Job {id} came back after a restart."),
             format!("{} subscribed again, so the broker ended its old lease.", consumer_name(consumer)),
         ),
         (Fate::Requeued, Cause::Timeout(consumer)) => (
+            "lease-expired",
             format!("The lease ran out, so job {id} came back."),
             format!("{} did not ack in time, and the broker still had a copy.", consumer_name(consumer)),
         ),
         (Fate::Requeued, Cause::Nack) if attempt >= limit => (
+            "poison-job",
             format!("Job {id} keeps coming back."),
             "Without a delivery limit, a job that always fails is retried forever.".into(),
         ),
         (Fate::Requeued, Cause::Nack) => (
+            "attempt-failed",
             format!("Job {id} failed on attempt {attempt}."),
             "The consumer sent a nack, and the broker requeued it.".into(),
         ),
@@ -209,27 +215,21 @@ fn explain_return(Return { receipt, fate, cause, .. }: Return, broker: &Broker, 
         }
         _ => text,
     };
-    Callout::new(target_of(id, broker), title, text)
+    Finding::at(target_of(id, broker), finding_id, title, text)
 }
 
 /// Explains a lease whose holder is down.
-fn explain_orphan(broker: &Broker, world: &World<Node>) -> Option<Callout> {
+fn explain_orphan(broker: &Broker, world: &World<Node>) -> Option<Finding> {
     let id = broker.queue.leases().iter().find(|lease| !world.is_up(lease.holder))?.entry.id;
-    Some(Callout::new(
-        target_of(id, broker),
-        format!("Job {id} is leased to a dead consumer."),
-        "The broker cannot tell. It waits for an ack until the lease runs out.",
-    ))
+    let text = "The broker cannot tell. It waits for an ack until the lease runs out.";
+    Some(Finding::at(target_of(id, broker), "job-orphaned", format!("Job {id} is leased to a dead consumer."), text))
 }
 
-fn explain_hoard(broker: &Broker) -> Option<Callout> {
+fn explain_hoard(broker: &Broker) -> Option<Finding> {
     let held = |consumer: &&NodeId| broker.queue.held_by(consumer);
     let hoarder = broker.subscribers.iter().max_by_key(held).filter(|consumer| held(consumer) >= HOARD_MIN)?;
     broker.subscribers.iter().any(|consumer| held(&consumer) == 0).then(|| {
-        Callout::new(
-            Target::Node(hoarder.index()),
-            format!("{} is hoarding jobs.", consumer_name(*hoarder)),
-            "It has prefetched them, so an idle consumer cannot take them.",
-        )
+        let text = "It has prefetched them, so an idle consumer cannot take them.";
+        Finding::at(*hoarder, "hoarding", format!("{} is hoarding jobs.", consumer_name(*hoarder)), text)
     })
 }

@@ -81,9 +81,9 @@ impl SceneModel<QueueLab> for QueueScene {
 
     fn scene(&self, context: LabContext<'_, QueueLab>) -> Scene {
         let world = context.world;
-        let (jobs, callout, controls) = match self.source {
-            Source::Broker => (board::jobs(world), self.news.explain(world), CONTROLS),
-            Source::Table => (rows::jobs(world), self.news.explain_table(world), TABLE_CONTROLS),
+        let (jobs, controls) = match self.source {
+            Source::Broker => (board::jobs(world), CONTROLS),
+            Source::Table => (rows::jobs(world), TABLE_CONTROLS),
         };
         let mut scene = Scene {
             cards: vec![cards::broker(world), cards::producer(context, self.news.is_backpressure(world))],
@@ -91,7 +91,6 @@ impl SceneModel<QueueLab> for QueueScene {
             board: vec![jobs],
             lesson: Some(Lesson::Part(0)),
             moves: self.news.last_move(world).into_iter().collect(),
-            callout,
             headlines: self.headlines(context),
             controls: controls.into(),
             key_moment: self.news.is_key_moment(world),
@@ -102,6 +101,13 @@ impl SceneModel<QueueLab> for QueueScene {
             scene.wires.push(Wire::new(BROKER.index(), consumer.index()));
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, QueueLab>) -> Option<Finding> {
+        match self.source {
+            Source::Broker => self.news.explain(world),
+            Source::Table => self.news.explain_table(world),
+        }
     }
 
     fn states(&self, node: NodeId, context: LabContext<'_, QueueLab>) -> States {

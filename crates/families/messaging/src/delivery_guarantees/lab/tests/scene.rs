@@ -4,7 +4,7 @@ use lab::cmd;
 use lab::prelude::Content;
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{callout_title, check, save, scene};
+use testkit::scene::{callout_title, check, save, scene, step_to_callout};
 
 use super::super::{DeliveryLab, ENTRY, crash_under};
 use super::burst;
@@ -79,15 +79,16 @@ fn no_wire_bends_into_the_narrow_gap_between_tiers() {
 #[test]
 fn each_bug_is_visible() {
     let crashes = |point| burst(3, &format!("crash-at={point} crash-every=2 latency-ms=50..50"));
-    for (variant, scenario, title) in [
-        ("ack-before-enqueue", burst(1, "").at_ms(1_100, cmd::crash("n1")), "Event 1 is lost."),
-        ("dequeue-before-work", crashes("before-effect"), "Event 2 is lost."),
-        ("lost-processing-lease", crashes("before-effect"), "Event 2 is stuck."),
-        ("dedup-by-result", crashes("after-effect"), "Event 2 was charged twice."),
+    for (variant, scenario, id, title) in [
+        ("ack-before-enqueue", burst(1, "").at_ms(1_100, cmd::crash("n1")), "event-lost", "Event 1 is lost."),
+        ("dequeue-before-work", crashes("before-effect"), "event-lost", "Event 2 is lost."),
+        ("lost-processing-lease", crashes("before-effect"), "event-stuck", "Event 2 is stuck."),
+        ("dedup-by-result", crashes("after-effect"), "charged-again", "Event 2 was charged twice."),
     ] {
         let scenario = scenario.variant(variant);
         let mut session = scenario.session_at_ms(1_000);
-        assert!(testkit::scene::step_until(&mut session, 4_500_000, |it| callout_title(it) == title), "{variant}");
+        step_to_callout(&mut session, id, 4_500_000);
+        assert_eq!(callout_title(&session), title, "{variant}");
         save(&session, variant);
         check(&mut scenario.session_at_ms(1_000), 5_000_000);
     }
@@ -120,7 +121,8 @@ fn the_results_card_says_when_its_disk_is_full() {
 #[test]
 fn another_crash_does_not_replace_a_double_charge() {
     let mut session = crashing(Guarantee::AtLeastOnce, CrashPoint::AfterEffect).session_at_ms(2_900);
-    assert!(testkit::scene::step_until(&mut session, 12_000_000, |it| callout_title(it).ends_with("charged twice.")));
+    step_to_callout(&mut session, "charged-again", 12_000_000);
+    assert!(callout_title(&session).ends_with("twice."));
     for _ in 0..100 {
         session.seek(session.time_us() + 100_000);
         let title = callout_title(&session);

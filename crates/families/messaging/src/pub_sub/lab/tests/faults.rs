@@ -1,6 +1,6 @@
 //! Reordering, and brokers that stay down or lose their disks.
 
-use testkit::scene::callout_title;
+use testkit::scene::callout_id;
 
 use super::*;
 use crate::pub_sub::oracle::{ACKNOWLEDGED_KEPT, EVERY_GROUP_GETS_ALL};
@@ -23,7 +23,7 @@ fn removing_the_last_copy_loses_every_acknowledged_message() {
     let [acknowledged, lost] = run.run_until_ms(7_000).assert_no_violation().metrics(["acknowledged", "lost"]);
     assert!(lost == acknowledged && lost > 1_000, "{lost} of {acknowledged}");
     assert_eq!(run.suspension(&ACKNOWLEDGED_KEPT), Some("the last disk with a copy is gone"));
-    assert_eq!(callout_title(&scenario.session_at_ms(6_100)), "Stored orders are gone.");
+    assert_eq!(callout_id(&scenario.session_at_ms(6_100)), "stored-orders-gone");
 }
 
 #[test]

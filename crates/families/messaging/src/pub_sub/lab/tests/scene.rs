@@ -2,7 +2,9 @@
 
 use lab::prelude::{CellState, Content};
 use session::{BoardEffect, Run, Session};
-use testkit::scene::{callout_title, check, headline_values, message_labels, problems, save, scene, step_until, still};
+use testkit::scene::{
+    callout_id, callout_title, check, headline_values, message_labels, problems, save, scene, step_until, still,
+};
 
 use super::*;
 
@@ -177,6 +179,6 @@ fn a_bug_variant_leaves_the_basic_setup_and_keeps_its_own_groups() {
     let plain = Run::of_opening(&ENTRY).unwrap().into_plain().unwrap();
     let mut session = plain.with_variant(ENTRY.info.variant("one-channel-for-two").unwrap()).open().unwrap();
     session.go_to_opening();
-    assert_eq!(callout_title(&session), "The subscribers share one group.");
+    assert_eq!(callout_id(&session), "shared-group");
     assert!(session.metrics()["published"].as_u64() > Some(0));
 }

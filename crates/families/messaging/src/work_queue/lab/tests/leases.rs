@@ -2,7 +2,7 @@
 
 use lab::cmd;
 use sim::DiskMode;
-use testkit::scene::{callout_title, problems};
+use testkit::scene::{callout_id, callout_title, problems};
 
 use super::{publish, quiet};
 use crate::work_queue::{BROKER, Op};
@@ -25,7 +25,7 @@ fn a_delivery_that_waits_for_a_full_disk_keeps_its_lease_and_its_attempt() {
             .at_ms(1_000, cmd::disk("n1", DiskMode::Full))
             .at_ms(2_000, publish(10))
             .at_ms(40_000, cmd::disk("n1", DiskMode::Normal));
-        assert_eq!(callout_title(&scenario.session_at_ms(10_000)), "The broker’s disk is full.");
+        assert_eq!(callout_id(&scenario.session_at_ms(10_000)), "disk-full");
         let run = scenario.run_until_ms(60_000);
         assert_eq!(run.assert_no_violation().metrics(["processed", "deliveries", "dead-letters"]), [10, 10, 0]);
     }

@@ -4,7 +4,7 @@ use lab::cmd;
 use lab::prelude::{CellState, Content, Scene, Strip};
 use session::{BoardEffect, Run, Session};
 use testkit::Scenario;
-use testkit::scene::{callout_title, card, check, headline_values, save, scene, step_until, still};
+use testkit::scene::{callout_id, card, check, headline_values, save, scene, step_to_callout, step_until, still};
 
 use super::{ENTRY, QueueLab, poison, publish, slow};
 
@@ -18,21 +18,13 @@ fn row(scene: &Scene, label: &str) -> Strip {
     strips.rows.iter().find(|row| row.label == label).unwrap().clone()
 }
 
-/// Plays until a callout's title contains these words.
-#[track_caller]
-pub(super) fn play_to(session: &mut Session, words: &str) -> Scene {
-    let deadline_us = session.time_us() + 15_000_000;
-    assert!(step_until(session, deadline_us, |it| callout_title(it).contains(words)), "no callout says: {words}");
-    scene(session)
-}
-
 #[test]
 fn the_showcase_ends_with_a_redelivery() {
     let mut session = still(&ENTRY);
     save(&session, "key");
     for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us] {
         session.seek(time_us);
-        assert!(callout_title(&session).contains("came back"));
+        assert_eq!(callout_id(&session), "lease-expired");
     }
 }
 
@@ -40,12 +32,12 @@ fn the_showcase_ends_with_a_redelivery() {
 fn a_crash_brings_a_job_back_within_ten_seconds_of_viewing() {
     for press_ms in (400..2_400).step_by(170) {
         let mut session = opening().at_ms(press_ms, cmd::crash("c1")).session_at_ms(press_ms);
-        let orphaned = play_to(&mut session, "leased to a dead consumer");
+        let orphaned = step_to_callout(&mut session, "job-orphaned", 15_000_000);
         if press_ms == 740 {
             save(&session, "orphan");
         }
         assert!(matches!(row(&orphaned, "In progress").cells[0].state, CellState::Leased { .. }));
-        assert!(play_to(&mut session, "came back").key_moment);
+        assert!(step_to_callout(&mut session, "lease-expired", 15_000_000).key_moment);
         assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.speed < 8e6);
     }
 }
@@ -63,14 +55,14 @@ fn the_buttons_show_a_dead_letter_and_backpressure() {
         }
     };
     press(&mut session, "Poison");
-    let buried = play_to(&mut session, "dead letter");
+    let buried = step_to_callout(&mut session, "dead-letter", 15_000_000);
     let callout = buried.callout.as_ref().unwrap();
     assert_eq!(callout.title, format!("Job {} became a dead letter.", row(&buried, "Dead letters").cells[0].text));
     assert!(callout.text.starts_with("Delivery 3 was its last."), "{}", callout.text);
     session.seek(session.time_us() + 400_000);
     save(&session, "dead-letter");
     press(&mut session, "+10");
-    let blocked = play_to(&mut session, "backpressure");
+    let blocked = step_to_callout(&mut session, "backpressure", 15_000_000);
     save(&session, "backpressure");
     assert_eq!(blocked.card(1).unwrap().status.as_ref().unwrap().text, "Blocked");
     assert_eq!(row(&blocked, "Waiting").capacity, Some(5));
@@ -78,25 +70,25 @@ fn the_buttons_show_a_dead_letter_and_backpressure() {
 
 #[test]
 fn each_variant_has_a_callout_that_the_correct_queue_never_gets() {
-    for (variant, scenario, words) in [
-        ("auto-ack", opening().at_ms(1_000, cmd::crash("c1")), "lost for good"),
-        ("requeues-forever", opening().at_ms(100, poison()), "keeps coming back"),
+    for (variant, scenario, id) in [
+        ("auto-ack", opening().at_ms(1_000, cmd::crash("c1")), "job-lost"),
+        ("requeues-forever", opening().at_ms(100, poison()), "poison-job"),
         ("greedy-prefetch", opening().set("ack-timeout-ms=60000").at_ms(100, slow("c2", 10)), "hoarding"),
-        ("unbounded-buffer", opening().at_ms(500, publish(40)), "Nothing slows"),
+        ("unbounded-buffer", opening().at_ms(500, publish(40)), "unbounded-backlog"),
     ] {
         let mut session = scenario.clone().variant(variant).session_at_ms(0);
-        play_to(&mut session, words);
+        step_to_callout(&mut session, id, 15_000_000);
         save(&session, variant);
         check(&mut session, 6_000_000);
         let mut correct = scenario.session_at_ms(0);
-        assert!(!step_until(&mut correct, 6_000_000, |it| callout_title(it).contains(words)), "{variant}");
+        assert!(!step_until(&mut correct, 6_000_000, |it| callout_id(it) == id), "{variant}");
     }
 }
 
 #[test]
 fn a_crashed_broker_shows_the_jobs_on_its_disk() {
     let mut session = opening().at_ms(100, publish(5)).at_ms(300, cmd::crash("n1")).session_at_ms(0);
-    assert_eq!(row(&play_to(&mut session, "broker is down"), "Waiting").cells.len(), 5);
+    assert_eq!(row(&step_to_callout(&mut session, "broker-down", 15_000_000), "Waiting").cells.len(), 5);
     save(&session, "broker-down");
 }
 

@@ -3,9 +3,8 @@
 use lab::cmd;
 use sim::Event;
 use testkit::Scenario;
-use testkit::scene::{callout_title, check, save, step_until};
+use testkit::scene::{callout_id, check, save, step_to_callout, step_until};
 
-use super::scene::play_to;
 use super::{ENTRY, QueueLab, poison, publish, quiet};
 use crate::work_queue::oracle::{EXCLUSIVE_CLAIM, NO_LOSS, SETTLED, leases};
 use crate::work_queue::{BROKER, Timer};
@@ -107,27 +106,27 @@ fn violates_settled_when_nobody_polls() {
 #[test]
 fn the_scene_explains_a_stranded_row() {
     let mut session = opening().at_ms(1_200, cmd::crash("c1")).session_at_ms(0);
-    play_to(&mut session, "stuck in processing");
+    step_to_callout(&mut session, "job-stuck", 15_000_000);
     session.seek(2_000_000);
     save(&session, "table-stranded");
-    assert!(play_to(&mut session, "came back").key_moment);
+    assert!(step_to_callout(&mut session, "lease-expired", 15_000_000).key_moment);
 }
 
 #[test]
 fn the_scene_explains_empty_scans() {
     let mut session = opening().set("publish-every-ms=0").session_at_ms(0);
-    play_to(&mut session, "finding nothing");
+    step_to_callout(&mut session, "empty-polls", 15_000_000);
     save(&session, "table-idle");
 }
 
 #[test]
 fn only_the_bug_shows_a_double_claim() {
     let mut session = opening().variant(BUG).session_at_ms(0);
-    assert!(play_to(&mut session, "more than once").key_moment);
+    assert!(step_to_callout(&mut session, "double-claim", 15_000_000).key_moment);
     session.seek(session.time_us() + 200_000);
     save(&session, "table-double-claim");
     check(&mut session, 4_000_000);
-    assert!(!step_until(&mut opening().session_at_ms(0), 6_000_000, |it| callout_title(it).contains("more than once")));
+    assert!(!step_until(&mut opening().session_at_ms(0), 6_000_000, |it| callout_id(it) == "double-claim"));
 }
 
 #[test]

@@ -14,8 +14,7 @@ use algorithms::queue::Fate;
 const IDLE_SCANS_MIN: u64 = 12;
 
 impl News {
-    pub fn explain_table(&self, world: &World<Node>) -> Option<Callout> {
-        let at_database = Target::Node(BROKER.index());
+    pub fn explain_table(&self, world: &World<Node>) -> Option<Finding> {
         let is_news = |time_us| is_recent(Some(time_us), PACE.callout_us, world);
         if let Some(Loss { id, culprit, time_us }) = self.loss
             && is_news(time_us)
@@ -25,11 +24,11 @@ impl News {
             } else {
                 "Its row was marked as finished before the work was done."
             };
-            return Some(Callout::new(Target::Node(culprit.index()), format!("Job {id} is lost for good."), text));
+            return Some(Finding::at(culprit, "job-lost", format!("Job {id} is lost for good."), text));
         }
         let Some(table) = table(world) else {
             let text = "Its rows are on disk. Nobody can insert or claim one until it is back.";
-            return Some(Callout::new(at_database, "The database is down.", text));
+            return Some(Finding::at(BROKER, "database-down", "The database is down.", text));
         };
 
         if let Some(DoubleClaim { id, consumers, time_us }) = self.double_claim
@@ -37,7 +36,8 @@ impl News {
         {
             let [first, second] = consumers.map(consumer_name);
             let text = format!("{first} and {second} both read it as created before either marked it.");
-            return Some(Callout::new(target_of(id, table), format!("Job {id} was claimed more than once."), text));
+            let title = format!("Job {id} was claimed more than once.");
+            return Some(Finding::at(target_of(id, table), "double-claim", title, text));
         }
         if let Some(returned) = self.returned
             && is_news(returned.time_us)
@@ -48,39 +48,42 @@ impl News {
             let text =
                 format!("{} is down. Scans skip its row until the lease runs out.", consumer_name(claim.consumer));
             let title = format!("Job {} is stuck in processing.", receipt.id);
-            return Some(Callout::new(target_of(receipt.id, table), title, text));
+            return Some(Finding::at(target_of(receipt.id, table), "job-stuck", title, text));
         }
 
-        let at_producer = Target::Node(PRODUCER.index());
         if self.is_backpressure(world) {
             let text = "The producer holds its jobs until consumers have claimed some rows.";
-            Some(Callout::new(at_producer, "The table filled up: backpressure.", text))
+            Some(Finding::at(PRODUCER, "table-backpressure", "The table filled up: backpressure.", text))
         } else if is_recent(self.rejected_us, PACE.callout_us, world) {
             let text = "The database rejected jobs, and told the producer so.";
-            Some(Callout::new(at_producer, "The table filled up: load shedding.", text))
+            Some(Finding::at(PRODUCER, "table-load-shedding", "The table filled up: load shedding.", text))
         } else if self.empty_streak >= IDLE_SCANS_MIN {
             let text = "Each one is a query. A longer interval saves queries, but new jobs wait longer.";
-            Some(Callout::new(at_database, "Polls keep finding nothing.", text))
+            Some(Finding::at(BROKER, "empty-polls", "Polls keep finding nothing.", text))
         } else {
             None
         }
     }
 }
 
-fn explain_release(Return { receipt, fate, cause, .. }: Return, table: &Table) -> Callout {
+fn explain_release(Return { receipt, fate, cause, .. }: Return, table: &Table) -> Finding {
     let (id, attempt) = (receipt.id, receipt.attempt);
-    let (title, text) = match (fate, cause) {
+    let (finding_id, title, text) = match (fate, cause) {
         (Fate::DeadLettered, _) => (
+            "job-failed",
             format!("Job {id} is marked as failed."),
             format!("Attempt {attempt} was its last. Scans skip the row from now on."),
         ),
         (Fate::Requeued, Cause::Timeout(consumer) | Cause::Restart(consumer)) => (
+            "lease-expired",
             format!("The lease ran out, so job {id} came back."),
             format!("{} did not finish in time. The next scan freed the row.", consumer_name(consumer)),
         ),
-        (Fate::Requeued, Cause::Nack) => {
-            (format!("Job {id} failed on attempt {attempt}."), "The consumer set its row back to created.".into())
-        }
+        (Fate::Requeued, Cause::Nack) => (
+            "attempt-failed",
+            format!("Job {id} failed on attempt {attempt}."),
+            "The consumer set its row back to created.".into(),
+        ),
     };
-    Callout::new(target_of(id, table), title, text)
+    Finding::at(target_of(id, table), finding_id, title, text)
 }
