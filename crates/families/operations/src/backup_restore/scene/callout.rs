@@ -8,26 +8,24 @@ use crate::backup_restore::oracle::{archive, database, primary};
 use crate::backup_restore::words::count;
 use crate::backup_restore::{Node, PRIMARY, REPLICA, STORE, Source};
 
-pub(super) fn explain(scene: &BackupScene, world: &World<Node>) -> Option<Callout> {
+pub(super) fn explain(scene: &BackupScene, world: &World<Node>) -> Option<Finding> {
     let state = primary(world)?;
     if !world.is_up(PRIMARY) {
-        return Some(at(PRIMARY, "The primary is down.", "A crash needs no backup: the disk survives it."));
+        let text = "A crash needs no backup: the disk survives it.";
+        return Some(Finding::at(PRIMARY, "primary-down", "The primary is down.", text));
     }
     if let Some(plan) = state.restore {
         let source = plan.source.node();
         let is_running = world.is_up(source) && !world.is_paused(source);
         if !(is_running && world.link_up(PRIMARY, source) && world.link_up(source, PRIMARY)) {
-            return Some(at(
-                PRIMARY,
-                "The restore cannot reach its source.",
-                "It keeps trying, and the outage goes on.",
-            ));
+            let text = "It keeps trying, and the outage goes on.";
+            return Some(Finding::at(PRIMARY, "source-unreachable", "The restore cannot reach its source.", text));
         }
         return None;
     }
     if next_plan(world).zip(archive(world)).is_some_and(|(plan, archive)| archive.is_too_early(plan)) {
         let text = "Replay only goes forward, and no backup is old enough to start from.";
-        return Some(at(STORE, "This restore point cannot be reached.", text));
+        return Some(Finding::at(STORE, "point-too-early", "This restore point cannot be reached.", text));
     }
     let is_dropped = state.db.table.is_none();
     if let Some(restore) = scene.last_restore
@@ -37,47 +35,41 @@ pub(super) fn explain(scene: &BackupScene, world: &World<Node>) -> Option<Callou
     }
     if is_dropped && state.rewind > 0 && world.config().restore_from == Source::Log {
         let text = "The restore will load a backup, replay the log up to there, and skip the rest.";
-        return Some(at(STORE, "The log can restore an earlier moment.", text));
+        return Some(Finding::at(STORE, "point-in-time", "The log can restore an earlier moment.", text));
     }
     if is_dropped && database(REPLICA, world).lsn == state.db.lsn {
-        return Some(at(
-            REPLICA,
-            "The replica dropped the table too.",
-            "Replication copies a mistake as fast as any other change.",
-        ));
+        let text = "Replication copies a mistake as fast as any other change.";
+        return Some(Finding::at(REPLICA, "drop-replicated", "The replica dropped the table too.", text));
     }
     if is_dropped {
-        return Some(at(
-            PRIMARY,
-            "The primary dropped the table.",
-            "The DROP goes into the log, like any other change.",
-        ));
+        let text = "The DROP goes into the log, like any other change.";
+        return Some(Finding::at(PRIMARY, "table-dropped", "The primary dropped the table.", text));
     }
     let text = "It was rejected. You found out now, while the data is still there.";
-    state.is_backup_failing.then(|| at(STORE, "A backup failed its test restore.", text))
+    state
+        .is_backup_failing
+        .then(|| Finding::at(STORE, "test-restore-failed", "A backup failed its test restore.", text))
 }
 
-fn explain_restore(Restore { plan, recovered, lost, met_corruption, .. }: Restore, world: &World<Node>) -> Callout {
+fn explain_restore(Restore { plan, recovered, lost, met_corruption, .. }: Restore, world: &World<Node>) -> Finding {
     let Some(table) = recovered.table else {
         return if plan.source == Source::Replica {
-            at(
-                REPLICA,
-                "The replica has nothing to restore.",
-                "It keeps only the present, and the present has no table.",
-            )
+            let text = "It keeps only the present, and the present has no table.";
+            Finding::at(REPLICA, "replica-empty", "The replica has nothing to restore.", text)
         } else {
-            at(STORE, "No backup can be read.", "Every backup job reported success, but nobody had tested a restore.")
+            let text = "Every backup job reported success, but nobody had tested a restore.";
+            Finding::at(STORE, "backups-unreadable", "No backup can be read.", text)
         };
     };
     if table.orders != table.payments {
         let text =
             format!("Orders: {}. Payments: {}. They were copied at different times.", table.orders, table.payments);
-        return at(PRIMARY, "This state never existed.", &text);
+        return Finding::at(PRIMARY, "inconsistent-restore", "This state never existed.", text);
     }
-    let title = if lost == 0 {
-        "Restored, with no write lost.".into()
+    let (id, title) = if lost == 0 {
+        ("restored", "Restored, with no write lost.".into())
     } else {
-        format!("Restored, but {} lost.", count(lost, "write"))
+        ("restored-with-loss", format!("Restored, but {} lost.", count(lost, "write")))
     };
     let text = match plan.source {
         _ if met_corruption => "The last backup was corrupt, so the restore fell back to an older one.",
@@ -89,9 +81,5 @@ fn explain_restore(Restore { plan, recovered, lost, met_corruption, .. }: Restor
         _ if recovered.lsn == 0 => "No backup had any data yet, so the table starts out empty.",
         _ => "A backup holds nothing that was written after its snapshot.",
     };
-    at(PRIMARY, &title, text)
-}
-
-fn at(node: NodeId, title: &str, text: &str) -> Callout {
-    Callout::new(Target::Node(node.index()), title, text)
+    Finding::at(PRIMARY, id, title, text)
 }

@@ -143,12 +143,15 @@ impl SceneModel<BackupLab> for BackupScene {
             cards: world.node_ids().map(card).collect(),
             wires: others.map(|node| Wire::new(PRIMARY.index(), node.index())).collect(),
             board: vec![board::history(self, context)],
-            callout: callout::explain(self, world),
             headlines: self.headlines(world.time_us()),
             controls: CONTROLS.into(),
             key_moment: self.dropped_us.is_some_and(|dropped_us| world.time_us() < dropped_us + KEY_US),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, BackupLab>) -> Option<Finding> {
+        callout::explain(self, world)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

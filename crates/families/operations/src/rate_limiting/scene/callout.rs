@@ -53,57 +53,60 @@ impl News {
     }
 
     /// Explains the situation at `shown_us`, the moment that the timeline shows.
-    pub fn explain(&self, world: &World<Node>, shown_us: u64, uses_store: bool) -> Option<Callout> {
+    pub fn explain(&self, world: &World<Node>, shown_us: u64, uses_store: bool) -> Option<Finding> {
         let (bugs, Rule { algorithm, limit, window_us }) = (world.config().bugs, world.config().rule());
         let is_news = |time_us: Option<u64>, now_us| time_us.is_some_and(|time_us| now_us < time_us + NEWS_US);
         let end_us = self.recent_spike(shown_us).map_or(shown_us, |spike| spike.time_us);
         let middle = Axis::new(shown_us, window_us).position(end_us.saturating_sub(window_us / 2));
         let total = Target::Board(Place::new(TIMELINE, TOTAL, middle.into()));
-        let (store, now_us) = (Target::Node(STORE.index()), store_time_us(world));
+        let now_us = store_time_us(world);
         let gateways = world.node_ids().filter(|&node| node >= FIRST_GATEWAY).count() as u64;
 
         Some(if uses_store && (!world.is_up(STORE) || world.is_paused(STORE)) {
             let text = "The gateways fail closed. Failing open would keep the API up, but without a limit.";
-            Callout::new(store, "Without the store, nothing gets through.", text)
+            Finding::at(STORE, "store-stopped", "Without the store, nothing gets through.", text)
         } else if is_news(self.broken_us, shown_us) && bugs.check_then_count {
             let text = "Each one saw free quota, because the others had not been counted yet.";
-            Callout::new(total, "Concurrent requests all passed the check.", text)
+            Finding::at(total, "check-raced", "Concurrent requests all passed the check.", text)
         } else if is_news(self.broken_us, shown_us) && gateways > 1 {
             let text = format!("So {gateways} gateways turn a limit of {limit} into one of {}.", gateways * limit);
-            Callout::new(total, "Each gateway counts only its own requests.", text)
+            Finding::at(total, "local-counts", "Each gateway counts only its own requests.", text)
         } else if let Some(spike) = self.recent_spike(shown_us) {
             let (count, window) = (spike.total, duration(window_us));
             let text = format!("{count} requests got through within {window}, despite a limit of {limit}.");
-            Callout::new(total, "The count reset at the window boundary.", text)
+            Finding::at(total, "boundary-spike", "The count reset at the window boundary.", text)
         } else if !uses_store {
             let text = "But each further gateway would add a whole limit. Raise the number of gateways.";
             (gateways == 1 && self.broken_us.is_none())
-                .then(|| Callout::new(total, "One gateway can count on its own.", text))?
+                .then(|| Finding::at(total, "single-gateway", "One gateway can count on its own.", text))?
         } else if is_news(self.restarted_us, now_us) {
             let text = "It assumed that the quota was spent, so that no window is spent twice.";
-            Callout::new(store, "The store restarted without its counts.", text)
+            Finding::at(STORE, "counts-lost", "The store restarted without its counts.", text)
         } else if is_news(self.rejected_us, shown_us) {
-            let (title, text) = explain_rejection(algorithm);
-            Callout::new(store, title, text)
+            explain_rejection(algorithm)
         } else {
             return None;
         })
     }
 }
 
-const fn explain_rejection(algorithm: Algorithm) -> (&'static str, &'static str) {
+fn explain_rejection(algorithm: Algorithm) -> Finding {
     match algorithm {
         Algorithm::TokenBucket => {
-            ("The bucket ran out of tokens.", "Each new token admits one request. The others get 429.")
+            let text = "Each new token admits one request. The others get 429.";
+            Finding::at(STORE, "bucket-empty", "The bucket ran out of tokens.", text)
         }
         Algorithm::FixedWindow => {
-            ("The window’s quota ran out.", "In a full window every request gets 429, until the next one starts.")
+            let text = "In a full window every request gets 429, until the next one starts.";
+            Finding::at(STORE, "quota-spent", "The window’s quota ran out.", text)
         }
         Algorithm::SlidingLog => {
-            ("The sliding window filled up.", "A request gets 429 unless an earlier one has slid out of the window.")
+            let text = "A request gets 429 unless an earlier one has slid out of the window.";
+            Finding::at(STORE, "sliding-window-full", "The sliding window filled up.", text)
         }
         Algorithm::SlidingCounter => {
-            ("The estimate reached the limit.", "It adds a shrinking share of the last window to this one’s count.")
+            let text = "It adds a shrinking share of the last window to this one’s count.";
+            Finding::at(STORE, "estimate-at-limit", "The estimate reached the limit.", text)
         }
     }
 }

@@ -172,7 +172,6 @@ impl SceneModel<LimitLab> for LimitScene {
             ],
             board: vec![timeline, quota::draw(world, self.counts_locally, held_us)],
             lesson: Some(Lesson::Part(TIMELINE)),
-            callout: self.news.explain(world, shown_us, !self.counts_locally),
             headlines: self.headlines(context),
             controls: CONTROLS.into(),
             key_moment: self.news.is_key_moment(world),
@@ -194,6 +193,10 @@ impl SceneModel<LimitLab> for LimitScene {
             }
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, LimitLab>) -> Option<Finding> {
+        self.news.explain(world, self.shown_us(world), !self.counts_locally)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

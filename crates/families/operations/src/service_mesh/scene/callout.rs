@@ -87,7 +87,7 @@ impl News {
         now_us < self.key_moment_until_us
     }
 
-    pub fn explain(&self, world: &World<Node>) -> Option<Callout> {
+    pub fn explain(&self, world: &World<Node>) -> Option<Finding> {
         self.black_hole(world)
             .or_else(|| stuck_change(world))
             .or_else(|| self.ejection(world))
@@ -97,72 +97,73 @@ impl News {
             .or_else(|| self.rollout(world))
     }
 
-    fn black_hole(&self, world: &World<Node>) -> Option<Callout> {
+    fn black_hole(&self, world: &World<Node>) -> Option<Finding> {
         Some(match self.dropped.recent(world.time_us())? {
-            (_, Reply::NoEndpoint(instance)) => Callout::new(
-                Target::Node(instance.index()),
+            (_, Reply::NoEndpoint(instance)) => Finding::at(
+                instance,
+                "no-endpoint",
                 "The route came before its endpoints.",
                 format!("With no address for {}, the caller’s sidecar dropped a call.", instance_name(instance)),
             ),
-            (node, _) => Callout::new(
-                Target::Node(node.index()),
-                "The sidecar threw its config away.",
-                "It lost the control plane and failed closed, so calls went nowhere.",
-            ),
+            (node, _) => {
+                let text = "It lost the control plane and failed closed, so calls went nowhere.";
+                Finding::at(node, "config-discarded", "The sidecar threw its config away.", text)
+            }
         })
     }
 
-    fn ejection(&self, world: &World<Node>) -> Option<Callout> {
+    fn ejection(&self, world: &World<Node>) -> Option<Finding> {
         let is_ejected = |instance| ejection_left_us(instance, world).is_some();
         let weights = sidecar(world, CALLER)?.snapshot.route?.weights;
         if INSTANCES.into_iter().all(|instance| weights[instance.index()] == 0 || is_ejected(instance)) {
             let text = "Requests fail at the sidecar until one of them returns.";
-            return Some(Callout::new(Target::Node(CALLER.index()), "Every routed instance is ejected.", text));
+            return Some(Finding::at(CALLER, "all-ejected", "Every routed instance is ejected.", text));
         }
         let instance = self.ejected.recent(world.time_us())?;
         is_ejected(instance).then(|| {
             let title = format!("The caller’s sidecar ejected {}.", instance_name(instance));
-            Callout::new(Target::Node(instance.index()), title, "Too many calls in a row failed. The others take over.")
+            Finding::at(instance, "instance-ejected", title, "Too many calls in a row failed. The others take over.")
         })
     }
 
-    fn amplification(&self, world: &World<Node>) -> Option<Callout> {
-        let target = Target::Node(CALLER.index());
+    fn amplification(&self, world: &World<Node>) -> Option<Finding> {
         if self.budget_spent.recent(world.time_us()).is_some() {
             let text = "The sidecar passes failures on instead of adding more load.";
-            return Some(Callout::new(target, "The retry budget has run out.", text));
+            return Some(Finding::at(CALLER, "budget-spent", "The retry budget has run out.", text));
         }
         let calls = self.amplified.recent(world.time_us())?;
         let text = "The app retried, and the mesh retried those tries again.";
-        Some(Callout::new(target, format!("One request became {calls} calls."), text))
+        Some(Finding::at(CALLER, "amplified", format!("One request became {calls} calls."), text))
     }
 
-    fn bad_instance(&self, world: &World<Node>) -> Option<Callout> {
+    fn bad_instance(&self, world: &World<Node>) -> Option<Finding> {
         let (failed, rescued) = (self.failed.recent(world.time_us()), self.rescued.recent(world.time_us()));
         INSTANCES.into_iter().filter(|&instance| traffic_percent(instance, world) > 0).find_map(|instance| {
             let (is_down, is_failing) = (!world.is_up(instance), is_failing(world, instance));
-            let (title, text) = match failed {
+            let (id, title, text) = match failed {
                 Some(Reply::TimedOut) if is_down => {
-                    ("Requests are timing out.", "A dead instance keeps its turn unless it is ejected.")
+                    ("timeouts", "Requests are timing out.", "A dead instance keeps its turn unless it is ejected.")
                 }
-                Some(Reply::Error) if is_failing => {
-                    ("Errors are reaching the app.", "A failing instance keeps its turn unless it is ejected.")
-                }
+                Some(Reply::Error) if is_failing => (
+                    "errors",
+                    "Errors are reaching the app.",
+                    "A failing instance keeps its turn unless it is ejected.",
+                ),
                 None if rescued.is_some() && (is_down || is_failing) => {
-                    ("Retries are hiding the failure.", "A call that fails here is sent again.")
+                    ("failure-hidden", "Retries are hiding the failure.", "A call that fails here is sent again.")
                 }
                 _ => return None,
             };
-            Some(Callout::new(Target::Node(instance.index()), title, text))
+            Some(Finding::at(instance, id, title, text))
         })
     }
 
     /// Explains why requests succeed without the control plane, as long as they do.
-    fn lost_control_plane(&self, world: &World<Node>) -> Option<Callout> {
+    fn lost_control_plane(&self, world: &World<Node>) -> Option<Finding> {
         let (now_us, caller) = (world.time_us(), sidecar(world, CALLER)?);
-        let title = match (world.is_up(CONTROL_PLANE), caller.is_connected) {
-            (false, _) => "Control plane down, traffic unaffected.",
-            (true, false) => "Control plane lost, traffic unaffected.",
+        let (id, title) = match (world.is_up(CONTROL_PLANE), caller.is_connected) {
+            (false, _) => ("control-plane-down", "Control plane down, traffic unaffected."),
+            (true, false) => ("control-plane-lost", "Control plane lost, traffic unaffected."),
             (true, true) => return None,
         };
         let is_flowing = self.succeeded.recent(now_us).is_some()
@@ -170,26 +171,28 @@ impl News {
             && caller.snapshot.route.is_some()
             && data_plane_fault(world).is_none();
         let text = "Requests never pass through it. Each sidecar runs on its last config.";
-        (world.config().mesh && is_flowing).then(|| Callout::new(Target::Node(CONTROL_PLANE.index()), title, text))
+        (world.config().mesh && is_flowing).then(|| Finding::at(CONTROL_PLANE, id, title, text))
     }
 
-    fn rollout(&self, world: &World<Node>) -> Option<Callout> {
+    fn rollout(&self, world: &World<Node>) -> Option<Finding> {
         let version = self.published.recent(world.time_us())?;
         let has_arrived = |node| sidecar(world, node).is_some_and(|it| it.snapshot.version() >= version);
-        let (title, text) = if DATA_PLANE.into_iter().all(has_arrived) {
-            (format!("Every sidecar has config v{version}."), "No application was changed or restarted.")
+        let (id, title, text) = if DATA_PLANE.into_iter().all(has_arrived) {
+            let text = "No application was changed or restarted.";
+            ("config-applied", format!("Every sidecar has config v{version}."), text)
         } else {
-            (format!("Config v{version} is spreading."), "Each sidecar gets its endpoints and its route separately.")
+            let text = "Each sidecar gets its endpoints and its route separately.";
+            ("config-spreading", format!("Config v{version} is spreading."), text)
         };
-        world.is_up(CONTROL_PLANE).then(|| Callout::new(Target::Node(CONTROL_PLANE.index()), title, text))
+        world.is_up(CONTROL_PLANE).then(|| Finding::at(CONTROL_PLANE, id, title, text))
     }
 }
 
 /// Explains a change of the mesh's settings that has no effect yet.
-fn stuck_change(world: &World<Node>) -> Option<Callout> {
+fn stuck_change(world: &World<Node>) -> Option<Finding> {
     let is_stuck = !world.is_up(CONTROL_PLANE) && latest_route(world).policy != world.config().policy();
     is_stuck.then(|| {
         let text = "Only the control plane can push it. Until it restarts, the old config applies.";
-        Callout::new(Target::Node(CONTROL_PLANE.index()), "Your change cannot reach the sidecars.", text)
+        Finding::at(CONTROL_PLANE, "change-stuck", "Your change cannot reach the sidecars.", text)
     })
 }

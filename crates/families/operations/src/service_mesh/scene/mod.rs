@@ -96,7 +96,6 @@ impl SceneModel<MeshLab> for MeshScene {
         let mut scene = Scene {
             cards: vec![cards::control_plane(world), cards::caller(world, outcomes)],
             board: vec![board::calls(&self.trail, world)],
-            callout: self.news.explain(world),
             headlines: self.headlines(context),
             controls: vec![APP_TRIES],
             key_moment: self.news.is_key_moment(world.time_us()),
@@ -120,6 +119,10 @@ impl SceneModel<MeshLab> for MeshScene {
             scene.wires.extend(DATA_PLANE.map(|node| Wire::new(CONTROL_PLANE.index(), node.index())));
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, MeshLab>) -> Option<Finding> {
+        self.news.explain(world)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -12,7 +12,7 @@ use crate::tracing::{COLLECTOR, FIRST_SERVICE, Status, service_at};
 
 /// The lesson of a settled request, from the least important to the most. A number is a position in the chain.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Finding {
+enum Observation {
     FirstTrace,
     ErrorSampledByLuck,
     ErrorDropped,
@@ -24,7 +24,7 @@ enum Finding {
     Split(usize),
 }
 
-impl Finding {
+impl Observation {
     fn of(truth: &Truth) -> Option<Self> {
         if truth.is_repeated {
             return None;
@@ -50,48 +50,46 @@ impl Finding {
         }
     }
 
-    /// Returns the position of the span to point at, the title and the text.
-    fn words(self, number: u64) -> (usize, String, String) {
+    /// Explains request `number`, whose trace is in the waterfall's `slot`.
+    fn explain(self, number: u64, slot: usize) -> Finding {
         let name = |position| service_name(service_at(position));
-        let whole = |title: String, text: &str| (0, title, text.to_owned());
+        let span = |service| Target::Board(waterfall::place(slot, service));
         match self {
-            Self::FirstTrace => whole(
-                format!("This is the trace of request #{number}."),
-                "Each service sent one span. The collector joined them by their trace id.",
-            ),
-            Self::ErrorSampledByLuck => whole(
-                format!("#{number} failed, and happened to be sampled."),
-                "It was picked before its error was known, with the same odds as any request.",
-            ),
-            Self::ErrorDropped => whole(
-                format!("#{number} failed, but its trace was dropped."),
-                "The collector had to decide before a span with the error arrived.",
-            ),
-            Self::ErrorNotSampled => whole(
-                format!("Request #{number} failed and left no trace."),
-                "Head sampling skipped it at the start, before anyone knew that it would fail.",
-            ),
-            Self::ErrorKeptByTail => whole(
-                format!("Tail sampling kept failed request #{number}."),
-                "The collector buffered its spans, and decided once it had seen the error.",
-            ),
-            Self::SpanLost(at) => (
-                at,
-                format!("A span of request #{number} was lost."),
-                format!("Telemetry is best effort: {} does not send its span again.", name(at)),
-            ),
-            Self::TimedOut(at) => (
-                at,
-                format!("The trace of #{number} shows a timeout."),
-                format!("{} called {}, and got no answer in time.", name(at), name(at + 1)),
-            ),
-            Self::Hole(at) => (
-                at,
-                format!("The trace of #{number} has a hole."),
-                format!("Each service made its own sampling decision, and {} said no.", name(at)),
-            ),
-            Self::Split(at) => (
-                at,
+            Self::FirstTrace => {
+                let text = "Each service sent one span. The collector joined them by their trace id.";
+                Finding::at(span(0), "first-trace", format!("This is the trace of request #{number}."), text)
+            }
+            Self::ErrorSampledByLuck => {
+                let text = "It was picked before its error was known, with the same odds as any request.";
+                Finding::at(span(0), "error-sampled", format!("#{number} failed, and happened to be sampled."), text)
+            }
+            Self::ErrorDropped => {
+                let text = "The collector had to decide before a span with the error arrived.";
+                Finding::at(span(0), "error-dropped", format!("#{number} failed, but its trace was dropped."), text)
+            }
+            Self::ErrorNotSampled => {
+                let text = "Head sampling skipped it at the start, before anyone knew that it would fail.";
+                Finding::at(span(0), "error-not-sampled", format!("Request #{number} failed and left no trace."), text)
+            }
+            Self::ErrorKeptByTail => {
+                let text = "The collector buffered its spans, and decided once it had seen the error.";
+                Finding::at(span(0), "error-kept", format!("Tail sampling kept failed request #{number}."), text)
+            }
+            Self::SpanLost(at) => {
+                let text = format!("Telemetry is best effort: {} does not send its span again.", name(at));
+                Finding::at(span(at), "span-lost", format!("A span of request #{number} was lost."), text)
+            }
+            Self::TimedOut(at) => {
+                let text = format!("{} called {}, and got no answer in time.", name(at), name(at + 1));
+                Finding::at(span(at), "timeout-traced", format!("The trace of #{number} shows a timeout."), text)
+            }
+            Self::Hole(at) => {
+                let text = format!("Each service made its own sampling decision, and {} said no.", name(at));
+                Finding::at(span(at), "trace-hole", format!("The trace of #{number} has a hole."), text)
+            }
+            Self::Split(at) => Finding::at(
+                span(at),
+                "trace-split",
                 format!("Request #{number} split into two traces."),
                 format!("{} did not pass on the trace context, so {} started a new trace.", name(at - 1), name(at)),
             ),
@@ -102,7 +100,7 @@ impl Finding {
 #[derive(Clone)]
 struct Subject {
     truth: Truth,
-    finding: Finding,
+    observation: Observation,
     since_us: u64,
 }
 
@@ -115,13 +113,14 @@ pub(super) struct Focus {
 impl Focus {
     /// A callout stays until it has been read, unless there is bigger news.
     pub fn consider(&mut self, truth: &Truth, now_us: u64) {
-        let Some(finding) = Finding::of(truth) else { return };
-        if finding == Finding::FirstTrace && std::mem::replace(&mut self.has_shown_a_trace, true) {
+        let Some(observation) = Observation::of(truth) else { return };
+        if observation == Observation::FirstTrace && std::mem::replace(&mut self.has_shown_a_trace, true) {
             return;
         }
-        let is_bigger = |it: &Subject| finding > it.finding && discriminant(&finding) != discriminant(&it.finding);
+        let is_bigger =
+            |it: &Subject| observation > it.observation && discriminant(&observation) != discriminant(&it.observation);
         if self.current(now_us).is_none_or(is_bigger) {
-            self.subject = Some(Subject { truth: truth.clone(), finding, since_us: now_us });
+            self.subject = Some(Subject { truth: truth.clone(), observation, since_us: now_us });
         }
     }
 
@@ -139,33 +138,31 @@ impl Focus {
 
     pub fn is_key_moment(&self, now_us: u64) -> bool {
         self.current(now_us)
-            .is_some_and(|it| it.finding > Finding::FirstTrace && now_us < it.since_us + PACE.key_moment_us)
+            .is_some_and(|it| it.observation > Observation::FirstTrace && now_us < it.since_us + PACE.key_moment_us)
     }
 
     pub fn explain(
         &self,
         shown: &[&Truth],
         LabContext { world, oracle, .. }: LabContext<'_, TracingLab>,
-    ) -> Option<Callout> {
-        let at_collector = Target::Node(COLLECTOR.index());
+    ) -> Option<Finding> {
         if !world.is_up(COLLECTOR) {
             let text = "Its traces are gone. Requests do not depend on it, but nobody can see them.";
-            return Some(Callout::new(at_collector, "The collector is down.", text));
+            return Some(Finding::at(COLLECTOR, "collector-down", "The collector is down.", text));
         }
         if !world.is_up(FIRST_SERVICE) {
             let title = format!("{} is down.", service_name(FIRST_SERVICE));
             let text = "A trace starts in the first service, so tracing cannot see the requests that it misses.";
-            return Some(Callout::new(Target::Node(FIRST_SERVICE.index()), title, text));
+            return Some(Finding::at(FIRST_SERVICE, "first-service-down", title, text));
         }
         let subject = self.current(world.time_us());
-        if oracle.percentiles.is_wrong && subject.is_none_or(|it| it.finding == Finding::FirstTrace) {
+        if oracle.percentiles.is_wrong && subject.is_none_or(|it| it.observation == Observation::FirstTrace) {
             let truth = duration(oracle.percentiles.merged_us);
             let text = format!("Merging the histograms gives {truth}. Percentiles cannot be averaged.");
-            return Some(Callout::new(at_collector, "This p99 is an average of p99s, and wrong.", text));
+            return Some(Finding::at(COLLECTOR, "averaged-p99", "This p99 is an average of p99s, and wrong.", text));
         }
-        let Subject { truth, finding, .. } = subject?;
+        let Subject { truth, observation, .. } = subject?;
         let slot = shown.iter().position(|it| it.number == truth.number)?;
-        let (service, title, text) = finding.words(truth.number);
-        Some(Callout::new(Target::Board(waterfall::place(slot, service)), title, text))
+        Some(observation.explain(truth.number, slot))
     }
 }

@@ -99,7 +99,6 @@ impl SceneModel<TracingLab> for TracingScene {
             flow: Flow::Down,
             cards: vec![collector_card(context), client_card(context)],
             board: waterfall::board(&shown, world),
-            callout: self.focus.explain(&shown, context),
             headlines: self.headlines(context.window()),
             controls: CONTROLS.into(),
             key_moment: self.focus.is_key_moment(now_us),
@@ -113,6 +112,11 @@ impl SceneModel<TracingLab> for TracingScene {
             }
         }
         scene
+    }
+
+    fn callout(&self, context: LabContext<'_, TracingLab>) -> Option<Finding> {
+        let focus = self.focus.request(context.world.time_us());
+        self.focus.explain(&waterfall::choose(context.oracle, self.last_answered, focus), context)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -2,7 +2,7 @@
 
 use lab::cmd;
 use testkit::Scenario;
-use testkit::scene::{callout_title, check, scene};
+use testkit::scene::{callout_id, callout_title, check, scene};
 
 use super::{BackupLab, drop_table, incident, restore, rewind, scenario};
 use crate::backup_restore::Note;
@@ -21,7 +21,7 @@ fn a_point_before_the_oldest_backup_is_refused() {
     assert_eq!(run.assert_no_violation().metrics(["restores", "writes-lost"]), [1, 70]);
     let mut session = rewound(100).session_at_ms(12_400);
     check(&mut session, 13_200_000);
-    assert_eq!(callout_title(&session), "This restore point cannot be reached.");
+    assert_eq!(callout_id(&session), "point-too-early");
 }
 
 #[test]

@@ -4,7 +4,7 @@ use lab::cmd;
 use lab::prelude::{Content, Lanes};
 use session::{BoardEffect, Session};
 use testkit::Scenario;
-use testkit::scene::{callout_title, check, headline_values, save, scene, step_until, still};
+use testkit::scene::{callout_id, callout_title, check, headline_values, save, scene, step_to_callout, still};
 
 use super::{BackupLab, ENTRY, drop_table, restore};
 use crate::backup_restore::scene::board::{DROP, RESTORE, RESTORE_POINT};
@@ -31,20 +31,13 @@ fn act(session: &mut Session, id: u32, value: u64) {
     }
 }
 
-/// Plays until a callout's title contains these words.
-#[track_caller]
-fn play_to(session: &mut Session, words: &str) {
-    let deadline_us = session.time_us() + 2_000_000;
-    assert!(step_until(session, deadline_us, |it| callout_title(it).contains(words)), "no callout says: {words}");
-}
-
 #[test]
 fn the_showcase_ends_with_the_replica_dropping_the_table() {
     let mut session = still(&ENTRY);
     save(&session, "key");
     for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us] {
         session.seek(time_us);
-        assert_eq!(callout_title(&session), "The replica dropped the table too.");
+        assert_eq!(callout_id(&session), "drop-replicated");
     }
 }
 
@@ -55,7 +48,7 @@ fn the_replica_follows_a_drop_at_once_whenever_it_comes() {
         act(&mut session, DROP, 0);
         session.seek(press_ms * 1_000 + 100_000);
         save(&session, "drop-in-flight");
-        play_to(&mut session, "replica dropped");
+        step_to_callout(&mut session, "drop-replicated", (press_ms + 2_100) * 1_000);
         assert!(scene(&session).key_moment);
     }
 }
@@ -71,7 +64,9 @@ fn a_restore_loses_the_writes_that_were_marked_at_risk() {
     assert_eq!(texts(&session, 0), ["to restore", "12 at risk", "no table"]);
     assert_eq!(headline_values(&session), ["32", "12"]);
     act(&mut session, RESTORE, 0);
-    play_to(&mut session, "Restored, but 12 writes lost.");
+    let limit_us = session.time_us() + 2_000_000;
+    step_to_callout(&mut session, "restored-with-loss", limit_us);
+    assert_eq!(callout_title(&session), "Restored, but 12 writes lost.");
     session.seek(63_000_000);
     save(&session, "restored");
     assert_eq!(texts(&session, 0)[..2], ["12 lost", "no table"]);
@@ -95,22 +90,24 @@ fn dragging_the_restore_point_chooses_a_point_in_time() {
     save(&session, "dragged");
     assert_eq!((lanes(&session).marker.unwrap().at, texts(&session, 0).remove(1)), (8_000_000, "20 at risk".into()));
     act(&mut session, RESTORE, 0);
-    play_to(&mut session, "20 writes lost");
+    let limit_us = session.time_us() + 2_000_000;
+    step_to_callout(&mut session, "restored-with-loss", limit_us);
+    assert_eq!(callout_title(&session), "Restored, but 20 writes lost.");
 }
 
 #[test]
 fn each_bug_has_a_callout_that_the_correct_variant_does_not_get() {
     let scenario = opening().at_ms(12_100, drop_table()).at_ms(12_500, restore());
-    for (variant, words) in [
-        ("correct", "no write lost"),
-        ("replica-as-backup", "nothing to restore"),
-        ("never-tested", "No backup can be read"),
-        ("inconsistent-copy", "never existed"),
+    for (variant, id) in [
+        ("correct", "restored"),
+        ("replica-as-backup", "replica-empty"),
+        ("never-tested", "backups-unreadable"),
+        ("inconsistent-copy", "inconsistent-restore"),
     ] {
         let source = if variant == "inconsistent-copy" { "restore-from=backup" } else { "restore-from=log" };
         let mut session = scenario.clone().set(source).variant(variant).session_at_ms(13_500);
         save(&session, variant);
-        assert!(callout_title(&session).contains(words), "{variant}: {}", callout_title(&session));
+        assert_eq!(callout_id(&session), id, "{variant}");
         session.seek(11_000_000);
         check(&mut session, 14_000_000);
     }
@@ -133,11 +130,11 @@ fn a_restore_reveals_the_corrupt_backups_and_falls_back() {
 #[test]
 fn trouble_is_explained() {
     let mut failing = opening().set("corrupt-percent=100").session_at_ms(5_000);
-    play_to(&mut failing, "failed its test");
+    step_to_callout(&mut failing, "test-restore-failed", 7_000_000);
     save(&failing, "test-failed");
     let cut_off = opening().at_ms(900, cmd::crash("n3")).at_ms(1_000, drop_table()).at_ms(1_000, restore());
-    play_to(&mut cut_off.session_at_ms(900), "cannot reach");
-    play_to(&mut opening().at_ms(900, cmd::crash("n1")).session_at_ms(800), "primary is down");
+    step_to_callout(&mut cut_off.session_at_ms(900), "source-unreachable", 2_900_000);
+    step_to_callout(&mut opening().at_ms(900, cmd::crash("n1")).session_at_ms(800), "primary-down", 2_800_000);
 }
 
 #[test]

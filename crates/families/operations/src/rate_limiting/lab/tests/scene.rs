@@ -4,7 +4,7 @@ use lab::cmd;
 use lab::prelude::{CellState, Content};
 use session::{BoardEffect, Session};
 use testkit::Scenario;
-use testkit::scene::{callout_title, check, headline_values, problems, save, scene, step_until, still};
+use testkit::scene::{callout_id, check, headline_values, problems, save, scene, step_until, still};
 
 use super::{ENTRY, LimitLab, burst};
 
@@ -42,7 +42,7 @@ fn check_briefly(session: &mut Session, until_us: u64) {
 fn the_figures_hold_an_overrun_while_the_callout_explains_it() {
     let bursts = opening().at_ms(100, cmd::request("c1", crate::rate_limiting::Op::Straddle));
     let session = bursts.session_at_ms(2_100);
-    assert!(callout_title(&session).contains("count reset"));
+    assert_eq!(callout_id(&session), "boundary-spike");
     assert_eq!(headline_values(&session)[0], "20/10");
     assert_eq!(timeline_row(&session, "Total"), ["20 admitted in 1 s"]);
 }
@@ -55,7 +55,7 @@ fn the_showcase_ends_with_twice_the_limit() {
     // Without traffic, the picture stays.
     for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us, 60_000_000] {
         session.seek(time_us);
-        assert!(callout_title(&session).contains("count reset"));
+        assert_eq!(callout_id(&session), "boundary-spike");
         assert_eq!(timeline_row(&session, "Total"), ["20 admitted in 1 s"]);
         assert_eq!(timeline_row(&session, "Admitted"), ["10", "10"]);
         assert_eq!(timeline_row(&session, "Window"), ["10 of 10", "10 of 10"]);
@@ -69,7 +69,7 @@ fn two_bursts_beat_the_limit_within_ten_seconds_of_viewing() {
         assert_eq!(scene(&session).callout, None);
         press(&mut session, "Two bursts");
         let deadline_us = session.time_us() + (9e6 * ENTRY.info.speed) as u64;
-        assert!(step_until(&mut session, deadline_us, |it| callout_title(it).contains("count reset")), "{press_ms}");
+        assert!(step_until(&mut session, deadline_us, |it| callout_id(it) == "boundary-spike"), "{press_ms}");
         assert!(scene(&session).key_moment);
     }
 }
@@ -108,28 +108,28 @@ fn a_burst_empties_the_bucket_and_tokens_drip_back() {
 fn each_situation_has_its_callout() {
     let edge = opening().set("pattern=edge");
     let crashed = opening().at_ms(900, cmd::crash("n1"));
-    for (name, scenario, words) in [
-        ("token-bucket", edge.clone().set("algorithm=token-bucket"), "out of tokens"),
-        ("sliding-log", edge.clone().set("algorithm=sliding-log"), "filled up"),
-        ("sliding-counter", edge.clone().set("algorithm=sliding-counter"), "estimate"),
+    for (name, scenario, id) in [
+        ("token-bucket", edge.clone().set("algorithm=token-bucket"), "bucket-empty"),
+        ("sliding-log", edge.clone().set("algorithm=sliding-log"), "sliding-window-full"),
+        ("sliding-counter", edge.clone().set("algorithm=sliding-counter"), "estimate-at-limit"),
         (
             "per-gateway",
             edge.clone().variant("limit-per-gateway").set("algorithm=sliding-log gateways=3"),
-            "its own req",
+            "local-counts",
         ),
         (
             "one-gateway",
             edge.clone().variant("limit-per-gateway").set("algorithm=sliding-log gateways=1"),
-            "One gateway",
+            "single-gateway",
         ),
-        ("check-then-count", edge.variant("check-then-count").set("algorithm=sliding-log"), "passed the check"),
-        ("store-down", crashed.clone(), "Without the store"),
-        ("restarted", crashed.at_ms(1_100, cmd::restart("n1")), "restarted"),
+        ("check-then-count", edge.variant("check-then-count").set("algorithm=sliding-log"), "check-raced"),
+        ("store-down", crashed.clone(), "store-stopped"),
+        ("restarted", crashed.at_ms(1_100, cmd::restart("n1")), "counts-lost"),
     ] {
         let mut session = scenario.session_at_ms(850);
         check_briefly(&mut session, 1_340_000);
         save(&session, name);
-        assert!(callout_title(&session).contains(words), "{name}: {}", callout_title(&session));
+        assert_eq!(callout_id(&session), id, "{name}");
     }
 }
 

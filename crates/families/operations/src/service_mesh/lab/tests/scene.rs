@@ -1,10 +1,12 @@
 //! The scene at the key moments of each variant.
 
 use lab::cmd;
-use lab::prelude::{Content, Scene};
+use lab::prelude::Content;
 use session::{BoardEffect, Session};
 use testkit::Scenario;
-use testkit::scene::{callout_title, card, check, headline_values, save, scene, step_until, still, values};
+use testkit::scene::{
+    callout_id, callout_title, card, check, headline_values, save, scene, step_to_callout, step_until, still, values,
+};
 
 use super::{ALL, ENTRY, MeshLab, drain_and_restore, failing};
 use crate::service_mesh::Config;
@@ -12,14 +14,6 @@ use crate::service_mesh::Config;
 /// Returns the run that the page opens with.
 fn opening() -> Scenario<MeshLab> {
     Scenario::opening(&ENTRY)
-}
-
-/// Plays until a callout's title contains these words.
-#[track_caller]
-fn play_to(session: &mut Session, words: &str) -> Scene {
-    let deadline_us = session.time_us() + 6_000_000;
-    assert!(step_until(session, deadline_us, |it| callout_title(it).contains(words)), "no callout says: {words}");
-    scene(session)
 }
 
 /// Saves a picture a moment later, when messages have left their senders.
@@ -34,7 +28,7 @@ fn the_showcase_ends_with_traffic_and_no_control_plane() {
     save(&session, "key");
     for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us] {
         session.seek(time_us);
-        assert!(callout_title(&session).contains("traffic unaffected"));
+        assert_eq!(callout_id(&session), "control-plane-down");
         assert_eq!(headline_values(&session), ["100 %", "1.0"]);
     }
 }
@@ -44,7 +38,7 @@ fn the_surprise_comes_soon_after_the_crash() {
     for press_ms in (240..1_500).step_by(170) {
         let mut session = opening().at_ms(press_ms, cmd::crash("m1")).session_at_ms(press_ms);
         assert!(scene(&session).key_moment);
-        play_to(&mut session, "traffic unaffected");
+        step_to_callout(&mut session, "control-plane-down", (press_ms + 300) * 1_000);
         assert!(session.time_us() < (press_ms + 300) * 1_000);
     }
 }
@@ -62,9 +56,10 @@ fn the_buttons_roll_out_a_route() {
         for command in &commands {
             session.execute(command).unwrap();
         }
-        play_to(&mut session, "spreading");
+        let limit_us = session.time_us() + 6_000_000;
+        step_to_callout(&mut session, "config-spreading", limit_us);
         save_soon(&mut session, "rollout");
-        play_to(&mut session, "Every sidecar has");
+        step_to_callout(&mut session, "config-applied", limit_us);
         let n3 = card(&session, "n3");
         assert_eq!((values(&n3), n3.status.as_ref().map(|it| it.text.as_str())), (vec![version], status));
     }
@@ -73,8 +68,9 @@ fn the_buttons_roll_out_a_route() {
 #[test]
 fn an_ejected_instance_is_marked() {
     let mut session = failing(opening(), &["n2"]).session_at_ms(1_000);
-    play_to(&mut session, "Errors are reaching");
-    assert!(play_to(&mut session, "ejected Instance 2").key_moment);
+    step_to_callout(&mut session, "errors", 7_000_000);
+    assert!(step_to_callout(&mut session, "instance-ejected", 7_000_000).key_moment);
+    assert!(callout_title(&session).contains("Instance 2"));
     assert_eq!(card(&session, "n2").status.unwrap().text, "Ejected for 8 s");
     save_soon(&mut session, "ejected");
 }
@@ -82,7 +78,8 @@ fn an_ejected_instance_is_marked() {
 #[test]
 fn the_board_shows_all_nine_calls() {
     let mut session = failing(opening().set("eject-after=0").variant("retries-twice"), ALL).session_at_ms(1_000);
-    let scene = play_to(&mut session, "became 9 calls");
+    let scene = step_to_callout(&mut session, "amplified", 7_000_000);
+    assert!(callout_title(&session).contains("9 calls"));
     let Content::Strips(strips) = &scene.board[0].content else { panic!("the board has no strips") };
     assert_eq!((strips.rows[0].label.as_str(), strips.rows[0].cells.len()), ("Instance", 9));
     assert!(strips.rows[0].cells.iter().all(|cell| ["1", "2", "3"].contains(&cell.text.as_str())));
@@ -92,15 +89,15 @@ fn the_board_shows_all_nine_calls() {
 
 #[test]
 fn each_bug_has_a_callout_that_the_correct_mesh_never_gets() {
-    for (variant, scenario, words) in [
-        ("fails-closed", opening().at_ms(1_000, cmd::crash("m1")), "threw its config away"),
-        ("route-before-endpoints", drain_and_restore(opening().set("request-every-ms=70")), "before its endpoints"),
+    for (variant, scenario, id) in [
+        ("fails-closed", opening().at_ms(1_000, cmd::crash("m1")), "config-discarded"),
+        ("route-before-endpoints", drain_and_restore(opening().set("request-every-ms=70")), "no-endpoint"),
     ] {
         let mut session = scenario.clone().variant(variant).session_at_ms(1_000);
-        play_to(&mut session, words);
+        step_to_callout(&mut session, id, 7_000_000);
         save(&session, variant);
         check(&mut session, 4_000_000);
-        assert!(!step_until(&mut scenario.session_at_ms(1_000), 3_000_000, |it| callout_title(it).contains(words)));
+        assert!(!step_until(&mut scenario.session_at_ms(1_000), 3_000_000, |it| callout_id(it) == id));
     }
 }
 
@@ -117,22 +114,23 @@ fn the_hints_lead_through_the_opening_run() {
             session.seek(session.time_us() + 600_000);
         }
         assert!(session.violation().is_none());
-        play_to(&mut session, "became 9 calls");
+        let limit_us = session.time_us() + 6_000_000;
+        assert!(step_until(&mut session, limit_us, |it| callout_title(it).contains("9 calls")));
     }
 }
 
 #[test]
 fn other_situations_are_explained() {
     let stuck = opening().at_ms(500, cmd::crash("m1")).at_ms(900, cmd::set(Config::MESH_TRIES, 3));
-    for (scenario, words) in [
-        (opening().at_ms(900, cmd::cut("m1", "c1")), "Control plane lost"),
-        (stuck, "cannot reach the sidecars"),
-        (failing(opening(), ALL), "Every routed instance"),
-        (failing(opening().set("mesh-tries=2"), &["n1"]), "Retries are hiding"),
-        (failing(opening().set("mesh-tries=3 eject-after=0 retry-budget-percent=10"), ALL), "budget"),
-        (opening().at_ms(1_000, cmd::crash("n1")), "timing out"),
+    for (scenario, id) in [
+        (opening().at_ms(900, cmd::cut("m1", "c1")), "control-plane-lost"),
+        (stuck, "change-stuck"),
+        (failing(opening(), ALL), "all-ejected"),
+        (failing(opening().set("mesh-tries=2"), &["n1"]), "failure-hidden"),
+        (failing(opening().set("mesh-tries=3 eject-after=0 retry-budget-percent=10"), ALL), "budget-spent"),
+        (opening().at_ms(1_000, cmd::crash("n1")), "timeouts"),
     ] {
-        let callout = play_to(&mut scenario.session_at_ms(1_000), words).callout.unwrap();
+        let callout = step_to_callout(&mut scenario.session_at_ms(1_000), id, 7_000_000).callout.unwrap();
         assert!(callout.title.chars().count() <= 45 && callout.text.chars().count() <= 90);
     }
 }

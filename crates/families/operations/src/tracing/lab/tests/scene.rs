@@ -2,9 +2,9 @@
 
 use lab::cmd;
 use lab::prelude::{Content, Scene};
-use session::{BoardEffect, Session};
+use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{callout_title, check, headline_values, save, scene, step_until, still};
+use testkit::scene::{callout_id, check, headline_values, save, scene, step_to_callout, step_until, still};
 use view::PaneQuery;
 use view::pane::Block;
 
@@ -21,21 +21,13 @@ fn roots(scene: &Scene, part: usize) -> Vec<String> {
     lanes.lanes[0].spans.iter().map(|span| span.text.clone()).collect()
 }
 
-/// Plays until a callout's title contains these words.
-#[track_caller]
-fn play_to(session: &mut Session, words: &str) -> Scene {
-    let deadline_us = session.time_us() + 20_000_000;
-    assert!(step_until(session, deadline_us, |it| callout_title(it).contains(words)), "no callout says: {words}");
-    scene(session)
-}
-
 #[test]
 fn the_showcase_ends_with_an_error_that_has_no_trace() {
     let mut session = still(&ENTRY);
     save(&session, "key");
     for time_us in [ENTRY.info.showcase.still_us, ENTRY.info.showcase.until_us] {
         session.seek(time_us);
-        assert!(callout_title(&session).contains("left no trace"));
+        assert_eq!(callout_id(&session), "error-not-sampled");
         let scene = scene(&session);
         let slot = roots(&scene, 0).iter().position(|text| text.ends_with("failed")).unwrap();
         assert_eq!(roots(&scene, 1)[slot], "no trace");
@@ -48,14 +40,14 @@ fn the_lab_opens_on_a_trace() {
     let mut session = opening().session_at_ms(0);
     session.seek(session.opening_us());
     save(&session, "opening");
-    assert!(callout_title(&session).contains("the trace of request"));
+    assert_eq!(callout_id(&session), "first-trace");
 }
 
 #[test]
 fn the_first_button_surprises_within_ten_seconds_of_viewing() {
     for press_ms in (5_700..30_000).step_by(1_100) {
         let mut session = opening().at_ms(press_ms, fail(3)).session_at_ms(press_ms);
-        assert!(play_to(&mut session, "left no trace").key_moment);
+        assert!(step_to_callout(&mut session, "error-not-sampled", (press_ms + 20_000) * 1_000).key_moment);
         assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.speed < 10e6, "pressed at {press_ms} ms");
     }
 }
@@ -66,34 +58,34 @@ fn the_board_button_fails_a_request_that_tail_sampling_keeps() {
     let id = scene(&session).board[0].buttons[0].press.id;
     let Ok(BoardEffect::Commands(commands)) = session.board_effect(id, 0) else { panic!("the button does nothing") };
     session.execute(&commands[0]).unwrap();
-    assert!(roots(&play_to(&mut session, "Tail sampling kept"), 1).contains(&"#6 failed".to_owned()));
+    assert!(roots(&step_to_callout(&mut session, "error-kept", 20_000_000), 1).contains(&"#6 failed".to_owned()));
     session.seek(session.time_us() + 1_000_000);
     save(&session, "tail");
 }
 
 #[test]
 fn each_bug_has_a_callout_that_correct_tracing_never_gets() {
-    for (variant, words) in
-        [("drops-context", "two traces"), ("each-decides", "a hole"), ("averages-percentiles", "average of p99s")]
+    for (variant, id) in
+        [("drops-context", "trace-split"), ("each-decides", "trace-hole"), ("averages-percentiles", "averaged-p99")]
     {
         let mut session = opening().variant(variant).session_at_ms(0);
-        play_to(&mut session, words);
+        step_to_callout(&mut session, id, 20_000_000);
         save(&session, variant);
         check(&mut session, 9_000_000);
-        assert!(!step_until(&mut opening().session_at_ms(0), 9_000_000, |it| callout_title(it).contains(words)));
+        assert!(!step_until(&mut opening().session_at_ms(0), 9_000_000, |it| callout_id(it) == id));
     }
 }
 
 #[test]
 fn faults_are_explained() {
-    for (name, fault, words) in [
-        ("timeout", cmd::crash("n3"), "shows a timeout"),
-        ("lost-span", cmd::cut("n3", "m1"), "was lost"),
-        ("web-down", cmd::crash("n1"), "Web is down"),
-        ("collector-down", cmd::crash("m1"), "collector is down"),
+    for (name, fault, id) in [
+        ("timeout", cmd::crash("n3"), "timeout-traced"),
+        ("lost-span", cmd::cut("n3", "m1"), "span-lost"),
+        ("web-down", cmd::crash("n1"), "first-service-down"),
+        ("collector-down", cmd::crash("m1"), "collector-down"),
     ] {
         let mut session = opening().set("sample-percent=100").at_ms(5_700, fault).session_at_ms(5_700);
-        play_to(&mut session, words);
+        step_to_callout(&mut session, id, 20_000_000);
         save(&session, name);
     }
 }
