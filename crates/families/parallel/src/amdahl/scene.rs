@@ -79,50 +79,15 @@ impl AmdahlScene {
         BoardPart::new("Speedup", Content::Curve(curve))
     }
 
-    fn callout(&self, is_early: bool, speedup_ppm: u64) -> Option<Callout> {
-        let workers = self.job.workers;
-        let serial = self.chart.taken.iter().find(|(it, _)| it.worker == workers as usize)?.0;
-        let at_serial = Target::Board(Place::new(0, 0, serial.start_us.midpoint(serial.end_us)));
-        if is_early {
-            return Some(Callout::new(
-                at_serial,
-                "The serial part did not wait.",
-                "Without a barrier, it reads results that the workers have not produced.",
-            ));
-        }
-        if speedup_ppm == 0 || workers == 1 {
-            let text = "No number of workers makes this part any shorter.";
-            return (workers > 1).then(|| Callout::new(at_serial, "Only one thread can do the serial part.", text));
-        }
-        if self.measured.get(&workers.into()) != Some(&speedup_ppm) {
-            return Some(Callout::new(
-                at_serial,
-                "This run does not count.",
-                "A pause or a change of the clock affected its time.",
-            ));
-        }
-        let exchange = self.chart.taken.iter().find(|(it, _)| Part::of(it.task, workers) == Part::Exchange)?.0;
-        let mut target = at_serial;
-        let text = if self.job.bugs.uneven_split {
-            "Everyone waits at the barrier for the worker with the largest piece.".to_owned()
-        } else if exchange.end_us > exchange.start_us {
-            target = Target::Board(Place::new(0, 1, exchange.start_us.midpoint(exchange.end_us)));
-            format!(
-                "Each spends {} on exchanges, and that grows with every worker.",
-                duration(exchange.end_us - exchange.start_us)
-            )
-        } else if self.job.law == Law::Scaled {
-            "The job grew with the workers, so the serial part is a smaller share of it.".to_owned()
-        } else if self.job.serial_us() == 0 {
-            "With no serial part, the speedup equals the number of workers.".to_owned()
-        } else {
-            format!(
-                "The serial part still takes {}, so the limit is {}.",
-                duration(self.job.serial_us()),
-                times(1_000_000 * JOB_US / self.job.serial_us())
-            )
-        };
-        Some(Callout::new(target, format!("{workers} workers give a speedup of {}.", times(speedup_ppm)), text))
+    /// The serial part of the job, once it has started.
+    fn serial(&self) -> Option<Assignment> {
+        self.chart.taken.iter().map(|(it, _)| *it).find(|it| it.worker == self.job.workers as usize)
+    }
+
+    /// Whether the serial part started before the workers had finished.
+    fn is_serial_early(&self) -> bool {
+        let Some(serial) = self.serial() else { return false };
+        self.chart.taken.iter().any(|(it, _)| it.task != serial.task && it.end_us > serial.start_us)
     }
 }
 
@@ -159,17 +124,12 @@ impl SceneModel<AmdahlLab> for AmdahlScene {
 
     fn scene(&self, LabContext { world, oracle, .. }: LabContext<'_, AmdahlLab>) -> Scene {
         let speedup_ppm = oracle.metrics().speedup_ppm;
-        let tasks = || self.chart.taken.iter().map(|(it, _)| it);
-        let serial = tasks().find(|it| it.worker == self.job.workers as usize);
-        let is_early =
-            serial.is_some_and(|serial| tasks().any(|it| it.task != serial.task && it.end_us > serial.start_us));
         let value = if speedup_ppm == 0 { "–".to_owned() } else { times(speedup_ppm) };
         // The sparkline ends at the current number of workers, so that its last point is the headline's value.
         let up_to_current = self.measured.iter().filter(|(workers, _)| **workers <= self.job.workers.into());
         Scene {
             cards: vec![Card::new(0, 0).role("process")],
-            board: vec![self.gantt(is_early), self.curve(speedup_ppm)],
-            callout: self.callout(is_early, speedup_ppm),
+            board: vec![self.gantt(self.is_serial_early()), self.curve(speedup_ppm)],
             headlines: vec![
                 Headline::count("Speedup", up_to_current.map(|(_, ppm)| *ppm).collect()).showing(value),
                 self.chart.busy_headline(self.job.workers, world.time_us()),
@@ -178,8 +138,51 @@ impl SceneModel<AmdahlLab> for AmdahlScene {
                 Control::slider("workers", "Workers", (1, WORKERS_MAX), 1),
                 Control::slider("parallel-percent", "Parallel share", (50, 100), 1),
             ],
-            key_moment: serial.is_some() && speedup_ppm == 0,
+            key_moment: self.serial().is_some() && speedup_ppm == 0,
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { oracle, .. }: LabContext<'_, AmdahlLab>) -> Option<Finding> {
+        let speedup_ppm = oracle.metrics().speedup_ppm;
+        let workers = self.job.workers;
+        let serial = self.serial()?;
+        let at_serial = Target::Board(Place::new(0, 0, serial.start_us.midpoint(serial.end_us)));
+        if self.is_serial_early() {
+            let text = "Without a barrier, it reads results that the workers have not produced.";
+            return Some(Finding::at(at_serial, "serial-part-early", "The serial part did not wait.", text));
+        }
+        if speedup_ppm == 0 || workers == 1 {
+            let text = "No number of workers makes this part any shorter.";
+            return (workers > 1)
+                .then(|| Finding::at(at_serial, "serial-part", "Only one thread can do the serial part.", text));
+        }
+        if self.measured.get(&workers.into()) != Some(&speedup_ppm) {
+            let text = "A pause or a change of the clock affected its time.";
+            return Some(Finding::at(at_serial, "run-disturbed", "This run does not count.", text));
+        }
+        let exchange = self.chart.taken.iter().find(|(it, _)| Part::of(it.task, workers) == Part::Exchange)?.0;
+        let mut target = at_serial;
+        let text = if self.job.bugs.uneven_split {
+            "Everyone waits at the barrier for the worker with the largest piece.".to_owned()
+        } else if exchange.end_us > exchange.start_us {
+            target = Target::Board(Place::new(0, 1, exchange.start_us.midpoint(exchange.end_us)));
+            format!(
+                "Each spends {} on exchanges, and that grows with every worker.",
+                duration(exchange.end_us - exchange.start_us)
+            )
+        } else if self.job.law == Law::Scaled {
+            "The job grew with the workers, so the serial part is a smaller share of it.".to_owned()
+        } else if self.job.serial_us() == 0 {
+            "With no serial part, the speedup equals the number of workers.".to_owned()
+        } else {
+            format!(
+                "The serial part still takes {}, so the limit is {}.",
+                duration(self.job.serial_us()),
+                times(1_000_000 * JOB_US / self.job.serial_us())
+            )
+        };
+        let title = format!("{workers} workers give a speedup of {}.", times(speedup_ppm));
+        Some(Finding::at(target, "speedup", title, text))
     }
 }

@@ -158,41 +158,6 @@ impl AssemblyScene {
             Content::Histogram(POOL_SIZES.map(column).to_vec()),
         )
     }
-
-    fn callout(&self, process: &Process, rows: &[BarRow], elapsed_us: Option<u64>) -> Option<Callout> {
-        for (row, bars) in rows.iter().enumerate() {
-            if let Some(bar) = bars.bars.iter().find(|bar| bar.state == CellState::AtRisk) {
-                let target = Target::Board(Place::new(CONTIGS, row, bar.low.1.midpoint(bar.high.1).into()));
-                return Some(Callout::new(
-                    target,
-                    "This contig is not in the genome.",
-                    "Two pieces were joined on a short overlap that matched by chance.",
-                ));
-            }
-        }
-        let workers = process.job.workers;
-        // The first worker takes part in every level.
-        let level = self.chart.taken.iter().filter(|(it, _)| it.task >= workers as usize && it.worker == 0).count();
-        if level == 0 {
-            return None;
-        }
-        let middle = 500 * (1_u64 << level).min(workers.into()) / u64::from(workers);
-        let target = Target::Board(Place::new(0, level, middle));
-        // A job that was paused has no recorded time.
-        let elapsed_us = elapsed_us.filter(|us| self.times_us.get(&workers) == Some(us));
-        let faster = self.times_us.iter().rfind(|(fewer, us)| **fewer < workers && Some(**us) < elapsed_us);
-        Some(match faster {
-            Some((fewer, _)) => {
-                let text = "The extra levels of merges cost more than the smaller shares save.";
-                Callout::new(target, format!("{workers} workers are slower than {fewer}."), text)
-            }
-            None => Callout::new(
-                target,
-                "Each merge level idles half of the workers.",
-                "The last merge runs on one worker, however many there are.",
-            ),
-        })
-    }
 }
 
 impl SceneModel<AssemblyLab> for AssemblyScene {
@@ -222,11 +187,10 @@ impl SceneModel<AssemblyLab> for AssemblyScene {
     fn scene(&self, LabContext { world, oracle, .. }: LabContext<'_, AssemblyLab>) -> Scene {
         let (process, now_us) = (world.node(PROCESS), world.time_us());
         let job = process.map_or(world.config(), |process| &process.job);
-        let rows = if self.shows_genome { contigs(process) } else { Vec::new() };
-        let callout = process.and_then(|process| self.callout(process, &rows, oracle.job.elapsed_us));
         let mut board = vec![self.tree(process, oracle.metrics().contigs), self.comparison()];
         if self.shows_genome {
-            let (pieces, join) = (Ranges { rows, ..Ranges::default() }, process.and_then(|it| it.last_join.as_ref()));
+            let pieces = Ranges { rows: contigs(process), ..Ranges::default() };
+            let join = process.and_then(|it| it.last_join.as_ref());
             board.push(BoardPart::new("Pieces along the genome", Content::Ranges(pieces)).on_new_row());
             board.push(BoardPart::new("The latest join", Content::Strips(join_strips(join))));
         }
@@ -237,7 +201,6 @@ impl SceneModel<AssemblyLab> for AssemblyScene {
         }
         Scene {
             cards: vec![Card::new(0, 0).role("process")],
-            callout,
             board,
             headlines: vec![
                 Headline::count("Job time", self.times_us.values().copied().collect()).showing(value),
@@ -247,6 +210,39 @@ impl SceneModel<AssemblyLab> for AssemblyScene {
             key_moment: job.workers > 1 && self.chart.busy.get() == 1,
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, AssemblyLab>) -> Option<Finding> {
+        let process = world.node(PROCESS)?;
+        let rows = if self.shows_genome { contigs(Some(process)) } else { Vec::new() };
+        for (row, bars) in rows.iter().enumerate() {
+            if let Some(bar) = bars.bars.iter().find(|bar| bar.state == CellState::AtRisk) {
+                let target = Target::Board(Place::new(CONTIGS, row, bar.low.1.midpoint(bar.high.1).into()));
+                let text = "Two pieces were joined on a short overlap that matched by chance.";
+                return Some(Finding::at(target, "false-contig", "This contig is not in the genome.", text));
+            }
+        }
+        let workers = process.job.workers;
+        // The first worker takes part in every level.
+        let level = self.chart.taken.iter().filter(|(it, _)| it.task >= workers as usize && it.worker == 0).count();
+        if level == 0 {
+            return None;
+        }
+        let middle = 500 * (1_u64 << level).min(workers.into()) / u64::from(workers);
+        let target = Target::Board(Place::new(0, level, middle));
+        // A job that was paused has no recorded time.
+        let elapsed_us = oracle.job.elapsed_us.filter(|us| self.times_us.get(&workers) == Some(us));
+        let faster = self.times_us.iter().rfind(|(fewer, us)| **fewer < workers && Some(**us) < elapsed_us);
+        Some(match faster {
+            Some((fewer, _)) => {
+                let text = "The extra levels of merges cost more than the smaller shares save.";
+                Finding::at(target, "more-workers-slower", format!("{workers} workers are slower than {fewer}."), text)
+            }
+            None => {
+                let text = "The last merge runs on one worker, however many there are.";
+                Finding::at(target, "merges-idle-workers", "Each merge level idles half of the workers.", text)
+            }
+        })
     }
 
     fn act(&self, workers: u32, _: u64, LabContext { world, .. }: LabContext<'_, AssemblyLab>) -> Reaction {

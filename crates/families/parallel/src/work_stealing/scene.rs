@@ -109,42 +109,6 @@ impl StealingScene {
         )
     }
 
-    fn callout(&self, process: &Process) -> Option<Callout> {
-        let (scheduler, workers) = (process.scheduler.as_ref()?, process.job.workers as usize);
-        let at = |it: &Assignment| Target::Board(Place::new(0, it.worker, it.start_us.midpoint(it.end_us)));
-        let taken = || self.chart.taken.iter().map(|(it, _)| it);
-        if let Some(ghost) = taken().find(|it| it.task >= process.tasks.len()) {
-            let text = "The queue is closed, so it was ready for select and gave an empty value.";
-            return Some(Callout::new(
-                at(ghost),
-                format!("Worker {} ran a task that does not exist.", ghost.worker + 1),
-                text,
-            ));
-        }
-        let idle = (0..workers).filter(|&worker| scheduler.current(worker).is_none()).count();
-        match process.job.policy {
-            Policy::Static => {
-                let behind = (0..workers).find(|&worker| !scheduler.queue(worker).is_empty()).filter(|_| idle > 0)?;
-                let text = format!("Tasks still wait for worker {}, and a static split cannot move them.", behind + 1);
-                let title = format!("{idle} of {workers} workers {} idle.", if idle == 1 { "is" } else { "are" });
-                Some(Callout::new(at(&scheduler.current(behind)?), title, text))
-            }
-            Policy::SharedQueue => {
-                let waited = taken().rfind(|it| it.start_us - it.taken_us > process.job.take_us)?;
-                Some(Callout::new(
-                    at(waited),
-                    "Workers wait for the queue’s lock.",
-                    "Every task passes through that one lock. Short tasks make it the bottleneck.",
-                ))
-            }
-            Policy::Stealing => {
-                let stolen = taken().rfind(|it| it.victim.is_some())?;
-                let text = "An idle worker takes a task from the back of another’s deque.";
-                Some(Callout::new(at(stolen), "Idle workers steal.", text))
-            }
-        }
-    }
-
     /// The stolen tasks, on their way from the back of the victim's deque.
     fn steals(&self, scheduler: &Scheduler) -> Vec<Move> {
         let steal = |(it, _): &(Assignment, bool)| {
@@ -204,7 +168,6 @@ impl SceneModel<StealingLab> for StealingScene {
             board: vec![self.gantt(world), self.comparison()],
             key_moment: moves.iter().any(|it| now_us < it.at_us + it.lasts_us),
             moves,
-            callout: process.and_then(|process| self.callout(process)),
             headlines: vec![
                 Headline::count(
                     "Job time",
@@ -218,6 +181,37 @@ impl SceneModel<StealingLab> for StealingScene {
                 Control::slider("take-ms", "Lock held for", (0, 100), 5),
             ],
             ..Scene::default()
+        }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, StealingLab>) -> Option<Finding> {
+        let process = world.node(PROCESS)?;
+        let (scheduler, workers) = (process.scheduler.as_ref()?, process.job.workers as usize);
+        let at = |it: &Assignment| Target::Board(Place::new(0, it.worker, it.start_us.midpoint(it.end_us)));
+        let taken = || self.chart.taken.iter().map(|(it, _)| it);
+        if let Some(ghost) = taken().find(|it| it.task >= process.tasks.len()) {
+            let text = "The queue is closed, so it was ready for select and gave an empty value.";
+            let title = format!("Worker {} ran a task that does not exist.", ghost.worker + 1);
+            return Some(Finding::at(at(ghost), "ghost-task", title, text));
+        }
+        let idle = (0..workers).filter(|&worker| scheduler.current(worker).is_none()).count();
+        match process.job.policy {
+            Policy::Static => {
+                let behind = (0..workers).find(|&worker| !scheduler.queue(worker).is_empty()).filter(|_| idle > 0)?;
+                let text = format!("Tasks still wait for worker {}, and a static split cannot move them.", behind + 1);
+                let title = format!("{idle} of {workers} workers {} idle.", if idle == 1 { "is" } else { "are" });
+                Some(Finding::at(at(&scheduler.current(behind)?), "workers-idle", title, text))
+            }
+            Policy::SharedQueue => {
+                let waited = taken().rfind(|it| it.start_us - it.taken_us > process.job.take_us)?;
+                let text = "Every task passes through that one lock. Short tasks make it the bottleneck.";
+                Some(Finding::at(at(waited), "lock-contention", "Workers wait for the queue’s lock.", text))
+            }
+            Policy::Stealing => {
+                let stolen = taken().rfind(|it| it.victim.is_some())?;
+                let text = "An idle worker takes a task from the back of another’s deque.";
+                Some(Finding::at(at(stolen), "stealing", "Idle workers steal.", text))
+            }
         }
     }
 

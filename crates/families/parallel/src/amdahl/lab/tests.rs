@@ -3,11 +3,12 @@
 use lab::cmd;
 use lab::prelude::Content;
 use testkit::Scenario;
-use testkit::scene::{callout_title, check, save, scene, still};
+use testkit::scene::{callout_id, callout_title, check, save, scene, still};
 
 use super::super::oracle::{BARRIER, SPEEDUP_BOUND};
 use super::{AmdahlLab, ENTRY};
 use crate::jobs::oracle::TERMINATION;
+use crate::jobs::testing;
 
 fn job(settings: &str) -> Scenario<AmdahlLab> {
     Scenario::new(&ENTRY).set(settings)
@@ -88,28 +89,13 @@ fn the_layout_has_no_faults() {
 
 #[test]
 fn each_button_works_early_late_twice_and_with_its_setting_already_chosen() {
-    for (settings, pressed_ms) in [("workers=4", 1), ("workers=4", 9_000), ("workers=16", 9_000)] {
-        let mut session = job(settings).session_at_ms(pressed_ms);
-        for done in 1..=2 {
-            let commands = session.goal().actions[0].1.clone();
-            for _ in 0..2 {
-                assert!(commands.iter().any(|command| session.has_effect(command)), "{settings}");
-                for command in &commands {
-                    session.execute(command).unwrap();
-                }
-                session.seek(session.time_us() + 100_000);
-            }
-            assert_eq!(session.goal().done.len(), done - 1, "{settings}");
-            session.seek(session.time_us() + 1_000_000);
-            assert_eq!(session.goal().done.len(), done, "{settings}");
-        }
-    }
+    testing::check_buttons::<AmdahlLab>(&ENTRY);
 }
 
 #[test]
 fn a_pause_is_not_blamed_on_the_serial_part() {
     let paused = job("workers=16").at_ms(100, cmd::pause("n1")).at_ms(2_000, cmd::resume("n1"));
-    assert_eq!(callout_title(&paused.session_at_ms(4_000)), "This run does not count.");
+    assert_eq!(callout_id(&paused.session_at_ms(4_000)), "run-disturbed");
 }
 
 #[test]
@@ -147,19 +133,12 @@ fn announcing_the_end_does_not_satisfy_termination() {
 
 #[test]
 fn a_crash_fails_the_job_and_a_restart_serves_the_next() {
-    let run = Scenario::<AmdahlLab>::new(&ENTRY)
-        .at_ms(100, cmd::crash("n1"))
-        .at_ms(200, cmd::restart("n1"))
-        .run_until_ms(10_000);
-    let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
-    assert_eq!((figures, run.service_text().as_str()), ([1, 1, 0], "Serving again: 1 of 2 jobs have succeeded so far"));
+    testing::check_crash_and_restart::<AmdahlLab>(&ENTRY);
 }
 
 #[test]
 fn a_paused_job_is_reported() {
-    let run = Scenario::<AmdahlLab>::new(&ENTRY).at_ms(100, cmd::pause("n1")).run_until_ms(10_000);
-    let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
-    assert_eq!((figures, run.service_text().as_str()), ([0, 0, 1], "No job has succeeded for 10 s: n1 is paused"));
+    testing::check_pause::<AmdahlLab>(&ENTRY);
 }
 
 #[test]

@@ -4,11 +4,12 @@ use lab::cmd;
 use lab::prelude::Content;
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, save, scene, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, save, scene, still};
 
 use super::super::oracle::FAITHFUL_CONTIGS;
 use super::{AssemblyLab, ENTRY};
 use crate::jobs::oracle::TERMINATION;
+use crate::jobs::testing;
 
 fn job(settings: &str) -> Scenario<AssemblyLab> {
     Scenario::new(&ENTRY).set(settings)
@@ -86,49 +87,27 @@ fn the_layout_has_no_faults() {
     let (mut session, end_us) = bug_run(&ENTRY, "short-overlap");
     session.seek(end_us);
     check(&mut session, end_us + 300_000);
-    assert_eq!(callout_title(&session), "This contig is not in the genome.");
+    assert_eq!(callout_id(&session), "false-contig");
 }
 
 #[test]
 fn each_button_works_early_late_twice_and_with_its_setting_already_chosen() {
-    for (settings, pressed_ms) in [("workers=4", 1), ("workers=4", 9_000), ("workers=16", 9_000)] {
-        let mut session = job(settings).session_at_ms(pressed_ms);
-        for done in 1..=2 {
-            let commands = session.goal().actions[0].1.clone();
-            for _ in 0..2 {
-                assert!(commands.iter().any(|command| session.has_effect(command)), "{settings}");
-                for command in &commands {
-                    session.execute(command).unwrap();
-                }
-                session.seek(session.time_us() + 100_000);
-            }
-            assert_eq!(session.goal().done.len(), done - 1, "{settings}");
-            session.seek(session.time_us() + 1_000_000);
-            assert_eq!(session.goal().done.len(), done, "{settings}");
-        }
-    }
+    testing::check_buttons::<AssemblyLab>(&ENTRY);
 }
 
 #[test]
 fn a_pause_is_not_blamed_on_the_merges() {
     let more = job("workers=8").at_ms(1_000, cmd::set_text("workers", "16"));
     let paused = more.at_ms(1_100, cmd::pause("n1")).at_ms(2_000, cmd::resume("n1"));
-    assert_eq!(callout_title(&paused.session_at_ms(4_000)), "Each merge level idles half of the workers.");
+    assert_eq!(callout_id(&paused.session_at_ms(4_000)), "merges-idle-workers");
 }
 
 #[test]
 fn a_crash_fails_the_job_and_a_restart_serves_the_next() {
-    let run = Scenario::<AssemblyLab>::new(&ENTRY)
-        .at_ms(100, cmd::crash("n1"))
-        .at_ms(200, cmd::restart("n1"))
-        .run_until_ms(10_000);
-    let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
-    assert_eq!((figures, run.service_text().as_str()), ([1, 1, 0], "Serving again: 1 of 2 jobs have succeeded so far"));
+    testing::check_crash_and_restart::<AssemblyLab>(&ENTRY);
 }
 
 #[test]
 fn a_paused_job_is_reported() {
-    let run = Scenario::<AssemblyLab>::new(&ENTRY).at_ms(100, cmd::pause("n1")).run_until_ms(10_000);
-    let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
-    assert_eq!((figures, run.service_text().as_str()), ([0, 0, 1], "No job has succeeded for 10 s: n1 is paused"));
+    testing::check_pause::<AssemblyLab>(&ENTRY);
 }

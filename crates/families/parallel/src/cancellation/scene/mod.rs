@@ -109,7 +109,6 @@ impl SceneModel<CancellationLab> for CancellationScene {
             cards: vec![Card::new(0, 0).role("process")],
             board: self.board(context),
             moves: if key_moment { self.signals.clone() } else { Vec::new() },
-            callout: callout::callout(context),
             headlines: vec![
                 self.running
                     .headline("Tasks running", now_us)
@@ -127,6 +126,10 @@ impl SceneModel<CancellationLab> for CancellationScene {
             key_moment,
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, CancellationLab>) -> Option<Finding> {
+        callout::callout(context)
     }
 
     fn act(&self, id: u32, value: u64, LabContext { oracle, .. }: LabContext<'_, CancellationLab>) -> Reaction {

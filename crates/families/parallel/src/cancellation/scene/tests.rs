@@ -2,7 +2,7 @@
 
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, headline_values, save, scene, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, scene, still};
 
 use super::*;
 use crate::cancellation::ENTRY;
@@ -16,7 +16,7 @@ fn tasks_run_past_the_deadline_until_their_next_check() {
     assert_eq!(callout_title(&opening().session_at_ms(440)), "");
     let key = still(&ENTRY);
     save(&key, "key");
-    assert_eq!(callout_title(&key), "Past the deadline, tasks still run.");
+    assert_eq!(callout_id(&key), "past-deadline");
     assert_eq!(headline_values(&key), ["3", "1440 ms"]);
     assert_eq!(callout_title(&opening().session_at_ms(900)), "Stopping took 350 ms.");
 }
@@ -50,7 +50,7 @@ fn the_button_cancels_the_request() {
     let BoardEffect::Commands(commands) = session.board_effect(CANCEL, 0).unwrap() else { panic!("a restart") };
     session.execute(&commands[0]).unwrap();
     session.seek(200_000);
-    assert_eq!(callout_title(&session), "The caller gave up, and tasks still run.");
+    assert_eq!(callout_id(&session), "caller-gave-up");
 }
 
 #[test]
@@ -70,11 +70,11 @@ fn the_layout_has_no_faults() {
 
 #[test]
 fn each_bug_has_its_callout() {
-    for (variant, ending) in [("ignores-cancel", "and tasks run on."), ("error-lost-in-select", "the error is lost.")] {
+    for (variant, id) in [("ignores-cancel", "tasks-run-on"), ("error-lost-in-select", "error-lost")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         save(&session, variant);
-        assert!(callout_title(&session).ends_with(ending), "{variant}");
+        assert_eq!(callout_id(&session), id, "{variant}");
     }
 }
 
@@ -87,7 +87,7 @@ fn the_prompt_reruns_the_request_with_an_error() {
     }
     session.seek(5_200_000);
     assert_eq!(session.goal().title, "The first error also cancels the group.");
-    assert_eq!(callout_title(&session), "One task failed, and others still run.");
+    assert_eq!(callout_id(&session), "task-failed");
 }
 
 #[test]

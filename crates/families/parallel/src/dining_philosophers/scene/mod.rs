@@ -4,7 +4,7 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-use algorithms::threads::{Ending, Instruction, Machine, Program};
+use algorithms::threads::{Ending, Instruction, Program};
 use lab::prelude::*;
 
 use super::lab::{DinnerLab, PACE};
@@ -37,50 +37,6 @@ impl DinnerScene {
     pub fn new(settings: Settings) -> Self {
         let (replay, level) = (Replay::new(&program(&settings)), Level::new(PACE.window_us));
         Self { settings, replay, latest: None, backoffs: 0, meals: level.clone(), waiting: level }
-    }
-
-    fn callout(&self, machine: &Machine, program: &Program) -> Option<Callout> {
-        let count = machine.threads.len();
-        let at = |philosopher| Target::Board(seat_place(philosopher));
-        if machine.is_deadlocked(program) {
-            return Some(Callout::new(
-                at(0),
-                "Deadlock: the waits form a cycle.",
-                "Each holds one fork and waits for a neighbor, who will never put one down.",
-            ));
-        }
-        if machine.is_finished(program) {
-            return Some(Callout::new(
-                at(0),
-                "Everyone has eaten.",
-                "The waits never formed a cycle in this interleaving.",
-            ));
-        }
-        if self.backoffs as usize >= 2 * count {
-            return Some(Callout::new(
-                at(0),
-                "Livelock: all are busy, and nobody eats.",
-                "Each takes a fork, finds the other one taken, and puts the first back.",
-            ));
-        }
-        let last = count - 1;
-        let (title, text, waiter) = match strategy(&self.settings) {
-            Strategy::Ordered if machine.awaited(program, last) == Some(1) => (
-                "waits with empty hands.",
-                "The lower fork comes first, so the other stays free and no cycle can form.",
-                last,
-            ),
-            Strategy::Arbiter => {
-                let waiter = (0..count).find(|&it| machine.awaited(program, it) == Some(SEATS))?;
-                (
-                    "has to wait for a seat.",
-                    "With one seat empty, someone at the table can always get two forks.",
-                    waiter,
-                )
-            }
-            _ => return None,
-        };
-        Some(Callout::new(at(waiter), format!("{} {title}", NAMES[waiter]), text))
     }
 
     /// The latest fork that was taken or put down, on its way.
@@ -148,7 +104,6 @@ impl SceneModel<DinnerLab> for DinnerScene {
             cards: vec![Card::new(0, 0).role("process")],
             board: vec![table::table(machine, world), outcomes(program)],
             moves: self.moving_fork().into_iter().collect(),
-            callout: self.callout(machine, program),
             headlines: vec![
                 self.meals.headline("Meals eaten", now_us),
                 self.waiting
@@ -160,6 +115,45 @@ impl SceneModel<DinnerLab> for DinnerScene {
             key_moment: strategy(&self.settings) == Strategy::None && with_one_fork + 1 == machine.threads.len(),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, DinnerLab>) -> Option<Finding> {
+        let machine = &self.replay.machine;
+        let program = &world.config().program;
+        let count = machine.threads.len();
+        let at = |philosopher| Target::Board(seat_place(philosopher));
+        if machine.is_deadlocked(program) {
+            let text = "Each holds one fork and waits for a neighbor, who will never put one down.";
+            return Some(Finding::at(at(0), "deadlock", "Deadlock: the waits form a cycle.", text));
+        }
+        if machine.is_finished(program) {
+            let text = "The waits never formed a cycle in this interleaving.";
+            return Some(Finding::at(at(0), "all-eaten", "Everyone has eaten.", text));
+        }
+        if self.backoffs as usize >= 2 * count {
+            let text = "Each takes a fork, finds the other one taken, and puts the first back.";
+            return Some(Finding::at(at(0), "livelock", "Livelock: all are busy, and nobody eats.", text));
+        }
+        let last = count - 1;
+        let (id, title, text, waiter) = match strategy(&self.settings) {
+            Strategy::Ordered if machine.awaited(program, last) == Some(1) => (
+                "waits-for-fork",
+                "waits with empty hands.",
+                "The lower fork comes first, so the other stays free and no cycle can form.",
+                last,
+            ),
+            Strategy::Arbiter => {
+                let waiter = (0..count).find(|&it| machine.awaited(program, it) == Some(SEATS))?;
+                (
+                    "waits-for-seat",
+                    "has to wait for a seat.",
+                    "With one seat empty, someone at the table can always get two forks.",
+                    waiter,
+                )
+            }
+            _ => return None,
+        };
+        Some(Finding::at(at(waiter), id, format!("{} {title}", NAMES[waiter]), text).keyed(waiter as u64))
     }
 
     fn act(&self, id: u32, _: u64, LabContext { world, .. }: LabContext<'_, DinnerLab>) -> Reaction {

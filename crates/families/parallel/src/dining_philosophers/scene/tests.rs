@@ -2,7 +2,7 @@
 
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, headline_values, save, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, still};
 
 use super::*;
 use crate::dining_philosophers::ENTRY;
@@ -15,7 +15,7 @@ fn opening() -> Scenario<DinnerLab> {
 fn the_wait_for_graph_closes_into_a_cycle() {
     let session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "Deadlock: the waits form a cycle.");
+    assert_eq!(callout_id(&session), "deadlock");
     assert_eq!(headline_values(&session), ["0", "5 of 5"]);
     let Content::Graph(table) = &session.stage().scene.unwrap().board[0].content else { panic!("no table") };
     let waits: Vec<_> = table.arrows.iter().map(|arrow| (arrow.from / 2, arrow.to / 2)).collect();
@@ -58,6 +58,6 @@ fn the_layout_has_no_faults() {
     for variant in ["all-left-first", "polite-retry", "arbiter-seats-all"] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
-        assert!(callout_title(&session).contains("lock: "), "{variant}");
+        assert!(matches!(callout_id(&session), "deadlock" | "livelock"), "{variant}");
     }
 }

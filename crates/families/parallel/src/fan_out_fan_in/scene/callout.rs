@@ -6,26 +6,27 @@ use super::board::{OUTPUT, first_missing, slot_place};
 use crate::fan_out_fan_in::PROCESS;
 use crate::fan_out_fan_in::lab::FanLab;
 
-pub fn callout(LabContext { world, oracle, .. }: LabContext<'_, FanLab>) -> Option<Callout> {
+pub fn callout(LabContext { world, oracle, .. }: LabContext<'_, FanLab>) -> Option<Finding> {
     let (job, metrics) = (&world.node(PROCESS)?.job, oracle.facts.metrics);
     let slot = |item| Target::Board(slot_place(job, item));
     let output = Target::Board(Place::new(OUTPUT, 0, u64::from(job.delivered().saturating_sub(1))));
     if job.is_finished() {
         let expected = oracle.facts.expected_sum?;
         return Some(if let Some(item) = job.error {
-            Callout::new(slot(item), format!("Item {item} failed."), "Its error canceled all other work at once.")
+            let text = "Its error canceled all other work at once.";
+            Finding::at(slot(item), "item-failed", format!("Item {item} failed."), text)
         } else if job.delivered() < job.config.items {
             let text = format!("The squares add up to {}, not {expected}. Go would panic on the next send.", job.sum);
-            Callout::new(slot(first_missing(job)), "The result channel closed too early.", text)
+            Finding::at(slot(first_missing(job)), "closed-early", "The result channel closed too early.", text)
         } else if job.sum != expected {
             let text = format!("The squares add up to {}, not {expected}.", job.sum);
-            Callout::new(output, "Workers overwrote each other's sums.", text)
+            Finding::at(output, "sums-overwritten", "Workers overwrote each other's sums.", text)
         } else if job.output.is_empty() {
-            Callout::new(output, "There are no items.", "The job ended at once.")
+            Finding::at(output, "no-items", "There are no items.", "The job ended at once.")
         } else {
             let text =
                 format!("Results took {} ms on average. The squares add up to {expected}.", metrics.mean_result_ms);
-            Callout::new(output, format!("The job took {} ms.", metrics.done_at_ms), text)
+            Finding::at(output, "job-done", format!("The job took {} ms.", metrics.done_at_ms), text)
         });
     }
     let oldest = first_missing(job);
@@ -37,9 +38,11 @@ pub fn callout(LabContext { world, oracle, .. }: LabContext<'_, FanLab>) -> Opti
         } else {
             "Results must leave in order: head-of-line blocking."
         };
-        return Some(Callout::new(slot(oldest), title, text));
+        return Some(Finding::at(slot(oldest), "results-held", title, text));
     }
     let is_overtaken = oldest == 1 && !job.output.is_empty();
-    is_overtaken
-        .then(|| Callout::new(slot(1), "Results pass empty slot 1.", "An unordered merge delivers each one at once."))
+    is_overtaken.then(|| {
+        let text = "An unordered merge delivers each one at once.";
+        Finding::at(slot(1), "results-overtake", "Results pass empty slot 1.", text)
+    })
 }

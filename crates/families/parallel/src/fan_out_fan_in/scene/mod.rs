@@ -115,7 +115,6 @@ impl SceneModel<FanLab> for FanScene {
             cards: vec![Card::new(0, 0).role("process")],
             board: self.board(context),
             moves: self.moves.iter().filter(|it| now_us < it.at_us + it.lasts_us).cloned().collect(),
-            callout: callout::callout(context),
             headlines: vec![
                 self.held.headline("Held back", now_us).warn_above(0),
                 self.delivered.headline("Delivered", now_us),
@@ -127,6 +126,10 @@ impl SceneModel<FanLab> for FanScene {
             key_moment: self.first_held_us.is_some_and(|at_us| now_us < at_us + GLIDE_US),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, FanLab>) -> Option<Finding> {
+        callout::callout(context)
     }
 
     fn act(&self, _: u32, _: u64, _: LabContext<'_, FanLab>) -> Reaction {

@@ -2,7 +2,7 @@
 
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, headline_values, save, scene, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, scene, still};
 
 use super::*;
 use crate::fan_out_fan_in::ENTRY;
@@ -76,12 +76,10 @@ fn each_scene_has_its_callout_and_a_clean_layout() {
 
 #[test]
 fn each_bug_has_its_callout() {
-    for (variant, title) in
-        [("racy-sum", "Workers overwrote each other's sums."), ("closes-early", "The result channel closed too early.")]
-    {
+    for (variant, id) in [("racy-sum", "sums-overwritten"), ("closes-early", "closed-early")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         save(&session, variant);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
     }
 }

@@ -240,7 +240,6 @@ impl SceneModel<MapReduceLab> for JobScene {
         let mut cards: Vec<Card> = workers(world).map(|worker| self.worker_card(worker, context)).collect();
         // With the coordinator in their row, the workers keep their names on a phone.
         cards.insert(cards.len() / 2, self.coordinator_card(context));
-        let bottleneck = self.bottleneck(context);
         let (board, moves) = if self.job.reads_text() {
             // The board shows the tasks and their output, and needs the room.
             cards.iter_mut().for_each(|card| card.rows.clear());
@@ -264,12 +263,15 @@ impl SceneModel<MapReduceLab> for JobScene {
             board,
             lesson: Some(Lesson::Part(0)),
             moves,
-            headlines: self.headlines(context, bottleneck.is_some()),
-            callout: self.callout(bottleneck, context),
+            headlines: self.headlines(context, self.bottleneck(context).is_some()),
             controls,
             key_moment: world.flights().iter().any(|flight| matches!(flight.msg, Msg::Pairs { .. })),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        self.explain(context)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

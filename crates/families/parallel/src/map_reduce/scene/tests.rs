@@ -2,7 +2,9 @@
 
 use session::{BoardEffect, Session};
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, headline_values, message_labels, problems, save, scene, still};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, check, headline_values, message_labels, problems, save, scene, still,
+};
 
 use super::*;
 use crate::map_reduce::{ENTRY, Op};
@@ -81,11 +83,11 @@ fn the_layout_has_no_faults() {
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, part) in [("double-counts-retries", "counts twice"), ("keeps-lost-map-output", "is missing")] {
+    for (variant, id) in [("double-counts-retries", "output-doubled"), ("keeps-lost-map-output", "output-missing")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         assert_eq!(problems(&mut session, end_us, 10), [""; 0], "{variant}");
         save(&session, variant);
-        assert!(callout_title(&session).contains(part), "{variant}: {}", callout_title(&session));
+        assert_eq!(callout_id(&session), id, "{variant}");
     }
 }
 
@@ -137,7 +139,7 @@ fn a_combiner_leaves_one_pair_per_word_and_split() {
     assert_eq!(columns(&session)[1..], ["no, 3 | no, 3", "2. Shuffle", "no", "no: 6 | 3. Reduce"]);
     assert_eq!(callout_title(&session), "The combiner cut 6 pairs to 2.");
     let without_repeats = opening("input=text combiner=on").session_at_ms(3_000);
-    assert_eq!(callout_title(&without_repeats), "The combiner had nothing to add up.");
+    assert_eq!(callout_id(&without_repeats), "nothing-combined");
 }
 
 #[test]
@@ -162,7 +164,7 @@ fn any_text_fits_the_stage() {
             assert_eq!(faults, [""; 0], "{text}");
         }
     }
-    assert_eq!(callout_title(&counting("?!").session_at_ms(3_000)), "This text has no words.");
+    assert_eq!(callout_id(&counting("?!").session_at_ms(3_000)), "no-words");
 }
 
 #[test]

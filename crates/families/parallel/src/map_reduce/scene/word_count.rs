@@ -293,35 +293,39 @@ impl JobScene {
     }
 
     /// Explains the result of a finished job.
-    pub(super) fn word_count_callout(&self, context: Context<'_>) -> Option<Callout> {
+    pub(super) fn word_count_callout(&self, context: Context<'_>) -> Option<Finding> {
         let coordinator = coordinator(context)?;
-        let at_coordinator =
-            |title: &str, text: &str| Some(Callout::new(Target::Node(self.coordinator.index()), title, text));
         if !coordinator.is_finished {
             return None;
         }
 
         let totals = coordinator.totals();
         let Some((word, &total)) = totals.iter().max_by_key(|&(key, total)| (total, Reverse(key))) else {
-            return at_coordinator(
-                "This text has no words.",
-                "The maps emit no pairs, so the reducers have nothing to add up.",
-            );
+            let text = "The maps emit no pairs, so the reducers have nothing to add up.";
+            return Some(Finding::at(self.coordinator, "no-words", "This text has no words.", text));
         };
         if total == 1 {
-            return at_coordinator("No word occurs twice.", "Repeat a word, and its pairs meet at one reducer.");
+            let text = "Repeat a word, and its pairs meet at one reducer.";
+            return Some(Finding::at(self.coordinator, "no-repeats", "No word occurs twice.", text));
         }
         let (words, pairs) = (totals.values().sum::<u64>(), context.oracle.progress.metrics.pairs_shuffled);
         if self.job.options.combiner && pairs < words {
             let title = format!("The combiner cut {words} pairs to {pairs}.");
-            return at_coordinator(&title, "Each map adds up its own counts, and sends one pair per word.");
+            let text = "Each map adds up its own counts, and sends one pair per word.";
+            return Some(Finding::at(self.coordinator, "pairs-combined", title, text));
         }
         if self.job.options.combiner {
             let text = "It adds up only the repeats within one split, and this text has none.";
-            return at_coordinator("The combiner had nothing to add up.", text);
+            return Some(Finding::at(
+                self.coordinator,
+                "nothing-combined",
+                "The combiner had nothing to add up.",
+                text,
+            ));
         }
         let reducer = committer_name(Task::Reduce(self.reducer_of(word, context) as u32), context);
         let title = format!("Every “{}” went to {reducer}.", abridged(&key_text(word), TILE_CHARS));
-        at_coordinator(&title, &format!("A hash of the word picks the reducer, which adds up its pairs to {total}."))
+        let text = format!("A hash of the word picks the reducer, which adds up its pairs to {total}.");
+        Some(Finding::at(self.coordinator, "word-reduced", title, text).keyed_by_text(&key_text(word)))
     }
 }

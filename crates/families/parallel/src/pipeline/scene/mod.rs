@@ -164,7 +164,6 @@ impl SceneModel<PipelineLab> for PipelineScene {
             board: self.board(context),
             lesson: Some(Lesson::Part(0)),
             moves: self.moves.iter().filter(|it| now_us < it.at_us + it.lasts_us).cloned().collect(),
-            callout: self.callout(context),
             headlines: vec![
                 self.throughput.headline("Items per second", now_us).showing(rate.to_string()),
                 self.in_flight.headline("Items in flight", now_us).showing(in_flight.to_string()).warn_if(is_overfull),
@@ -173,6 +172,10 @@ impl SceneModel<PipelineLab> for PipelineScene {
             key_moment: self.first_backpressure_us.is_some_and(|at_us| now_us < at_us + PACE.key_moment_us),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, PipelineLab>) -> Option<Finding> {
+        self.explain(context)
     }
 
     fn act(&self, id: u32, _: u64, LabContext { world, .. }: LabContext<'_, PipelineLab>) -> Reaction {

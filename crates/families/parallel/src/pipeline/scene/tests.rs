@@ -2,7 +2,7 @@
 
 use session::{BoardEffect, Session};
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, headline_values, save, scene, step_until, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, scene, step_to_callout, still};
 
 use super::*;
 use crate::pipeline::ENTRY;
@@ -24,16 +24,14 @@ fn backpressure_spreads_backward_whenever_stage_3_slows_down() {
     assert_eq!(callout_title(&balanced), "");
     for at_ms in [0, 70, 1_010] {
         let mut session = opening().at_ms(at_ms, cmd::set(Config::STAGE_3_MS, 60)).session_at_ms(at_ms);
-        for title in ["Stage 2 has to wait for stage 3.", "Backpressure has reached stage 1."] {
-            assert!(
-                step_until(&mut session, (at_ms + 300) * 1_000, |it| callout_title(it) == title),
-                "{at_ms}: {title}"
-            );
+        for (id, stage) in [("stage-blocked", "stage 3."), ("backpressure", "stage 1.")] {
+            step_to_callout(&mut session, id, (at_ms + 300) * 1_000);
+            assert!(callout_title(&session).ends_with(stage), "{at_ms}: {id}");
         }
     }
     let key = still(&ENTRY);
     save(&key, "key");
-    assert_eq!(callout_title(&key), "Backpressure has reached stage 1.");
+    assert_eq!(callout_id(&key), "backpressure");
 }
 
 #[test]
@@ -80,7 +78,7 @@ fn a_finished_job_reports_its_backlog_and_leaves_no_item_in_view() {
     let callout = scene(&job().variant("unbounded").session_at_ms(4_000)).callout.unwrap();
     assert_eq!(callout.text, "Up to 66 items piled up in one channel.");
     let mut session = job().set("stage-3-ms=1").session_at_ms(2_900);
-    assert!(step_until(&mut session, 4_000_000, |it| callout_title(it).starts_with("The job took")));
+    step_to_callout(&mut session, "job-done", 4_000_000);
     assert_eq!(scene(&session).moves, []);
 }
 
@@ -104,13 +102,11 @@ fn the_layout_has_no_faults() {
 
 #[test]
 fn each_bug_has_its_callout() {
-    for (variant, title) in
-        [("repeats-last", "Stage 3 emitted the last mean twice."), ("never-closes", "Stage 3 waits forever.")]
-    {
+    for (variant, id) in [("repeats-last", "mean-repeated"), ("never-closes", "deadlock")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         save(&session, variant);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
     }
 }
 
@@ -130,7 +126,7 @@ fn the_bottleneck_is_named() {
 fn the_throughput_has_settled_when_backpressure_reaches_stage_1() {
     for at_ms in [145, 420, 1_010] {
         let mut session = opening().at_ms(at_ms, cmd::set(Config::STAGE_3_MS, 60)).session_at_ms(at_ms);
-        assert!(step_until(&mut session, 2_000_000, |it| callout_title(it) == "Backpressure has reached stage 1."));
+        step_to_callout(&mut session, "backpressure", 2_000_000);
         assert_eq!(headline_values(&session)[0], "17", "slowed at {at_ms} ms");
     }
 }

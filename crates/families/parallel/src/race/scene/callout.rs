@@ -12,17 +12,20 @@ use crate::threads::oracle::{blocked_thread, held_locks};
 const LOSS_SHOWN_FOR: usize = 3;
 
 impl RaceScene {
-    pub(super) fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, RaceLab>) -> Option<Callout> {
+    pub(super) fn explain(&self, LabContext { world, oracle, .. }: LabContext<'_, RaceLab>) -> Option<Finding> {
         let (machine, program, counter) = (self.machine(), &world.config().program, oracle.counter());
         let (memory, threads) = (Target::Board(self.memory_place()), 0..machine.threads.len());
         let register = |thread| Target::Board(self.register_place(thread));
         if machine.is_finished(program) {
             let (counted, goal) = (grouped(counter), grouped(self.goal()));
             return Some(match oracle.lost() {
-                0 => Callout::new(memory, format!("The counter ends at {goal}."), "No increment was lost."),
+                0 => {
+                    let text = "No increment was lost.";
+                    Finding::at(memory, "count-correct", format!("The counter ends at {goal}."), text)
+                }
                 _ => {
                     let text = "Stores of stale values overwrote the other increments.";
-                    Callout::new(memory, format!("The counter ends at {counted}, not {goal}."), text)
+                    Finding::at(memory, "count-short", format!("The counter ends at {counted}, not {goal}."), text)
                 }
             });
         }
@@ -33,21 +36,21 @@ impl RaceScene {
             } else {
                 format!("It stored {value} over {replaced}. The counter has moved on to {counter} since.")
             };
-            return Some(Callout::new(memory, format!("Thread {} overwrote another’s update.", thread + 1), text));
+            let title = format!("Thread {} overwrote another’s update.", thread + 1);
+            return Some(Finding::at(memory, "lost-update", title, text));
         }
         if let Some((thread, loaded)) = threads.clone().find_map(|it| Some((it, self.stale_value(it, world)?))) {
             let text = format!("It loaded {loaded} before the counter changed, and its result builds on that.");
-            return Some(Callout::new(register(thread), format!("Thread {}’s register is stale.", thread + 1), text));
+            let title = format!("Thread {}’s register is stale.", thread + 1);
+            return Some(Finding::at(register(thread), "stale-register", title, text));
         }
         if threads.filter(|&thread| !held_locks(machine, program, thread).is_empty()).count() > 1 {
             let text = "This lock does not keep them apart, so both can load the same value.";
-            return Some(Callout::new(memory, "Two threads are in the critical section.", text));
+            return Some(Finding::at(memory, "no-exclusion", "Two threads are in the critical section.", text));
         }
         blocked_thread(machine, program)?;
-        let (lock, text) = (
-            Place { row: 1, ..self.memory_place() },
-            "Nobody can load the counter until its holder has stored the new value.",
-        );
-        Some(Callout::new(Target::Board(lock), "The lock makes threads take turns.", text))
+        let lock = Place { row: 1, ..self.memory_place() };
+        let text = "Nobody can load the counter until its holder has stored the new value.";
+        Some(Finding::at(Target::Board(lock), "taking-turns", "The lock makes threads take turns.", text))
     }
 }

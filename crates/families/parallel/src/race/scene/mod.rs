@@ -104,7 +104,6 @@ impl SceneModel<RaceLab> for RaceScene {
             cards: vec![Card::new(0, 0).role("process")],
             board: self.board(context),
             moves: self.moving_value().into_iter().collect(),
-            callout: self.callout(context),
             headlines: vec![
                 self.counter.headline("Counter", now_us).showing(value),
                 self.lost.headline("Lost updates", now_us).warn_if(lost > 0),
@@ -113,6 +112,10 @@ impl SceneModel<RaceLab> for RaceScene {
             key_moment: lost == 0 && (0..self.machine().threads.len()).any(is_stale),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, RaceLab>) -> Option<Finding> {
+        self.explain(context)
     }
 
     fn act(&self, id: u32, _: u64, LabContext { world, .. }: LabContext<'_, RaceLab>) -> Reaction {

@@ -3,12 +3,13 @@
 use lab::cmd;
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, save, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, save, still};
 
 use super::super::Op;
 use super::super::oracle::GREEDY_BOUND;
 use super::{ENTRY, StealingLab};
 use crate::jobs::oracle::TERMINATION;
+use crate::jobs::testing;
 
 const POLICIES: [&str; 3] = ["policy=static", "policy=shared-queue", "policy=stealing"];
 
@@ -72,7 +73,7 @@ fn the_stage_shows_idle_workers_and_then_steals() {
     session.seek(1_700_000);
     assert_eq!(session.metrics()["steals"], 3);
     save(&still(&ENTRY), "key");
-    assert_eq!(callout_title(&still(&ENTRY)), "Idle workers steal.");
+    assert_eq!(callout_id(&still(&ENTRY)), "stealing");
 }
 
 #[test]
@@ -84,7 +85,7 @@ fn the_layout_has_no_faults() {
     }
     let (mut session, end_us) = bug_run(&ENTRY, "ghost-task");
     check(&mut session, end_us);
-    assert!(callout_title(&session).ends_with("does not exist."));
+    assert_eq!(callout_id(&session), "ghost-task");
 }
 
 #[test]
@@ -120,19 +121,12 @@ fn tasks_are_counted_without_notes_and_on_any_clock() {
 
 #[test]
 fn a_crash_fails_the_job_and_a_restart_serves_the_next() {
-    let run = Scenario::<StealingLab>::new(&ENTRY)
-        .at_ms(100, cmd::crash("n1"))
-        .at_ms(200, cmd::restart("n1"))
-        .run_until_ms(10_000);
-    let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
-    assert_eq!((figures, run.service_text().as_str()), ([1, 1, 0], "Serving again: 1 of 2 jobs have succeeded so far"));
+    testing::check_crash_and_restart::<StealingLab>(&ENTRY);
 }
 
 #[test]
 fn a_paused_job_is_reported() {
-    let run = Scenario::<StealingLab>::new(&ENTRY).at_ms(100, cmd::pause("n1")).run_until_ms(10_000);
-    let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
-    assert_eq!((figures, run.service_text().as_str()), ([0, 0, 1], "No job has succeeded for 10 s: n1 is paused"));
+    testing::check_pause::<StealingLab>(&ENTRY);
 }
 
 #[test]

@@ -52,7 +52,6 @@ pub(super) fn scene(pool: Option<&Pool>, config: &Config, tally: &Tally) -> Scen
             BoardPart::new(title, Content::Graph(graph)),
             flow("Pages in the pool".into(), Content::Strips(strips), pool).on_new_row(),
         ],
-        callout: pool.and_then(|pool| callout(pool, tally)),
         key_moment: pool.is_some_and(|pool| !stages[3].1.is_empty() && !pool.runtime.is_deadlocked()),
         ..Scene::default()
     }
@@ -70,25 +69,21 @@ fn position(page: Job) -> (u32, u32) {
     (2 * ((page - first) * width + width / 2), row)
 }
 
-fn callout(pool: &Pool, tally: &Tally) -> Option<Callout> {
-    let (title, text) = if pool.runtime.is_deadlocked() {
-        (
-            "Deadlock: each side waits for the other.",
-            "The coordinator waits for room in the frontier. The workers wait to report to it.",
-        )
+pub(super) fn callout(pool: &Pool, tally: &Tally) -> Option<Finding> {
+    let (id, title, text) = if pool.runtime.is_deadlocked() {
+        let text = "The coordinator waits for room in the frontier. The workers wait to report to it.";
+        ("deadlock", "Deadlock: each side waits for the other.", text)
     } else if pool.is_stopped() {
         return Some(shutdown_callout(pool, ROOT));
     } else if tally.metrics.dropped > 0 {
-        (
-            "Pages are marked as seen, then dropped.",
-            "The frontier was full. Later links skip these hollow pages, so nobody fetches them.",
-        )
+        let text = "The frontier was full. Later links skip these hollow pages, so nobody fetches them.";
+        ("pages-dropped", "Pages are marked as seen, then dropped.", text)
     } else if pool.is_finished() {
-        ("The crawl is complete.", "The seen set kept any page from being fetched twice.")
+        ("crawl-complete", "The crawl is complete.", "The seen set kept any page from being fetched twice.")
     } else if !pool.coordinator.held.is_empty() {
-        ("The frontier is full.", "New links wait at the coordinator until there is room.")
+        ("frontier-full", "The frontier is full.", "New links wait at the coordinator until there is room.")
     } else {
         return None;
     };
-    Some(Callout::new(ROOT, title, text))
+    Some(Finding::at(ROOT, id, title, text))
 }

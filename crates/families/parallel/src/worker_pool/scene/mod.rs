@@ -75,11 +75,13 @@ fn flow(title: String, content: Content, pool: Option<&Pool>) -> BoardPart {
         .button(Button::new("Rerun", Press::new(RERUN, "Start over with this pool size")))
 }
 
-fn shutdown_callout(pool: &Pool, target: Target) -> Callout {
+fn shutdown_callout(pool: &Pool, target: Target) -> Finding {
     if pool.is_finished() {
-        Callout::new(target, "The pool has shut down gracefully.", "Every job that was in the queue has been finished.")
+        let text = "Every job that was in the queue has been finished.";
+        Finding::at(target, "shut-down", "The pool has shut down gracefully.", text)
     } else {
-        Callout::new(target, "The queue is closed.", "No new job gets in. The workers drain the queue, then exit.")
+        let text = "No new job gets in. The workers drain the queue, then exit.";
+        Finding::at(target, "queue-closed", "The queue is closed.", text)
     }
 }
 
@@ -109,7 +111,7 @@ impl SceneModel<PoolLab> for PoolScene {
         let scene = if config.is_crawl() {
             crawl::scene(pool, config, tally)
         } else {
-            steady::scene(pool, config, tally, &self.measurements)
+            steady::scene(pool, config, &self.measurements)
         };
         let has_failed = tally.metrics.dropped > 0 || pool.is_some_and(|pool| pool.runtime.is_deadlocked());
         Scene {
@@ -120,6 +122,15 @@ impl SceneModel<PoolLab> for PoolScene {
                 Control::switch("scenario", "Scenario"),
             ],
             ..scene
+        }
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, PoolLab>) -> Option<Finding> {
+        let pool = world.node(PROCESS)?;
+        if world.config().is_crawl() {
+            crawl::callout(pool, &oracle.tally)
+        } else {
+            steady::callout(pool, world.config(), &oracle.tally, &self.measurements)
         }
     }
 

@@ -99,7 +99,7 @@ fn graph(pool: Option<&Pool>, workers: &[(usize, Worker)]) -> Graph {
     graph
 }
 
-pub(super) fn scene(pool: Option<&Pool>, config: &Config, tally: &Tally, measurements: &Measurements) -> Scene {
+pub(super) fn scene(pool: Option<&Pool>, config: &Config, measurements: &Measurements) -> Scene {
     let workers = pool.map(running_workers).unwrap_or_default();
     let busy = workers.iter().filter(|(_, it)| matches!(it, Worker::Fetching(_) | Worker::Storing(_))).count();
     let waiting = workers.iter().filter(|(_, it)| matches!(it, Worker::Waiting(..))).count();
@@ -109,31 +109,29 @@ pub(super) fn scene(pool: Option<&Pool>, config: &Config, tally: &Tally, measure
     Scene {
         board: [part].into_iter().chain(measurements.curves(config)).collect(),
         lesson: Some(Lesson::Part(0)),
-        callout: pool.and_then(|pool| callout(pool, config, tally, measurements)),
         ..Scene::default()
     }
 }
 
-fn callout(pool: &Pool, config: &Config, tally: &Tally, measurements: &Measurements) -> Option<Callout> {
+pub(super) fn callout(pool: &Pool, config: &Config, tally: &Tally, measurements: &Measurements) -> Option<Finding> {
     if pool.is_stopped() {
         return Some(shutdown_callout(pool, QUEUE));
     }
     // The smallest pool that keeps the store busy.
     let knee = (config.fetch_us + config.store_us).div_ceil(config.store_us.max(1));
     let (size, is_saturated) = (pool.size as u64, tally.is_store_saturated(config));
-    let (title, text) = if size > knee && is_saturated && !measurements.points.contains_key(&size) {
-        ("Workers line up at the store.", "It is already saturated. Will the throughput still rise?".to_owned())
+    let (id, title, text) = if size > knee && is_saturated && !measurements.points.contains_key(&size) {
+        ("store-queue", "Workers line up at the store.", "It is already saturated. Will the throughput still rise?")
     } else if size > knee && is_saturated {
-        (
-            "More workers only wait longer.",
-            "The store is already saturated. Each extra worker adds latency, not throughput.".to_owned(),
-        )
+        let text = "The store is already saturated. Each extra worker adds latency, not throughput.";
+        ("pool-too-large", "More workers only wait longer.", text)
     } else if !measurements.is_settled() || measurements.points.len() < 2 {
         return None;
     } else if is_saturated {
-        ("This pool just saturates the store.", "It has the full throughput, and hardly anyone waits.".to_owned())
+        let text = "It has the full throughput, and hardly anyone waits.";
+        ("store-saturated", "This pool just saturates the store.", text)
     } else {
-        ("The store has idle time.", "Nobody waits for it, so another worker adds throughput.".to_owned())
+        ("store-idle", "The store has idle time.", "Nobody waits for it, so another worker adds throughput.")
     };
-    Some(Callout::new(STORE, title, text))
+    Some(Finding::at(STORE, id, title, text))
 }

@@ -2,7 +2,7 @@
 
 use session::{BoardEffect, Run, Session};
 use testkit::Scenario;
-use testkit::scene::{callout_title, check, headline_values, save, scene, still};
+use testkit::scene::{callout_id, check, headline_values, save, scene, still};
 
 use super::*;
 use crate::worker_pool::ENTRY;
@@ -20,7 +20,7 @@ fn dots(session: &Session, part: usize) -> Vec<(u64, u64)> {
 fn each_pool_size_leaves_a_dot_on_both_curves() {
     let session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "More workers only wait longer.");
+    assert_eq!(callout_id(&session), "pool-too-large");
     assert_eq!(headline_values(&session), ["20/s", "1.4 s"]);
     assert_eq!(dots(&session, 1), [(2, 5_714), (4, 11_428), (7, 20_000), (14, 20_000), (28, 20_000)]);
     assert_eq!(dots(&session, 2), [(2, 350), (4, 350), (7, 350), (14, 700), (28, 1_400)]);
@@ -38,7 +38,7 @@ fn a_smaller_pool_is_measured_once_the_line_is_gone() {
     let session = opening().set("workers=28").at_ms(4_000, cmd::set(Config::WORKERS, 3)).session_at_ms(7_000);
     assert_eq!(dots(&session, 2), [(3, 350), (28, 1_400)]);
     assert_eq!(headline_values(&session)[1], "350 ms");
-    assert_eq!(callout_title(&session), "The store has idle time.");
+    assert_eq!(callout_id(&session), "store-idle");
 }
 
 #[test]
@@ -53,18 +53,18 @@ fn the_buttons_stop_and_rerun_the_pool() {
 
 #[test]
 fn each_situation_is_explained_in_a_layout_without_faults() {
-    for (name, scenario, time_ms, title) in [
+    for (name, scenario, time_ms, id) in [
         ("opening", opening(), 4_000, ""),
         ("smallest", opening().set("workers=1 frontier=0 store-ms=0"), 1_000, ""),
-        ("largest", opening().set("workers=64 frontier=1000"), 7_000, "More workers only wait longer."),
-        ("stopped", opening().at_ms(500, cmd::request(PROCESS, Op::Stop)), 2_000, "The pool has shut down gracefully."),
-        ("crawl", opening().set("scenario=crawl workers=4"), 2_500, "The frontier is full."),
-        ("dropped", opening().variant("mark-before-enqueue"), 4_000, "Pages are marked as seen, then dropped."),
-        ("deadlock", opening().variant("blocks-on-frontier"), 3_000, "Deadlock: each side waits for the other."),
+        ("largest", opening().set("workers=64 frontier=1000"), 7_000, "pool-too-large"),
+        ("stopped", opening().at_ms(500, cmd::request(PROCESS, Op::Stop)), 2_000, "shut-down"),
+        ("crawl", opening().set("scenario=crawl workers=4"), 2_500, "frontier-full"),
+        ("dropped", opening().variant("mark-before-enqueue"), 4_000, "pages-dropped"),
+        ("deadlock", opening().variant("blocks-on-frontier"), 3_000, "deadlock"),
     ] {
         let session = scenario.session_at_ms(time_ms);
         save(&session, name);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
         check(&mut scenario.session_at_ms(0), time_ms * 1_000);
     }
 }
