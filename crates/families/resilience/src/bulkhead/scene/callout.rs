@@ -9,25 +9,15 @@ use crate::bulkhead::oracle::BulkheadOracle;
 use crate::bulkhead::{CALLER, Config, Kind, Node, Note};
 use crate::services::Service;
 
-/// The time of the latest event of some type.
-#[derive(Clone, Copy, Default)]
-struct Latest(Option<u64>);
-
-impl Latest {
-    fn is_within(self, span_us: u64, now_us: u64) -> bool {
-        self.0.is_some_and(|at_us| now_us < at_us + span_us)
-    }
-}
-
 /// The latest events of one kind of calls.
 #[derive(Clone, Copy, Default)]
 struct History {
-    succeeded: Latest,
+    succeeded: LastSeen,
     /// Any outcome other than success.
-    failed: Latest,
-    rejected: Latest,
+    failed: LastSeen,
+    rejected: LastSeen,
     /// A call was queued although its kind had less than its share of the threads.
-    starved: Latest,
+    starved: LastSeen,
 }
 
 #[derive(Clone, Default)]
@@ -35,15 +25,15 @@ pub(super) struct Incidents {
     /// By kind.
     kinds: [History; 5],
     /// The latest rejection or starved call.
-    trouble: Latest,
+    trouble: LastSeen,
     /// The first such event after a calm period.
-    onset: Latest,
+    onset: LastSeen,
     is_shared: bool,
 }
 
 impl Incidents {
     pub fn observe(&mut self, record: &Record<Node>, config: &Config, oracle: &BulkheadOracle) {
-        let now = Latest(Some(record.time_us));
+        let now_us = record.time_us;
         if config.is_shared() != self.is_shared {
             // The incidents were those of other pools.
             *self = Self { is_shared: config.is_shared(), ..Self::default() };
@@ -53,24 +43,25 @@ impl Incidents {
         for note in record.notes() {
             let Note::Ended { call, outcome } = *note else { continue };
             let history = &mut self.kinds[call.kind as usize];
-            *(if outcome == Outcome::Succeeded { &mut history.succeeded } else { &mut history.failed }) = now;
+            let ended = if outcome == Outcome::Succeeded { &mut history.succeeded } else { &mut history.failed };
+            ended.mark(now_us);
             if outcome == Outcome::Rejected {
-                history.rejected = now;
+                history.rejected.mark(now_us);
                 is_trouble = true;
             }
         }
         for &kind in config.kinds() {
             let account = oracle.account(kind);
             if self.is_shared && account.waiting > 0 && account.busy < config.capacity(kind).workers {
-                self.kinds[kind as usize].starved = now;
+                self.kinds[kind as usize].starved.mark(now_us);
                 is_trouble = true;
             }
         }
         if is_trouble {
-            if !self.trouble.is_within(2 * PACE.callout_us, record.time_us) {
-                self.onset = now;
+            if !self.trouble.is_within(2 * PACE.callout_us, now_us) {
+                self.onset.mark(now_us);
             }
-            self.trouble = now;
+            self.trouble.mark(now_us);
         }
     }
 
@@ -78,24 +69,24 @@ impl Incidents {
         self.onset.is_within(PACE.key_moment_us, now_us)
     }
 
-    pub fn explain(&self, world: &World<Node>, oracle: &BulkheadOracle) -> Option<Callout> {
+    pub fn explain(&self, world: &World<Node>, oracle: &BulkheadOracle) -> Option<Finding> {
         let config = &applied_config(world);
         let Some(caller) = world.node(CALLER).and_then(Node::caller) else {
             let text = "All pools live in one process, so bulkheads are no help against a crash.";
-            return Some(Callout::new(Target::Node(CALLER.index()), "Checkout is down.", text));
+            return Some(Finding::at(CALLER, "caller-down", "Checkout is down.", text));
         };
-        let at = |kind, title: String, text: String| Some(Callout::new(pools::target(kind, config), title, text));
-        let is_recent = |latest: Latest| latest.is_within(PACE.callout_us, world.time_us());
+        let is_recent = |latest: LastSeen| latest.is_within(PACE.callout_us, world.time_us());
         let find = |test: &dyn Fn(&History) -> bool| {
             config.kinds().iter().copied().find(|&kind| test(&self.kinds[kind as usize]))
         };
         if caller.calls.values().any(|pooled| pooled.abandoned) {
             let text = "Its client has given up, but it still holds a thread or a queue slot.";
-            return Some(Callout::new(Target::Node(CALLER.index()), "A timed-out call is still in the pool.", text));
+            return Some(Finding::at(CALLER, "abandoned-call", "A timed-out call is still in the pool.", text));
         }
         if let Some(kind) = find(&|history| is_recent(history.starved)) {
             let text = format!("{} calls had to wait, because no thread is reserved for them.", pool_name(kind));
-            return at(kind, "The shared pool ran out of threads.".into(), text);
+            let title = "The shared pool ran out of threads.";
+            return Some(Finding::at(pools::target(kind, config), "pool-starved", title, text));
         }
         if let Some(kind) = find(&|history| is_recent(history.rejected)) {
             let text = match find(&|history| is_recent(history.succeeded) && !is_recent(history.failed)) {
@@ -104,12 +95,17 @@ impl Incidents {
                 }
                 _ => "Calls that did not fit were rejected at once. This is load shedding.".into(),
             };
-            let name = if config.is_shared() { "shared" } else { pool_name(kind) };
-            return at(kind, format!("The {name} pool filled up."), text);
+            let pool = pools::target(kind, config);
+            return Some(if config.is_shared() {
+                Finding::at(pool, "shared-pool-full", "The shared pool filled up.", text)
+            } else {
+                Finding::at(pool, "pool-full", format!("The {} pool filled up.", pool_name(kind)), text)
+                    .keyed(kind as u64)
+            });
         }
         let is_slow = |kind: Kind| matches!(world.node(kind.service()), Some(Node::Service(Service::Slow(1..))));
         let kind = config.kinds().iter().copied().find(|&kind| is_slow(kind) && oracle.account(kind).busy > 0)?;
         let text = "Each call blocks a Checkout thread until it gets a reply or times out.";
-        Some(Callout::new(Target::Node(kind.service().index()), "A slow dependency ties up threads.", text))
+        Some(Finding::at(kind.service(), "slow-dependency", "A slow dependency ties up threads.", text))
     }
 }

@@ -76,7 +76,6 @@ impl SceneModel<BulkheadLab> for BulkheadScene {
             cards: vec![Card { chars: 19, rows, pools, ..Card::new(CALLER.index(), CALLER_TIER).role("caller") }],
             board: vec![self.threads.board(world)],
             lesson: Some(Lesson::Part(0)),
-            callout: self.incidents.explain(world, oracle),
             headlines: self.requests.headlines(context),
             controls: if config.scenario == Scenario::Steady { vec![INTERVAL, threads] } else { vec![TRAFFIC] },
             key_moment: self.incidents.has_just_begun(now_us),
@@ -96,6 +95,10 @@ impl SceneModel<BulkheadLab> for BulkheadScene {
             scene.wires.push(Wire::new(client.index(), CALLER.index()));
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, BulkheadLab>) -> Option<Finding> {
+        self.incidents.explain(world, oracle)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -13,7 +13,7 @@ use crate::services::Service;
 /// A shorter queue for the lock comes and goes too quickly to be explained.
 const LOCK_QUEUE_MIN: usize = 2;
 
-pub(super) fn explain(breakers: &Breakers, world: &World<Node>) -> Option<Callout> {
+pub(super) fn explain(breakers: &Breakers, world: &World<Node>) -> Option<Finding> {
     let is_current = |it: &&Transition| it.to != Phase::Closed || world.time_us() < it.time_us + PACE.callout_us;
     match breakers.transitions().filter(is_current).max_by_key(|transition| transition.time_us) {
         Some(transition) if world.config().breaker => Some(explain_transition(transition, world)),
@@ -21,40 +21,44 @@ pub(super) fn explain(breakers: &Breakers, world: &World<Node>) -> Option<Callou
     }
 }
 
-fn explain_transition(transition: &Transition, world: &World<Node>) -> Callout {
+fn explain_transition(transition: &Transition, world: &World<Node>) -> Finding {
     let (config, service) = (world.config(), transition.service);
     let name = service_name(service);
-    let (title, text): (String, String) = match (transition.from, transition.to) {
+    let (id, title, text): (_, String, String) = match (transition.from, transition.to) {
         (Phase::HalfOpen, Phase::Open) => {
-            ("A probe failed, so the breaker reopened.".into(), while_open(service, world))
+            ("reopened", "A probe failed, so the breaker reopened.".into(), while_open(service, world))
         }
         (_, Phase::Open) if config.opens_on == OpensOn::FailureRate => {
-            ("The failure rate opened the breaker.".into(), while_open(service, world))
+            ("opened-by-rate", "The failure rate opened the breaker.".into(), while_open(service, world))
         }
         (_, Phase::Open) if config.failures == 1 => {
-            ("One failure opened the breaker.".into(), while_open(service, world))
+            ("opened", "One failure opened the breaker.".into(), while_open(service, world))
         }
         (_, Phase::Open) => {
-            (format!("{} failures in a row opened the breaker.", config.failures), while_open(service, world))
+            ("opened", format!("{} failures in a row opened the breaker.", config.failures), while_open(service, world))
         }
         (_, Phase::HalfOpen) if transition.calls > config.probes => (
+            "excess-probes",
             "Too many probes are getting through.".into(),
             format!("The breaker limits successes, not calls, so {name} gets the full load again."),
         ),
         (_, Phase::HalfOpen) => (
+            "half-open",
             "The breaker is half-open.".into(),
             format!("It probes {name} with real calls. One failure opens it again."),
         ),
         (Phase::Open, Phase::Closed) => (
+            "closed-by-late-reply",
             "A late reply closed the breaker.".into(),
             format!("That call began before the breaker opened. It says nothing about {name} now."),
         ),
         (_, Phase::Closed) => (
+            "closed",
             "Every probe succeeded.".into(),
             format!("The breaker has closed, and lets calls to {name} through again."),
         ),
     };
-    Callout::new(Target::Link(CALLER.index(), service.index()), title, text)
+    Finding::at(Target::Link(CALLER.index(), service.index()), id, title, text)
 }
 
 /// Describes the effect of a breaker that `service` has opened.
@@ -71,27 +75,21 @@ fn while_open(service: NodeId, world: &World<Node>) -> String {
     }
 }
 
-fn explain_lock_queue(world: &World<Node>) -> Option<Callout> {
+fn explain_lock_queue(world: &World<Node>) -> Option<Finding> {
     let caller = world.node(CALLER)?.caller()?;
     caller.circuits.iter().any(|circuit| circuit.waiting.len() >= LOCK_QUEUE_MIN).then(|| {
-        Callout::new(
-            Target::Shelf(CALLER.index()),
-            "Calls are queuing for the breaker’s lock.",
-            "Each call keeps the lock until it ends, so calls run one at a time.",
-        )
+        let text = "Each call keeps the lock until it ends, so calls run one at a time.";
+        Finding::at(Target::Shelf(CALLER.index()), "lock-queue", "Calls are queuing for the breaker’s lock.", text)
     })
 }
 
-fn explain_missing_breaker(world: &World<Node>) -> Option<Callout> {
+fn explain_missing_breaker(world: &World<Node>) -> Option<Finding> {
     let config = world.config();
     if config.breaker || !world.is_up(CALLER) {
         return None;
     }
     let is_hanging = |service| world.node(service).and_then(Node::service).is_some_and(|&mode| hangs(mode, config));
     let service = SERVICES.into_iter().find(|&service| is_hanging(service))?;
-    Some(Callout::new(
-        Target::Node(service.index()),
-        "There is no breaker to stop the calls.",
-        format!("Each one waits for its timeout, and adds to the load on {}.", service_name(service)),
-    ))
+    let text = format!("Each one waits for its timeout, and adds to the load on {}.", service_name(service));
+    Some(Finding::at(service, "no-breaker", "There is no breaker to stop the calls.", text))
 }

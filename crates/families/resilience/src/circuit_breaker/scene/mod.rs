@@ -76,7 +76,6 @@ impl SceneModel<BreakerLab> for BreakerScene {
         let mut scene = Scene {
             cards: vec![cards::gateway(&oracle.stats, world, names)],
             shelves: cards::lock_queue(world).into_iter().collect(),
-            callout: callout::explain(&self.breakers, world),
             headlines: vec![self.calls_headline(world, ledger), self.wait_headline(world, ledger)],
             controls: vec![threshold, SWITCH],
             key_moment: self.breakers.is_switching(world),
@@ -97,6 +96,10 @@ impl SceneModel<BreakerLab> for BreakerScene {
             scene.wires.push(Wire::new(client.index(), CALLER.index()));
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, BreakerLab>) -> Option<Finding> {
+        callout::explain(&self.breakers, world)
     }
 
     fn states(&self, node: NodeId, context: LabContext<'_, BreakerLab>) -> States {

@@ -60,7 +60,7 @@ impl SceneModel<FailoverLab> for FailoverScene {
         self.loss.set(now_us, self.recently_lost(world).unwrap_or_else(|| self.writes.at_risk(oracle)));
 
         // A write that waits for an unavailable primary counts before it has timed out.
-        let is_unavailable = fault(world, oracle.head.primary).is_some() || world.is_paused(ROUTER);
+        let is_unavailable = find_fault(world, oracle.head.primary).is_some() || world.is_paused(ROUTER);
         let waiting_us = if is_unavailable { self.first_write_us } else { None };
         let since_us = oracle.downtime.since_us.or(waiting_us);
         if let Some(start_us) = since_us.or(self.down_since_us) {
@@ -83,7 +83,6 @@ impl SceneModel<FailoverLab> for FailoverScene {
     fn scene(&self, LabContext { world, oracle, .. }: LabContext<'_, FailoverLab>) -> Scene {
         let is_deciding = self.decided.is_within(PACE.key_moment_us, world.time_us());
         let mut scene = Scene {
-            callout: self.callout(world, oracle),
             headlines: vec![self.loss_headline(world, oracle), self.downtime_headline(world)],
             controls: CONTROLS.into(),
             key_moment: is_deciding && self.writes.at_risk(oracle) > 0,
@@ -105,6 +104,10 @@ impl SceneModel<FailoverLab> for FailoverScene {
         // The router stands between its clients, which keeps their wires short.
         scene.cards.insert((REGIONS.len() + 1).min(scene.cards.len()), cards::router(world, oracle.head));
         scene
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, FailoverLab>) -> Option<Finding> {
+        self.explain(world, oracle)
     }
 
     fn changing_role(&self, node: NodeId, context: LabContext<'_, FailoverLab>) -> Option<&'static str> {
@@ -225,15 +228,24 @@ fn is_recent(event_us: Option<u64>, world: &World<Node>) -> bool {
     event_us.is_some_and(|event_us| world.time_us() < event_us + NOTICE_US)
 }
 
-/// Describes the fault that keeps a region from serving the router's writes, if it has one.
-fn fault(world: &World<Node>, region: usize) -> Option<&'static str> {
+/// A fault that keeps a region from serving the router's writes.
+#[derive(Clone, Copy)]
+enum Fault {
+    Down,
+    Paused,
+    CutOff,
+    Failing,
+    Slow,
+}
+
+fn find_fault(world: &World<Node>, region: usize) -> Option<Fault> {
     let node = REGIONS[region];
     match world.node(node).and_then(Node::region).map(|region| region.mode) {
-        None => Some("is down"),
-        _ if world.is_paused(node) => Some("is paused"),
-        _ if !world.link_up(ROUTER, node) || !world.link_up(node, ROUTER) => Some("is cut off"),
-        Some(Service::Fails) => Some("is returning errors"),
-        Some(mode) if mode.extra_delay_us() >= world.config().deadline_us => Some("is too slow"),
+        None => Some(Fault::Down),
+        _ if world.is_paused(node) => Some(Fault::Paused),
+        _ if !world.link_up(ROUTER, node) || !world.link_up(node, ROUTER) => Some(Fault::CutOff),
+        Some(Service::Fails) => Some(Fault::Failing),
+        Some(mode) if mode.extra_delay_us() >= world.config().deadline_us => Some(Fault::Slow),
         Some(_) => None,
     }
 }

@@ -66,7 +66,7 @@ pub(super) fn explain(
     world: &World<Node>,
     oracle: &RetryOracle,
     window: Window,
-) -> Option<Callout> {
+) -> Option<Finding> {
     explain_double_payment(world, oracle)
         .or_else(|| explain_long_backoff(world, oracle))
         .or_else(|| explain_endless_retries(&model.news, world, oracle))
@@ -76,17 +76,14 @@ pub(super) fn explain(
         .or_else(|| explain_amplification(model.requests.peak()?))
 }
 
-fn at_database(title: impl Into<String>, text: &str) -> Callout {
-    Callout::new(Target::Node(SERVICE.index()), title, text)
-}
-
-fn explain_double_payment(world: &World<Node>, oracle: &RetryOracle) -> Option<Callout> {
+fn explain_double_payment(world: &World<Node>, oracle: &RetryOracle) -> Option<Finding> {
     let text = if world.config().bugs.retry_non_idempotent {
         "A timeout does not mean that a call failed. Retrying it needs an idempotency key."
     } else {
         "The network duplicated a call. An idempotency key would have caught it."
     };
-    is_within(PACE.callout_us, oracle.double_payment_us, world).then(|| at_database("A payment was made twice.", text))
+    is_within(PACE.callout_us, oracle.double_payment_us, world)
+        .then(|| Finding::at(SERVICE, "double-payment", "A payment was made twice.", text))
 }
 
 /// Whether a limit was broken while it was in force.
@@ -94,7 +91,7 @@ fn has_broken(limit: &Property, oracle: &RetryOracle) -> bool {
     oracle.board.evidence(limit).is_some() && oracle.board.suspension(limit).is_none()
 }
 
-fn explain_long_backoff(world: &World<Node>, oracle: &RetryOracle) -> Option<Callout> {
+fn explain_long_backoff(world: &World<Node>, oracle: &RetryOracle) -> Option<Finding> {
     let config = world.config();
     // A slow clock also stretches a timer beyond the cap.
     if !has_broken(&CAPPED, oracle) {
@@ -103,79 +100,67 @@ fn explain_long_backoff(world: &World<Node>, oracle: &RetryOracle) -> Option<Cal
     let oversleeps = |&node: &NodeId| {
         world.timers(node).any(|it| matches!(it.timer, Timer::Retry(_)) && it.due_us - it.set_us > config.cap_us())
     };
-    Some(Callout::new(
-        Target::Node(world.node_ids().find(oversleeps)?.index()),
-        "This backoff has outgrown the cap.",
-        "If the database recovers now, the call will sleep on for no reason.",
-    ))
+    let title = "This backoff has outgrown the cap.";
+    let text = "If the database recovers now, the call will sleep on for no reason.";
+    Some(Finding::at(world.node_ids().find(oversleeps)?, "backoff-over-cap", title, text))
 }
 
-fn explain_endless_retries(news: &News, world: &World<Node>, oracle: &RetryOracle) -> Option<Callout> {
+fn explain_endless_retries(news: &News, world: &World<Node>, oracle: &RetryOracle) -> Option<Finding> {
     let broke_limit = [BUDGET, TERMINATION].iter().any(|limit| has_broken(limit, oracle));
     (broke_limit && is_within(PACE.callout_us, news.retried_us, world)).then(|| {
-        at_database(
-            "Retries are ignoring their limits.",
-            "No attempt limit, deadline or budget stops them. A timed-out payment is not retried.",
-        )
+        let text = "No attempt limit, deadline or budget stops them. A timed-out payment is not retried.";
+        Finding::at(SERVICE, "endless-retries", "Retries are ignoring their limits.", text)
     })
 }
 
-fn explain_low_capacity(world: &World<Node>) -> Option<Callout> {
+fn explain_low_capacity(world: &World<Node>) -> Option<Finding> {
     (world.config().is_too_slow() && world.is_up(SERVICE)).then(|| {
-        at_database(
-            "The database is too slow for the timeout.",
-            "Even a call that does not queue times out, so shedding cannot help. Add capacity.",
-        )
+        let text = "Even a call that does not queue times out, so shedding cannot help. Add capacity.";
+        Finding::at(SERVICE, "database-too-slow", "The database is too slow for the timeout.", text)
     })
 }
 
-fn explain_overload(model: &RetryScene, world: &World<Node>, window: Window) -> Option<Callout> {
+fn explain_overload(model: &RetryScene, world: &World<Node>, window: Window) -> Option<Finding> {
     let (config, server) = (world.config(), world.node(SERVICE)?.server()?);
     if !server.is_overloaded(config) || config.shedding {
         return None;
     }
     let is_retrying = is_within(PACE.callout_us, model.news.retried_us, world);
-    let (title, text) = if server.mode != Service::Works || world.is_paused(SERVICE) {
-        (
-            "Calls time out before their turn.",
-            "They stay in the queue, so the database works for callers that have left.",
-        )
+    let (id, title, text) = if server.mode != Service::Works || world.is_paused(SERVICE) {
+        let text = "They stay in the queue, so the database works for callers that have left.";
+        ("queued-calls-expire", "Calls time out before their turn.", text)
     } else if !config.has_spare_capacity() {
-        (
-            "Requests alone use up the capacity.",
-            "The queue cannot drain, even without retries. Shed load or add capacity.",
-        )
+        let text = "The queue cannot drain, even without retries. Shed load or add capacity.";
+        ("no-spare-capacity", "Requests alone use up the capacity.", text)
     } else if model.exceeds_capacity(world, window) && is_retrying {
-        (
-            "The database is healthy, but overloaded.",
-            "Queued calls time out (red), and their retries refill the queue: a retry storm.",
-        )
+        let text = "Queued calls time out (red), and their retries refill the queue: a retry storm.";
+        ("retry-storm", "The database is healthy, but overloaded.", text)
     } else {
-        ("The database is working off its backlog.", "New calls will keep timing out until the queue is short again.")
+        let text = "New calls will keep timing out until the queue is short again.";
+        ("draining-backlog", "The database is working off its backlog.", text)
     };
-    Some(at_database(title, text))
+    Some(Finding::at(SERVICE, id, title, text))
 }
 
-fn explain_protection(news: &News, world: &World<Node>, oracle: &RetryOracle) -> Option<Callout> {
+fn explain_protection(news: &News, world: &World<Node>, oracle: &RetryOracle) -> Option<Finding> {
     let config = world.config();
     if config.shedding && world.is_up(SERVICE) && is_within(PACE.callout_us, news.shed_us, world) {
-        return Some(at_database(
-            "The database is shedding load.",
-            "It rejects excess calls at once, so its queue stays short.",
-        ));
+        let text = "It rejects excess calls at once, so its queue stays short.";
+        return Some(Finding::at(SERVICE, "load-shedding", "The database is shedding load.", text));
     }
     let (caller, spent_us) = news.spent?;
     let is_enforced = config.budget && !has_broken(&BUDGET, oracle);
     (is_enforced && world.is_up(caller) && is_within(PACE.callout_us, Some(spent_us), world)).then(|| {
-        Callout::new(
-            Target::Node(caller.index()),
+        Finding::at(
+            caller,
+            "budget-spent",
             "This retry budget ran out.",
             format!("It now earns only {} retries per 100 calls. Other failures are final.", config.budget_percent),
         )
     })
 }
 
-fn explain_amplification(peak: &Fanout) -> Option<Callout> {
+fn explain_amplification(peak: &Fanout) -> Option<Finding> {
     let calls = peak.calls_at(SERVICE);
     if calls < 2 {
         return None;
@@ -186,9 +171,15 @@ fn explain_amplification(peak: &Fanout) -> Option<Callout> {
         "Every retry is one more call for the database."
     };
     Some(match peak.outcome {
-        Some(Outcome::Failed) => at_database(format!("One request became {calls} calls."), text),
-        Some(_) if peak.is_multiplied() => at_database(format!("One request caused {calls} calls."), text),
-        None if peak.is_multiplied() => at_database("Retries multiply at every layer.", text),
-        _ => at_database("A call was retried.", text),
+        Some(Outcome::Failed) => {
+            Finding::at(SERVICE, "amplified-failure", format!("One request became {calls} calls."), text)
+        }
+        Some(_) if peak.is_multiplied() => {
+            Finding::at(SERVICE, "amplified", format!("One request caused {calls} calls."), text)
+        }
+        None if peak.is_multiplied() => {
+            Finding::at(SERVICE, "retries-multiply", "Retries multiply at every layer.", text)
+        }
+        _ => Finding::at(SERVICE, "retried", "A call was retried.", text),
     })
 }

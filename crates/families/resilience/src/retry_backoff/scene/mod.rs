@@ -82,7 +82,6 @@ impl SceneModel<RetryLab> for RetryScene {
         let peak = self.requests.peak();
         let mut scene = Scene {
             board: vec![tree::part(self, peak, config)],
-            callout: callout::explain(self, world, oracle, window),
             headlines: vec![self.load_headline(world, window), Self::success_headline(world, oracle, ledger)],
             controls: CONTROLS.into(),
             key_moment: callout::is_key_moment(self, world, oracle),
@@ -111,6 +110,15 @@ impl SceneModel<RetryLab> for RetryScene {
             }
         }
         scene
+    }
+
+    fn callout(&self, context: LabContext<'_, RetryLab>) -> Option<Finding> {
+        let LabContext { world, oracle, .. } = context;
+        match world.config().scenario {
+            Scenario::Row => row::callout(world, oracle),
+            _ if world.config().timeline => None,
+            _ => callout::explain(self, world, oracle, context.window()),
+        }
     }
 
     fn act(&self, id: u32, _: u64, _: LabContext<'_, RetryLab>) -> Reaction {

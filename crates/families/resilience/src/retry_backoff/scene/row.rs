@@ -13,32 +13,34 @@ const LABELED_MAX: u32 = 8;
 
 pub(super) fn scene(load: Headline, world: &World<Node>, oracle: &RetryOracle) -> Scene {
     let clients: Vec<_> = world.node_ids().filter(|&node| node != SERVICE).collect();
-    let writers = || clients.iter().filter_map(|&client| world.node(client)?.writer());
-    let done = writers().filter(|writer| writer.done).count();
+    let writers = clients.iter().filter_map(|&client| world.node(client)?.writer());
+    let done = writers.filter(|writer| writer.done).count();
     let value = format!("{done}/{}", clients.len());
-    let callout = if done == clients.len() {
-        let text = format!("Updates: {}. Writes sent for them: {}.", oracle.counts.succeeded, oracle.counts.calls);
-        Some(Callout::new(Target::Node(SERVICE.index()), "Every client has updated the row.", text))
-    } else {
-        writers().any(|writer| writer.conflicts > 0 && !writer.done).then(|| explain_conflicts(world.config().jitter))
-    };
     Scene {
         cards: clients.iter().map(|&node| client(node, world)).chain([database(world, oracle)]).collect(),
         wires: clients.iter().map(|client| Wire::new(client.index(), SERVICE.index())).collect(),
-        callout,
         headlines: vec![load, Headline::count("Clients done", Vec::new()).showing(value)],
         controls: vec![Control::switch("jitter", "Jitter")],
         ..Scene::default()
     }
 }
 
-fn explain_conflicts(jitter: Jitter) -> Callout {
-    let (title, text) = if jitter == Jitter::None {
-        ("Clients that collide retry together.", "Without jitter they back off for the same time, and collide again.")
+pub(super) fn callout(world: &World<Node>, oracle: &RetryOracle) -> Option<Finding> {
+    let writers = || world.node_ids().filter(|&node| node != SERVICE).map(|client| world.node(client)?.writer());
+    if writers().all(|writer| writer.is_some_and(|it| it.done)) {
+        let text = format!("Updates: {}. Writes sent for them: {}.", oracle.counts.succeeded, oracle.counts.calls);
+        return Some(Finding::at(SERVICE, "row-updated", "Every client has updated the row.", text));
+    }
+
+    let has_conflicts = writers().flatten().any(|writer| writer.conflicts > 0 && !writer.done);
+    let (id, title, text) = if world.config().jitter == Jitter::None {
+        let text = "Without jitter they back off for the same time, and collide again.";
+        ("retries-collide", "Clients that collide retry together.", text)
     } else {
-        ("Jitter spreads the retries out.", "Each client backs off for a random time, so fewer of them collide again.")
+        let text = "Each client backs off for a random time, so fewer of them collide again.";
+        ("retries-spread", "Jitter spreads the retries out.", text)
     };
-    Callout::new(Target::Node(SERVICE.index()), title, text)
+    has_conflicts.then(|| Finding::at(SERVICE, id, title, text))
 }
 
 fn client(client: NodeId, world: &World<Node>) -> Card {

@@ -58,7 +58,6 @@ impl SceneModel<PagesLab> for PagesScene {
         let mut scene = Scene {
             cards: vec![cards::server(requests, world)],
             shelves: vec![cards::thread_pool(world)],
-            callout: callout::explain(requests, world),
             headlines: vec![Requests::failure_headline(world, ledger), Requests::wait_headline(world, ledger)],
             controls: vec![BULKHEAD, BREAKER, if self.shows_budget { BUDGET } else { FALLBACK }],
             key_moment: requests.exhausted_us.is_some_and(|since_us| world.time_us() < since_us + PACE.key_moment_us),
@@ -82,6 +81,10 @@ impl SceneModel<PagesLab> for PagesScene {
             scene.wires.push(Wire::new(client.index(), SERVER.index()));
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, PagesLab>) -> Option<Finding> {
+        callout::explain(&self.requests, world)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

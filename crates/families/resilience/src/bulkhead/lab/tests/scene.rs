@@ -3,7 +3,7 @@
 use lab::prelude::Content;
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, headline_values, save, scene, step_until, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, scene, step_until, still};
 
 use super::*;
 
@@ -45,7 +45,7 @@ fn slow_shipping_fills_only_its_own_pool() {
 fn slow_shipping_starves_payments_in_a_shared_pool() {
     let session = opening().variant("shared-pool").at_ms(680, slow_shipping(SLOW_MS)).session_at_ms(1_930);
     save(&session, "shared");
-    assert_eq!(callout_title(&session), "The shared pool ran out of threads.");
+    assert_eq!(callout_id(&session), "pool-starved");
     assert!(scene(&session).headlines[0].warning);
     assert_eq!(scene(&session).controls[1].label, "Threads per service");
 }
@@ -70,7 +70,7 @@ fn splitting_the_pool_saves_the_payments() {
 #[test]
 fn calls_that_nobody_answers_count_as_bad() {
     let mut session = opening().at_ms(500, cmd::crash("n1")).session_at_ms(4_000);
-    assert_eq!(callout_title(&session), "Checkout is down.");
+    assert_eq!(callout_id(&session), "caller-down");
     assert_eq!(headline_values(&session), ["100 %", "100 %"]);
     assert_eq!(rows(&session), [""; 4]);
     check(&mut session, 4_100_000);
@@ -79,15 +79,12 @@ fn calls_that_nobody_answers_count_as_bad() {
 #[test]
 fn the_showcase_and_the_bug_runs_end_with_their_callouts() {
     assert_eq!(callout_title(&still(&ENTRY)), "The Shipping pool filled up.");
-    for (variant, title) in [
-        ("shared-pool", "The shared pool ran out of threads."),
-        ("zombie-work", "A timed-out call is still in the pool."),
-    ] {
+    for (variant, id) in [("shared-pool", "pool-starved"), ("zombie-work", "abandoned-call")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         session.seek(end_us);
         save(&session, variant);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
     }
 }
 

@@ -5,7 +5,7 @@ use lab::prelude::CallOutcome::{Failed, Ok, TimedOut, Waiting};
 use lab::prelude::{CallOutcome, Gate, GateState, Scene};
 use session::{Run, Session};
 use testkit::Scenario;
-use testkit::scene::{check, save};
+use testkit::scene::{callout_id, check, save, step_to_callout};
 
 use super::{BreakerLab, ENTRY, breaker, set_n2};
 use crate::services::Service;
@@ -47,16 +47,6 @@ fn labels(session: &Session) -> Vec<String> {
     session.stage().messages.into_iter().filter_map(|message| Some(message.label?.text)).collect()
 }
 
-/// Plays until a callout with this title appears.
-#[track_caller]
-fn play_to(session: &mut Session, title: &str) -> Scene {
-    let deadline_us = session.time_us() + 10_000_000;
-    while scene(session).callout.is_none_or(|callout| callout.title != title) {
-        assert!(session.step() && session.time_us() < deadline_us, "no callout says: {title}");
-    }
-    scene(session)
-}
-
 #[test]
 fn the_showcase_has_an_open_breaker_beside_a_closed_one() {
     let mut session = Run::of_showcase(&ENTRY).unwrap().open().unwrap();
@@ -75,7 +65,7 @@ fn a_hang_trips_the_breaker_within_ten_seconds_of_viewing() {
     for press_ms in (0..3_000).step_by(130) {
         let mut session = shop().at_ms(press_ms, set_n2(HANG)).session_at_ms(press_ms);
         assert!(!scene(&session).key_moment);
-        assert!(play_to(&mut session, "3 failures in a row opened the breaker.").key_moment);
+        assert!(step_to_callout(&mut session, "opened", 10_000_000).key_moment);
         assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.speed < 8e6);
     }
 }
@@ -87,7 +77,7 @@ fn the_wait_rises_with_a_hang_and_falls_once_calls_fail_fast() {
     let healthy = scene(&session);
     assert_eq!(healthy.headlines[0].value, "5/s");
     assert!((400..440).contains(&wait_ms(&healthy)), "four hops and the service time");
-    let tripped = play_to(&mut session, "3 failures in a row opened the breaker.");
+    let tripped = step_to_callout(&mut session, "opened", 10_000_000);
     assert!(wait_ms(&tripped) > 550 && tripped.headlines[1].warning);
     assert_eq!(tripped.headlines[0].value, "0");
     session.seek(session.time_us() + 400_000);
@@ -100,12 +90,12 @@ fn the_wait_rises_with_a_hang_and_falls_once_calls_fail_fast() {
 #[test]
 fn probes_reopen_the_breaker_until_the_service_is_repaired() {
     let mut session = shop().at_ms(1_000, set_n2(HANG)).at_ms(5_000, set_n2(Service::Works)).session_at_ms(0);
-    assert_eq!(gate(&play_to(&mut session, "The breaker is half-open."), PAYMENTS).state, GateState::HalfOpen);
+    assert_eq!(gate(&step_to_callout(&mut session, "half-open", 10_000_000), PAYMENTS).state, GateState::HalfOpen);
     session.seek(session.time_us() + 30_000);
     save(&session, "half-open");
     assert!(labels(&session).contains(&"probe".to_owned()));
-    play_to(&mut session, "A probe failed, so the breaker reopened.");
-    assert_eq!(gate(&play_to(&mut session, "Every probe succeeded."), PAYMENTS).text, "calls pass");
+    step_to_callout(&mut session, "reopened", 10_000_000);
+    assert_eq!(gate(&step_to_callout(&mut session, "closed", 10_000_000), PAYMENTS).text, "calls pass");
     session.seek(session.time_us() + 2_000_000);
     assert_eq!(scene(&session).callout, None);
 }
@@ -127,18 +117,18 @@ fn the_gateway_counts_the_twenty_calls_of_the_tour() {
 #[test]
 fn each_variant_has_a_callout_that_the_correct_breaker_never_gets() {
     let late = breaker().seed(20).at_ms(1_000, set_n2(Service::Slow(400))).at_ms(1_100, set_n2(Service::Fails));
-    for (variant, scenario, title) in [
-        ("late-result-counts", late, "A late reply closed the breaker."),
-        ("limits-by-successes", shop().at_ms(1_000, set_n2(HANG)), "Too many probes are getting through."),
-        ("lock-held-during-call", shop(), "Calls are queuing for the breaker’s lock."),
+    for (variant, scenario, id) in [
+        ("late-result-counts", late, "closed-by-late-reply"),
+        ("limits-by-successes", shop().at_ms(1_000, set_n2(HANG)), "excess-probes"),
+        ("lock-held-during-call", shop(), "lock-queue"),
     ] {
         let mut session = scenario.clone().variant(variant).session_at_ms(0);
-        play_to(&mut session, title);
+        step_to_callout(&mut session, id, 10_000_000);
         save(&session, variant);
         check(&mut scenario.clone().variant(variant).session_at_ms(0), 8_000_000);
         let mut correct = scenario.session_at_ms(0);
         while correct.step() && correct.time_us() < 8_000_000 {
-            assert!(scene(&correct).callout.is_none_or(|callout| callout.title != title));
+            assert_ne!(callout_id(&correct), id);
         }
     }
 }
@@ -199,7 +189,7 @@ fn the_switch_changes_the_gate_at_once_and_moves_nothing() {
             (gate(&off, PAYMENTS).state, gate(&off, PAYMENTS).title.as_str()),
             (GateState::Closed, "Breaker off")
         );
-        assert_eq!(off.callout.unwrap().title, "There is no breaker to stop the calls.");
+        assert_eq!(off.callout.unwrap().key.id, "no-breaker");
     }
     save(&session, "switched-off");
     session.seek(4_000_001);
@@ -214,7 +204,7 @@ fn the_gate_shows_the_window_fill_and_the_failure_rate() {
     assert_eq!(gate(&scene(&session), PAYMENTS).text, "sampling: 6 of 10");
     session.seek(2_300_000);
     assert_eq!(gate(&scene(&session), PAYMENTS).text, "50 % failed");
-    let tripped = play_to(&mut session, "The failure rate opened the breaker.");
+    let tripped = step_to_callout(&mut session, "opened-by-rate", 10_000_000);
     save(&session, "failure-rate");
     assert_eq!(gate(&tripped, SEARCH).text, "0 % failed");
     assert!(tripped.key_moment && tripped.controls[0].key == "failure-percent");

@@ -4,7 +4,7 @@ use lab::cmd;
 use lab::prelude::CellState;
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, still, values};
+use testkit::scene::{bug_run, callout_id, callout_title, card, check, headline_values, save, scene, still, values};
 
 use super::{ENTRY, FailoverLab, failover, set_n2};
 use crate::services::Service;
@@ -96,20 +96,18 @@ fn a_pause_of_the_primary_is_explained_with_an_added_client() {
 fn a_gray_failure_shows_downtime_without_a_bad_check() {
     let session = opening().set("deep-checks=off").at_ms(1_300, set_n2(Service::Fails)).session_at_ms(3_500);
     save(&session, "gray");
-    assert_eq!(callout_title(&session), "This is a gray failure.");
+    assert_eq!(callout_id(&session), "gray-failure");
     assert_eq!(values(&card(&session, "n1")), ["US East", "0/3"]);
     assert!(scene(&session).headlines[1].warning);
 }
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, title) in
-        [("flapping", "One bad check started a failover."), ("primary-eats-deadline", "Reads time out, too.")]
-    {
+    for (variant, id) in [("flapping", "hasty-failover"), ("primary-eats-deadline", "reads-starved")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         save(&session, variant);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
     }
 }
 

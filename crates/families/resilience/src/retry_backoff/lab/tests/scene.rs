@@ -4,7 +4,8 @@ use lab::cmd;
 use lab::prelude::{Bar, BarRow, CellState, Content};
 use session::{Run, Session};
 use testkit::scene::{
-    bug_run, callout_title, card, headline_values, message_labels, problems, save, scene, step_until, still, values,
+    bug_run, callout_id, callout_title, card, headline_values, message_labels, problems, save, scene, step_to_callout,
+    step_until, still, values,
 };
 
 use super::{ENTRY, fail_service, opening, retry, slowdown};
@@ -51,7 +52,7 @@ fn retries_multiply_within_ten_seconds_of_viewing() {
     for press_ms in [0, 530, 900, 1_290] {
         let mut session = opening().at_ms(press_ms, fail_service()).session_at_ms(press_ms);
         let limit_us = press_ms * 1_000 + (6e6 * ENTRY.info.speed) as u64;
-        assert!(step_until(&mut session, limit_us, |it| callout_title(it) == "Retries multiply at every layer."));
+        step_to_callout(&mut session, "retries-multiply", limit_us);
         assert!(step_until(&mut session, limit_us + 2_000_000, |it| scene(it).key_moment));
         assert_eq!(callout_title(&session), "One request became 27 calls.");
     }
@@ -63,7 +64,7 @@ fn the_gauges_drain_from_the_database_outward() {
     assert_eq!(gauges(&session), ["|||||||||| 10"; 3]);
     session.seek(2_000_000);
     save(&session, "budget");
-    assert_eq!(callout_title(&session), "This retry budget ran out.");
+    assert_eq!(callout_id(&session), "budget-spent");
     assert_eq!(gauges(&session), ["||||||||·· 8", "||········ 2", "|········· 1"]);
     assert_eq!(card(&session, "n2").status.unwrap().text, "Low retry budget");
 }
@@ -72,14 +73,14 @@ fn the_gauges_drain_from_the_database_outward() {
 fn a_storm_fills_the_queue_with_abandoned_calls_until_load_is_shed() {
     let mut session = slowdown().at_ms(7_000, cmd::set(Config::SHEDDING, true)).session_at_ms(6_900);
     save(&session, "storm");
-    assert_eq!(callout_title(&session), "The database is healthy, but overloaded.");
+    assert_eq!(callout_id(&session), "retry-storm");
     assert_eq!(headline_values(&session)[1], "0 %");
     let queue = scene(&session).shelves.pop().unwrap();
     assert!(queue.more > 0 && queue.cells.iter().all(|cell| cell.state == CellState::Lost));
     assert!(message_labels(&session).contains(&"too late".to_owned()));
     session.seek(8_000_000);
     save(&session, "shedding");
-    assert_eq!(callout_title(&session), "The database is shedding load.");
+    assert_eq!(callout_id(&session), "load-shedding");
     assert!(scene(&session).shelves.pop().unwrap().cells.len() <= 2);
 }
 
@@ -87,22 +88,22 @@ fn a_storm_fills_the_queue_with_abandoned_calls_until_load_is_shed() {
 fn shedding_gets_no_credit_when_every_call_times_out() {
     let mut session = retry().set("capacity=1 shedding=on").session_at_ms(0);
     assert_eq!(problems(&mut session, 4_000_000, 4), [""; 0]);
-    assert_eq!(callout_title(&session), "The database is too slow for the timeout.");
+    assert_eq!(callout_id(&session), "database-too-slow");
     assert_eq!(headline_values(&session)[1], "0 %");
 }
 
 #[test]
 fn each_bug_is_explained_at_the_end_of_its_run() {
-    for (variant, title) in [
-        ("uncapped", "This backoff has outgrown the cap."),
-        ("infinite-retries", "Retries are ignoring their limits."),
-        ("retry-non-idempotent", "A payment was made twice."),
-        ("unprotected", "The database is healthy, but overloaded."),
+    for (variant, id) in [
+        ("uncapped", "backoff-over-cap"),
+        ("infinite-retries", "endless-retries"),
+        ("retry-non-idempotent", "double-payment"),
+        ("unprotected", "retry-storm"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         let faults = problems(&mut session, end_us, 4);
         save(&session, variant);
-        assert_eq!((callout_title(&session).as_str(), faults), (title, vec![]));
+        assert_eq!((callout_id(&session), faults), (id, vec![]));
     }
 }
 
@@ -110,7 +111,7 @@ fn each_bug_is_explained_at_the_end_of_its_run() {
 fn the_callout_on_endless_retries_accounts_for_the_payments_that_give_up() {
     let session = retry().variant("infinite-retries").at_ms(300, fail_service()).session_at_ms(3_000);
     assert!(session.metrics()["failed"].as_u64().unwrap() > 0);
-    assert_eq!(callout_title(&session), "Retries are ignoring their limits.");
+    assert_eq!(callout_id(&session), "endless-retries");
     assert!(scene(&session).callout.unwrap().text.ends_with("A timed-out payment is not retried."));
 }
 
@@ -118,7 +119,7 @@ fn the_callout_on_endless_retries_accounts_for_the_payments_that_give_up() {
 fn the_row_scene_counts_the_clients_that_are_done() {
     let row = |jitter: &str| retry().set(&format!("scenario=row clients=50 jitter={jitter}")).session_at_ms(4_000);
     save(&row("none"), "row");
-    assert_eq!(callout_title(&row("none")), "Clients that collide retry together.");
+    assert_eq!(callout_id(&row("none")), "retries-collide");
     assert_eq!(callout_title(&row("full")), "Every client has updated the row.");
     assert_eq!(headline_values(&row("full"))[1], "50/50");
 }

@@ -4,12 +4,12 @@ use lab::cmd;
 use lab::prelude::{CallOutcome, CellState};
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, step_until, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, check, headline_values, save, scene, step_until, still, values,
+};
 
 use super::{Config, ENTRY, PagesLab, SLOW_REVIEWS, pages, set_n4};
 use crate::services::Service;
-
-const EXHAUSTED: &str = "The web server ran out of threads.";
 
 /// Returns the run that the page opens with, in which Reviews slows down after a second.
 fn slowdown() -> Scenario<PagesLab> {
@@ -34,7 +34,7 @@ fn the_opening_is_healthy_and_unprotected() {
 fn the_showcase_ends_with_a_full_pool() {
     let session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!((callout_title(&session).as_str(), free_threads(&session)), (EXHAUSTED, 0));
+    assert_eq!((callout_id(&session), free_threads(&session)), ("threads-exhausted", 0));
     assert_eq!(values(&card(&session, "n1")), ["8/8 busy", "Reviews"]);
 }
 
@@ -42,7 +42,7 @@ fn the_showcase_ends_with_a_full_pool() {
 fn the_pool_fills_within_ten_seconds_of_playback() {
     for press_ms in [0, 1_050, 1_150, 4_000] {
         let run = Scenario::<PagesLab>::opening(&ENTRY).at_ms(press_ms, set_n4(SLOW_REVIEWS));
-        assert_eq!(callout_title(&run.session_at_ms(press_ms + 2_200)), EXHAUSTED, "{press_ms}");
+        assert_eq!(callout_id(&run.session_at_ms(press_ms + 2_200)), "threads-exhausted", "{press_ms}");
     }
 }
 
@@ -50,7 +50,7 @@ fn the_pool_fills_within_ten_seconds_of_playback() {
 fn a_bulkhead_keeps_threads_free_and_a_breaker_frees_the_rest() {
     let capped = slowdown().set("bulkhead=on fallback=on").session_at_ms(2_800);
     save(&capped, "bulkhead");
-    assert_eq!(callout_title(&capped), "The bulkhead caps the waiting threads.");
+    assert_eq!(callout_id(&capped), "bulkhead-full");
     assert_eq!(headline_values(&capped)[0], "0 %");
     assert!(free_threads(&capped) > 0);
 
@@ -65,7 +65,7 @@ fn a_bulkhead_keeps_threads_free_and_a_breaker_frees_the_rest() {
 fn the_fallback_callout_ends_when_full_pages_return() {
     let run = pages().set("breaker=off bulkhead=off").at_ms(1_000, set_n4(Service::Fails));
     let mut session = run.at_ms(3_000, set_n4(Service::Works)).session_at_ms(2_990);
-    assert_eq!(callout_title(&session), "A fallback replaced a missing part.");
+    assert_eq!(callout_id(&session), "fallback");
     session.seek(3_700_000);
     assert_eq!(callout_title(&session), "");
 }
@@ -82,7 +82,7 @@ fn a_sample_of_the_pool_does_not_end_at_the_pool_limit() {
 fn playback_slows_only_at_the_first_rejection() {
     let mut session = slowdown().session_at_ms(1_000);
     assert!(step_until(&mut session, 3_200_000, |session| scene(session).key_moment));
-    assert_eq!(callout_title(&session), EXHAUSTED);
+    assert_eq!(callout_id(&session), "threads-exhausted");
     session.seek(session.time_us() + 250_000);
     assert!(!scene(&session).key_moment);
 }
@@ -115,12 +115,12 @@ fn lost_and_stuck_requests_count_as_failures() {
 
 #[test]
 fn each_bug_run_ends_with_its_explanation() {
-    for (variant, title) in [("no-timeout", EXHAUSTED), ("retry-storm", "Reviews is healthy, but buried in retries.")] {
+    for (variant, id) in [("no-timeout", "threads-exhausted"), ("retry-storm", "retry-storm")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, 1_000_000);
         session.seek(end_us);
         save(&session, variant);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
     }
 }
 
