@@ -61,7 +61,6 @@ impl SceneModel<CacheLab> for CacheScene {
             cards: vec![cards::cache(&self.reads, world), cards::database(self.written_key, world)],
             shelves: vec![cards::database_queue(world)],
             lesson: Some(Lesson::Row { node: CACHE.index(), row: cards::listed_keys(self.keys) - 1 }),
-            callout: self.incidents.explain(&self.reads, world),
             headlines: vec![self.reads.hit_rate(window), reads::slowest(ledger, window)],
             controls: CONTROLS.into(),
             key_moment: self.incidents.is_key_moment(world),
@@ -77,6 +76,10 @@ impl SceneModel<CacheLab> for CacheScene {
             scene.wires.push(Wire::new(CACHE.index(), DATABASE.index()));
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, CacheLab>) -> Option<Finding> {
+        self.incidents.explain(&self.reads, world)
     }
 
     fn states(&self, node: NodeId, context: LabContext<'_, CacheLab>) -> States {

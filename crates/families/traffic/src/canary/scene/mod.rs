@@ -88,7 +88,6 @@ impl SceneModel<CanaryLab> for CanaryScene {
             flow: Flow::Down,
             cards: vec![self.router_card(world.config())],
             board: vec![self.buckets.grid(self.plan, self.follows_buckets, oracle)],
-            callout: callout::explain(self, world, oracle),
             headlines: vec![
                 self.users_hurt.headline("Users hurt, of 1,000", now_us).warn_above(0),
                 ledger
@@ -112,6 +111,10 @@ impl SceneModel<CanaryLab> for CanaryScene {
             }
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, CanaryLab>) -> Option<Finding> {
+        callout::explain(self, world, oracle)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

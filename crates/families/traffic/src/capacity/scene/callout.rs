@@ -15,9 +15,9 @@ const STEEP_SERVICE_TIMES: u64 = 3;
 #[derive(Clone, Default)]
 pub(super) struct Symptoms {
     /// The last time that a full queue dropped a request.
-    dropped_us: Option<u64>,
+    dropped: LastSeen,
     /// The last time that a request had to wait although a worker was idle.
-    stranded_us: Option<u64>,
+    stranded: LastSeen,
     /// Whether the queue has not been empty since an overload.
     has_backlog: bool,
     /// The utilization at the previous step.
@@ -25,7 +25,7 @@ pub(super) struct Symptoms {
     /// Whether the load was raised, and the queue has not filled its shelf since.
     was_raised: bool,
     /// The time at which it then did.
-    filled_us: Option<u64>,
+    filled: LastSeen,
 }
 
 impl Symptoms {
@@ -33,52 +33,63 @@ impl Symptoms {
         if record.event.node() != Some(SERVER) && !matches!(record.event, Event::Command(_)) {
             return;
         }
-        let (load_ppm, waiting, now) = (theory::load_ppm(world.config()), waiting(world), Some(record.time_us));
+        let load_ppm = theory::load_ppm(world.config());
+        let waiting = waiting(world);
         if record.notes().any(|note| *note == Note::Rejected) {
-            self.dropped_us = now;
+            self.dropped.mark(record.time_us);
         }
         if waiting > 0 && stations(world).iter().any(|station| station.pool.is_empty()) {
-            self.stranded_us = now;
+            self.stranded.mark(record.time_us);
         }
         self.has_backlog = waiting > 0 && (self.has_backlog || load_ppm > FULL_PPM);
         self.was_raised |= self.load_ppm.replace(load_ppm).is_some_and(|before| before < load_ppm);
         if self.was_raised && waiting >= Shelf::CELLS_MAX {
-            (self.was_raised, self.filled_us) = (false, now);
+            self.was_raised = false;
+            self.filled.mark(record.time_us);
         }
     }
 
     pub fn is_key_moment(&self, world: &World<Node>) -> bool {
-        self.filled_us.is_some_and(|at_us| world.time_us() < at_us + PACE.key_moment_us)
+        self.filled.is_within(PACE.key_moment_us, world.time_us())
     }
 
-    pub fn explain(&self, sample: Sample, world: &World<Node>) -> Option<Callout> {
-        let (server, queue) = (Target::Node(SERVER.index()), Target::Shelf(SERVER.index()));
+    pub fn explain(&self, sample: Sample, world: &World<Node>) -> Option<Finding> {
+        let queue = Target::Shelf(SERVER.index());
         let load_ppm = theory::load_ppm(world.config());
-        let is_recent = |at_us: Option<u64>| at_us.is_some_and(|at_us| world.time_us() < at_us + PACE.callout_us);
-        let (target, title, text) = if !world.is_up(SERVER) {
-            (server, "The only server is down.", "Its queue is lost, and no other machine can take the requests.")
+        let is_recent = |seen: LastSeen| seen.is_within(PACE.callout_us, world.time_us());
+        Some(if !world.is_up(SERVER) {
+            let text = "Its queue is lost, and no other machine can take the requests.";
+            Finding::at(SERVER, "server-down", "The only server is down.", text)
         } else if world.is_paused(SERVER) {
-            (server, "The server is paused.", "Clients do not slow down, so their requests pile up until it resumes.")
+            let text = "Clients do not slow down, so their requests pile up until it resumes.";
+            Finding::at(SERVER, "server-paused", "The server is paused.", text)
         } else if sample.is_underreported() {
-            (server, "The reported latency is too low.", "The server times only the work, and leaves out the queue.")
-        } else if is_recent(self.dropped_us) {
-            (queue, "The queue hit its limit.", "The server dropped requests, and those will never be answered.")
+            let text = "The server times only the work, and leaves out the queue.";
+            Finding::at(SERVER, "latency-underreported", "The reported latency is too low.", text)
+        } else if is_recent(self.dropped) {
+            let text = "The server dropped requests, and those will never be answered.";
+            Finding::at(queue, "queue-full", "The queue hit its limit.", text)
         } else if (1..=CLIENTS).any(|client| !is_sending(world, NodeId(client))) {
-            (server, "Part of the load is missing.", "A client is stopped or cut off, so the dot overstates the load.")
+            let text = "A client is stopped or cut off, so the dot overstates the load.";
+            Finding::at(SERVER, "load-missing", "Part of the load is missing.", text)
         } else if (1..=CLIENTS).any(|client| !world.net().link_up(SERVER, NodeId(client))) {
-            (server, "Responses are being lost.", "The server does the work, but its link to a client is cut.")
+            let text = "The server does the work, but its link to a client is cut.";
+            Finding::at(SERVER, "responses-lost", "Responses are being lost.", text)
         } else if load_ppm > FULL_PPM {
-            (queue, "Overload: more work than capacity.", "Requests arrive faster than they leave, so the queue grows.")
+            let text = "Requests arrive faster than they leave, so the queue grows.";
+            Finding::at(queue, "overload", "Overload: more work than capacity.", text)
         } else if load_ppm == FULL_PPM {
-            (queue, "No headroom is left.", "At 100 % utilization, the server has no spare time to work off a burst.")
+            let text = "At 100 % utilization, the server has no spare time to work off a burst.";
+            Finding::at(queue, "no-headroom", "No headroom is left.", text)
         } else if self.has_backlog {
-            (queue, "The backlog outlasts the overload.", "Only spare capacity drains it. New requests wait behind it.")
-        } else if is_recent(self.stranded_us) {
-            (queue, "Separate queues waste capacity.", "A worker can sit idle while requests wait for another one.")
+            let text = "Only spare capacity drains it. New requests wait behind it.";
+            Finding::at(queue, "backlog", "The backlog outlasts the overload.", text)
+        } else if is_recent(self.stranded) {
+            let text = "A worker can sit idle while requests wait for another one.";
+            Finding::at(queue, "stranded-requests", "Separate queues waste capacity.", text)
         } else {
             return steep_curve(world);
-        };
-        Some(Callout::new(target, title, text))
+        })
     }
 }
 
@@ -87,7 +98,7 @@ fn is_sending(world: &World<Node>, client: NodeId) -> bool {
     world.is_up(client) && !world.is_paused(client) && world.net().link_up(client, SERVER)
 }
 
-fn steep_curve(world: &World<Node>) -> Option<Callout> {
+fn steep_curve(world: &World<Node>) -> Option<Finding> {
     let config = world.config();
     let wait_us = theory::wait_us(config)?;
     if wait_us < STEEP_SERVICE_TIMES * config.service_us {
@@ -96,5 +107,5 @@ fn steep_curve(world: &World<Node>) -> Option<Callout> {
     let percent = theory::load_ppm(config) / 10_000;
     let mean = duration(config.service_us + wait_us);
     let text = format!("At {percent} %, theory gives {mean} in the long run. A few seconds can be far from that.");
-    Some(Callout::new(Target::Board(Place::new(0, 0, 0)), "A little more load, much more latency.", text))
+    Some(Finding::at(Target::Board(Place::new(0, 0, 0)), "steep-curve", "A little more load, much more latency.", text))
 }

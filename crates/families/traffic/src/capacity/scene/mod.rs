@@ -98,7 +98,6 @@ impl SceneModel<CapacityLab> for CapacityScene {
             cards: vec![self.server_card(world, oracle)],
             shelves: vec![queue(world)],
             board: vec![self.curve.part(config)],
-            callout: self.symptoms.explain(self.curve.sample(), world),
             headlines: self.clients.headlines(&oracle.requests, world, ledger),
             controls: vec![load_slider(config), Control::slider("servers", "Workers", (1, 16), 1)],
             key_moment: self.symptoms.is_key_moment(world),
@@ -114,6 +113,10 @@ impl SceneModel<CapacityLab> for CapacityScene {
             scene.wires.push(Wire::new(id.index(), SERVER.index()));
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, CapacityLab>) -> Option<Finding> {
+        self.symptoms.explain(self.curve.sample(), world)
     }
 }
 

@@ -1,7 +1,9 @@
 //! Checks the scene at the key moments of whole runs.
 
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, step_until, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, check, headline_values, save, scene, step_until, still, values,
+};
 
 use super::*;
 use crate::capacity::{ENTRY, Op};
@@ -46,7 +48,7 @@ fn the_dot_follows_the_load_at_once_and_leaves_a_measurement_behind() {
 fn the_showcase_ends_with_a_long_queue_on_the_steep_part() {
     let mut session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "A little more load, much more latency.");
+    assert_eq!(callout_id(&session), "steep-curve");
     assert!(scene(&session).shelves[0].cells.len() >= 8);
     let measured = curve(&session).series.remove(1).points;
     assert!(matches!(measured[..], [(700_000, ..45_000), (900_000, 65_000..)]), "{measured:?}");
@@ -68,10 +70,10 @@ fn an_overload_leaves_a_backlog() {
     session.seek(2_400_000);
     save(&session, "overload");
     assert_eq!(dot(&session), "150 %: overload");
-    assert_eq!(callout_title(&session), "Overload: more work than capacity.");
+    assert_eq!(callout_id(&session), "overload");
     assert!(!scene(&session).key_moment && scene(&session).headlines.iter().all(|headline| headline.warning));
     session.seek(2_600_000);
-    assert_eq!(callout_title(&session), "The backlog outlasts the overload.");
+    assert_eq!(callout_id(&session), "backlog");
     check(&mut session, 8_000_000);
     assert_eq!(callout_title(&session), "");
 }
@@ -80,7 +82,7 @@ fn an_overload_leaves_a_backlog() {
 fn lost_requests_raise_the_latency_until_the_server_has_recovered() {
     let mut session = opening().at_ms(1_000, cmd::crash("n1")).at_ms(4_000, cmd::restart("n1")).session_at_ms(3_900);
     save(&session, "crash");
-    assert_eq!(callout_title(&session), "The only server is down.");
+    assert_eq!(callout_id(&session), "server-down");
     assert!(latency_us(&session) > 1_000_000);
     check(&mut session, 9_000_000);
     assert!(latency_us(&session) < 100_000);
@@ -91,7 +93,7 @@ fn lost_requests_raise_the_latency_until_the_server_has_recovered() {
 fn a_late_clock_marks_the_reported_latency_as_wrong() {
     let (mut session, end_us) = bug_run(&ENTRY, "late-clock");
     check(&mut session, end_us);
-    assert_eq!(callout_title(&session), "The reported latency is too low.");
+    assert_eq!(callout_id(&session), "latency-underreported");
     let session = opening().variant("late-clock").set("arrivals-per-s=90").session_at_ms(8_000);
     save(&session, "late-clock");
     let server = card(&session, "n1");
@@ -105,7 +107,7 @@ fn own_queues_show_requests_waiting_beside_an_idle_worker() {
         let settings = format!("servers={workers} arrivals-per-s={rate}");
         let mut session = opening().variant("own-queues").set(&settings).session_at_ms(1_000);
         save(&session, &format!("own-queues-{workers}"));
-        assert_eq!(callout_title(&session), "Separate queues waste capacity.");
+        assert_eq!(callout_id(&session), "stranded-requests");
         check(&mut session, 1_200_000);
     }
 }
@@ -120,12 +122,12 @@ fn without_a_formula_the_dot_is_the_measurement() {
 
 #[test]
 fn faults_have_their_own_callouts() {
-    let title = |scenario: Scenario<CapacityLab>| callout_title(&scenario.session_at_ms(200));
-    assert_eq!(title(opening().at_ms(100, cmd::pause("n1"))), "The server is paused.");
-    assert_eq!(title(opening().at_ms(100, cmd::crash("c2"))), "Part of the load is missing.");
-    assert_eq!(title(opening().at_ms(100, cmd::cut("n1", "c2").one_way())), "Responses are being lost.");
+    let id = |scenario: Scenario<CapacityLab>| callout_id(&scenario.session_at_ms(200));
+    assert_eq!(id(opening().at_ms(100, cmd::pause("n1"))), "server-paused");
+    assert_eq!(id(opening().at_ms(100, cmd::crash("c2"))), "load-missing");
+    assert_eq!(id(opening().at_ms(100, cmd::cut("n1", "c2").one_way())), "responses-lost");
     let bursts = (0..11).map(|_| cmd::request("c1", Op::Burst(1_000)).at_ms(100));
-    assert_eq!(title(opening().commands(bursts)), "The queue hit its limit.");
+    assert_eq!(id(opening().commands(bursts)), "queue-full");
 }
 
 #[test]
@@ -134,7 +136,7 @@ fn nodes_can_be_added_and_removed() {
         [cmd::add_node("n2").at_ms(100), cmd::remove_node("c1").at_ms(200), cmd::remove_node("n1").at_ms(400)];
     let mut session = opening().commands(commands).session_at_ms(0);
     check(&mut session, 300_000);
-    assert_eq!(callout_title(&session), "Part of the load is missing.");
+    assert_eq!(callout_id(&session), "load-missing");
     check(&mut session, 600_000);
 }
 

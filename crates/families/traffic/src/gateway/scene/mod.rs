@@ -77,7 +77,6 @@ impl SceneModel<GatewayLab> for GatewayScene {
         let mut scene = Scene {
             cards: vec![gateway_card(oracle, now_us - self.last_step_us, world)],
             board: vec![page::tiles(self.page.as_ref(), world.config().parts, now_us)],
-            callout: self.callout(world),
             headlines: self.headlines(world, oracle),
             controls: CONTROLS.into(),
             key_moment: late_us.is_some_and(|late_us| (late_us..late_us + PACE.key_moment_us).contains(&now_us)),
@@ -93,6 +92,19 @@ impl SceneModel<GatewayLab> for GatewayScene {
             scene.wires.push(Wire::new(node.index(), GATEWAY.index()));
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, GatewayLab>) -> Option<Finding> {
+        let now_us = world.time_us();
+        if !world.is_up(GATEWAY) {
+            let text = "Pages in progress are lost, and requests get no answer.";
+            Some(Finding::at(GATEWAY, "gateway-down", "The gateway is down.", text))
+        } else if world.is_paused(GATEWAY) {
+            let text = "Requests and replies pile up until it resumes.";
+            Some(Finding::at(GATEWAY, "gateway-paused", "The gateway is paused.", text))
+        } else {
+            self.page.as_ref().filter(|page| is_notable(page, now_us)).map(|page| page::explain(page, now_us))
+        }
     }
 
     /// Labels pages, and for the page on the stage its hedges and one call per service.
@@ -157,21 +169,6 @@ impl GatewayScene {
         };
         if let Some(next) = next {
             self.page = Some(next.clone());
-        }
-    }
-
-    fn callout(&self, world: &World<Node>) -> Option<Callout> {
-        let (gateway, now_us) = (Target::Node(GATEWAY.index()), world.time_us());
-        if !world.is_up(GATEWAY) {
-            Some(Callout::new(
-                gateway,
-                "The gateway is down.",
-                "Pages in progress are lost, and requests get no answer.",
-            ))
-        } else if world.is_paused(GATEWAY) {
-            Some(Callout::new(gateway, "The gateway is paused.", "Requests and replies pile up until it resumes."))
-        } else {
-            self.page.as_ref().filter(|page| is_notable(page, now_us)).map(|page| page::explain(page, now_us))
         }
     }
 

@@ -90,43 +90,55 @@ pub(super) fn tiles(page: Option<&Trace>, parts: u32, now_us: u64) -> BoardPart 
 }
 
 /// Explains a notable page, and points at its slowest part.
-pub(super) fn explain(page: &Trace, now_us: u64) -> Callout {
+pub(super) fn explain(page: &Trace, now_us: u64) -> Finding {
     let (parts, arrived) = (page.parts.len(), page.parts.iter().flatten().count());
     let slowest = (0..parts).max_by_key(|&part| page.parts[part].map_or(u64::MAX, |reply| reply.after_us));
     let (age, extra) = (duration(age_us(page, now_us)), counted(page.hedged.len(), "extra call"));
     let hedge_won = page.parts.iter().flatten().any(|reply| reply.by_hedge);
-    let (title, text) = match page.ended.map(|(_, outcome)| outcome) {
+    let (id, title, text) = match page.ended.map(|(_, outcome)| outcome) {
         None if !page.hedged.is_empty() => (
+            "hedging",
             "The gateway hedges late calls.",
             "A second copy of each late call goes to another replica. The first reply wins.".into(),
         ),
-        None if arrived == 0 => ("No part has arrived yet.", "The page waits for replies until its timeout.".into()),
+        None if arrived == 0 => {
+            ("no-parts-yet", "No part has arrived yet.", "The page waits for replies until its timeout.".into())
+        }
         None => (
+            "stragglers",
             if arrived + 1 == parts { "One straggler holds up the page." } else { "Stragglers hold up the page." },
             format!("With {arrived} of {parts} parts in, the client still sees nothing."),
         ),
-        Some(Outcome::Complete) if hedge_won => {
-            ("A hedged request won the race.", format!("The page was ready in {age}, at the cost of {extra}."))
-        }
-        Some(Outcome::Complete) if !page.hedged.is_empty() => {
-            ("Hedging did not help this page.", format!("The original calls answered first, so {extra} went to waste."))
-        }
+        Some(Outcome::Complete) if hedge_won => (
+            "hedge-won",
+            "A hedged request won the race.",
+            format!("The page was ready in {age}, at the cost of {extra}."),
+        ),
+        Some(Outcome::Complete) if !page.hedged.is_empty() => (
+            "hedge-wasted",
+            "Hedging did not help this page.",
+            format!("The original calls answered first, so {extra} went to waste."),
+        ),
         Some(Outcome::Complete) => (
+            "slowest-part",
             "The slowest part set the page's latency.",
             format!("The fastest part took {}, but the page took {age}.", duration(page.fastest_us.unwrap_or(0))),
         ),
         Some(Outcome::Partial) if arrived == 0 => (
+            "empty-page",
             "Timeout: the gateway sent an empty page.",
             format!("No part arrived within {age}. To the client, that is a failure."),
         ),
         Some(Outcome::Partial) => (
+            "partial-page",
             "Timeout: the gateway sent a partial page.",
             format!("It stopped waiting after {age}, and sent {arrived} of {parts} parts."),
         ),
         Some(Outcome::Failed) => (
+            "page-failed",
             "Timeout: the whole page failed.",
             format!("The gateway had {arrived} of {parts} parts, but sent only an error."),
         ),
     };
-    Callout::new(Target::Board(tile_place(slowest.unwrap_or(0))), title, text)
+    Finding::at(Target::Board(tile_place(slowest.unwrap_or(0))), id, title, text)
 }

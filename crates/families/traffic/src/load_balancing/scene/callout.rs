@@ -13,7 +13,7 @@ use crate::load_balancing::{BALANCER, Config, Node, Sessions, Strategy};
 const QUEUES_SHOWN_MAX: u32 = 16;
 
 /// Explains the most serious problem first.
-pub(super) fn explain(hotspots: &Hotspots, recent_loss: Option<Loss>, world: &World<Node>) -> Option<Callout> {
+pub(super) fn explain(hotspots: &Hotspots, recent_loss: Option<Loss>, world: &World<Node>) -> Option<Finding> {
     if !world.is_up(BALANCER) {
         return None;
     }
@@ -28,31 +28,34 @@ pub(super) fn explain(hotspots: &Hotspots, recent_loss: Option<Loss>, world: &Wo
         .or_else(|| queues(hotspots, world))
 }
 
-fn no_healthy_server(world: &World<Node>) -> Option<Callout> {
+fn no_healthy_server(world: &World<Node>) -> Option<Finding> {
     if fails_open(world) {
         let text = "No server is passing its health check, so it ignores the checks and uses them all.";
-        return Some(at_balancer("The balancer fails open.", text));
+        return Some(Finding::at(BALANCER, "failing-open", "The balancer fails open.", text));
     }
     let text = "The balancer does not fail open, so it rejects every request.";
-    none_passes_check(world).then(|| at_balancer("No server is passing its health check.", text))
+    none_passes_check(world)
+        .then(|| Finding::at(BALANCER, "no-healthy-server", "No server is passing its health check.", text))
 }
 
-fn lost_sessions(loss: Loss, config: &Config) -> Option<Callout> {
+fn lost_sessions(loss: Loss, config: &Config) -> Option<Finding> {
     if config.servers > QUEUES_SHOWN_MAX {
         return None;
     }
-    let at_server = |number: usize, what: &str, text: &str| {
-        Callout::new(Target::Node(Config::server(number).index()), format!("{} {what}", server_name(number)), text)
+    let at_server = |number: usize, id, what: &str, text: &str| {
+        Finding::at(Config::server(number), id, format!("{} {what}", server_name(number)), text).keyed(number as u64)
     };
-    let moved = |text: &str| at_balancer("Users are losing their sessions.", text);
+    let moved = |text: &str| Finding::at(BALANCER, "sessions-moved", "Users are losing their sessions.", text);
     Some(match loss {
         Loss::Crash(number) => at_server(
             number,
+            "sessions-crashed",
             "lost its sessions in a crash.",
             "They were only in memory, so its users must log in again.",
         ),
         Loss::Ejection(number) => at_server(
             number,
+            "sessions-ejected",
             "was ejected with its sessions.",
             "Its users moved to other servers, and must log in again.",
         ),
@@ -62,34 +65,34 @@ fn lost_sessions(loss: Loss, config: &Config) -> Option<Callout> {
     })
 }
 
-fn failing_server(world: &World<Node>) -> Option<Callout> {
+fn failing_server(world: &World<Node>) -> Option<Finding> {
     let config = world.config();
     let number =
         (0..config.servers as usize).find(|&number| is_failing(number, world) && in_rotation(number, world))?;
-    let (name, target) = (server_name(number), Target::Node(Config::server(number).index()));
+    let (name, server) = (server_name(number), Config::server(number));
     if !config.bugs.shallow_check {
         let text = "It stays in rotation until it fails a health check.";
-        return Some(Callout::new(target, format!("{name} fails every request."), text));
+        return Some(Finding::at(server, "server-failing", format!("{name} fails every request."), text).about(server));
     }
     let text = if config.policy.compares_load() {
         "Errors come back at once, so it looks idle and attracts extra requests."
     } else {
         "The check is only a ping, so the balancer keeps sending it requests."
     };
-    Some(Callout::new(target, format!("{name} fails, but passes its check."), text))
+    Some(Finding::at(server, "gray-failure", format!("{name} fails, but passes its check."), text).about(server))
 }
 
 /// A server that cannot answer, and that the health checks have not caught yet. Its empty queue is no good news.
-fn silent_server(world: &World<Node>) -> Option<Callout> {
+fn silent_server(world: &World<Node>) -> Option<Finding> {
     let is_silent = |number: usize| !is_connected(Config::server(number), world);
     let number =
         (0..world.config().servers as usize).find(|&number| is_silent(number) && in_rotation(number, world))?;
     let title = format!("{} is silent, but still in rotation.", server_name(number));
     let text = "The balancer finds out only from missed health checks.";
-    Some(Callout::new(Target::Node(Config::server(number).index()), title, text))
+    Some(Finding::at(Config::server(number), "server-silent", title, text).keyed(number as u64))
 }
 
-fn ejected_server(world: &World<Node>) -> Option<Callout> {
+fn ejected_server(world: &World<Node>) -> Option<Finding> {
     let number = (0..world.config().servers as usize).find(|&number| !in_rotation(number, world))?;
     let text = if is_overloaded(world) {
         "The others take its share, which is more than they can handle."
@@ -97,35 +100,33 @@ fn ejected_server(world: &World<Node>) -> Option<Callout> {
         "The others take its share until it passes a check again."
     };
     let title = format!("Health checks ejected {}.", server_name(number));
-    Some(Callout::new(Target::Node(Config::server(number).index()), title, text))
+    Some(Finding::at(Config::server(number), "server-ejected", title, text).keyed(number as u64))
 }
 
-fn overload(world: &World<Node>) -> Option<Callout> {
+fn overload(world: &World<Node>) -> Option<Finding> {
     let text = "No policy can fix that. Queues grow until they overflow or the load drops.";
-    is_overloaded(world).then(|| at_balancer("The servers are out of capacity.", text))
+    is_overloaded(world).then(|| Finding::at(BALANCER, "overload", "The servers are out of capacity.", text))
 }
 
-fn ignored_weights(world: &World<Node>) -> Option<Callout> {
+fn ignored_weights(world: &World<Node>) -> Option<Finding> {
     let (config, balancer) = (world.config(), &world.node(BALANCER)?.dispatcher()?.balancer);
     let fast =
         (0..config.servers as usize).find(|&number| balancer.servers()[number].weight < config.weight(number))?;
     (!config.policy.compares_load()).then(|| {
-        Callout::new(
-            Target::Node(Config::server(fast).index()),
-            format!("{} is twice as fast, but underused.", server_name(fast)),
-            "The balancer ignores its weight, and sends the slower servers just as much.",
-        )
+        let title = format!("{} is twice as fast, but underused.", server_name(fast));
+        let text = "The balancer ignores its weight, and sends the slower servers just as much.";
+        Finding::at(Config::server(fast), "weight-ignored", title, text).keyed(fast as u64)
     })
 }
 
-fn stale_counts(hotspots: &Hotspots, config: &Config) -> Option<Callout> {
+fn stale_counts(hotspots: &Hotspots, config: &Config) -> Option<Finding> {
     let herds = config.policy == Strategy::LeastConnections && config.counts_us > 0 && hotspots.current.is_some();
     let text = "Until the next one, every request goes to the servers that looked least busy.";
     (herds && config.sessions != Sessions::Sticky)
-        .then(|| at_balancer("The balancer acts on an old load report.", text))
+        .then(|| Finding::at(BALANCER, "stale-load-report", "The balancer acts on an old load report.", text))
 }
 
-fn queues(hotspots: &Hotspots, world: &World<Node>) -> Option<Callout> {
+fn queues(hotspots: &Hotspots, world: &World<Node>) -> Option<Finding> {
     if world.config().servers > QUEUES_SHOWN_MAX {
         return None;
     }
@@ -134,7 +135,7 @@ fn queues(hotspots: &Hotspots, world: &World<Node>) -> Option<Callout> {
         let number = hotspots.current?;
         let title = format!("Requests pile up at {}.", server_name(number));
         let text = "Its users are pinned to it, even when other servers are less busy.";
-        return Some(Callout::new(queues::target(number, world.config()), title, text));
+        return Some(Finding::at(queues::target(number, world.config()), "hotspot", title, text).keyed(number as u64));
     }
     let rule = match policy {
         Strategy::P2c => "Each request goes to the less busy of two random servers.",
@@ -143,21 +144,20 @@ fn queues(hotspots: &Hotspots, world: &World<Node>) -> Option<Callout> {
         _ => "This policy ignores load, so it picks this server even when others are less busy.",
     };
     match hotspots.current {
-        Some(_) if policy.compares_load() => Some(at_balancer("The balancer steers around long queues.", rule)),
+        Some(_) if policy.compares_load() => {
+            Some(Finding::at(BALANCER, "avoiding-queues", "The balancer steers around long queues.", rule))
+        }
         Some(number) => {
             let title = format!("Requests pile up at {}.", server_name(number));
-            Some(Callout::new(queues::target(number, world.config()), title, rule))
+            Some(Finding::at(queues::target(number, world.config()), "hotspot", title, rule).keyed(number as u64))
         }
         None => {
             let is_news = world.time_us() < hotspots.last_seen_us? + PACE.callout_us;
             let has_fresh_counts = policy.compares_load() && world.config().counts_us == 0;
-            (is_news && has_fresh_counts).then(|| at_balancer("No single server is swamped any more.", rule))
+            (is_news && has_fresh_counts)
+                .then(|| Finding::at(BALANCER, "hotspot-gone", "No single server is swamped any more.", rule))
         }
     }
-}
-
-fn at_balancer(title: &str, text: &str) -> Callout {
-    Callout::new(Target::Node(BALANCER.index()), title, text)
 }
 
 fn is_overloaded(world: &World<Node>) -> bool {

@@ -73,7 +73,6 @@ impl SceneModel<BalanceLab> for BalanceScene {
     fn scene(&self, context: LabContext<'_, BalanceLab>) -> Scene {
         let LabContext { world, oracle, .. } = context;
         let mut scene = Scene {
-            callout: callout::explain(&self.hotspots, self.traffic.recent_loss(oracle, world.time_us()), world),
             headlines: self.traffic.headlines(context).into(),
             controls: vec![Control::switch("policy", "Policy"), self.second_control(world)],
             key_moment: is_ejecting(world),
@@ -103,6 +102,10 @@ impl SceneModel<BalanceLab> for BalanceScene {
             }
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, BalanceLab>) -> Option<Finding> {
+        callout::explain(&self.hotspots, self.traffic.recent_loss(oracle, world.time_us()), world)
     }
 
     fn states(&self, node: NodeId, context: LabContext<'_, BalanceLab>) -> States {

@@ -2,11 +2,11 @@
 
 use lab::cmd;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, step_until, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, check, headline_values, save, scene, step_to_callout, still, values,
+};
 
 use super::{ENTRY, Op, RpcLab};
-
-const LOOK_ALIKE: &str = "A lost request and a lost reply look alike.";
 
 fn quiet() -> Scenario<RpcLab> {
     Scenario::opening(&ENTRY).set("call-every-ms=0")
@@ -30,7 +30,7 @@ fn a_lost_request_and_a_lost_reply_differ_only_at_the_server() {
     assert_eq!((values(&alice), &alice.status), (values(&bob), &bob.status));
     assert_eq!(values(&card(&session, "n1"))[..2], ["2+3 not run", "2+3 ran once"]);
     assert_eq!(headline_values(&session), ["2", "1"]);
-    assert_eq!(callout_title(&session), LOOK_ALIKE);
+    assert_eq!(callout_id(&session), "losses-look-alike");
 }
 
 #[test]
@@ -38,7 +38,7 @@ fn the_first_button_shows_both_losses_whenever_it_is_pressed() {
     for at_ms in (100..700).step_by(70) {
         let presses = (ENTRY.info.actions[0].commands)().into_iter().map(|command| command.at_ms(at_ms));
         let mut session = Scenario::<RpcLab>::opening(&ENTRY).commands(presses).session_at_ms(at_ms);
-        assert!(step_until(&mut session, (at_ms + 600) * 1_000, |it| callout_title(it) == LOOK_ALIKE), "{at_ms}");
+        step_to_callout(&mut session, "losses-look-alike", (at_ms + 600) * 1_000);
     }
 }
 
@@ -68,16 +68,15 @@ fn a_crash_undoes_an_execution_that_is_not_on_disk() {
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, ending) in [
-        ("no-timeout", "was lost."),
-        ("retry-without-dedup", "ran twice."),
-        ("error-swallowed", "returned 0."),
-        ("cache-lost-on-restart", "ran twice."),
+    for (variant, id) in [
+        ("no-timeout", "request-lost"),
+        ("retry-without-dedup", "ran-twice"),
+        ("error-swallowed", "error-swallowed"),
+        ("cache-lost-on-restart", "ran-twice"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
-        let title = callout_title(&session);
-        assert!(title.ends_with(ending), "{variant}: {title}");
+        assert_eq!(callout_id(&session), id, "{variant}");
     }
 }
 

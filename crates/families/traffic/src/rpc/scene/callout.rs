@@ -7,8 +7,6 @@ use super::{client_name, short};
 use crate::rpc::lab::PACE;
 use crate::rpc::{Mode, Node, Phase, SERVER};
 
-const AT_SERVER: Target = Target::Node(SERVER.index());
-
 /// Finds a call that is waiting or has just ended, and passes `test`.
 fn recent<'a>(calls: &'a Calls, world: &World<Node>, test: fn(&Call) -> bool) -> Option<(NodeId, &'a Call)> {
     // The calls on the cards come first.
@@ -38,7 +36,7 @@ pub(super) fn is_key_moment(calls: &Calls, world: &World<Node>) -> bool {
         || (reply_lost_us.is_some_and(is_fresh) && recent(calls, world, lost_its_request).is_some())
 }
 
-pub(super) fn explain(calls: &Calls, world: &World<Node>) -> Option<Callout> {
+pub(super) fn explain(calls: &Calls, world: &World<Node>) -> Option<Finding> {
     wrong_outcome(calls, world).or_else(|| unavailable(world)).or_else(|| lost_message(calls, world))
 }
 
@@ -47,7 +45,7 @@ fn subject((client, call): (NodeId, &Call)) -> String {
     format!("{}'s {}", client_name(client), short(call.numbers))
 }
 
-fn wrong_outcome(calls: &Calls, world: &World<Node>) -> Option<Callout> {
+fn wrong_outcome(calls: &Calls, world: &World<Node>) -> Option<Finding> {
     if let Some(found) = recent(calls, world, ran_again) {
         let config = world.config();
         let text = if config.bugs.cache_lost_on_restart && config.mode == Mode::AtMostOnce {
@@ -55,35 +53,37 @@ fn wrong_outcome(calls: &Calls, world: &World<Node>) -> Option<Callout> {
         } else {
             "The server does not check for duplicates. If this were a payment, it would charge again."
         };
-        let times = if found.1.executions.len() == 2 { "twice" } else { "yet again" };
-        return Some(Callout::new(AT_SERVER, format!("{} ran {times}.", subject(found)), text));
+        let (id, times) =
+            if found.1.executions.len() == 2 { ("ran-twice", "twice") } else { ("ran-again", "yet again") };
+        return Some(Finding::at(SERVER, id, format!("{} ran {times}.", subject(found)), text).about(found.0));
     }
     let found = recent(calls, world, |call| matches!(call.end, Some(End::Swallowed(_))))?;
-    Some(Callout::new(
-        Target::Node(found.0.index()),
-        format!("{} returned 0.", subject(found)),
-        "The call failed, but the client hid the error. Its caller takes 0 for the sum.",
-    ))
+    let text = "The call failed, but the client hid the error. Its caller takes 0 for the sum.";
+    Some(Finding::at(found.0, "error-swallowed", format!("{} returned 0.", subject(found)), text).about(found.0))
 }
 
-fn unavailable(world: &World<Node>) -> Option<Callout> {
-    let (title, text) = match world.node(SERVER).and_then(Node::server).map(|server| server.phase) {
-        None => ("The server is down.", "To a caller, a crash looks just like a lost message."),
-        Some(_) if world.is_paused(SERVER) => {
-            ("The server is paused.", "Callers hear nothing, but their requests can still run when it resumes.")
-        }
+fn unavailable(world: &World<Node>) -> Option<Finding> {
+    let (id, title, text) = match world.node(SERVER).and_then(Node::server).map(|server| server.phase) {
+        None => ("server-down", "The server is down.", "To a caller, a crash looks just like a lost message."),
+        Some(_) if world.is_paused(SERVER) => (
+            "server-paused",
+            "The server is paused.",
+            "Callers hear nothing, but their requests can still run when it resumes.",
+        ),
         Some(Phase::Drains) => {
-            ("The server is draining.", "It refuses new calls and finishes the ones it has started.")
+            ("server-draining", "The server is draining.", "It refuses new calls and finishes the ones it has started.")
         }
-        Some(Phase::Stopped) => {
-            ("The server shut down gracefully.", "New calls are refused. Unlike silence, a refusal is an answer.")
-        }
+        Some(Phase::Stopped) => (
+            "server-stopped",
+            "The server shut down gracefully.",
+            "New calls are refused. Unlike silence, a refusal is an answer.",
+        ),
         Some(Phase::Runs) => return None,
     };
-    Some(Callout::new(AT_SERVER, title, text))
+    Some(Finding::at(SERVER, id, title, text))
 }
 
-fn lost_message(calls: &Calls, world: &World<Node>) -> Option<Callout> {
+fn lost_message(calls: &Calls, world: &World<Node>) -> Option<Finding> {
     let link = |client: NodeId| Target::Link(client.index(), SERVER.index());
     let (request, reply) = (recent(calls, world, lost_its_request), recent(calls, world, lost_its_reply));
     if let (Some(request), Some(reply)) = (request, reply) {
@@ -94,22 +94,23 @@ fn lost_message(calls: &Calls, world: &World<Node>) -> Option<Callout> {
             client_name(reply.0),
             short(reply.1.numbers)
         );
-        return Some(Callout::new(AT_SERVER, "A lost request and a lost reply look alike.", text));
+        return Some(Finding::at(SERVER, "losses-look-alike", "A lost request and a lost reply look alike.", text));
     }
     if let Some(found) = reply.or(request) {
-        let (lost, truth) = if reply.is_some() { ("The reply to", "ran") } else { ("The request for", "did not run") };
+        let (id, lost, truth) = if reply.is_some() {
+            ("reply-lost", "The reply to", "ran")
+        } else {
+            ("request-lost", "The request for", "did not run")
+        };
         let next = match found.1.end {
             Some(_) => "The caller timed out, and could not know that.",
             None if world.config().bugs.no_timeout => "With no timeout, the caller never retries.",
             None => "The caller cannot know that: it sees only silence.",
         };
         let title = format!("{lost} {} was lost.", subject(found));
-        return Some(Callout::new(link(found.0), title, format!("The call {truth}. {next}")));
+        return Some(Finding::at(link(found.0), id, title, format!("The call {truth}. {next}")).about(found.0));
     }
     let found = recent(calls, world, |call| call.deduplicated && call.is_answered())?;
-    Some(Callout::new(
-        AT_SERVER,
-        format!("{} ran only once.", subject(found)),
-        "The server recognized the duplicate by its call ID and resent the saved reply.",
-    ))
+    let text = "The server recognized the duplicate by its call ID and resent the saved reply.";
+    Some(Finding::at(SERVER, "deduplicated", format!("{} ran only once.", subject(found)), text).about(found.0))
 }

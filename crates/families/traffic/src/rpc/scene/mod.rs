@@ -43,7 +43,6 @@ impl SceneModel<RpcLab> for RpcScene {
         let mut scene = Scene {
             cards: vec![self.server_card(world)],
             shelves: vec![self.execution_log(world)],
-            callout: callout::explain(&self.calls, world),
             headlines: vec![
                 self.headline("Failed calls", &self.calls.failed, |_| true, world, window),
                 self.headline("Failed, but executed", &self.calls.failed_but_executed, Call::has_run, world, window),
@@ -57,6 +56,10 @@ impl SceneModel<RpcLab> for RpcScene {
             scene.wires.push(Wire { hue: client_hue(client), ..Wire::new(client.index(), SERVER.index()) });
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, RpcLab>) -> Option<Finding> {
+        callout::explain(&self.calls, world)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -22,64 +22,79 @@ enum Situation {
 }
 
 impl Situation {
-    /// The callout's title after the instance's name, and its text.
-    const fn words(self) -> (&'static str, &'static str) {
+    /// The callout's id, its title after the instance's name, and its text.
+    const fn words(self) -> (&'static str, &'static str, &'static str) {
         match self {
-            Self::Duplicated => {
-                ("has duplicate entries", "Each registration added an entry, so it gets more than its share of calls.")
-            }
-            Self::Deregistered => {
-                ("deregistered", "A graceful shutdown: leave the list, drain the remaining calls, then exit.")
-            }
-            Self::NeverRemoved => {
-                ("is dead and never removed", "Its TTL ran out, but this registry keeps the entry. Calls to it fail.")
-            }
-            Self::CallsTimeOut => {
-                ("is dead: calls to it time out", "The registry still lists it, so clients keep picking it.")
-            }
-            Self::Stale => {
-                ("is dead, but still listed", "The registry cannot see a crash. With no heartbeats, the TTL drains.")
-            }
+            Self::Duplicated => (
+                "duplicated",
+                "has duplicate entries",
+                "Each registration added an entry, so it gets more than its share of calls.",
+            ),
+            Self::Deregistered => (
+                "deregistered",
+                "deregistered",
+                "A graceful shutdown: leave the list, drain the remaining calls, then exit.",
+            ),
+            Self::NeverRemoved => (
+                "never-removed",
+                "is dead and never removed",
+                "Its TTL ran out, but this registry keeps the entry. Calls to it fail.",
+            ),
+            Self::CallsTimeOut => (
+                "calls-time-out",
+                "is dead: calls to it time out",
+                "The registry still lists it, so clients keep picking it.",
+            ),
+            Self::Stale => (
+                "stale-entry",
+                "is dead, but still listed",
+                "The registry cannot see a crash. With no heartbeats, the TTL drains.",
+            ),
             Self::RemovedAlive => (
+                "removed-alive",
                 "is alive, but was removed",
                 "No heartbeat arrived within the TTL. The registry took that for a crash.",
             ),
-            Self::Cached => {
-                ("is unlisted, yet calls failed", "A client picked it from an older copy of the list, and timed out.")
+            Self::Cached => (
+                "stale-cache",
+                "is unlisted, yet calls failed",
+                "A client picked it from an older copy of the list, and timed out.",
+            ),
+            Self::Expired => {
+                ("expired", "expired and was removed", "Its TTL ran out. New lookups no longer send clients to it.")
             }
-            Self::Expired => ("expired and was removed", "Its TTL ran out. New lookups no longer send clients to it."),
         }
     }
 }
 
 impl DiscoveryScene {
-    pub(super) fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, DiscoveryLab>) -> Option<Callout> {
-        let registry = Target::Node(REGISTRY.index());
+    pub(super) fn explain(&self, LabContext { world, oracle, .. }: LabContext<'_, DiscoveryLab>) -> Option<Finding> {
         if !world.is_up(REGISTRY) {
             let text = "Lookups time out, and each client falls back on the last list that it got.";
-            return Some(Callout::new(registry, "The registry is down.", text));
+            return Some(Finding::at(REGISTRY, "registry-down", "The registry is down.", text));
         }
         if world.is_paused(REGISTRY) {
             let text = "It handles no heartbeats or lookups. Clients time out and use their last list.";
-            return Some(Callout::new(registry, "The registry is paused.", text));
+            return Some(Finding::at(REGISTRY, "registry-paused", "The registry is paused.", text));
         }
         let found = (0..self.instances.len())
             .filter_map(|number| Some((self.situation(number, oracle.state(number), world)?, number)));
         if let Some((situation, number)) = found.min() {
-            let (instance, (title, text)) = (Config::instance(number), situation.words());
+            let instance = Config::instance(number);
+            let (id, title, text) = situation.words();
             let is_drawn = world.node_ids().any(|node| node == instance);
-            let target = if is_drawn { Target::Node(instance.index()) } else { registry };
-            return Some(Callout::new(target, format!("{} {title}.", self.name(instance)), text));
+            let target = if is_drawn { instance } else { REGISTRY };
+            return Some(Finding::at(target, id, format!("{} {title}.", self.name(instance)), text).about(instance));
         }
         if let Some((client, time_us)) = self.empty_list
             && is_recent(Some(time_us), world)
         {
             let text = "The client had not yet received a list with an instance on it.";
-            return Some(Callout::new(Target::Node(client.index()), "A call failed: no instance to call.", text));
+            return Some(Finding::at(client, "empty-list", "A call failed: no instance to call.", text));
         }
         is_recent(self.restarted_us, world).then(|| {
             let text = "Heartbeats make instances register again. Until then, clients keep their last list.";
-            Callout::new(registry, "The registry restarted with an empty list.", text)
+            Finding::at(REGISTRY, "registry-restarted", "The registry restarted with an empty list.", text)
         })
     }
 

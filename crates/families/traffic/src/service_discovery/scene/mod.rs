@@ -208,7 +208,6 @@ impl SceneModel<DiscoveryLab> for DiscoveryScene {
             lettered: Some("Instance"),
             board: vec![self.list(context)],
             lesson: Some(Lesson::Part(0)),
-            callout: self.callout(context),
             headlines: self.headlines(context),
             controls: vec![
                 Control::slider("expiry-ms", "TTL", (1_000, 10_000), 500),
@@ -238,6 +237,10 @@ impl SceneModel<DiscoveryLab> for DiscoveryScene {
         }
         scene.cards.append(&mut instances);
         scene
+    }
+
+    fn callout(&self, context: LabContext<'_, DiscoveryLab>) -> Option<Finding> {
+        self.explain(context)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -2,7 +2,10 @@
 
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, headline_values, problems, save, scene, step_until, still};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, headline_values, problems, save, scene, step_to_callout, step_until,
+    still,
+};
 
 use super::*;
 use crate::service_discovery::{ENTRY, Op};
@@ -109,31 +112,32 @@ fn a_partition_removes_a_live_instance() {
 #[test]
 fn a_cached_list_outlives_the_entry() {
     let mut session = crashing().set("cache-ms=20000").session_at_ms(8_500);
-    assert!(step_until(&mut session, 11_400_000, |it| callout_title(it) == "Instance A is unlisted, yet calls failed."));
+    step_to_callout(&mut session, "stale-cache", 11_400_000);
+    assert_eq!(callout_title(&session), "Instance A is unlisted, yet calls failed.");
 }
 
 #[test]
 fn a_crash_empties_the_registry() {
     let restart = stable().at_ms(3_000, cmd::crash("n1")).at_ms(4_000, cmd::restart("n1"));
     let mut session = restart.session_at_ms(3_500);
-    assert_eq!(callout_title(&session), "The registry is down.");
+    assert_eq!(callout_id(&session), "registry-down");
     assert_eq!(results(&session), ["unlisted"; 4]);
     assert_drawable(&mut session, 4_500_000, 3);
-    assert_eq!(callout_title(&session), "The registry restarted with an empty list.");
+    assert_eq!(callout_id(&session), "registry-restarted");
 }
 
 #[test]
 fn a_paused_registry_explains_why_all_bars_run_out() {
     let mut session = stable().at_ms(3_000, cmd::pause("n1")).session_at_ms(9_000);
     assert!(rows(&session).iter().all(|row| row.bars[0].text == "Expired, until the next sweep"));
-    assert_eq!(callout_title(&session), "The registry is paused.");
+    assert_eq!(callout_id(&session), "registry-paused");
     assert_drawable(&mut session, 9_500_000, 1);
 }
 
 #[test]
 fn a_client_that_never_got_a_list_has_no_instance_to_call() {
     let session = stable().at_ms(0, cmd::cut("n1", "c1")).session_at_ms(2_000);
-    assert_eq!(callout_title(&session), "A call failed: no instance to call.");
+    assert_eq!(callout_id(&session), "empty-list");
 }
 
 #[test]

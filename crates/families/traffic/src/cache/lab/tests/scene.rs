@@ -1,28 +1,16 @@
 //! The scene at the key moments, and the guide that leads to them.
 
 use lab::prelude::{CallOutcome, CellState, Mark};
-use session::{Run, Session};
+use session::Run;
 use testkit::scene::{
-    bug_run, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_to_callout,
+    step_until, still, values,
 };
 
 use super::*;
 
-const STAMPEDE: &str = "Cache stampede: every miss sends a query.";
-const METASTABLE: &str = "Reads time out before they fill the cache.";
-
 fn opening() -> Scenario<CacheLab> {
     Scenario::opening(&ENTRY)
-}
-
-/// Plays until a callout with this title appears.
-#[track_caller]
-fn play_to(session: &mut Session, title: &str, within_us: u64) {
-    let limit_us = session.time_us() + within_us;
-    while callout_title(session) != title {
-        assert!(session.time_us() < limit_us, "no callout says: {title}");
-        session.advance(session.time_us() + 20_000, u32::MAX);
-    }
 }
 
 #[test]
@@ -32,10 +20,11 @@ fn the_lab_opens_warm_and_stampedes_within_ten_seconds_of_viewing() {
     save(&session, "opening");
     assert_eq!(headline_values(&session)[0], "100 %");
     assert!(values(&card(&session, "n1")).iter().all(|value| value.contains("TTL")));
-    play_to(&mut session, STAMPEDE, (8e6 * INFO.speed) as u64);
+    let limit_us = session.time_us() + (8e6 * INFO.speed) as u64;
+    step_to_callout(&mut session, "stampede", limit_us);
     session.seek(session.time_us() + 250_000);
     save(&session, "stampede");
-    assert_eq!(callout_title(&session), STAMPEDE);
+    assert_eq!(callout_id(&session), "stampede");
     assert!(values(&card(&session, "n1")).contains(&"expired") && scene(&session).shelves[0].cells.len() >= 4);
     check(&mut session, 9_000_000);
 }
@@ -55,7 +44,7 @@ fn the_plain_opening_stays_warm() {
 fn the_showcase_ends_with_a_cold_cache_and_a_full_queue() {
     let mut session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), METASTABLE);
+    assert_eq!(callout_id(&session), "metastable");
     assert_eq!(values(&card(&session, "n1")), ["empty"; 3]);
     assert_eq!(headline_values(&session), ["0 %", "timeout"]);
     assert_eq!(card(&session, "c1").outcomes.unwrap(), [CallOutcome::TimedOut; 7]);
@@ -63,7 +52,7 @@ fn the_showcase_ends_with_a_cold_cache_and_a_full_queue() {
     assert!(queue.more > 30 && queue.cells.iter().all(|cell| cell.state == CellState::AtRisk));
     assert!(message_labels(&session).contains(&"too late".to_owned()));
     session.seek(INFO.showcase.until_us);
-    assert_eq!(callout_title(&session), METASTABLE);
+    assert_eq!(callout_id(&session), "metastable");
     session.seek(INFO.showcase.from_us);
     check(&mut session, INFO.showcase.until_us);
 }
@@ -75,7 +64,7 @@ fn single_flight_holds_reads_at_the_cache() {
         .status
         .is_some_and(|it| it.text == "Holding 8 reads")));
     save(&session, "single-flight");
-    assert_eq!(callout_title(&session), "Single-flight: one query per key.");
+    assert_eq!(callout_id(&session), "single-flight");
     assert!(scene(&session).shelves[0].cells.len() <= 1);
 }
 
@@ -96,20 +85,21 @@ fn each_bug_shows_a_stale_entry_beside_the_newer_version() {
 fn faults_and_refused_fills_are_explained() {
     let quiet = || scenario().set("write-every-ms=0");
     let cases = [
-        (quiet().at_ms(2_100, cmd::request("c1", Op::Write(1))), "The cache refused a stale fill."),
-        (quiet().at_ms(2_100, cmd::crash("n1")), "The cache is down."),
-        (quiet().at_ms(2_100, cmd::crash("n2")), "The database is down."),
-        (quiet().at_ms(2_100, cmd::pause("n1")), "Reads are bypassing the cache."),
-        (quiet().at_ms(2_100, cmd::partition(&[&["c1"], &["n1", "n2"]])), "A client reaches neither server."),
-        (
-            quiet().at_ms(2_100, cmd::partition(&[&["c1", "c2", "c3"], &["n1", "n2"]])),
-            "3 clients reach neither server.",
-        ),
-        (quiet().at_ms(2_100, cmd::partition(&[&["c1", "c2", "c3"], &["n1"]])), "Reads are bypassing the cache."),
-        (quiet().set("ttl-ms=100"), "Values expire before they reach the cache."),
+        (quiet().at_ms(2_100, cmd::request("c1", Op::Write(1))), "fill-refused"),
+        (quiet().at_ms(2_100, cmd::crash("n1")), "cache-down"),
+        (quiet().at_ms(2_100, cmd::crash("n2")), "database-down"),
+        (quiet().at_ms(2_100, cmd::pause("n1")), "cache-bypassed"),
+        (quiet().at_ms(2_100, cmd::partition(&[&["c1", "c2", "c3"], &["n1"]])), "cache-bypassed"),
+        (quiet().set("ttl-ms=100"), "fills-expire"),
     ];
-    for (scenario, title) in cases {
-        play_to(&mut scenario.session_at_ms(2_000), title, 1_000_000);
+    for (scenario, id) in cases {
+        step_to_callout(&mut scenario.session_at_ms(2_000), id, 3_000_000);
+    }
+
+    for (clients, count) in [(&["c1"][..], "A client reaches"), (&["c1", "c2", "c3"], "3 clients reach")] {
+        let mut session = quiet().at_ms(2_100, cmd::partition(&[clients, &["n1", "n2"]])).session_at_ms(2_000);
+        step_to_callout(&mut session, "clients-cut-off", 3_000_000);
+        assert!(callout_title(&session).starts_with(count));
     }
 }
 

@@ -2,7 +2,9 @@
 
 use lab::prelude::{CellState, Content, Tile};
 use session::Session;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, problems, save, scene, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, check, headline_values, problems, save, scene, still, values,
+};
 
 use super::*;
 
@@ -130,7 +132,7 @@ fn an_unsalted_hash_is_explained_at_the_second_release() {
     let mut session = run.session_at_ms(400);
     assert_eq!(callout_title(&session), "5 % of users are on the canary, v2.");
     spot_check(&mut session, 600_000);
-    assert_eq!(callout_title(&session), "The same users are the canary again.");
+    assert_eq!(callout_id(&session), "same-canary-users");
 }
 
 #[test]
@@ -147,6 +149,6 @@ fn a_rolling_update_rolls_back_server_by_server() {
 fn requests_to_a_crashed_router_count_as_failed() {
     let mut session = opening().at_ms(500, cmd::crash("n1")).session_at_ms(0);
     spot_check(&mut session, 2_500_000);
-    assert_eq!(callout_title(&session), "The router is down.");
+    assert_eq!(callout_id(&session), "router-down");
     assert_eq!(headline_values(&session)[1], "100 %");
 }

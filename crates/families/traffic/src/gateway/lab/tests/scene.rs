@@ -2,7 +2,10 @@
 
 use lab::prelude::{CellState, Content};
 use session::Session;
-use testkit::scene::{callout_title, card, headline_values, message_labels, problems, save, scene, still, values};
+use testkit::scene::{
+    callout_id, callout_title, card, headline_values, message_labels, problems, save, scene, step_to_callout, still,
+    values,
+};
 
 use super::*;
 
@@ -16,14 +19,10 @@ fn count_tiles(session: &Session, state: CellState) -> usize {
     graph.tiles.iter().filter(|tile| tile.state == state).count()
 }
 
-/// Plays until the callout's title ends with `title`, for at most ten seconds at the lab's speed.
-fn play_to(session: &mut Session, title: &str) {
+/// Plays until the callout has this id, for at most ten seconds at the lab's speed.
+fn play_to(session: &mut Session, id: &str) {
     let limit_us = session.time_us() + 350_000;
-    while !callout_title(session).ends_with(title) {
-        let now_us = session.time_us();
-        assert!(now_us < limit_us, "at {now_us} µs the callout is {:?}, not {title:?}", callout_title(session));
-        session.seek(session.time_us() + 5_000);
-    }
+    step_to_callout(session, id, limit_us);
 }
 
 #[test]
@@ -41,8 +40,8 @@ fn the_first_button_works_whenever_it_is_pressed() {
     for at_ms in [490, 600, 777, 1_300, 2_400] {
         let mut session = stalled_at(at_ms).session_at_ms(at_ms);
         // Chance may add a second straggler.
-        play_to(&mut session, "up the page.");
-        play_to(&mut session, "The slowest part set the page's latency.");
+        play_to(&mut session, "stragglers");
+        play_to(&mut session, "slowest-part");
         assert!(scene(&session).cards.iter().all(|card| card.status.is_none()), "a finished page has no straggler");
     }
 }
@@ -56,11 +55,11 @@ fn the_opening_fits_every_window() {
 #[test]
 fn a_hedged_request_fills_the_late_tile() {
     let mut session = stalled_at(1).set("hedge-ms=65").session_at_ms(1);
-    play_to(&mut session, "The gateway hedges late calls.");
+    play_to(&mut session, "hedging");
     session.seek(session.time_us() + 10_000);
     save(&session, "hedging");
     assert!(message_labels(&session).contains(&"hedge".into()));
-    play_to(&mut session, "A hedged request won the race.");
+    play_to(&mut session, "hedge-won");
     save(&session, "hedged");
     assert_eq!([CellState::Plain, CellState::Done].map(|state| count_tiles(&session, state)), [11, 1]);
     assert_ne!(values(&card(&session, "n1"))[1], "0.0 %");
@@ -69,13 +68,10 @@ fn a_hedged_request_fills_the_late_tile() {
 
 #[test]
 fn a_timeout_leaves_gaps_or_wastes_the_page() {
-    for (variant, title, kept) in [
-        ("correct", "Timeout: the gateway sent a partial page.", 8),
-        ("all-or-nothing", "Timeout: the whole page failed.", 0),
-    ] {
+    for (variant, id, kept) in [("correct", "partial-page", 8), ("all-or-nothing", "page-failed", 0)] {
         let slow = scenario().variant(variant).set("timeout-ms=150 slow-percent=0");
         let mut session = slow.at_ms(0, cmd::request("n4", Op::Slow)).session_at_ms(500);
-        play_to(&mut session, title);
+        play_to(&mut session, id);
         save(&session, variant);
         assert_eq!([CellState::Plain, CellState::AtRisk].map(|state| count_tiles(&session, state)), [kept, 4]);
         assert_eq!(problems(&mut session, 1_000_000, 4), [""; 0]);
@@ -85,7 +81,7 @@ fn a_timeout_leaves_gaps_or_wastes_the_page() {
 #[test]
 fn an_outage_does_not_look_healthy() {
     let mut session = scenario().at_ms(500, cmd::crash("n1")).session_at_ms(3_000);
-    assert_eq!(callout_title(&session), "The gateway is down.");
+    assert_eq!(callout_id(&session), "gateway-down");
     assert_eq!(headline_values(&session)[0], "100 %");
     assert_eq!(count_tiles(&session, CellState::Hollow), 12);
     assert_eq!(problems(&mut session, 3_100_000, 1), [""; 0]);
@@ -97,7 +93,7 @@ fn an_empty_page_counts_as_failed_but_a_partial_one_does_not() {
     assert_eq!(headline_values(&ratings_down.session_at_ms(1_000))[0], "0 %");
     let mut session = ratings_down.at_ms(0, cmd::crash("n2")).at_ms(0, cmd::crash("n3")).session_at_ms(1_000);
     assert_eq!(headline_values(&session)[0], "100 %");
-    play_to(&mut session, "Timeout: the gateway sent an empty page.");
+    play_to(&mut session, "empty-page");
     assert_eq!(problems(&mut session, 1_500_000, 2), [""; 0]);
 }
 

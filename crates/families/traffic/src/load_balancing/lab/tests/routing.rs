@@ -2,7 +2,7 @@
 
 use check::Status;
 use sim::Event;
-use testkit::scene::{callout_title, card, check, headline_values, save, values};
+use testkit::scene::{callout_id, callout_title, card, check, headline_values, save, values};
 
 use super::*;
 use crate::load_balancing::oracle::{AFFINITY, QUEUES};
@@ -131,12 +131,12 @@ fn violates_session_affinity_by_mixing_up_users() {
 fn the_stage_shows_failing_open() {
     let outage = scenario().set(LATE_CHECKS).at_ms(5_000, cmd::set(Config::FAIL_OPEN, true));
     let mut session = outage.session_at_ms(4_900);
-    assert_eq!(callout_title(&session), "No server is passing its health check.");
+    assert_eq!(callout_id(&session), "no-healthy-server");
     assert_eq!(headline_values(&session)[1], "100 %");
     check(&mut session, 9_000_000);
     let session = outage.session_at_ms(9_000);
     save(&session, "fail-open");
-    assert_eq!(callout_title(&session), "The balancer fails open.");
+    assert_eq!(callout_id(&session), "failing-open");
     assert_eq!(card(&session, "n1").status.unwrap().text, "Failing open");
     assert_eq!(headline_values(&session)[1], "0 %");
 }
@@ -163,7 +163,7 @@ fn the_stage_shows_lost_sessions() {
     for servers in [1, 6, 100] {
         let mut session =
             with_sessions(&format!("sessions=unpinned unequal=on servers={servers}")).session_at_ms(3_000);
-        assert_eq!(callout_title(&session) == "Users are losing their sessions.", servers == 6);
+        assert_eq!(callout_id(&session) == "sessions-moved", servers == 6);
         save(&session, &format!("unpinned-{servers}"));
         check(&mut session, 3_500_000);
     }

@@ -8,7 +8,7 @@ use lab::prelude::{BarRow, CellState, Content, Place, Scene, Target};
 use session::Session;
 use sim::NodeId;
 use testkit::Scenario;
-use testkit::scene::{check, save, still};
+use testkit::scene::{callout_id, check, save, still, title};
 
 use super::{BalanceLab, ENTRY, OPENING_US, scenario};
 use crate::load_balancing::{Config, Health, Note, Op, Strategy};
@@ -28,10 +28,6 @@ fn set_server_b(health: Health) -> LabCommand {
 
 fn scene(session: &Session) -> Scene {
     session.stage().scene.unwrap()
-}
-
-fn title(scene: &Scene) -> &str {
-    scene.callout.as_ref().map_or("", |callout| &callout.title)
 }
 
 fn queue_lengths(scene: &Scene) -> Vec<u64> {
@@ -156,8 +152,8 @@ fn two_choices_show_within_seconds_however_long_the_run() {
         let switched = opening().at_ms(press_ms, cmd::set(Config::POLICY, Strategy::P2c));
         let mut session = switched.session_at_ms(press_ms);
         let before = scene(&session);
-        assert_eq!(title(&before), "The balancer steers around long queues.");
-        while title(&scene(&session)) != "No single server is swamped any more." {
+        assert_eq!(before.callout.as_ref().unwrap().key.id, "avoiding-queues");
+        while callout_id(&session) != "hotspot-gone" {
             session.seek(session.time_us() + 50_000);
             assert!((session.time_us() - press_ms * 1_000) as f64 / ENTRY.info.speed < 10e6, "after {press_ms} ms");
         }
@@ -213,10 +209,10 @@ fn ignored_weights_give_a_fast_server_the_same_share() {
 fn a_stale_report_and_overload_are_explained() {
     let session = opening().set("policy=least-connections counts-every-ms=500").session_at_ms(32_400);
     save(&session, "herd");
-    assert_eq!(title(&scene(&session)), "The balancer acts on an old load report.");
+    assert_eq!(callout_id(&session), "stale-load-report");
     let session = opening().set("arrivals-per-s=150").session_at_ms(OPENING_MS);
     save(&session, "overload");
-    assert_eq!(title(&scene(&session)), "The servers are out of capacity.");
+    assert_eq!(callout_id(&session), "overload");
 }
 
 #[test]
