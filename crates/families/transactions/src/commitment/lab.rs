@@ -121,9 +121,7 @@ impl<P: LabProtocol> Lab for CommitLab<P> {
         detail
     }
 
-    fn narrate(record: &Record<P>, names: &Names) -> Narration {
-        words::narrate(record, names)
-    }
+    lab::derived!(narrate);
 
     fn outcome(request: &RequestStep<'_, P>) -> RequestOutcome {
         match request.reply {

@@ -28,21 +28,24 @@ impl AbortCause {
     }
 
     /// Explains the abort at the node that decided it.
-    pub fn callout(self, node: NodeId, tx: Tx) -> Callout {
-        let target = Target::Node(node.index());
+    pub fn callout(self, node: NodeId, tx: Tx) -> Finding {
         let one_no = || format!("A single no is enough to abort T{tx} at every bank.");
         match self {
             Self::AccountLocked => {
-                Callout::new(target, format!("{} was locked and voted no.", bank_name(node)), one_no())
+                Finding::at(node, "account-locked", format!("{} was locked and voted no.", bank_name(node)), one_no())
+                    .about(node)
             }
-            Self::InsufficientFunds => {
-                Callout::new(target, format!("{} voted no: not enough money.", bank_name(node)), one_no())
+            Self::InsufficientFunds => Finding::at(
+                node,
+                "insufficient-funds",
+                format!("{} voted no: not enough money.", bank_name(node)),
+                one_no(),
+            )
+            .about(node),
+            Self::VoteTimedOut => {
+                let text = format!("No bank has committed T{tx}, so it is safe to abort.");
+                Finding::at(node, "vote-timed-out", "A vote did not arrive in time.", text)
             }
-            Self::VoteTimedOut => Callout::new(
-                target,
-                "A vote did not arrive in time.",
-                format!("No bank has committed T{tx}, so it is safe to abort."),
-            ),
         }
     }
 }

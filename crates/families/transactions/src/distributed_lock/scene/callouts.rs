@@ -99,12 +99,17 @@ fn classify(node: NodeId, note: &Note, context: Context<'_>) -> Option<Incident>
 
 impl LockScene {
     /// Returns the most serious thing that there is to say.
-    pub(super) fn callout(&self, context: Context<'_>) -> Option<Callout> {
+    pub(super) fn explain(&self, context: Context<'_>) -> Option<Finding> {
         let world = context.world;
         let (valid, expired): (Vec<&Hold>, Vec<&Hold>) =
             believers(context).partition(|hold| hold.expires_us > world.time_us());
         if let [_, .., newest] = valid[..] {
-            return Some(at(newest.client, "Two workers have a valid lease at once.", overlap_cause(world.config())));
+            return Some(Finding::at(
+                newest.client,
+                "leases-overlap",
+                "Two workers have a valid lease at once.",
+                overlap_cause(world.config()),
+            ));
         }
         if let Some(hold) =
             expired.iter().find(|hold| self.callouts.wrote_expired == Some((hold.client, hold.expires_us)))
@@ -116,7 +121,7 @@ impl LockScene {
             } else {
                 "By its own clock, the lease has not expired yet."
             };
-            return Some(at(hold.client, title, text));
+            return Some(Finding::at(hold.client, "working-without-lease", title, text).about(hold.client));
         }
         self.callouts
             .recent(world.time_us())
@@ -129,13 +134,14 @@ impl LockScene {
             .or_else(|| self.crashed_holder(world))
     }
 
-    fn crashed_holder(&self, world: &World<Node>) -> Option<Callout> {
+    fn crashed_holder(&self, world: &World<Node>) -> Option<Finding> {
         let worker = world.node_ids().find(|&node| cards::orphaned_lease(node, world).is_some())?;
         let title = format!("{} crashed without unlocking.", self.worker_name(worker));
-        Some(at(worker, title, "The store cannot tell, so it keeps the lock for the whole lease."))
+        let text = "The store cannot tell, so it keeps the lock for the whole lease.";
+        Some(Finding::at(worker, "holder-crashed", title, text).about(worker))
     }
 
-    fn clock_ahead(&self, context: Context<'_>) -> Option<Callout> {
+    fn clock_ahead(&self, context: Context<'_>) -> Option<Finding> {
         let world = context.world;
         let (store, at_us) = self.callouts.clock_set?;
         let text = if world.config().expires_by_wall_clock() {
@@ -144,51 +150,57 @@ impl LockScene {
             "It times leases by its monotonic clock, which does not jump."
         };
         let is_ahead = world.clock(store).offset_us() >= cards::VISIBLE_OFFSET_US;
-        (is_ahead && world.time_us() < at_us + PACE.callout_us)
-            .then(|| at(store, format!("{}’s wall clock is ahead.", self.identity(store, context.names).name), text))
+        (is_ahead && world.time_us() < at_us + PACE.callout_us).then(|| {
+            let title = format!("{}’s wall clock is ahead.", self.identity(store, context.names).name);
+            Finding::at(store, "clock-ahead", title, text).about(store)
+        })
     }
 
-    fn describe(&self, Incident { kind, worker, token, newer, .. }: Incident, world: &World<Node>) -> Callout {
+    fn describe(&self, Incident { kind, worker, token, newer, .. }: Incident, world: &World<Node>) -> Finding {
         let name = self.worker_name(worker);
-        let (title, text) = match kind {
-            Kind::Rejected => (
+        let link = Target::Link(worker.index(), DATABASE.index());
+        match kind {
+            Kind::Rejected => {
+                let text = format!("The database has seen token {newer}, so it rejects token {token}.");
                 if self.recent_pause_us(worker, world).is_some_and(|pause_us| 2 * pause_us >= world.config().ttl_us) {
-                    format!("{name} slept past its lease.")
+                    Finding::at(link, "slept-past-lease", format!("{name} slept past its lease."), text).about(worker)
                 } else {
-                    format!("{name} wrote with an old token.")
-                },
-                format!("The database has seen token {newer}, so it rejects token {token}."),
-            ),
-            Kind::Overwritten => (
-                format!("{name} overwrote newer data."),
-                format!("Without fencing, the database accepts token {token} after token {newer}."),
-            ),
-            Kind::Late => (
-                "The old holder’s write still got in.".to_owned(),
-                format!("The database had not seen token {newer}, so it accepted token {token}."),
-            ),
+                    Finding::at(link, "old-token", format!("{name} wrote with an old token."), text).about(worker)
+                }
+            }
+            Kind::Overwritten => {
+                let text = format!("Without fencing, the database accepts token {token} after token {newer}.");
+                Finding::at(link, "overwritten", format!("{name} overwrote newer data."), text).about(worker)
+            }
+            Kind::Late => {
+                let text = format!("The database had not seen token {newer}, so it accepted token {token}.");
+                Finding::at(link, "late-write", "The old holder’s write still got in.", text)
+            }
             Kind::TokenWentBack => {
                 let text = format!("Token {token} follows token {newer}, so the new holder’s writes look stale.");
-                return at(worker, format!("{name} got a smaller token."), text);
+                Finding::at(worker, "token-went-back", format!("{name} got a smaller token."), text).about(worker)
             }
-        };
-        Callout::new(Target::Link(worker.index(), DATABASE.index()), title, text)
+        }
     }
 
-    fn stale_write_in_flight(&self, world: &World<Node>) -> Option<Callout> {
+    fn stale_write_in_flight(&self, world: &World<Node>) -> Option<Finding> {
         let highest = cards::data(world).highest;
         world.flights().iter().find_map(|flight| match *flight.msg {
-            Msg::Write(token) if token < highest => Some(Callout::new(
-                Target::Link(flight.id.from.index(), DATABASE.index()),
-                format!("{} has sent a stale write.", self.worker_name(flight.id.from)),
-                format!("It carries token {token}, and the database has already seen token {highest}."),
-            )),
+            Msg::Write(token) if token < highest => Some(
+                Finding::at(
+                    Target::Link(flight.id.from.index(), DATABASE.index()),
+                    "stale-write-sent",
+                    format!("{} has sent a stale write.", self.worker_name(flight.id.from)),
+                    format!("It carries token {token}, and the database has already seen token {highest}."),
+                )
+                .about(flight.id.from),
+            ),
             _ => None,
         })
     }
 
     /// A lock that is still held after its TTL, by a process that has stopped.
-    fn lock_is_stuck(&self, world: &World<Node>) -> Option<Callout> {
+    fn lock_is_stuck(&self, world: &World<Node>) -> Option<Finding> {
         let (store, clock) = (world.node(PRIMARY)?.lock_store()?, world.clock(PRIMARY));
         let owner = cards::owner(PRIMARY, world)?;
         if clock.monotonic_us(world.time_us()) < store.monotonic_expiry_us(clock.offset_us(), world.config()) {
@@ -199,19 +211,22 @@ impl LockScene {
             world.is_up(worker) && !world.is_paused(worker) && world.incarnation(worker) == owner.incarnation;
         let text =
             || format!("{} stopped without releasing it, so no other worker can get it.", self.worker_name(worker));
-        (!is_running).then(|| at(PRIMARY, "This lock never expires.", text()))
+        (!is_running).then(|| Finding::at(PRIMARY, "lock-stuck", "This lock never expires.", text()))
     }
 
-    fn paused_holder(&self, context: Context<'_>) -> Option<Callout> {
+    fn paused_holder(&self, context: Context<'_>) -> Option<Finding> {
         let hold = believers(context).find(|hold| context.world.is_paused(hold.client))?;
         let name = self.worker_name(hold.client);
         Some(if hold.expires_us > context.world.time_us() {
-            at(hold.client, format!("{name} is paused and cannot renew."), "Its lease is still counting down.")
+            let title = format!("{name} is paused and cannot renew.");
+            let text = "Its lease is still counting down.";
+            Finding::at(hold.client, "holder-paused", title, text).about(hold.client)
         } else if believers(context).count() > 1 {
             let text = format!("{name} is paused, and has not noticed that its lease expired.");
-            at(hold.client, "Two workers think they hold the lock.", text)
+            Finding::at(hold.client, "two-believers", "Two workers think they hold the lock.", text)
         } else {
-            at(hold.client, format!("{name}’s lease has expired."), "It is still paused, so it does not know.")
+            let text = "It is still paused, so it does not know.";
+            Finding::at(hold.client, "lease-expired", format!("{name}’s lease has expired."), text).about(hold.client)
         })
     }
 }
@@ -229,8 +244,4 @@ const fn overlap_cause(config: &Config) -> &'static str {
     } else {
         "The store gave the lock away while the first worker still had time left."
     }
-}
-
-fn at(node: NodeId, title: impl Into<String>, text: impl Into<String>) -> Callout {
-    Callout::new(Target::Node(node.index()), title, text)
 }

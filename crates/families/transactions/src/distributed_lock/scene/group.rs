@@ -74,14 +74,13 @@ fn is_out_of_reach(leader: NodeId, follower: NodeId, world: &World<Node>) -> boo
 }
 
 impl LockScene {
-    pub(super) fn group_callout(&self, Context { world, .. }: Context<'_>) -> Option<Callout> {
+    pub(super) fn group_callout(&self, Context { world, .. }: Context<'_>) -> Option<Finding> {
         world.config().registry()?;
-        let at = |node: NodeId, title: String, text: &str| Some(Callout::new(Target::Node(node.index()), title, text));
         let Roster { view, in_sync } = roster(world);
         let leader = manager_name(view.leader);
         if is_stopped(REGISTRY, world) {
             let text = "Grants go on while every member is up, but nobody can be evicted or elected.";
-            return at(REGISTRY, "The registry has stopped.".into(), text);
+            return Some(Finding::at(REGISTRY, "registry-stopped", "The registry has stopped.", text));
         }
         if is_stopped(view.leader, world) {
             let text = if in_sync.iter().all(|&member| is_stopped(member, world)) {
@@ -89,7 +88,8 @@ impl LockScene {
             } else {
                 "When its session times out, the registry elects a follower."
             };
-            return at(view.leader, format!("The leader, {leader}, has stopped."), text);
+            let title = format!("The leader, {leader}, has stopped.");
+            return Some(Finding::at(view.leader, "leader-stopped", title, text));
         }
         if let Some(&follower) =
             view.members.iter().find(|&&it| it != view.leader && is_out_of_reach(view.leader, it, world))
@@ -99,23 +99,23 @@ impl LockScene {
             } else {
                 "A grant needs every member. The registry still hears this one, and keeps it."
             };
-            return at(follower, format!("{} blocks every grant.", manager_name(follower)), text);
+            let title = format!("{} blocks every grant.", manager_name(follower));
+            return Some(Finding::at(follower, "member-blocks", title, text));
         }
 
         match self.last_change.0 {
             Some((_, time_us)) if world.time_us() >= time_us + PACE.callout_us => None,
-            Some((Note::Elected(node), _)) => at(
-                node,
-                format!("{leader} is the new leader."),
-                "It has every grant, because each one needed every member.",
-            ),
+            Some((Note::Elected(node), _)) => {
+                let text = "It has every grant, because each one needed every member.";
+                Some(Finding::at(node, "leader-elected", format!("{leader} is the new leader."), text))
+            }
             Some((Note::Evicted(node), _)) => {
                 let text = "Its session timed out. Grants now need only the remaining members.";
-                at(REGISTRY, format!("{} was evicted.", manager_name(node)), text)
+                Some(Finding::at(REGISTRY, "member-evicted", format!("{} was evicted.", manager_name(node)), text))
             }
             Some((Note::Rejoined(node), _)) => {
                 let text = "It can be elected once it has a copy of the leader’s state.";
-                at(node, format!("{} is a member again.", manager_name(node)), text)
+                Some(Finding::at(node, "member-rejoined", format!("{} is a member again.", manager_name(node)), text))
             }
             _ => None,
         }

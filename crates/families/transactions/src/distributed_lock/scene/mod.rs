@@ -195,7 +195,6 @@ impl SceneModel<LockLab> for LockScene {
             cards,
             wires,
             lesson: Some(Lesson::Row { node: DATABASE.index(), row: 1 }),
-            callout: self.callout(context),
             headlines: self.headlines(world),
             controls: vec![
                 Control::slider("ttl-ms", "Lease length", (2_000, 10_000), 500),
@@ -204,6 +203,10 @@ impl SceneModel<LockLab> for LockScene {
             key_moment: self.callouts.is_key_moment(world),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        self.explain(context)
     }
 
     fn states(&self, node: NodeId, context: Context<'_>) -> States {

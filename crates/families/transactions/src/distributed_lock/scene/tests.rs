@@ -43,7 +43,7 @@ fn a_pause_leads_to_two_holders_and_a_rejected_write() {
     assert_eq!(title(&scene_at(&long_pause(), 2_000, "paused")), "Worker A is paused and cannot renew.");
 
     let both = scene_at(&long_pause(), 5_100, "both");
-    assert_eq!(title(&both), "Two workers think they hold the lock.");
+    assert_eq!(both.callout.as_ref().unwrap().key.id, "two-believers");
     assert_eq!((values(&both.cards[0]), both.cards[0].rows[0].mark), (vec!["I hold it", "1"], Mark::Stale));
     assert_eq!([0, 1].map(|worker| both.cards[worker].token.as_ref().unwrap().valid), [false, true]);
     assert!(both.headlines[0].warning && !both.key_moment);
@@ -99,7 +99,7 @@ fn a_clock_jump_on_the_shared_store_gives_two_holders_only_with_wall_clock_expir
         testkit::scene::check(&mut scenario.session_at_ms(0), 6_000_000);
     }
     let both = scene_at(&wall, 4_000, "two-majorities");
-    assert_eq!(title(&both), "Two workers have a valid lease at once.");
+    assert_eq!(both.callout.as_ref().unwrap().key.id, "leases-overlap");
     assert_eq!([3, 4, 5].map(|store| values(&both.cards[store])[0]), ["Worker A", "Worker B", "Worker B"]);
     assert_eq!(wall.run_until_ms(10_000).violated(), ["mutual-exclusion"]);
     let safe = monotonic.run_until_ms(10_000);

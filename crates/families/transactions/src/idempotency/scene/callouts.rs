@@ -59,72 +59,83 @@ impl Notice {
 }
 
 /// Explains a billing error if there is one, then the server's state, then any other notice.
-pub(super) fn callout(notice: Option<Notice>, context: Context<'_>) -> Option<Callout> {
+pub(super) fn callout(notice: Option<Notice>, context: Context<'_>) -> Option<Finding> {
     let explained = notice.and_then(|notice| explain(notice, context));
     if notice.is_some_and(|notice| notice.incident.rank() == Incident::NeverCharged.rank()) {
         return explained;
     }
-    let target = Target::Node(SERVER.index());
     let Some(server) = context.world.node(SERVER).and_then(Node::server) else {
         let text = "Committed charges and keys are on disk. Open transactions are rolled back.";
-        return Some(Callout::new(target, "The server is down.", text));
+        return Some(Finding::at(SERVER, "server-down", "The server is down.", text));
     };
     if server.running.values().any(|transaction| transaction.receipt.is_some() && transaction.charge.key.is_some()) {
         let text = "The key goes into a second transaction. A crash now would lose it.";
-        return Some(Callout::new(target, "Charged, but the key is not stored yet.", text));
+        return Some(Finding::at(SERVER, "key-not-stored", "Charged, but the key is not stored yet.", text));
     }
     explained
 }
 
-fn explain(notice: Notice, context: Context<'_>) -> Option<Callout> {
+fn explain(notice: Notice, context: Context<'_>) -> Option<Finding> {
     let payment = context.oracle.payment(notice.intent)?;
     let client = notice.intent.0;
     let name = client_name(client).unwrap_or("A client");
     let key = key_name((client, payment.key));
     let (at_client, at_server) = (Target::Node(client.index()), Target::Node(SERVER.index()));
     let on_link = Target::Link(client.index(), SERVER.index());
-    let (target, title, text) = match notice.incident {
+    let (target, id, title, text) = match notice.incident {
         Incident::RequestLost | Incident::ReceiptLost if payment.end.is_some() => return None,
-        Incident::RequestLost => {
-            (on_link, format!("{name}’s request was lost."), "To the client, this looks just like a lost receipt.")
-        }
-        Incident::ReceiptLost => {
-            (on_link, format!("{name}’s receipt was lost."), "The client cannot tell whether it paid, so it retries.")
-        }
+        Incident::RequestLost => (
+            on_link,
+            "request-lost",
+            format!("{name}’s request was lost."),
+            "To the client, this looks just like a lost receipt.",
+        ),
+        Incident::ReceiptLost => (
+            on_link,
+            "receipt-lost",
+            format!("{name}’s receipt was lost."),
+            "The client cannot tell whether it paid, so it retries.",
+        ),
         Incident::Conflict => (
             at_server,
+            "key-in-use",
             format!("Key {key} was still in use."),
             "The server answered “in progress” instead of starting a second charge.",
         ),
         Incident::Replayed => (
             at_server,
+            "replayed",
             format!("The server recognized key {key}."),
             "It replayed the stored receipt and did not charge the card again.",
         ),
         Incident::Mismatch => (
             at_server,
+            "key-mismatch",
             format!("Key {key} was used for another amount."),
             "This is not a retry, so the server rejected it and charged nothing.",
         ),
         Incident::GaveUp => (
             at_client,
+            "gave-up",
             format!("{name} gave up after 30 seconds."),
             "With no answer, only the statement can tell whether the card was charged.",
         ),
         Incident::DoubleCharge(cause) => {
-            let often = if payment.charges == 2 { "twice" } else { "repeatedly" };
+            let (id, often) =
+                if payment.charges == 2 { ("charged-twice", "twice") } else { ("charged-repeatedly", "repeatedly") };
             let text = match cause {
                 Cause::NoKey => "Without a key, the server cannot tell a retry from a new payment.",
                 Cause::KeyStoredLate => "The key was not stored with the first charge, so the retry looked new.",
                 Cause::KeyExpired => "The retry came after the key’s TTL, so it looked like a new payment.",
             };
-            (at_client, format!("{name} was charged {often}."), text)
+            (at_client, id, format!("{name} was charged {often}."), text)
         }
         Incident::NeverCharged => (
             at_client,
+            "never-charged",
             format!("{name} got a receipt without a charge."),
             "The server matched a reused key, ignored the amount and replayed an old receipt.",
         ),
     };
-    Some(Callout::new(target, title, text))
+    Some(Finding::at(target, id, title, text).about(client))
 }

@@ -118,7 +118,6 @@ impl SceneModel<IdempotencyLab> for PaymentScene {
             cards: clients().map(|client| client_card(client, context)).chain([server_card(context)]).collect(),
             wires: clients().map(|client| Wire::new(client.index(), SERVER.index())).collect(),
             board: [tables::key_table(notice, context)].into_iter().chain(statements).collect(),
-            callout: callouts::callout(notice, context),
             headlines: self.headlines(context),
             controls: vec![
                 Control::switch("key", "Idempotency keys"),
@@ -127,6 +126,10 @@ impl SceneModel<IdempotencyLab> for PaymentScene {
             key_moment: notice.is_some_and(|notice| notice.is_key_moment(context)),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        callouts::callout(self.notice.filter(|notice| notice.is_recent(context.world.time_us())), context)
     }
 
     fn states(&self, node: NodeId, context: Context<'_>) -> States {

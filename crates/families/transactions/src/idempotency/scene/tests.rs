@@ -2,7 +2,7 @@
 
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_title, card, check, headline_values, message_labels, save, scene, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, still, values,
 };
 
 use super::*;
@@ -68,7 +68,7 @@ fn a_key_that_only_the_retry_carries_comes_too_late() {
 #[test]
 fn keys_stay_in_view_while_the_server_is_down() {
     let session = lost_receipts("key=on").at_ms(150, cmd::crash("n1")).session_at_ms(160);
-    assert_eq!(callout_title(&session), "The server is down.");
+    assert_eq!(callout_id(&session), "server-down");
     assert_eq!(first_row(&scene(&session), 0)[0], ("A1", CellState::Plain));
 }
 

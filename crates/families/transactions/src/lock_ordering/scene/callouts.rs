@@ -16,11 +16,12 @@ pub(super) struct Abort {
     pub at_us: u64,
 }
 
-pub(super) fn current(locks: &Locks, last_abort: Option<Abort>, world: &World<Node>) -> Option<Callout> {
-    if !world.is_up(DATABASE) {
+pub(super) fn current(last_abort: Option<Abort>, world: &World<Node>) -> Option<Finding> {
+    let Some(database) = world.node(DATABASE).and_then(Node::database) else {
         let text = "Its locks were in memory, so every open transaction has to start over.";
-        return Some(about_database("The database is down.", text));
-    }
+        return Some(Finding::at(DATABASE, "database-down", "The database is down.", text));
+    };
+    let locks = &database.locks;
     if let Some(cycle) = locks.cycle() {
         return deadlock(&cycle, locks);
     }
@@ -30,55 +31,62 @@ pub(super) fn current(locks: &Locks, last_abort: Option<Abort>, world: &World<No
     }
 }
 
-fn about_database(title: impl Into<String>, text: impl Into<String>) -> Callout {
-    Callout::new(Target::Node(DATABASE.index()), title, text)
-}
-
-fn deadlock(cycle: &[NodeId], locks: &Locks) -> Option<Callout> {
-    let first = *cycle.iter().min()?;
-    let (wanted, second) = locks.blocker(first)?;
-    let (wanted, held) = (name(wanted), name(locks.blocker(second)?.0));
-    let first_card = Target::Node(first.index());
-    let (first, second) = (client_name(first), client_name(second));
+fn deadlock(cycle: &[NodeId], locks: &Locks) -> Option<Finding> {
+    let client = *cycle.iter().min()?;
+    let (account, holder) = locks.blocker(client)?;
+    let (wanted, held) = (name(account), name(locks.blocker(holder)?.0));
+    let (first, second) = (client_name(client), client_name(holder));
     Some(match cycle.len() {
-        1 => about_database(
-            format!("Deadlock: one transfer locks {wanted} twice."),
-            format!("{first} waits for a lock that only {first} can release."),
-        ),
-        2 => Callout::new(
-            first_card,
-            "Deadlock: each waits for the other.",
-            format!("{first} holds {held} and needs {wanted}. {second} holds {wanted} and needs {held}."),
-        ),
-        count => about_database(
-            format!("Deadlock: {count} transfers wait in a cycle."),
-            "Each needs a lock that the next one holds, so none of them can finish.",
-        ),
+        1 => {
+            let title = format!("Deadlock: one transfer locks {wanted} twice.");
+            let text = format!("{first} waits for a lock that only {first} can release.");
+            Finding::at(DATABASE, "self-deadlock", title, text).keyed(account.into())
+        }
+        2 => {
+            let text = format!("{first} holds {held} and needs {wanted}. {second} holds {wanted} and needs {held}.");
+            Finding::at(client, "deadlock", "Deadlock: each waits for the other.", text)
+        }
+        count => {
+            let text = "Each needs a lock that the next one holds, so none of them can finish.";
+            Finding::at(DATABASE, "deadlock-cycle", format!("Deadlock: {count} transfers wait in a cycle."), text)
+        }
     })
 }
 
-fn aborted(Abort { client, strategy, .. }: Abort) -> Callout {
+fn aborted(Abort { client, strategy, .. }: Abort) -> Finding {
     let text = match strategy {
         Some(Strategy::Detect) => "It was the youngest in the cycle. Releasing its locks broke the deadlock.".into(),
         Some(Strategy::Timeout) => "Its lock wait timed out. A timeout fires whether or not there is a cycle.".into(),
         Some(_) => "It began before lock ordering was turned on, and locked out of order.".into(),
         None => format!("The client was silent for {} s, so the database released its locks.", IDLE_US / 1_000_000),
     };
-    about_database(format!("{}’s transaction was aborted.", client_name(client)), text)
+    Finding::at(DATABASE, "aborted", format!("{}’s transaction was aborted.", client_name(client)), text).about(client)
 }
 
-fn waiting(locks: &Locks, world: &World<Node>) -> Option<Callout> {
+fn waiting(locks: &Locks, world: &World<Node>) -> Option<Finding> {
     let is_stopped = |client: NodeId| world.node(client).is_none() || world.is_paused(client);
     if let Some((&account, &holder)) = locks.holders.iter().find(|(_, holder)| is_stopped(**holder)) {
-        return Some(about_database(
-            format!("{} has stopped but still holds {}.", client_name(holder), name(account)),
-            format!("There is no cycle. The database aborts a client after {} s of silence.", IDLE_US / 1_000_000),
-        ));
+        return Some(
+            Finding::at(
+                DATABASE,
+                "holder-stopped",
+                format!("{} has stopped but still holds {}.", client_name(holder), name(account)),
+                format!("There is no cycle. The database aborts a client after {} s of silence.", IDLE_US / 1_000_000),
+            )
+            .about(holder)
+            .keyed(account.into()),
+        );
     }
     let wait = locks.waits.iter().find(|wait| locks.held(wait.client).next().is_none())?;
     // The page keeps a callout up for seconds, so this one has to stay true after a short wait has ended.
-    Some(about_database(
-        format!("{} found {} locked and had to wait.", client_name(wait.client), name(wait.account)),
-        "A transfer that holds nothing while it waits cannot be part of a cycle.",
-    ))
+    Some(
+        Finding::at(
+            DATABASE,
+            "lock-wait",
+            format!("{} found {} locked and had to wait.", client_name(wait.client), name(wait.account)),
+            "A transfer that holds nothing while it waits cannot be part of a cycle.",
+        )
+        .about(wait.client)
+        .keyed(wait.account.into()),
+    )
 }

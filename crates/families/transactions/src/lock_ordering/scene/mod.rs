@@ -171,12 +171,15 @@ impl SceneModel<BankLab> for LockScene {
             cards,
             wires: clients().map(|id| Wire::new(id.index(), DATABASE.index())).collect(),
             board: vec![BoardPart::new("Wait-for graph", graph).owned_by(DATABASE.index())],
-            callout: callouts::current(locks, self.last_abort, world),
             headlines: self.headlines(context, locks.cycle().is_some()),
             controls: vec![Control::switch("strategy", "Strategy"), Control::slider("clients", "Clients", (2, 4), 1)],
             key_moment: world.time_us() < self.key_moment_until_us,
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, BankLab>) -> Option<Finding> {
+        callouts::current(self.last_abort, world)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

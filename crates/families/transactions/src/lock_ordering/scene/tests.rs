@@ -1,7 +1,9 @@
 //! Tests of what the stage shows at the key moments, and of its layout.
 
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, headline_values, problems, save, scene, still, title, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, headline_values, problems, save, scene, still, title, values,
+};
 
 use super::*;
 use crate::lock_ordering::{Config, ENTRY, Op, Strategy};
@@ -89,7 +91,7 @@ fn crashes_are_told_apart_from_deadlocks() {
     let client = opening("").at_ms(600, cmd::crash("c1"));
     assert_eq!(title(&scene_at(&client, 1_000, "crashed")), "Alice has stopped but still holds A.");
     let database = scene(&opening("").at_ms(1_200, cmd::crash("n1")).session_at_ms(1_300));
-    assert_eq!(title(&database), "The database is down.");
+    assert_eq!(database.callout.as_ref().unwrap().key.id, "database-down");
     assert_eq!(graph(&database).tiles[0].title, "Account A: $90");
 }
 
@@ -104,8 +106,8 @@ fn the_layout_holds_for_every_number_of_clients() {
 fn the_first_button_leads_to_a_deadlock_within_ten_seconds_of_playback() {
     for pressed_ms in (300..1_900).step_by(110) {
         let scenario = opening("").at_ms(pressed_ms, cmd::set(Config::STRATEGY, Strategy::None));
-        let title = callout_title(&scenario.session_at_ms(pressed_ms + 2_000));
-        assert_eq!(title, "Deadlock: each waits for the other.", "pressed at {pressed_ms} ms");
+        let id = callout_id(&scenario.session_at_ms(pressed_ms + 2_000));
+        assert_eq!(id, "deadlock", "pressed at {pressed_ms} ms");
     }
 }
 

@@ -6,7 +6,7 @@ use super::super::words::{STEP_WORDS, StepWords};
 use super::{NAMES, Node, ORDERS, OrderView, PAYMENT, PRICE, Phase, STEPS, cards};
 
 /// Returns the most serious thing that there is to say about an order.
-pub(super) fn callout(order: &OrderView, world: &World<Node>) -> Option<Callout> {
+pub(super) fn callout(order: &OrderView, world: &World<Node>) -> Option<Finding> {
     if let Some(step) = (1..=STEPS).find(|&step| order.is_wrong(step)) {
         return Some(damage(order, step, world));
     }
@@ -17,15 +17,12 @@ pub(super) fn callout(order: &OrderView, world: &World<Node>) -> Option<Callout>
     }
 }
 
-fn at(node: u32, title: impl Into<String>, text: impl Into<String>) -> Callout {
-    Callout::new(Target::Node(node as usize), title, text)
-}
-
-fn damage(order: &OrderView, step: u32, world: &World<Node>) -> Callout {
+fn damage(order: &OrderView, step: u32, world: &World<Node>) -> Finding {
     let StepWords { object, done, undone } = STEP_WORDS[step as usize - 1];
     if !order.work(step).in_effect() {
         let text = "The compensation is not idempotent, so every retry applies it again.";
-        return at(step, format!("The {object} was {undone} more than once."), text);
+        let title = format!("The {object} was {undone} more than once.");
+        return Finding::at(NodeId(step), "compensated-again", title, text).keyed(step.into());
     }
     let bugs = world.config().bugs;
     let cause = if bugs.failed_means_not_done {
@@ -36,38 +33,39 @@ fn damage(order: &OrderView, step: u32, world: &World<Node>) -> Callout {
         "The saga gave up before its compensations had run."
     };
     let loss = if step == PAYMENT { format!(" The customer is out ${PRICE}.") } else { String::new() };
-    at(step, format!("Aborted, but the {object} is still {done}."), format!("{cause}{loss}"))
+    let title = format!("Aborted, but the {object} is still {done}.");
+    let text = format!("{cause}{loss}");
+    Finding::at(NodeId(step), "not-compensated", title, text).keyed(step.into())
 }
 
-fn in_progress(order: &OrderView, world: &World<Node>) -> Option<Callout> {
+fn in_progress(order: &OrderView, world: &World<Node>) -> Option<Finding> {
     let id = order.id;
     Some(if order.is_lost() {
-        at(
-            ORDERS.0,
-            format!("The order service forgot order {id}."),
-            "It has no saga log to resume from after a crash.",
-        )
+        let text = "It has no saga log to resume from after a crash.";
+        Finding::at(ORDERS, "order-forgotten", format!("The order service forgot order {id}."), text)
     } else if !world.is_up(ORDERS) {
         let text = format!("Order {id} is in its saga log, so it resumes after a restart.");
-        at(ORDERS.0, "The order service crashed mid-order.", text)
+        Finding::at(ORDERS, "order-service-down", "The order service crashed mid-order.", text)
     } else if let Some(step) = order.declined_by() {
         let text = if world.config().route.place(step) == 1 {
             "This was the first step, so there is nothing to undo."
         } else {
             "Earlier steps had already committed. A saga compensates such steps, last one first."
         };
-        at(step, format!("{} declined order {id}.", NAMES[step as usize]), text)
+        Finding::at(NodeId(step), "declined", format!("{} declined order {id}.", NAMES[step as usize]), text)
+            .keyed(step.into())
     } else if order.history.timed_out.is_some() {
-        at(ORDERS.0, format!("Order {id} timed out."), "A step that never replied may still have run.")
+        let text = "A step that never replied may still have run.";
+        Finding::at(ORDERS, "timed-out", format!("Order {id} timed out."), text)
     } else if cards::is_payment_hanging(order) {
         let text = "With no reply, the order service cannot tell whether the customer has paid.";
-        at(PAYMENT, "Payment charged the card, then hung.", text)
+        Finding::at(NodeId(PAYMENT), "payment-hung", "Payment charged the card, then hung.", text)
     } else {
         return None;
     })
 }
 
-fn aborted(order: &OrderView) -> Callout {
+fn aborted(order: &OrderView) -> Finding {
     let id = order.id;
     if order.work(PAYMENT).compensated > 0 {
         let text = if order.history.timed_out.is_some() {
@@ -75,8 +73,9 @@ fn aborted(order: &OrderView) -> Callout {
         } else {
             format!("This is no rollback: the customer sees a ${PRICE} charge, then a ${PRICE} refund.")
         };
-        at(PAYMENT, format!("Order {id} is undone and refunded."), text)
+        Finding::at(NodeId(PAYMENT), "refunded", format!("Order {id} is undone and refunded."), text)
     } else {
-        at(ORDERS.0, format!("Order {id} is aborted."), "None of its steps is in effect, and the card was not charged.")
+        let text = "None of its steps is in effect, and the card was not charged.";
+        Finding::at(ORDERS, "aborted", format!("Order {id} is aborted."), text)
     }
 }

@@ -278,7 +278,6 @@ impl SceneModel<SagaLab> for SagaScene {
             board: vec![trail::trail(order, steps)],
             lesson: Some(Lesson::Part(0)),
             groups: vec![Group { label, tier, members, hue: order.and_then(|order| order.bracket_hue()) }],
-            callout: order.and_then(|order| callouts::callout(&order, world)),
             headlines: self.headlines(context),
             controls: vec![
                 Control::switch("fail-at", "Other orders fail at"),
@@ -288,6 +287,10 @@ impl SceneModel<SagaLab> for SagaScene {
             key_moment: world.time_us() < self.slow_until_us,
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        callouts::callout(&OrderView::of(self.focus, context)?, context.world)
     }
 
     fn states(&self, node: NodeId, context: Context<'_>) -> States {

@@ -1,7 +1,9 @@
 //! Tests of what the stage shows at the key moments, and of its layout.
 
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, message_labels, save, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, still, values,
+};
 
 use super::super::{ENTRY, Op};
 use super::*;
@@ -56,7 +58,7 @@ fn a_hanging_payment_times_out_and_is_refunded() {
 fn waiting_and_refused_orders_count_while_the_order_service_is_down() {
     let scenario = order(Op::Order).at_ms(50, cmd::crash("n1")).at_ms(60, cmd::request("n1", Op::Order));
     let session = scenario.session_at_ms(100);
-    assert_eq!(callout_title(&session), "The order service crashed mid-order.");
+    assert_eq!(callout_id(&session), "order-service-down");
     assert_eq!(card(&session, "n1").outcomes, Some(vec![CallOutcome::Waiting, CallOutcome::Failed]));
     assert_eq!(headline_values(&scenario.at_ms(100, cmd::restart("n1")).session_at_ms(500)), ["$0", "1 of 2"]);
 }

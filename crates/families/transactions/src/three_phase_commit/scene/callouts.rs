@@ -12,8 +12,18 @@ use crate::three_phase_commit::lab::PACE;
 #[derive(Clone)]
 struct Incident {
     tx: Tx,
-    callout: Callout,
+    node: NodeId,
+    why: Reason,
     at_us: u64,
+}
+
+impl Incident {
+    fn describe(&self) -> Option<Finding> {
+        match AbortCause::of(&self.why) {
+            Some(cause) => Some(cause.callout(self.node, self.tx)),
+            None => forced_decision(self.node, self.tx, &self.why),
+        }
+    }
 }
 
 /// A transfer that one node committed and another aborted.
@@ -47,10 +57,10 @@ impl Callouts {
                 Note::TookOver { .. } => self.slow_until_us = at_us + PACE.key_moment_us,
                 Note::Decided { tx, ref why, .. } => {
                     may_have_split = true;
-                    if let Some(cause) = AbortCause::of(why) {
-                        self.failed_vote = Some(Incident { tx, callout: cause.callout(node, tx), at_us });
-                    } else if let Some(callout) = forced_decision(node, tx, why) {
-                        self.forced_decision = Some(Incident { tx, callout, at_us });
+                    if AbortCause::of(why).is_some() {
+                        self.failed_vote = Some(Incident { tx, node, why: why.clone(), at_us });
+                    } else if forced_decision(node, tx, why).is_some() {
+                        self.forced_decision = Some(Incident { tx, node, why: why.clone(), at_us });
                     }
                 }
                 _ => {}
@@ -92,20 +102,20 @@ impl Callouts {
     }
 
     /// Returns the most serious thing that there is to say.
-    pub fn current(&self, in_focus: Option<Tx>, context: Context<'_>) -> Option<Callout> {
+    pub fn current(&self, in_focus: Option<Tx>, context: Context<'_>) -> Option<Finding> {
         if let Some(split) = self.split.filter(|split| Some(split.tx) == in_focus) {
             return Some(describe_split(split, context));
         }
         let world = context.world;
         let recent = |incident: &Option<Incident>| {
-            incident.as_ref().filter(|it| world.time_us() < it.at_us + PACE.callout_us).map(|it| it.callout.clone())
+            incident.as_ref().filter(|it| world.time_us() < it.at_us + PACE.callout_us)?.describe()
         };
         recent(&self.forced_decision)
             .or_else(|| banks(world).find_map(|bank| taking_over(bank, world)))
             .or_else(|| banks(world).find_map(|bank| waiting(bank, world)))
             .or_else(|| stalled(world))
             .or_else(|| recent(&self.failed_vote))
-            .or_else(|| self.forced_decision.as_ref().filter(|it| Some(it.tx) == in_focus).map(|it| it.callout.clone()))
+            .or_else(|| self.forced_decision.as_ref().filter(|it| Some(it.tx) == in_focus)?.describe())
     }
 }
 
@@ -114,72 +124,67 @@ fn has_cut_link(history: &TxHistory, world: &World<Node>) -> bool {
     nodes.iter().any(|&from| nodes.iter().any(|&to| from != to && !world.link_up(from, to)))
 }
 
-fn describe_split(Split { tx, aborted_at, is_partitioned, .. }: Split, context: Context<'_>) -> Callout {
+fn describe_split(Split { tx, aborted_at, is_partitioned, .. }: Split, context: Context<'_>) -> Finding {
     let cause = if is_partitioned { "The partition" } else { "A late or lost message" };
     let effect = imbalance(tx, context).unwrap_or_else(|| "each side decided alone".into());
-    Callout::new(
-        Target::Node(aborted_at.index()),
-        "One side committed, and the other aborted.",
-        format!("{cause} looked like a crash, so {effect}."),
-    )
+    let text = format!("{cause} looked like a crash, so {effect}.");
+    Finding::at(aborted_at, "split-decision", "One side committed, and the other aborted.", text)
 }
 
 /// Explains a decision that a node made while others were silent, or after all had crashed.
-fn forced_decision(node: NodeId, tx: Tx, why: &Reason) -> Option<Callout> {
-    let (title, text) = match why {
+fn forced_decision(node: NodeId, tx: Tx, why: &Reason) -> Option<Finding> {
+    let (id, title, text) = match why {
         Reason::Uncertain(_) => (
+            "bank-aborts",
             format!("{} aborts without the coordinator.", bank_name(node)),
             format!("It found no pre-committed bank, so it presumes that no node has committed T{tx}."),
         ),
         Reason::PreCommitted(_) if node != COORDINATOR => (
+            "bank-commits",
             format!("{} commits without the coordinator.", bank_name(node)),
             format!("It found a pre-commit, which proves that every bank voted yes to T{tx}."),
         ),
         Reason::PreCommitted(silent) if !silent.is_empty() => (
+            "coordinator-commits",
             "The coordinator times out and commits.".into(),
             format!("It presumes that a bank that does not acknowledge T{tx} has crashed."),
         ),
         Reason::TotalFailure => (
+            "total-failure",
             "Every node has crashed and restarted.".into(),
             format!("Only now can the coordinator decide T{tx}, from the banks’ logs."),
         ),
         _ => return None,
     };
-    Some(Callout::new(Target::Node(node.index()), title, text))
+    Some(Finding::at(node, id, title, text).about(node))
 }
 
-fn taking_over(bank: NodeId, world: &World<Node>) -> Option<Callout> {
+fn taking_over(bank: NodeId, world: &World<Node>) -> Option<Finding> {
     doubt(bank, world)?.poll.as_ref()?;
-    Some(Callout::new(
-        Target::Node(bank.index()),
-        format!("{} takes over as coordinator.", bank_name(bank)),
-        "It commits if it finds a pre-committed bank, and aborts otherwise.",
-    ))
+    let text = "It commits if it finds a pre-committed bank, and aborts otherwise.";
+    Some(Finding::at(bank, "taking-over", format!("{} takes over as coordinator.", bank_name(bank)), text).about(bank))
 }
 
 /// Explains why a bank in doubt gets no decision from the coordinator.
-fn waiting(bank: NodeId, world: &World<Node>) -> Option<Callout> {
+fn waiting(bank: NodeId, world: &World<Node>) -> Option<Finding> {
     let doubt = doubt(bank, world)?;
-    let (node, title, text) = if doubt.recovered {
+    let (node, id, title, text) = if doubt.recovered {
         let text = "The others may have decided without it, so it keeps its lock and asks them.";
-        (bank, format!("{} restarted in doubt.", bank_name(bank)), text)
+        (bank, "restarted-in-doubt", format!("{} restarted in doubt.", bank_name(bank)), text)
     } else if world.is_paused(bank) || can_reach(world, bank, COORDINATOR) {
         return None;
     } else if world.is_up(COORDINATOR) {
         let text = "It cannot tell this from a crash, so after a timeout it moves on.";
-        (bank, format!("{} cannot reach the coordinator.", bank_name(bank)), text)
+        (bank, "coordinator-unreachable", format!("{} cannot reach the coordinator.", bank_name(bank)), text)
     } else {
         let text = "Two-phase commit could block here. These banks time out and elect a new one.";
-        (COORDINATOR, "The coordinator is down.".into(), text)
+        (COORDINATOR, "coordinator-down", "The coordinator is down.".into(), text)
     };
-    Some(Callout::new(Target::Node(node.index()), title, text))
+    Some(Finding::at(node, id, title, text).about(node))
 }
 
-fn stalled(world: &World<Node>) -> Option<Callout> {
+fn stalled(world: &World<Node>) -> Option<Finding> {
     let tx = stalled_on(world)?;
-    Some(Callout::new(
-        Target::Node(COORDINATOR.index()),
-        "All votes are in, and all are yes.",
-        format!("Only the coordinator knows that. It has not sent the pre-commit for T{tx} yet."),
-    ))
+    let text = format!("Only the coordinator knows that. It has not sent the pre-commit for T{tx} yet.");
+    Some(Finding::at(COORDINATOR, "votes-in", "All votes are in, and all are yes.", text))
 }

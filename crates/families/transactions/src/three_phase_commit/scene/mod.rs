@@ -79,7 +79,6 @@ impl SceneModel<CommitLab<Node>> for PhaseScene {
         cards.extend(banks(world).map(|bank| cards::bank(bank, transfer, context)));
         Scene {
             cards,
-            callout: self.callouts.current(transfer.map(|transfer| transfer.tx), context),
             headlines: vec![
                 self.money_headline(now_us),
                 scene::locked_headline(&self.locked_accounts, self.banks, now_us),
@@ -91,6 +90,10 @@ impl SceneModel<CommitLab<Node>> for PhaseScene {
             key_moment: self.callouts.is_key_moment(now_us),
             ..scene::base(transfer, world)
         }
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        self.callouts.current(self.in_focus(context.world.time_us()).map(|transfer| transfer.tx), context)
     }
 
     fn states(&self, node: NodeId, context: Context<'_>) -> States {

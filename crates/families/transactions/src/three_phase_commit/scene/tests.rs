@@ -2,15 +2,13 @@
 
 use lab::prelude::CallOutcome::{Failed, Ok, Waiting};
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, headline_values, save, still, title, values};
+use testkit::scene::{bug_run, callout_id, check, headline_values, save, still, title, values};
 
 use super::*;
 use crate::commitment::Transfer;
 use crate::three_phase_commit::ENTRY;
 
 type Banks = Scenario<CommitLab<Node>>;
-
-const SPLIT: &str = "One side committed, and the other aborted.";
 
 /// Alice pays Bob and Carol $10 each. The prepares arrive at 11 ms, the pre-commits at 32 ms and the commits at 54 ms.
 fn one_transfer() -> Banks {
@@ -48,8 +46,8 @@ fn the_track_follows_the_three_phases() {
 #[test]
 fn after_a_crash_before_the_pre_commit_a_bank_takes_over_and_aborts() {
     let scenario = one_transfer().set("stall=on").at_ms(40, cmd::crash("n1"));
-    assert_eq!(title(&scene_at(&scenario, 28, "stalled")), "All votes are in, and all are yes.");
-    assert_eq!(title(&scene_at(&scenario, 100, "down")), "The coordinator is down.");
+    assert_eq!(scene_at(&scenario, 28, "stalled").callout.unwrap().key.id, "votes-in");
+    assert_eq!(scene_at(&scenario, 100, "down").callout.unwrap().key.id, "coordinator-down");
     let polling = scene_at(&scenario, 187, "takes-over");
     assert_eq!(title(&polling), "Alice’s bank takes over as coordinator.");
     assert_eq!(polling.cards[1].token.as_ref().unwrap().kind, TokenKind::Crown);
@@ -75,7 +73,7 @@ fn after_a_total_failure_the_banks_wait_for_every_node() {
         scenario = scenario.at_ms(18, cmd::crash(node)).at_ms(restart_ms, cmd::restart(node));
     }
     assert_eq!(title(&scene_at(&scenario, 100, "recovered")), "Alice’s bank restarted in doubt.");
-    assert_eq!(title(&scene_at(&scenario, 240, "total-failure")), "Every node has crashed and restarted.");
+    assert_eq!(scene_at(&scenario, 240, "total-failure").callout.unwrap().key.id, "total-failure");
 }
 
 #[test]
@@ -83,7 +81,7 @@ fn the_showcase_shows_a_split_decision() {
     let session = still(&ENTRY);
     save(&session, "key");
     let scene = session.stage().scene.unwrap();
-    assert_eq!(title(&scene), SPLIT);
+    assert_eq!(scene.callout.as_ref().unwrap().key.id, "split-decision");
     assert_eq!(
         scene.cards[1..4].iter().map(|it| values(it)[0]).collect::<Vec<_>>(),
         ["aborted", "aborted", "committed"]
@@ -106,7 +104,7 @@ fn the_bug_run_ends_at_the_split() {
     let (mut session, end_us) = bug_run(&ENTRY, "partition");
     check(&mut session, end_us);
     save(&session, "bug");
-    assert_eq!(callout_title(&session), SPLIT);
+    assert_eq!(callout_id(&session), "split-decision");
 }
 
 #[test]
@@ -122,7 +120,7 @@ fn the_guide_leads_to_the_split_whenever_its_first_button_is_pressed() {
             session.advance(session.time_us() + patience_us, u32::MAX);
             assert_eq!(session.goal().done.len(), hints_done, "{pressed_ms} ms");
         }
-        assert_eq!((callout_title(&session).as_str(), headline_values(&session)[0].as_str()), (SPLIT, "$305"));
+        assert_eq!((callout_id(&session), headline_values(&session)[0].as_str()), ("split-decision", "$305"));
     }
 }
 

@@ -62,7 +62,7 @@ impl Callouts {
     }
 
     /// Returns the most serious thing that there is to say.
-    pub fn current(&self, in_focus: Option<&TransferState>, context: Context<'_>) -> Option<Callout> {
+    pub fn current(&self, in_focus: Option<&TransferState>, context: Context<'_>) -> Option<Finding> {
         let recent = |incident: Option<Incident>, lasts_us: u64| {
             incident.filter(|it| context.world.time_us() < it.at_us + lasts_us).map(|it| describe(it, context))
         };
@@ -96,35 +96,35 @@ fn classify(node: NodeId, note: &Note, context: Context<'_>) -> Option<(Kind, Tx
     }
 }
 
-fn describe(Incident { kind, node, tx, .. }: Incident, context: Context<'_>) -> Callout {
-    let target = Target::Node(node.index());
+fn describe(Incident { kind, node, tx, .. }: Incident, context: Context<'_>) -> Finding {
     match kind {
         Kind::Aborted(cause) => cause.callout(node, tx),
-        Kind::AbortedOnRestart => Callout::new(
-            target,
-            "The coordinator found no decision on disk.",
-            format!("With no commit in its log, it aborts T{tx}. That releases the locks."),
-        ),
-        Kind::LearnedFromPeer => Callout::new(
-            target,
-            format!("{} got the decision from a peer.", bank_name(node)),
-            "One bank that knows is enough. This is cooperative termination.",
-        ),
-        Kind::AbortedAlone => Callout::new(
-            target,
+        Kind::AbortedOnRestart => {
+            let text = format!("With no commit in its log, it aborts T{tx}. That releases the locks.");
+            Finding::at(node, "aborted-on-restart", "The coordinator found no decision on disk.", text)
+        }
+        Kind::LearnedFromPeer => {
+            let title = format!("{} got the decision from a peer.", bank_name(node));
+            let text = "One bank that knows is enough. This is cooperative termination.";
+            Finding::at(node, "learned-from-peer", title, text).about(node)
+        }
+        Kind::AbortedAlone => Finding::at(
+            node,
+            "aborted-alone",
             format!("{} aborted after voting yes.", bank_name(node)),
             damage(tx, context).unwrap_or_else(|| format!("For all it knows, the other banks have committed T{tx}.")),
-        ),
-        Kind::ForgotCommit => Callout::new(
-            target,
+        )
+        .about(node),
+        Kind::ForgotCommit => Finding::at(
+            node,
+            "commit-forgotten",
             "The coordinator forgot its commit.",
             damage(tx, context).unwrap_or_else(|| format!("Now it aborts T{tx}, after telling the banks to commit.")),
         ),
-        Kind::ReusedId => Callout::new(
-            target,
-            "The coordinator is reusing transaction ids.",
-            format!("A bank that took part in the old T{tx} can confuse the two."),
-        ),
+        Kind::ReusedId => {
+            let text = format!("A bank that took part in the old T{tx} can confuse the two.");
+            Finding::at(node, "ids-reused", "The coordinator is reusing transaction ids.", text)
+        }
     }
 }
 
@@ -133,18 +133,15 @@ fn damage(tx: Tx, context: Context<'_>) -> Option<String> {
 }
 
 /// A bank that unlocks early can promise the same money twice.
-fn shared_account(context: Context<'_>) -> Option<Callout> {
+fn shared_account(context: Context<'_>) -> Option<Finding> {
     let is_shared = |&bank: &NodeId| account(bank, context.world).is_some_and(|it| it.prepared.len() > 1);
     let bank = banks(context.world).find(is_shared)?;
-    Some(Callout::new(
-        Target::Node(bank.index()),
-        "Undecided transfers share this account.",
-        "Without a lock, the bank can promise the same money twice.",
-    ))
+    let text = "Without a lock, the bank can promise the same money twice.";
+    Some(Finding::at(bank, "account-shared", "Undecided transfers share this account.", text))
 }
 
 /// Explains why banks cannot finish a transfer, unless its decision is already on the way.
-fn blocked(&TransferState { tx, ref parts, .. }: &TransferState, context: Context<'_>) -> Option<Callout> {
+fn blocked(&TransferState { tx, ref parts, .. }: &TransferState, context: Context<'_>) -> Option<Finding> {
     let (world, oracle) = (context.world, &context.oracle.shared);
     let is_blocked = |&node: &NodeId| oracle.blocking.is_blocked(Waiter { tx, node });
     let bank = parts.keys().copied().find(is_blocked)?;
@@ -159,21 +156,18 @@ fn blocked(&TransferState { tx, ref parts, .. }: &TransferState, context: Contex
     } else {
         "No bank may commit or abort on its own, so the money stays locked."
     };
-    let (node, title) = if !parts.keys().all(is_blocked) {
-        (bank, format!("{} cannot get the decision.", bank_name(bank)))
+    let (node, id, title) = if !parts.keys().all(is_blocked) {
+        (bank, "bank-blocked", format!("{} cannot get the decision.", bank_name(bank)))
     } else if world.is_up(COORDINATOR) {
-        (COORDINATOR, "All voted yes, and no decision gets through.".to_owned())
+        (COORDINATOR, "coordinator-unreachable", "All voted yes, and no decision gets through.".to_owned())
     } else {
-        (COORDINATOR, "All voted yes, and the coordinator is down.".to_owned())
+        (COORDINATOR, "coordinator-down", "All voted yes, and the coordinator is down.".to_owned())
     };
-    Some(Callout::new(Target::Node(node.index()), title, text))
+    Some(Finding::at(node, id, title, text).about(node))
 }
 
-fn stalled(context: Context<'_>) -> Option<Callout> {
+fn stalled(context: Context<'_>) -> Option<Finding> {
     let tx = cards::stalled_on(context.world)?;
-    Some(Callout::new(
-        Target::Node(COORDINATOR.index()),
-        "All votes are in, and all are yes.",
-        format!("T{tx} is not decided yet, and the vote count is only in memory."),
-    ))
+    let text = format!("T{tx} is not decided yet, and the vote count is only in memory.");
+    Some(Finding::at(COORDINATOR, "votes-in", "All votes are in, and all are yes.", text))
 }

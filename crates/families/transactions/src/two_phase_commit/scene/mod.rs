@@ -79,7 +79,6 @@ impl SceneModel<CommitLab<Node>> for BankScene {
         Scene {
             cards,
             lesson: Some(Lesson::Row { node: COORDINATOR.index(), row: 1 }),
-            callout: self.callouts.current(transfer, context),
             headlines: self.headlines(context),
             controls: vec![
                 Control::slider("timeout-ms", "Timeout", (10, 500), 10),
@@ -88,6 +87,10 @@ impl SceneModel<CommitLab<Node>> for BankScene {
             key_moment: self.callouts.is_key_moment(world.time_us()),
             ..scene::base(transfer, world)
         }
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        self.callouts.current(self.transfers.in_focus(), context)
     }
 
     fn states(&self, node: NodeId, context: Context<'_>) -> States {

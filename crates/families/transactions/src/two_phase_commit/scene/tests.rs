@@ -1,7 +1,7 @@
 //! Tests of what the stage shows at the key moments, and of its layout.
 
 use testkit::Scenario;
-use testkit::scene::{title, values};
+use testkit::scene::{callout_id, title, values};
 
 use super::*;
 use crate::commitment::Transfer;
@@ -48,18 +48,18 @@ fn a_transfer_locks_the_accounts_then_moves_the_money() {
 #[test]
 fn a_crash_after_the_votes_blocks_the_banks_until_the_restart() {
     let scenario = one_transfer(&[2, 3]).set("stall=on").at_ms(30, cmd::crash("n1")).at_ms(1_300, cmd::restart("n1"));
-    assert_eq!(title(&scene_at(&scenario, 25, "stalled")), "All votes are in, and all are yes.");
+    assert_eq!(scene_at(&scenario, 25, "stalled").callout.unwrap().key.id, "votes-in");
     assert!(scenario.session_at_ms(31).stage().scene.unwrap().key_moment);
 
     let blocked = scene_at(&scenario, 1_250, "blocked");
-    assert_eq!(title(&blocked), "All voted yes, and the coordinator is down.");
+    assert_eq!(blocked.callout.as_ref().unwrap().key.id, "coordinator-down");
     assert_eq!(values(&blocked.cards[0]), ["none on disk", "3 of 3 yes"]);
     assert_eq!(blocked.cards[0].rows[1].mark, Mark::Stale);
     assert_eq!(blocked.cards[3].status, Some(Status::new(StatusKind::Blocked, "Blocked for 1.2 s")));
     assert!(blocked.headlines[0].warning && !blocked.key_moment);
 
     let released = scene_at(&scenario, 1_330, "restarted");
-    assert_eq!(title(&released), "The coordinator found no decision on disk.");
+    assert_eq!(released.callout.as_ref().unwrap().key.id, "aborted-on-restart");
     assert_eq!(values(&released.cards[1]), ["$100", "", "aborted"]);
     assert!(released.cards.iter().all(|card| card.token.is_none()));
 }
@@ -95,7 +95,7 @@ fn the_showcase_shows_blocking() {
     let mut session = Banks::new(&ENTRY).commands((showcase.commands)()).session_at_ms(0);
     testkit::scene::check(&mut session, showcase.still_us);
     testkit::scene::save(&session, "2pc-key");
-    assert_eq!(title(&session.stage().scene.unwrap()), "All voted yes, and the coordinator is down.");
+    assert_eq!(callout_id(&session), "coordinator-down");
 }
 
 #[test]

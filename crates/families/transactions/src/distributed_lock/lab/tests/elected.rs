@@ -1,7 +1,7 @@
 //! Three lock managers with an elected leader. With the default TTL of 5 s, a session times out after 1,250 ms.
 
 use lab::cmd;
-use testkit::scene::{callout_title, check, save, step_until};
+use testkit::scene::{callout_title, check, save, step_to_callout};
 use testkit::{Scenario, Trial};
 
 use super::{ENTRY, LockLab, lock};
@@ -126,16 +126,17 @@ fn the_scene_follows_an_eviction_and_an_election() {
     let scenario =
         scenario.at_ms(1_300, cmd::crash("n3")).at_ms(6_000, cmd::restart("n3")).at_ms(9_000, cmd::crash("n1"));
     let mut session = scenario.session_at_ms(0);
-    for (name, words) in [
-        ("blocked", "Manager 3 blocks every grant"),
-        ("evicted", "Manager 3 was evicted"),
-        ("rejoined", "Manager 3 is a member again"),
-        ("leaderless", "Manager 1, has stopped"),
-        ("elected", "Manager 2 is the new leader"),
+    for (id, manager) in [
+        ("member-blocks", "Manager 3"),
+        ("member-evicted", "Manager 3"),
+        ("member-rejoined", "Manager 3"),
+        ("leader-stopped", "Manager 1"),
+        ("leader-elected", "Manager 2"),
     ] {
-        assert!(step_until(&mut session, 12_000_000, |it| callout_title(it).contains(words)), "{words}");
+        step_to_callout(&mut session, id, 12_000_000);
+        assert!(callout_title(&session).contains(manager), "{id}");
         session.seek(session.time_us() + 400_000);
-        save(&session, &format!("group-{name}"));
+        save(&session, &format!("group-{id}"));
     }
     check(&mut scenario.session_at_ms(0), 12_000_000);
 }
