@@ -150,27 +150,6 @@ fn client_card(id: NodeId, calls: &Calls) -> Card {
     }
 }
 
-fn callout(context: LabContext<'_, ScriptLab>, rollbacks: &Rollbacks) -> Option<Callout> {
-    let LabContext { world, oracle, .. } = context;
-    if let Some((node, error)) = &oracle.first_error {
-        let title = error
-            .position
-            .map_or("The script has stopped.".into(), |(line, _)| format!("The script stopped in line {line}."));
-        // The editor has room for the advice that may follow.
-        let cause = error.message.split(". ").next().unwrap_or_default();
-        return Some(Callout::new(Target::Node(node.index()), title, clip(cause, 90)));
-    }
-    if let Some(callout) = convergence::callout(context, rollbacks) {
-        return Some(callout);
-    }
-    let (config, now_us) = (world.config(), world.time_us());
-    let is_recovering = config.is_paused_at(now_us) && now_us % config.round_us() < LOAD_US + config.recovery_us;
-    is_recovering.then(|| {
-        let text = "The nodes get time to converge. Then a final read checks each of them.";
-        Callout::new(Target::Node(config.servers as usize), "The clients pause.", text)
-    })
-}
-
 impl SceneModel<ScriptLab> for ScriptScene {
     fn states(&self, node: NodeId, context: LabContext<'_, ScriptLab>) -> States {
         let server = context.world.node(node).and_then(Node::server);
@@ -235,11 +214,32 @@ impl SceneModel<ScriptLab> for ScriptScene {
             flow: if config.servers <= CARDS_MAX { Flow::Down } else { Flow::Mesh },
             wires: self.wires(config),
             cards: world.node_ids().map(card).collect(),
-            callout: callout(context, &self.rollbacks),
             headlines: self.headlines(context),
             controls: vec![Control::slider("request-every-ms", "Request every", (20, 500), 10)],
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, ScriptLab>) -> Option<Finding> {
+        let LabContext { world, oracle, .. } = context;
+        if let Some((node, error)) = &oracle.first_error {
+            let (id, title) = match error.position {
+                Some((line, _)) => ("stopped-in-line", format!("The script stopped in line {line}.")),
+                None => ("script-stopped", "The script has stopped.".into()),
+            };
+            // The editor has room for the advice that may follow.
+            let cause = error.message.split(". ").next().unwrap_or_default();
+            return Some(Finding::at(*node, id, title, clip(cause, 90)));
+        }
+        if let Some(callout) = convergence::callout(context, &self.rollbacks) {
+            return Some(callout);
+        }
+        let (config, now_us) = (world.config(), world.time_us());
+        let is_recovering = config.is_paused_at(now_us) && now_us % config.round_us() < LOAD_US + config.recovery_us;
+        is_recovering.then(|| {
+            let text = "The nodes get time to converge. Then a final read checks each of them.";
+            Finding::at(NodeId(config.servers), "clients-pause", "The clients pause.", text)
+        })
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -147,17 +147,6 @@ impl RecordingScene {
         };
         self.links.iter().filter_map(wire).collect()
     }
-
-    fn callout(&self, now_us: u64) -> Option<Callout> {
-        let Recording { messages_end_us, end_us, .. } = *self.recording;
-        if now_us > end_us {
-            return Some(Callout::new(Target::Node(0), "The test is over.", "Drag the timeline to go back."));
-        }
-        let text = "The test was too long to keep them all. Requests and partitions go on.";
-        messages_end_us
-            .is_some_and(|us| now_us > us)
-            .then(|| Callout::new(Target::Node(0), "The messages end here.", text))
-    }
 }
 
 impl SceneModel<RecordingLab> for RecordingScene {
@@ -199,13 +188,25 @@ impl SceneModel<RecordingLab> for RecordingScene {
             flow: if self.has_cards() { Flow::Down } else { Flow::Mesh },
             cards: world.node_ids().map(card).collect(),
             wires: self.wires(now_us),
-            callout: self.callout(now_us),
             headlines: vec![
                 self.successes.mean_headline(Headline::percent, "Requests that succeed", context.window()),
                 self.latencies.mean_headline(Headline::duration, "Mean latency", context.window()),
             ],
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, RecordingLab>) -> Option<Finding> {
+        let now_us = world.time_us();
+        let Recording { messages_end_us, end_us, .. } = *self.recording;
+        if now_us > end_us {
+            let text = "Drag the timeline to go back.";
+            return Some(Finding::at(Target::Node(0), "test-over", "The test is over.", text));
+        }
+        let text = "The test was too long to keep them all. Requests and partitions go on.";
+        messages_end_us
+            .is_some_and(|us| now_us > us)
+            .then(|| Finding::at(Target::Node(0), "messages-end", "The messages end here.", text))
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -288,10 +288,7 @@ fn the_stage_names_the_message_that_rolls_a_counter_back() {
     assert!(scene.callout.unwrap().text.contains("gossip took its total back"));
     assert_eq!(scene.cards[0].status.as_ref().unwrap().text, "Off by 3");
     let correct = lab().seed(0).set("workload=pn-counter clients=1").session_at_ms(3_700).stage().scene.unwrap();
-    assert_eq!(
-        (correct.callout.unwrap().title.as_str(), &correct.cards[0].status),
-        ("The nodes have converged.", &None)
-    );
+    assert_eq!((correct.callout.unwrap().key.id, &correct.cards[0].status), ("converged", &None));
 }
 
 #[test]

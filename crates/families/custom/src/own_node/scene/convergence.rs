@@ -97,18 +97,18 @@ impl Rollbacks {
     }
 }
 
-pub(super) fn callout(context: LabContext<'_, ScriptLab>, rollbacks: &Rollbacks) -> Option<Callout> {
+pub(super) fn callout(context: LabContext<'_, ScriptLab>, rollbacks: &Rollbacks) -> Option<Finding> {
     let LabContext { world, oracle, names, .. } = context;
     let (config, now_us) = (world.config(), world.time_us());
     if let Some((add, reader)) = &oracle.trail.first_loss {
         let title = format!("{} is missing from {}’s final read.", add.value, names.of(*reader));
         let mishap = add.mishap().filter(|_| add.server != *reader).map(|it| format!(", {it}")).unwrap_or_default();
         let text = format!("{} acknowledged it{mishap}.", names.of(add.server));
-        return Some(Callout::new(Target::Node(add.server.index()), title, text));
+        return Some(Finding::at(add.server, "value-missing", title, text));
     }
     if oracle.has_converged(config) {
         let text = "The final reads of this round have every acknowledged write.";
-        return Some(Callout::new(Target::Node(0), "The nodes have converged.", text));
+        return Some(Finding::at(Target::Node(0), "converged", "The nodes have converged.", text));
     }
     if let Some(Rollback { node, peer, kind, delta, time_us }) = rollbacks.first {
         let is_wrong = || world.node(node).and_then(Node::server).and_then(|it| status(it, context)).is_some();
@@ -122,28 +122,32 @@ pub(super) fn callout(context: LabContext<'_, ScriptLab>, rollbacks: &Rollbacks)
                 seconds(time_us),
                 names.of(peer)
             );
-            return Some(Callout::new(Target::Node(node.index()), title, text));
+            return Some(Finding::at(node, "add-lost", title, text));
         }
     }
     oracle.trail.unforwarded().find_map(|add| stuck(add, context))
 }
 
 /// Points out an acknowledged element that its node has not passed on, if some node lacks it.
-fn stuck(add: &Add, LabContext { world, oracle, names, .. }: LabContext<'_, ScriptLab>) -> Option<Callout> {
+fn stuck(add: &Add, LabContext { world, oracle, names, .. }: LabContext<'_, ScriptLab>) -> Option<Finding> {
     let is_overdue = world.time_us() >= add.acknowledged_us? + STUCK_US;
     let (value, server) = (add.value, names.of(add.server));
-    let (title, text) = match (add.fate, add.crash_step.is_some()) {
+    let (id, title, text) = match (add.fate, add.crash_step.is_some()) {
         (_, true) if !world.is_up(add.server) => (
+            "crashed-before-forwarding",
             format!("{server} crashed before passing on {value}."),
             "It has acknowledged the value, so it must send it after its restart.",
         ),
         (_, true) if is_overdue => (
+            "value-stuck",
             format!("{value} is stuck on {server}."),
             "It acknowledged the value, crashed, and has not passed it on since.",
         ),
-        (Fate::Kept, false) if is_overdue => {
-            (format!("{value} is stuck on {server}."), "It acknowledged the value, but has not sent it to any node.")
-        }
+        (Fate::Kept, false) if is_overdue => (
+            "value-stuck",
+            format!("{value} is stuck on {server}."),
+            "It acknowledged the value, but has not sent it to any node.",
+        ),
         _ => return None,
     };
     let lacks_it = |node: NodeId| {
@@ -151,5 +155,5 @@ fn stuck(add: &Add, LabContext { world, oracle, names, .. }: LabContext<'_, Scri
         read.is_some_and(|read| oracle.trail.missing_from(read).iter().any(|missing| missing.value == value))
     };
     let is_lacked = world.node_ids().any(|node| node != add.server && lacks_it(node));
-    is_lacked.then(|| Callout::new(Target::Node(add.server.index()), title, text))
+    is_lacked.then(|| Finding::at(add.server, id, title, text))
 }

@@ -4,7 +4,6 @@
 
 use lab::prelude::*;
 use view::lens::ring::grouped;
-use view::scene::{CallOutcome, Callout, Target};
 
 use super::MachineView;
 use super::recent::QUEUED_US;
@@ -15,21 +14,16 @@ use crate::own_system::{CallFailure, Node, Refusal, timing};
 /// The longest name in a callout, which has to fit its title.
 const NAME_CHARS: usize = 16;
 
-type Diagnosis = fn(MachineView<'_>, &[MachineView<'_>]) -> Option<(String, String)>;
+type Diagnosis = fn(MachineView<'_>, &[MachineView<'_>]) -> Option<Finding>;
 
 /// The most telling first.
 const DIAGNOSES: [Diagnosis; 7] = [no_room, refusal, protection, failing_calls, hanging_calls, full_pool, backlog];
 
-pub(super) fn bottleneck(views: &[MachineView<'_>], world: &World<Node>) -> Option<Callout> {
+pub(super) fn bottleneck(views: &[MachineView<'_>], world: &World<Node>) -> Option<Finding> {
     let mut deepest_first: Vec<MachineView<'_>> =
         views.iter().copied().filter(|view| !world.is_paused(view.node)).collect();
     deepest_first.sort_by_key(|view| std::cmp::Reverse(view.component.depth));
-    DIAGNOSES.iter().find_map(|diagnose| {
-        deepest_first.iter().find_map(|&view| {
-            let (title, text) = diagnose(view, views)?;
-            Some(Callout::new(Target::Node(view.node.index()), title, text))
-        })
-    })
+    DIAGNOSES.iter().find_map(|diagnose| deepest_first.iter().find_map(|&view| diagnose(view, views)))
 }
 
 fn name(component: &Component) -> String {
@@ -42,7 +36,7 @@ fn total(view: MachineView<'_>, all: &[MachineView<'_>], figure: impl Fn(&Machin
 }
 
 /// A machine at which requests wait: in a connection pool whose callee is healthy, or for a worker.
-fn no_room(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String, String)> {
+fn no_room(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding> {
     if view.full_pool().is_some_and(|site| !is_callee_slow(view, site)) {
         return full_pool(view, all);
     }
@@ -56,7 +50,7 @@ fn is_callee_slow(view: MachineView<'_>, site: CallId) -> bool {
     holders.next().is_some_and(|oldest| view.now_us.saturating_sub(oldest.admitted_us.0) > 2 * usual_us)
 }
 
-fn full_pool(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String, String)> {
+fn full_pool(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding> {
     let site = view.full_pool()?;
     let in_use = total(view, all, |replica| replica.machine.caller.sites[usize::from(site)].active());
     let waiting = total(view, all, |replica| replica.machine.caller.sites[usize::from(site)].pooled());
@@ -64,7 +58,8 @@ fn full_pool(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String, 
 
     let cause = if is_callee_slow(view, site) { format!(" {callee} is slow.") } else { String::new() };
     let text = format!("Connections to {callee}: {} in use, {} waiting.{cause}", grouped(in_use), grouped(waiting));
-    Some((format!("{}’s pool is full.", name(view.component)), text))
+    let title = format!("{}’s pool is full.", name(view.component));
+    Some(Finding::at(view.node, "pool-full", title, text).about(view.component.node(0)))
 }
 
 fn is_saturated(view: &MachineView<'_>) -> bool {
@@ -75,7 +70,7 @@ fn is_saturated(view: &MachineView<'_>) -> bool {
             && 2 * pool.running().len() >= workers as usize
 }
 
-fn saturation(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String, String)> {
+fn saturation(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding> {
     if !is_saturated(&view) {
         return None;
     }
@@ -90,7 +85,8 @@ fn saturation(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String,
     if is_uneven {
         let verb = if saturated == 1 { "is" } else { "are" };
         let text = format!("{saturated} of {serving} replicas {verb} full, while others have free workers.");
-        return Some((format!("{} is unevenly loaded.", name(view.component)), text));
+        let title = format!("{} is unevenly loaded.", name(view.component));
+        return Some(Finding::at(view.node, "uneven-load", title, text).about(view.component.node(0)));
     }
 
     // Some workers always wait for a healthy callee.
@@ -120,7 +116,8 @@ fn saturation(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String,
         _ if is_retried => format!("{queued} requests are queued, and its callers add retries."),
         _ => format!("Requests arrive faster than it finishes them: {queued} are queued."),
     };
-    Some((format!("{} has no free worker.", name(view.component)), text))
+    let title = format!("{} has no free worker.", name(view.component));
+    Some(Finding::at(view.node, "saturated", title, text).about(view.component.node(0)))
 }
 
 /// The callee that holds up a component's answers, if it is not its own work that does.
@@ -141,7 +138,7 @@ fn blocker<'a>(component: &Component, all: &[MachineView<'a>]) -> Option<&'a Com
     })
 }
 
-fn refusal(view: MachineView<'_>, _: &[MachineView<'_>]) -> Option<(String, String)> {
+fn refusal(view: MachineView<'_>, _: &[MachineView<'_>]) -> Option<Finding> {
     let text = match view.activity.refusal(view.now_us)? {
         Refusal::InFlightCap => {
             format!("It holds {} requests, the most that the simulator allows.", view.system.in_flight_max())
@@ -151,11 +148,12 @@ fn refusal(view: MachineView<'_>, _: &[MachineView<'_>]) -> Option<(String, Stri
         Refusal::QueueFull if view.machine.pool.is_none() => "It holds as many messages as it may.".to_owned(),
         Refusal::QueueFull | Refusal::Standby => return None,
     };
-    Some((format!("{} rejects requests.", name(view.component)), text))
+    let title = format!("{} rejects requests.", name(view.component));
+    Some(Finding::at(view.node, "rejecting", title, text).about(view.component.node(0)))
 }
 
-/// Returns the name of the callee whose calls keep failing in this way, and what that means for the request.
-fn failing(view: MachineView<'_>, failure: CallFailure) -> Option<(String, &'static str)> {
+/// Returns the callee whose calls keep failing in this way, and what that means for the request.
+fn failing(view: MachineView<'_>, failure: CallFailure) -> Option<(&Component, &'static str)> {
     let call = &view.component.calls[usize::from(view.activity.failing(failure, view.now_us)?)];
     let effect = match view.machine.backlog {
         1.. => "The queue keeps the messages.",
@@ -166,33 +164,33 @@ fn failing(view: MachineView<'_>, failure: CallFailure) -> Option<(String, &'sta
         0 if view.component.kind == Kind::Client => "Those requests fail.",
         0 => "Its callers get errors.",
     };
-    Some((name(view.system.callee(call)), effect))
+    Some((view.system.callee(call), effect))
 }
 
-fn protection(view: MachineView<'_>, _: &[MachineView<'_>]) -> Option<(String, String)> {
+fn protection(view: MachineView<'_>, _: &[MachineView<'_>]) -> Option<Finding> {
     let policies = [
-        (CallFailure::BreakerOpen, "The circuit breaker is open."),
-        (CallFailure::NoHealthyReplica, "Health checks ejected every replica."),
-        (CallFailure::BulkheadFull, "The bulkhead is full."),
-        (CallFailure::InFlightCap, "The simulator allows no more calls."),
+        (CallFailure::BreakerOpen, "breaker-open", "The circuit breaker is open."),
+        (CallFailure::NoHealthyReplica, "all-ejected", "Health checks ejected every replica."),
+        (CallFailure::BulkheadFull, "bulkhead-full", "The bulkhead is full."),
+        (CallFailure::InFlightCap, "call-limit", "The simulator allows no more calls."),
     ];
-    policies.into_iter().find_map(|(failure, title)| {
+    policies.into_iter().find_map(|(failure, id, title)| {
         let (callee, effect) = failing(view, failure)?;
         // A pool makes calls wait first.
         if failure == CallFailure::BulkheadFull && view.full_pool().is_some() {
             return None;
         }
-        Some((title.to_owned(), format!("Calls to {callee} are rejected at once. {effect}")))
+        Some(Finding::at(view.node, id, title, format!("Calls to {} are rejected at once. {effect}", name(callee))))
     })
 }
 
-fn failing_calls(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String, String)> {
-    let ((callee, effect), verb) = match failing(view, CallFailure::TimedOut) {
-        Some(found) => (found, "time out"),
+fn failing_calls(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding> {
+    let ((callee, effect), id, verb) = match failing(view, CallFailure::TimedOut) {
+        Some(found) => (found, "calls-time-out", "time out"),
         None if retries_hide_errors(view, all) => return None,
-        None => (failing(view, CallFailure::Error)?, "fail"),
+        None => (failing(view, CallFailure::Error)?, "calls-fail", "fail"),
     };
-    Some((format!("Calls to {callee} {verb}."), effect.to_owned()))
+    Some(Finding::at(view.node, id, format!("Calls to {} {verb}.", name(callee)), effect).about(callee.node(0)))
 }
 
 /// Whether a machine retries its failing calls, and no failure gets any closer to the users.
@@ -205,7 +203,7 @@ fn retries_hide_errors(view: MachineView<'_>, all: &[MachineView<'_>]) -> bool {
         && upstream.all(|other| failing_site(other).is_none())
 }
 
-fn hanging_calls(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String, String)> {
+fn hanging_calls(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding> {
     let oldest = view.hanging_calls().next()?;
     let call = &view.component.calls[usize::from(oldest.site)];
     let count = total(view, all, |replica| replica.calls_to(call.callee));
@@ -213,16 +211,19 @@ fn hanging_calls(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(Stri
 
     let calls = if count == 1 { "One call has".to_owned() } else { format!("{count} calls have") };
     let has_limit = call.timeout_us.is_some() || oldest.has_deadline();
-    let (verb, timeout) = if has_limit { ("are slow", "") } else { ("hang", " There is no timeout.") };
-    let title = format!("Calls to {} {verb}.", name(view.system.callee(call)));
-    Some((title, format!("{calls} waited for up to {waited}.{timeout}")))
+    let (id, verb, timeout) =
+        if has_limit { ("calls-slow", "are slow", "") } else { ("calls-hang", "hang", " There is no timeout.") };
+    let callee = view.system.callee(call);
+    let text = format!("{calls} waited for up to {waited}.{timeout}");
+    Some(Finding::at(view.node, id, format!("Calls to {} {verb}.", name(callee)), text).about(callee.node(0)))
 }
 
-fn backlog(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<(String, String)> {
+fn backlog(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding> {
     let (callee, _) = view.most_awaited()?;
     (view.machine.backlog > 10 * u64::from(view.machine.deliveries.max(1))).then(|| {
         let backlog = total(view, all, |replica| replica.machine.backlog as usize);
         let title = format!("{} has a backlog.", name(view.component));
-        (title, format!("{backlog} messages are waiting for {}.", name(callee)))
+        let text = format!("{backlog} messages are waiting for {}.", name(callee));
+        Finding::at(view.node, "backlog", title, text).about(view.component.node(0))
     })
 }

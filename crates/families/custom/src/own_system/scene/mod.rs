@@ -270,29 +270,35 @@ impl SceneModel<SystemLab> for SystemScene {
     }
 
     fn scene(&self, context: LabContext<'_, SystemLab>) -> Scene {
-        let (world, mut cards, mut views) = (context.world, Vec::new(), Vec::new());
+        let world = context.world;
+        let mut cards = Vec::new();
         let (mut components, mut calls) = (Vec::new(), Vec::new());
         for component in &self.system.components {
-            let (first_card, first_view) = (cards.len(), views.len());
+            let first_card = cards.len();
+            let mut running = Vec::new();
             for node in component.nodes() {
                 let view = self.view(node, context);
                 cards.push(cards::card(node, component, view, world));
-                views.extend(view);
+                running.extend(view);
             }
-            let running = &views[first_view..];
-            components.push(cards::stack(component, &cards[first_card..], running, world));
+            components.push(cards::stack(component, &cards[first_card..], &running, world));
             let arrows = self.arrows.iter().filter(|arrow| arrow.ends.0 == component.index);
-            calls.extend(arrows.map(|arrow| arrow.describe(running, world.config(), context.window())));
+            calls.extend(arrows.map(|arrow| arrow.describe(&running, world.config(), context.window())));
         }
         Scene {
             cards,
             architecture: Some(Architecture { components, calls, layout: render::diagrams::architecture::LAYOUT }),
             wires: self.wires(context),
-            callout: callout::bottleneck(&views, world),
             headlines: self.headlines(context),
             controls: vec![Control::slider(Config::TRAFFIC.key, "Traffic", (25, 400), 25)],
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, SystemLab>) -> Option<Finding> {
+        let nodes = self.system.components.iter().flat_map(Component::nodes);
+        let views: Vec<_> = nodes.filter_map(|node| self.view(node, context)).collect();
+        callout::bottleneck(&views, context.world)
     }
 
     fn states(&self, node: NodeId, context: LabContext<'_, SystemLab>) -> States {
