@@ -11,6 +11,8 @@ use crate::shapes::marks;
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
+pub const WARNING_SIZE: f64 = 11.0;
+
 /// Draws the box of an item, and returns the color of its text.
 pub fn ground(out: &mut Drawing, rect: Rect, radius: f64, hue: Option<u32>, state: CellState) -> Color {
     let (style, ink) = marks::cell_style(hue, state);
@@ -30,16 +32,9 @@ pub fn draw(out: &mut Drawing, cell: &Cell, rect: Rect) {
 pub fn draw_translucent(out: &mut Drawing, cell: &Cell, rect: Rect) {
     let ink = draw_unmarked(out, cell, rect);
     match cell.state {
-        CellState::Lost => {
-            out.line(
-                &[Point::new(rect.x + 3.0, rect.bottom() - 3.0), Point::new(rect.right() - 3.0, rect.y + 3.0)],
-                stroke(ink, 1.2),
-            );
-        }
-        CellState::Done if cell.text.is_empty() && rect.width >= 16.0 => {
-            out.icon(icons::CHECK, rect.center(), 14.0, ink)
-        }
-        CellState::AtRisk => warning(out, Point::new(rect.right() - 2.0, rect.y + 1.0)),
+        CellState::Lost => marks::strike(out, rect, stroke(ink, 1.2)),
+        CellState::Done if cell.text.is_empty() => check_mark(out, rect, ink),
+        CellState::AtRisk => marks::warning(out, Point::new(rect.right() - 2.0, rect.y + 1.0), WARNING_SIZE),
         _ => {}
     }
 }
@@ -52,10 +47,11 @@ pub fn draw_unmarked(out: &mut Drawing, cell: &Cell, rect: Rect) -> Color {
     ink
 }
 
-/// Draws a warning sign on the corner of an item.
-pub fn warning(out: &mut Drawing, center: Point) {
-    out.solid_icon(icons::WARNING, center, 11.0, Color::FaultGround);
-    out.icon(icons::WARNING, center, 11.0, Color::Fault);
+/// Draws a check mark in an item, if it fits.
+pub fn check_mark(out: &mut Drawing, rect: Rect, ink: Color) {
+    if rect.width >= 16.0 {
+        out.icon(icons::CHECK, rect.center(), 14.0, ink);
+    }
 }
 
 /// Draws the sign for a good or bad result, and returns the color of its text.

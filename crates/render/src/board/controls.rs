@@ -77,7 +77,7 @@ impl Hotspot {
     }
 
     /// A handle at `value` on an axis with this origin and scale.
-    pub(super) fn drag(drag: &Drag, rect: Rect, value: u64, (origin, scale): (f64, f64)) -> Self {
+    pub(super) fn drag(drag: &Drag, rect: Rect, value: u64, origin: f64, scale: f64) -> Self {
         let track = Track { value, min: drag.min, max: drag.max, step: drag.step, origin, scale };
         Self::new(drag.id, &drag.label, rect, HotspotKind::Drag(track))
     }
@@ -100,6 +100,7 @@ pub fn buttons_width(buttons: &[Button]) -> f64 {
 /// Draws a row of buttons, starting at the middle of its left edge.
 pub fn buttons(out: &mut Drawing, hotspots: &mut Vec<Hotspot>, buttons: &[Button], Point { mut x, y }: Point) {
     for button in buttons {
+        let out = &mut out.scope(button.press.id);
         let rect = Rect::new(x, y - 11.0, button_width(button), 22.0);
         let (edge, ink) =
             if button.press.enabled { (Color::Accent, Color::Accent) } else { (Color::Line, Color::Mute) };
@@ -111,7 +112,7 @@ pub fn buttons(out: &mut Drawing, hotspots: &mut Vec<Hotspot>, buttons: &[Button
 }
 
 /// Draws the knob of something that can be dragged sideways.
-pub fn knob(out: &mut Drawing, Point { x, y }: Point) {
-    out.rect(Rect::around(Point::new(x, y), 7.0, 16.0), 3.0, fill(Color::Panel).stroke(Color::Accent, 1.8));
-    out.line(&[Point::new(x, y - 3.5), Point::new(x, y + 3.5)], stroke(Color::Accent, 1.2));
+pub fn knob(out: &mut Drawing, center: Point) {
+    out.rect(Rect::around(center, 7.0, 16.0), 3.0, fill(Color::Panel).stroke(Color::Accent, 1.8));
+    out.line(&[center.moved(0.0, -3.5), center.moved(0.0, 3.5)], stroke(Color::Accent, 1.2));
 }

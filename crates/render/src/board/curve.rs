@@ -47,31 +47,35 @@ impl<'a> CurvePicture<'a> {
     }
 
     fn axes(&self, out: &mut Drawing) {
-        let (plot, below) = (self.plot, self.plot.bottom() + 10.0);
-        out.line(
-            &[Point::new(plot.x, plot.y), Point::new(plot.x, plot.bottom()), Point::new(plot.right(), plot.bottom())],
-            stroke(Color::Cut, 1.0),
-        );
-        out.text(Point::new(plot.x - 5.0, plot.y + 6.0), &self.curve.y_max.1, Font::SMALL, Anchor::End, Color::Mute);
-        out.text(Point::new(plot.x, below), "0", Font::SMALL, Anchor::Middle, Color::Mute);
-        out.text(Point::new(plot.right(), below), &self.curve.x_max.1, Font::SMALL, Anchor::End, Color::Mute);
+        let [top, _, right, origin] = self.plot.corners();
+        out.line(&[top, origin, right], stroke(Color::Cut, 1.0));
+        out.text(top.moved(-5.0, 6.0), &self.curve.y_max.1, Font::SMALL, Anchor::End, Color::Mute);
+        out.text(origin.moved(0.0, 10.0), "0", Font::SMALL, Anchor::Middle, Color::Mute);
+        out.text(right.moved(0.0, 10.0), &self.curve.x_max.1, Font::SMALL, Anchor::End, Color::Mute);
     }
 }
 
 impl Picture for CurvePicture<'_> {
     fn draw(&self, out: &mut Drawing, _: &mut Vec<Hotspot>) {
         self.axes(out);
+
         let (mut x, y) = (self.body.x, self.body.y + 6.0);
         for series in &self.curve.series {
+            let out = &mut out.scope(series.label);
             let color = series.hue.map_or(Color::Mute, Color::Hue);
-            let mut points: Vec<Point> = series.points.iter().map(|point| self.point(*point)).collect();
             let width = Font::SMALL.width(series.label) + 18.0;
             let is_explained = !series.label.is_empty() && x + width <= self.body.right();
             if series.measured {
-                points.extend(is_explained.then_some(Point::new(x + 7.0, y)));
-                points.iter().for_each(|point| out.circle(*point, 3.5, fill(color).stroke(Color::Frame, 1.0)));
+                let style = fill(color).stroke(Color::Frame, 1.0);
+                for &point @ (input, _) in &series.points {
+                    out.scope(input).circle(self.point(point), 3.5, style);
+                }
+                if is_explained {
+                    out.circle(Point::new(x + 7.0, y), 3.5, style);
+                }
             } else {
                 let style = stroke(color, 2.0).dashed_if(series.hue.is_none());
+                let points: Vec<Point> = series.points.iter().map(|point| self.point(*point)).collect();
                 out.line(&points, style);
                 if is_explained {
                     out.line(&[Point::new(x + 1.0, y), Point::new(x + 13.0, y)], style);
@@ -82,10 +86,11 @@ impl Picture for CurvePicture<'_> {
                 x += width + 10.0;
             }
         }
+
         if let Some((point, label)) = &self.curve.current {
-            let Point { x, y } = self.point(*point);
-            out.circle(Point::new(x, y), 6.5, stroke(Color::Ink, 2.0));
-            let plate = self.plate(Point::new(x, y), label);
+            let center = self.point(*point);
+            out.circle(center, 6.5, stroke(Color::Ink, 2.0));
+            let plate = self.plate(center, label);
             out.rect(plate, 3.0, fill(Color::Panel));
             out.text(plate.center(), label, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
         }

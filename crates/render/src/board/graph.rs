@@ -6,7 +6,9 @@ use view::shapes::{self, Anchor};
 
 use super::{Hotspot, Picture, SizeRange, cell, column_width, controls};
 use crate::shapes::color::Color;
+use crate::shapes::direction::Direction;
 use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::marks;
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -75,23 +77,30 @@ impl<'a> GraphPicture<'a> {
         Self { graph, body, tiles }
     }
 
+    /// A tile is identified by its place in the grid or the ring, also while another tile holds it.
+    fn tile_key(&self, index: usize) -> (u32, u32) {
+        if self.graph.arrangement == Arrangement::Ring { (index as u32, 0) } else { self.graph.tiles[index].at }
+    }
+
     fn arrow(&self, out: &mut Drawing, arrow: &Arrow) {
         let (Some(from), Some(to)) = (self.tiles.get(arrow.from), self.tiles.get(arrow.to)) else { return };
         // In a ring, arrows run inside the tiles between their ends.
         let inward = if self.graph.arrangement == Arrangement::Ring { 0.8 } else { 0.0 };
         let aim = |other: &Rect| shapes::along(&[other.center(), self.body.center()], inward);
         let (start, end) = (edge(from.grown(inward * 8.0), aim(to)), edge(to.grown(2.0 + inward * 6.0), aim(from)));
+
         let (color, weight) = match arrow.state {
             CellState::AtRisk | CellState::Lost => (Color::Fault, 3.0),
             CellState::Active | CellState::Waiting => (Color::Ink, 2.0),
             CellState::Hollow => (Color::Line, 1.2),
             _ => (Color::Cut, 1.2),
         };
-        let length = end.distance(start).max(0.01);
-        let (dx, dy) = ((end.x - start.x) / length, (end.y - start.y) / length);
-        let back = |by: f64, aside: f64| Point::new(end.x - dx * by - dy * aside, end.y - dy * by + dx * aside);
-        let has_head = arrow.state != CellState::Hollow && self.graph.chars > 0 && length > 9.0;
+        let direction = Direction::between(start, end);
+        let back = |by: f64, aside: f64| direction.step(end, -by, aside);
+        let has_head = arrow.state != CellState::Hollow && self.graph.chars > 0 && end.distance(start) > 9.0;
         let head = if has_head { 5.0 + 2.0 * weight } else { 0.0 };
+
+        let out = &mut out.scope([self.tile_key(arrow.from), self.tile_key(arrow.to)]);
         out.line(&[start, back(head, 0.0)], stroke(color, weight).dashed_if(arrow.state == CellState::Waiting));
         if has_head {
             out.line(&[end, back(head, head / 2.0), back(head, -head / 2.0)], fill(color));
@@ -108,10 +117,8 @@ impl<'a> GraphPicture<'a> {
 
     fn tile(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>, tile: &Tile, rect: Rect) {
         // It only keeps its place in the grid.
-        let is_placeholder = tile.state == view::scene::CellState::Hollow
-            && tile.title.is_empty()
-            && tile.text.is_empty()
-            && tile.press.is_none();
+        let is_placeholder =
+            tile.state == CellState::Hollow && tile.title.is_empty() && tile.text.is_empty() && tile.press.is_none();
         if self.graph.chars == 0 {
             cell::ground(out, rect, DOT, tile.hue, tile.state);
         } else if tile.small {
@@ -120,43 +127,39 @@ impl<'a> GraphPicture<'a> {
             let draw = if covers_nothing { cell::draw_translucent } else { cell::draw };
             draw(out, &Cell::new(&*tile.title, tile.hue).state(tile.state), rect);
         } else if !is_placeholder {
-            let ink = cell::ground(out, rect, 8.0, tile.hue, tile.state);
-            let (Point { x, y }, room) = (rect.center(), rect.width - 3.0);
-            let above = if !tile.buttons.is_empty() {
-                12.0
-            } else if tile.text.is_empty() {
-                0.0
-            } else {
-                8.0
-            };
-            out.text(
-                Point::new(x, y - above),
-                &Font::SMALL_BOLD.shorten(&tile.title, room),
-                Font::SMALL_BOLD,
-                Anchor::Middle,
-                ink,
-            );
-            if tile.buttons.is_empty() {
-                out.text(
-                    Point::new(x, y + 8.0),
-                    &Font::SMALL.shorten(&tile.text, room),
-                    Font::SMALL,
-                    Anchor::Middle,
-                    ink,
-                );
-            }
-            let left = x - controls::buttons_width(&tile.buttons) / 2.0;
-            controls::buttons(out, hotspots, &tile.buttons, Point::new(left, y + 8.0));
-            if tile.state == CellState::AtRisk {
-                cell::warning(out, self.warning_center(rect));
-            }
+            self.large_tile(out, hotspots, tile, rect);
         }
+
         if let Some(press) = &tile.press {
             // The rings of packed tiles would run into each other.
             if press.enabled && !is_dense(self.graph) {
                 out.rect(rect.grown(2.5), 10.0, stroke(Color::Accent, 1.4));
             }
             hotspots.push(Hotspot::press(press, rect));
+        }
+    }
+
+    fn large_tile(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>, tile: &Tile, rect: Rect) {
+        let ink = cell::ground(out, rect, 8.0, tile.hue, tile.state);
+        let room = rect.width - 3.0;
+        let above = if !tile.buttons.is_empty() {
+            12.0
+        } else if tile.text.is_empty() {
+            0.0
+        } else {
+            8.0
+        };
+        let title = Font::SMALL_BOLD.shorten(&tile.title, room);
+        out.text(rect.center().moved(0.0, -above), &title, Font::SMALL_BOLD, Anchor::Middle, ink);
+
+        let second_line = rect.center().moved(0.0, 8.0);
+        if tile.buttons.is_empty() {
+            out.text(second_line, &Font::SMALL.shorten(&tile.text, room), Font::SMALL, Anchor::Middle, ink);
+        }
+        let left = second_line.moved(-controls::buttons_width(&tile.buttons) / 2.0, 0.0);
+        controls::buttons(out, hotspots, &tile.buttons, left);
+        if tile.state == CellState::AtRisk {
+            marks::warning(out, self.warning_center(rect), cell::WARNING_SIZE);
         }
     }
 }
@@ -173,17 +176,18 @@ fn home(graph: &Graph, index: usize, body: Rect) -> Rect {
         Arrangement::Ring => {
             let (sin, cos) = (index as f64 / graph.tiles.len() as f64 * std::f64::consts::TAU).sin_cos();
             let radii = ring_radii(graph, body);
-            let center = Point::new(body.center().x + radii.width * sin, body.center().y - radii.height * cos);
-            Rect::around(center, wanted.width, wanted.height)
+            Rect::around(body.center().moved(radii.width * sin, -radii.height * cos), wanted.width, wanted.height)
         }
         Arrangement::Grid { columns, rows, tile_columns } => {
-            let pitch = (body.width / f64::from(columns.max(1)), body.height / f64::from(rows.max(1)));
-            let span = f64::from(if tile.small { 1 } else { tile_columns.max(1) }) * pitch.0;
-            let x = body.x + f64::from(tile.at.0) * pitch.0 + span / 2.0;
-            let center = Point::new(x, body.y + (f64::from(tile.at.1) + 0.5) * pitch.1);
+            let (column, row) = tile.at;
+            let pitch = Size::new(body.width / f64::from(columns.max(1)), body.height / f64::from(rows.max(1)));
+            let span = f64::from(if tile.small { 1 } else { tile_columns.max(1) }) * pitch.width;
+            let x = body.x + f64::from(column) * pitch.width + span / 2.0;
+            let center = Point::new(x, body.y + (f64::from(row) + 0.5) * pitch.height);
+
             let gap = if is_dense(graph) { 2.0 } else { 4.0 };
             let width = wanted.width.min(span - if graph.chars == 0 { 0.5 } else { f64::min(gap, 3.0) });
-            Rect::around(center, width, if graph.chars == 0 { width } else { wanted.height.min(pitch.1 - gap) })
+            Rect::around(center, width, if graph.chars == 0 { width } else { wanted.height.min(pitch.height - gap) })
         }
     }
 }
@@ -195,10 +199,7 @@ fn ring_radii(graph: &Graph, body: Rect) -> Size {
 
 /// The point at which the line from a rectangle's center toward `aim` leaves it.
 fn edge(rect: Rect, aim: Point) -> Point {
-    let Point { x, y } = rect.center();
-    let (dx, dy) = (aim.x - x, aim.y - y);
-    let share = (rect.width / 2.0 / dx.abs().max(0.01)).min(rect.height / 2.0 / dy.abs().max(0.01));
-    Point::new(x + dx * share, y + dy * share)
+    rect.center().lerp(aim, rect.steps_to_edge(aim - rect.center()))
 }
 
 impl Picture for GraphPicture<'_> {
@@ -209,10 +210,13 @@ impl Picture for GraphPicture<'_> {
             let table = [('M', &[x - radii.width, y][..]), ('a', &half(2.0)), ('a', &half(-2.0))];
             out.path(&table, fill(Color::Chip).stroke(Color::Line, 1.0));
         }
-        self.graph.arrows.iter().for_each(|arrow| self.arrow(out, arrow));
+
+        for arrow in &self.graph.arrows {
+            self.arrow(out, arrow);
+        }
         for small in [false, true] {
-            for (tile, rect) in self.graph.tiles.iter().zip(&self.tiles).filter(|(tile, _)| tile.small == small) {
-                self.tile(out, hotspots, tile, *rect);
+            for (index, tile) in self.graph.tiles.iter().enumerate().filter(|(_, tile)| tile.small == small) {
+                self.tile(&mut out.scope((self.tile_key(index), small)), hotspots, tile, self.tiles[index]);
             }
         }
     }

@@ -54,18 +54,23 @@ impl Picture for HistogramPicture<'_> {
         let base = self.body.bottom() - FOOT_HEIGHT;
         out.line(&[Point::new(self.body.x, base), Point::new(self.body.right(), base)], stroke(Color::Cut, 1.0));
         for (index, column) in self.columns.iter().enumerate() {
-            let (bar, y) = (self.bar(index), base + 12.0);
+            let out = &mut out.scope(&column.label);
+            let bar = self.bar(index);
             let (ground, edge) = match column.verdict {
                 Verdict::Neutral => (Color::Tint(0), Color::Frame),
                 Verdict::Good => (Color::OkGround, Color::Ok),
                 Verdict::Bad => (Color::FaultGround, Color::Fault),
             };
             out.rect(bar, 2.0, fill(ground).stroke(edge, 1.0));
-            let (x, count) = (bar.center().x, count_text(column.count, self.pitch - 2.0));
+
+            let x = bar.center().x;
+            let count = count_text(column.count, self.pitch - 2.0);
             // A neutral column without a height has not been measured.
             if Font::SMALL.width(&count) < self.pitch && (column.count > 0 || column.verdict != Verdict::Neutral) {
                 out.text(Point::new(x, bar.y - 9.0), &count, Font::SMALL, Anchor::Middle, Color::Ink);
             }
+
+            let y = base + 12.0;
             let width = Font::SMALL_BOLD.width(&column.label);
             let is_marked = column.verdict == Verdict::Good && width + 20.0 < self.pitch;
             let left = x - width / 2.0 - if is_marked { 10.0 } else { 0.0 };

@@ -18,6 +18,8 @@ const LANES_MAX: usize = 8;
 const AXIS_HEIGHT: f64 = 20.0;
 /// The thinnest lane that has text.
 const TEXT_HEIGHT: f64 = 13.0;
+/// A thinner span has a hairline and no stripes.
+const THIN_HEIGHT: f64 = 8.0;
 
 pub fn size(lanes: &Lanes) -> SizeRange {
     let count = lanes.lanes.len().min(LANES_MAX) as f64;
@@ -56,10 +58,12 @@ impl<'a> LanesPicture<'a> {
     }
 
     fn span(&self, out: &mut Drawing, row: usize, span: &Span, until: f64) {
+        let out = &mut out.scope((row, span.from));
         let rect = self.bar(row, span.from as f64, until);
         if rect.width <= 0.0 {
             return;
         }
+
         let (ground, edge) = match span.state {
             SpanState::Working => (span.hue.map_or(Color::Chip, Color::Tint), Color::Frame),
             SpanState::Blocked => (Color::WaitGround, Color::Cut),
@@ -67,12 +71,13 @@ impl<'a> LanesPicture<'a> {
             SpanState::Next => (Color::Panel, Color::Frame),
             SpanState::Failed | SpanState::Wasted => (Color::FaultGround, Color::Fault),
         };
-        let weight = if rect.height < 8.0 { 0.4 } else { 1.0 };
+        let weight = if rect.height < THIN_HEIGHT { 0.4 } else { 1.0 };
         out.rect(rect, 3.0, fill(ground).stroke(edge, weight).dashed_if(span.state == SpanState::Next));
         let is_hatched = matches!(span.state, SpanState::Blocked | SpanState::Idle | SpanState::Wasted);
-        if is_hatched && rect.height >= 8.0 {
+        if is_hatched && rect.height >= THIN_HEIGHT {
             out.stripes(rect.grown(-1.0), if span.state == SpanState::Wasted { Color::Fault } else { Color::Cut });
         }
+
         let width = Font::SMALL.width(&span.text);
         if width > 0.0 && width + 4.0 <= rect.width && rect.height >= TEXT_HEIGHT {
             if is_hatched {
@@ -83,14 +88,19 @@ impl<'a> LanesPicture<'a> {
         }
     }
 
+    fn axis_y(&self) -> f64 {
+        self.area.bottom() + AXIS_HEIGHT / 2.0 + 1.0
+    }
+
     fn marker_flag(&self, marker: &Marker) -> Rect {
-        let center = Point::new(self.x(marker.at as f64), self.area.bottom() + AXIS_HEIGHT / 2.0 + 1.0);
+        let center = Point::new(self.x(marker.at as f64), self.axis_y());
         Rect::around(center, Font::SMALL_BOLD.width(&marker.label) + 12.0, AXIS_HEIGHT - 3.0).within(&self.body)
     }
 
     /// Draws the labels of the axis that the marker's flag leaves room for.
     fn axis(&self, out: &mut Drawing, flag: Option<Rect>) {
-        let ((start, end), y) = (&self.lanes.axis, self.area.bottom() + AXIS_HEIGHT / 2.0 + 1.0);
+        let (start, end) = &self.lanes.axis;
+        let y = self.axis_y();
         if flag.is_none_or(|flag| flag.x > self.area.x + Font::SMALL.width(start) + 4.0) {
             out.text(Point::new(self.area.x, y), start, Font::SMALL, Anchor::Start, Color::Mute);
         }
@@ -106,7 +116,7 @@ impl Picture for LanesPicture<'_> {
         for (row, lane) in self.lanes.lanes.iter().enumerate() {
             let y = self.bar(row, 0.0, 0.0).center().y;
             if row % label_every == label_every / 2 {
-                cell::label(out, &lane.label, Point::new(self.body.x, y), self.body.width);
+                cell::label(&mut out.scope(row), &lane.label, Point::new(self.body.x, y), self.body.width);
             }
             // The line shows through tints, so it starts after the last span.
             let end = lane.spans.iter().filter(|span| !span.running).map(|span| span.until).max().unwrap_or(0);
@@ -115,15 +125,17 @@ impl Picture for LanesPicture<'_> {
                 self.span(out, row, span, span.until as f64);
             }
         }
+
         self.axis(out, self.lanes.marker.as_ref().map(|marker| self.marker_flag(marker)));
         if let Some(marker) = &self.lanes.marker {
-            let (flag, color) = (self.marker_flag(marker), marker.drag.as_ref().map_or(Color::Ink, |_| Color::Accent));
+            let flag = self.marker_flag(marker);
+            let color = if marker.drag.is_some() { Color::Accent } else { Color::Ink };
             out.rect(flag, 4.0, fill(Color::Panel).stroke(color, 1.5));
             out.text(flag.center(), &marker.label, Font::SMALL_BOLD, Anchor::Middle, color);
             if let Some(drag) = &marker.drag {
                 let line = Rect { x: self.x(marker.at as f64), width: 0.0, ..self.body };
-                let axis = (self.area.x - self.lanes.window.0 as f64 * self.scale(), self.scale());
-                hotspots.push(Hotspot::drag(drag, line, marker.at, axis));
+                let origin = self.area.x - self.lanes.window.0 as f64 * self.scale();
+                hotspots.push(Hotspot::drag(drag, line, marker.at, origin, self.scale()));
             }
         }
     }
@@ -132,7 +144,8 @@ impl Picture for LanesPicture<'_> {
         for (row, lane) in self.lanes.lanes.iter().enumerate() {
             for span in lane.spans.iter().filter(|span| span.running) {
                 let until = time_us.min(span.until as f64);
-                out.rect(self.bar(row, span.from as f64, until.max(span.from as f64)), 3.0, fill(Color::Ground));
+                let mask = self.bar(row, span.from as f64, until.max(span.from as f64));
+                out.scope((row, span.from)).rect(mask, 3.0, fill(Color::Ground));
                 self.span(out, row, span, until);
             }
         }

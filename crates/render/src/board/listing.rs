@@ -49,27 +49,23 @@ impl<'a> ListingPicture<'a> {
 
     /// Draws the lines around the current one.
     fn code(&self, out: &mut Drawing) {
-        let (Listing { lines, current, hue, .. }, frame) = (self.listing, self.frame);
+        let Self { listing: Listing { lines, current, hue, .. }, frame, .. } = *self;
         let first = current.unwrap_or(0).saturating_sub(self.count / 2).min(lines.len() - self.count);
         for (row, line) in lines[first..first + self.count].iter().enumerate() {
             let top = frame.y + PADDING + row as f64 * LINE_HEIGHT;
             let strip = Rect::new(frame.x + 1.0, top, frame.width - 2.0, LINE_HEIGHT);
-            let (y, is_current) = (strip.center().y, *current == Some(first + row));
+            let y = strip.center().y;
+            let is_current = *current == Some(first + row);
             if is_current {
                 out.rect(strip, 0.0, fill(hue.map_or(Color::Chip, Color::Tint)));
-                out.line(
-                    &[
-                        Point::new(frame.x + 6.0, y - 4.5),
-                        Point::new(frame.x + 13.0, y),
-                        Point::new(frame.x + 6.0, y + 4.5),
-                    ],
-                    fill(Color::Ink),
-                );
+                let left = Point::new(frame.x, y);
+                out.line(&[left.moved(6.0, -4.5), left.moved(13.0, 0.0), left.moved(6.0, 4.5)], fill(Color::Ink));
             }
+
             let indent = 18.0 + 5.0 * (line.len() - line.trim_start().len()) as f64;
             let (font, ink) = if is_current { (Font::SMALL_BOLD, Color::Ink) } else { (Font::SMALL, Color::Mute) };
             let text = font.shorten(line.trim(), frame.width - indent - 4.0);
-            out.text(Point::new(frame.x + indent, y), &text, font, Anchor::Start, ink);
+            out.scope(first + row).text(Point::new(frame.x + indent, y), &text, font, Anchor::Start, ink);
         }
     }
 }
@@ -83,19 +79,20 @@ impl Picture for ListingPicture<'_> {
             marks::status_text(out, status, Rect { y: frame.bottom(), height: STATUS_HEIGHT, ..frame });
         }
         let bottom_radius = if self.listing.status.is_some() { 0.0 } else { 8.0 };
-        out.rect_with_radii(frame, (8.0, bottom_radius), fill(Color::Panel).stroke(Color::Frame, 1.3));
+        out.rect_with_radii(frame, 8.0, bottom_radius, fill(Color::Panel).stroke(Color::Frame, 1.3));
         self.code(out);
+
         for (index, row) in self.listing.rows.iter().enumerate() {
+            let out = &mut out.scope(index);
             let line = self.value_line(index);
             if index == 0 && self.count > 0 {
-                out.line(
-                    &[Point::new(frame.x + 1.0, line.y), Point::new(frame.right() - 1.0, line.y)],
-                    stroke(Color::Line, 1.0),
-                );
+                let divider = [frame.x + 1.0, frame.right() - 1.0].map(|x| Point::new(x, line.y));
+                out.line(&divider, stroke(Color::Line, 1.0));
             }
             let y = line.center().y + 1.0;
             // A value gives up its icon before the row gives up its label.
-            let room = (line.width - Font::SMALL.width(&row.label) - 4.0).max(Font::BODY_BOLD.width(&row.value) + 12.0);
+            let chip_width = Font::BODY_BOLD.width(&row.value) + marks::CHIP_PADDING;
+            let room = (line.width - Font::SMALL.width(&row.label) - 4.0).max(chip_width);
             let used = marks::value(out, row, Point::new(line.right(), y), Anchor::End, room.min(line.width));
             let label = Font::SMALL.whole_or_first_word(&row.label, line.width - used - 3.0).unwrap_or_default();
             out.text(Point::new(line.x, y), label, Font::SMALL, Anchor::Start, Color::Mute);

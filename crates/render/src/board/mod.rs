@@ -20,7 +20,7 @@ use view::shapes::{self, Anchor};
 pub use controls::{Hotspot, HotspotKind, Track};
 
 use crate::shapes::color::Color;
-use crate::shapes::figure::{Drawing, fill, stroke};
+use crate::shapes::figure::{Drawing, Style, fill, stroke};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -51,6 +51,12 @@ pub(crate) struct Surroundings {
     pub cut_links: Vec<(usize, usize)>,
 }
 
+/// The point at which a line to a node starts, and the way that it leads.
+enum TieStart {
+    Down(Point),
+    Right(Point),
+}
+
 /// A part's content in its rectangle.
 trait Picture {
     /// Draws what changes only with a step, and lists the controls.
@@ -62,8 +68,8 @@ trait Picture {
     /// The rectangle of an item.
     fn locate(&self, row: usize, column: u64) -> Rect;
 
-    /// The points at which lines to nodes start, and whether they lead downward instead of to the right.
-    fn ties(&self) -> Vec<(Tie, Point, bool)> {
+    /// The lines to nodes, each with the index of its row.
+    fn ties(&self) -> Vec<(usize, Tie, TieStart)> {
         Vec::new()
     }
 }
@@ -101,30 +107,45 @@ fn picture(part: &BoardPart, rect: Rect) -> Box<dyn Picture + '_> {
     }
 }
 
-/// The parts that have room, with their rectangles.
-fn placed<'a>(scene: &'a Scene, around: &'a Surroundings) -> impl Iterator<Item = (&'a BoardPart, Rect)> {
-    scene.board.iter().zip(&around.parts).filter_map(|(part, rect)| Some((part, (*rect)?)))
+/// Visits each part that has room. Its owner is the same in all layers, so that an item can pass from one to another.
+fn for_each_part(
+    out: &mut Drawing,
+    scene: &Scene,
+    around: &Surroundings,
+    mut draw: impl FnMut(&mut Drawing, &BoardPart, Rect),
+) {
+    for (index, (part, rect)) in scene.board.iter().zip(&around.parts).enumerate() {
+        if let Some(rect) = *rect {
+            draw(&mut out.scope(index), part, rect);
+        }
+    }
 }
 
 /// Draws all parts, and returns their controls.
 pub(crate) fn draw(out: &mut Drawing, scene: &Scene, around: &Surroundings) -> Vec<Hotspot> {
     let mut hotspots = Vec::new();
     for frame in around.frames.iter().copied() {
-        out.rect(frame, 12.0, fill(Color::Panel).stroke(Color::Cut, 1.0));
+        let part = around.parts.iter().position(|part| part.is_some_and(|part| frame.contains(part.center())));
+        out.scope(part).rect(frame, 12.0, fill(Color::Panel).stroke(Color::Cut, 1.0));
     }
-    for (part, rect) in placed(scene, around) {
+
+    for_each_part(out, scene, around, |out, part, rect| {
         let y = rect.y + 11.0;
         let buttons_width = controls::buttons_width(&part.buttons);
         controls::buttons(out, &mut hotspots, &part.buttons, Point::new(rect.right() - buttons_width, y));
         let heading = Font::BODY_BOLD.shorten(&part.title, rect.width - buttons_width);
         out.text(Point::new(rect.x, y), &heading, Font::BODY_BOLD, Anchor::Start, Color::Ink);
+
         let picture = picture(part, rect);
-        for (tie, start, downward) in picture.ties() {
+        for (row, tie, start) in picture.ties() {
             let is_cut = part.owner.is_some_and(|it| around.cut_links.contains(&(it.min(tie.node), it.max(tie.node))));
-            draw_tie(out, tie, is_cut, start, downward, around.cards[tie.node]);
+            let style = stroke(tie.hue.map_or(Color::Cut, Color::Hue), 2.0);
+            let style = if is_cut { style.dotted() } else { style };
+            draw_tie(&mut out.scope((row, tie.node)), start, around.cards[tie.node], style);
         }
         picture.draw(out, &mut hotspots);
-    }
+    });
+
     // A handle at the edge is wider than the margin.
     for hotspot in &mut hotspots {
         hotspot.rect = hotspot.rect.within(&around.bounds);
@@ -133,26 +154,29 @@ pub(crate) fn draw(out: &mut Drawing, scene: &Scene, around: &Surroundings) -> V
 }
 
 /// Draws a line to a node, if that is on the side where the line starts.
-fn draw_tie(out: &mut Drawing, tie: Tie, is_cut: bool, Point { x, y }: Point, downward: bool, card: Rect) {
-    let style = stroke(tie.hue.map_or(Color::Cut, Color::Hue), 2.0);
-    let style = if is_cut { style.dotted() } else { style };
+fn draw_tie(out: &mut Drawing, start: TieStart, card: Rect, style: Style) {
+    const LENGTH_MIN: f64 = 8.0;
     let center = card.center();
-    if downward && card.y > y + 8.0 {
-        let middle = (y + card.y) / 2.0;
-        out.path(&[('M', &[x, y]), ('C', &[x, middle, center.x, middle, center.x, card.y])], style);
-    } else if !downward && card.x > x + 8.0 {
-        let middle = (x + card.x) / 2.0;
-        out.path(&[('M', &[x, y]), ('C', &[middle, y, middle, center.y, card.x, center.y])], style);
+    match start {
+        TieStart::Down(Point { x, y }) if card.y > y + LENGTH_MIN => {
+            let middle = (y + card.y) / 2.0;
+            out.path(&[('M', &[x, y]), ('C', &[x, middle, center.x, middle, center.x, card.y])], style);
+        }
+        TieStart::Right(Point { x, y }) if card.x > x + LENGTH_MIN => {
+            let middle = (x + card.x) / 2.0;
+            out.path(&[('M', &[x, y]), ('C', &[middle, y, middle, center.y, card.x, center.y])], style);
+        }
+        _ => {}
     }
 }
 
 /// Draws growing spans, leases and moving values. With `still`, values do not travel.
 pub(crate) fn animate(out: &mut Drawing, scene: &Scene, around: &Surroundings, time_us: f64, still: bool) {
-    for (part, rect) in placed(scene, around) {
-        picture(part, rect).animate(out, time_us);
-    }
-    for it in scene.moves.iter().filter(|_| !still) {
-        draw_move(out, it, scene, around, time_us);
+    for_each_part(out, scene, around, |out, part, rect| picture(part, rect).animate(out, time_us));
+    if !still {
+        for it in &scene.moves {
+            draw_move(out, it, scene, around, time_us);
+        }
     }
 }
 
@@ -165,6 +189,8 @@ fn draw_move(out: &mut Drawing, it: &Move, scene: &Scene, around: &Surroundings,
     let ends = [locate(scene, around, it.from)?.center(), locate(scene, around, it.to)?.center()];
     let center = shapes::along(&ends, share * share * (3.0 - 2.0 * share));
     let pill = Rect::around(center, Font::SMALL_BOLD.width(&it.text) + 16.0, 21.0).within(&around.bounds);
+
+    let out = &mut out.scope((it.at_us, [it.from, it.to].map(|place| (place.part, place.row, place.column))));
     let (ground, ink) = it.hue.map_or((Color::Panel, Color::Ink), |hue| (Color::Hue(hue), Color::OnHue));
     out.rect(pill, 11.0, fill(ground).stroke(ink, 1.2));
     out.text(pill.center(), &it.text, Font::SMALL_BOLD, Anchor::Middle, ink);

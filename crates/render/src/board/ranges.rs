@@ -4,10 +4,9 @@ use view::geometry::Point;
 use view::scene::{Bar, BarRow, Cell, CellState, Ranges, Tie};
 use view::shapes::Anchor;
 
-use super::{Hotspot, Picture, SizeRange, cell, column_width, controls};
+use super::{Hotspot, Picture, SizeRange, TieStart, cell, column_width, controls};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, Figure, fill, stroke};
-use crate::shapes::icons;
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -16,8 +15,11 @@ const ROW_HEIGHT_MIN: f64 = 23.0;
 /// The height of the line for the lookup's label.
 const PROBE_HEIGHT: f64 = 26.0;
 const HEAT_HEIGHT: f64 = 26.0;
-/// The most that a result keeps where there is little room.
+/// The most that a result keeps in a picture that is narrower than [`WIDE`].
 const RESULT_WIDTH_MIN: f64 = 72.0;
+const WIDE: f64 = 520.0;
+/// The load from which a slice is drawn as hot, in thousandths.
+const HOT_LOAD: u32 = 700;
 /// The position of the last key.
 const KEY_MAX: u32 = 1_000;
 
@@ -41,8 +43,9 @@ pub struct RangesPicture<'a> {
 impl<'a> RangesPicture<'a> {
     pub fn new(ranges: &'a Ranges, body: Rect) -> Self {
         let results = if ranges.result_chars == 0 { 0.0 } else { column_width(ranges.result_chars) + 18.0 };
-        let results = if body.width < 520.0 { results.min(RESULT_WIDTH_MIN) } else { results };
-        let (labels, head) = (column_width(ranges.label_chars), head_height(ranges));
+        let results = if body.width < WIDE { results.min(RESULT_WIDTH_MIN) } else { results };
+        let labels = column_width(ranges.label_chars);
+        let head = head_height(ranges);
         let area = Rect::new(body.x + labels, body.y + head, body.width - labels - results, body.height - head);
         Self { ranges, body, area, pitch: area.height / ranges.rows.len().max(1) as f64 }
     }
@@ -58,16 +61,22 @@ impl<'a> RangesPicture<'a> {
 
     /// Draws a bar with its middle text if that fits, and with its keys if they fit too.
     fn bar(&self, out: &mut Drawing, row: usize, bar: &Bar) {
+        // A bar that can be dragged stays the same bar while its ends move.
+        let out = &mut match &bar.drag {
+            Some(drag) => out.scope(drag.id),
+            None => out.scope(bar.low.1),
+        };
         let rect = self.span(row, bar.low.1, bar.high.1);
         let ink = cell::ground(out, rect, 4.0, bar.hue, bar.state);
         let text = Font::SMALL_BOLD.whole_or_first_word(&bar.text, rect.width - 12.0).unwrap_or_default();
         out.text(rect.center(), text, Font::SMALL_BOLD, Anchor::Middle, ink);
+
         let widest_key = Font::SMALL.width(&bar.low.0).max(Font::SMALL.width(&bar.high.0));
         if Font::SMALL_BOLD.width(text) + 2.0 * widest_key + 20.0 <= rect.width {
             out.text(Point::new(rect.x + 7.0, rect.center().y), &bar.low.0, Font::SMALL, Anchor::Start, ink);
             out.text(Point::new(rect.right() - 7.0, rect.center().y), &bar.high.0, Font::SMALL, Anchor::End, ink);
-        } else if bar.state == CellState::Done && text.is_empty() && rect.width >= 16.0 {
-            out.icon(icons::CHECK, rect.center(), 14.0, ink);
+        } else if bar.state == CellState::Done && text.is_empty() {
+            cell::check_mark(out, rect, ink);
         }
     }
 
@@ -79,6 +88,7 @@ impl<'a> RangesPicture<'a> {
     fn keys(&self, out: &mut Drawing, index: usize, row: &BarRow) {
         let mut drawn: Vec<Rect> = Vec::new();
         for (key, position) in &row.keys {
+            let out = &mut out.scope((index, position));
             let tick = self.span(index, *position, *position).grown(-0.5);
             let rect = self.key_rect(index, key, *position);
             if !drawn.iter().any(|other| other.intersects(&rect)) {
@@ -95,7 +105,7 @@ impl<'a> RangesPicture<'a> {
         for (index, &load) in self.ranges.heat.iter().enumerate().filter(|(_, load)| **load > 0) {
             let height = (f64::from(load.min(1_000)) / 1_000.0 * (HEAT_HEIGHT - 2.0)).max(2.0);
             let rect = Rect::new(self.area.x + index as f64 * pitch + 0.5, self.area.y - height, pitch - 1.0, height);
-            out.rect(rect, 1.5, fill(if load >= 700 { Color::Fault } else { Color::Mute }));
+            out.scope(index).rect(rect, 1.5, fill(if load >= HOT_LOAD { Color::Fault } else { Color::Mute }));
         }
     }
 
@@ -103,6 +113,7 @@ impl<'a> RangesPicture<'a> {
         let (x, top) = (self.x(*key), self.body.y + 11.0);
         let reached = self.ranges.rows.iter().rposition(|row| row.result.is_some());
         let bottom = self.area.y + reached.map_or(0.0, |row| row as f64 * self.pitch + 2.0);
+
         // The line has a gap at each text that it crosses. Rows were drawn from the top down.
         let line = Rect::new(x - 2.0, top, 4.0, bottom - top);
         let crossed: Vec<Rect> =
@@ -112,11 +123,10 @@ impl<'a> RangesPicture<'a> {
             out.line(&[Point::new(x, from), Point::new(x, text.y - 2.0)], stroke(Color::Ink, 2.0));
             from = text.bottom() + 2.0;
         }
-        out.line(&[Point::new(x, from), Point::new(x, bottom)], stroke(Color::Ink, 2.0));
-        out.line(
-            &[Point::new(x - 5.0, bottom - 6.0), Point::new(x + 5.0, bottom - 6.0), Point::new(x, bottom + 3.0)],
-            fill(Color::Ink),
-        );
+        let end = Point::new(x, bottom);
+        out.line(&[Point::new(x, from), end], stroke(Color::Ink, 2.0));
+        out.line(&[end.moved(-5.0, -6.0), end.moved(5.0, -6.0), end.moved(0.0, 3.0)], fill(Color::Ink));
+
         let pill = Rect::around(Point::new(x, top), Font::SMALL_BOLD.width(label) + 18.0, 21.0).within(&self.body);
         out.rect(pill, 11.0, fill(Color::Hue(1)).stroke(Color::OnHue, 1.2));
         out.text(pill.center(), label, Font::SMALL_BOLD, Anchor::Middle, Color::OnHue);
@@ -126,30 +136,30 @@ impl<'a> RangesPicture<'a> {
 impl Picture for RangesPicture<'_> {
     fn draw(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>) {
         self.heat(out);
+
         // Single keys and knobs stay above the lookup's line.
-        let mut above = Drawing::default();
+        let mut above = out.overlay();
         for (index, row) in self.ranges.rows.iter().enumerate() {
+            let out = &mut out.scope(index);
             let y = self.span(index, 0, 0).center().y;
             cell::label(out, &row.label, Point::new(self.body.x, y), self.area.x - self.body.x - 2.0);
             out.line(&[Point::new(self.area.x, y), Point::new(self.area.right(), y)], stroke(Color::Line, 1.0));
-            row.bars.iter().for_each(|bar| self.bar(out, index, bar));
             self.keys(&mut above, index, row);
             for bar in &row.bars {
+                self.bar(out, index, bar);
                 let Some(drag) = &bar.drag else { continue };
-                let (center, axis) =
-                    (Point::new(self.x(bar.high.1), y), (self.area.x, self.area.width / f64::from(KEY_MAX)));
-                controls::knob(&mut above, center);
-                hotspots.push(Hotspot::drag(drag, Rect::around(center, 0.0, self.pitch), bar.high.1.into(), axis));
+                let center = Point::new(self.x(bar.high.1), y);
+                controls::knob(&mut above.scope(drag.id), center);
+                let handle = Rect::around(center, 0.0, self.pitch);
+                let scale = self.area.width / f64::from(KEY_MAX);
+                hotspots.push(Hotspot::drag(drag, handle, bar.high.1.into(), self.area.x, scale));
             }
             if let Some(result) = &row.result {
-                cell::note(
-                    out,
-                    result,
-                    Point::new(self.area.right() + 6.0, y),
-                    self.body.right() - self.area.right() - 6.0,
-                );
+                let room = self.body.right() - self.area.right() - 6.0;
+                cell::note(out, result, Point::new(self.area.right() + 6.0, y), room);
             }
         }
+
         if let Some(probe) = &self.ranges.probe {
             self.probe(out, probe);
         }
@@ -165,12 +175,13 @@ impl Picture for RangesPicture<'_> {
         Rect::around(tick.center(), 10.0, tick.height)
     }
 
-    fn ties(&self) -> Vec<(Tie, Point, bool)> {
+    fn ties(&self) -> Vec<(usize, Tie, TieStart)> {
         let mut ties = Vec::new();
         for (index, row) in self.ranges.rows.iter().enumerate() {
             for bar in &row.bars {
                 let rect = self.span(index, bar.low.1, bar.high.1);
-                ties.extend(bar.tie.map(|tie| (tie, Point::new(rect.center().x, rect.bottom()), true)));
+                let start = TieStart::Down(Point::new(rect.center().x, rect.bottom()));
+                ties.extend(bar.tie.map(|tie| (index, tie, start)));
             }
         }
         ties

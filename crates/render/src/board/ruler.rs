@@ -42,12 +42,8 @@ pub struct RulerPicture<'a> {
 impl<'a> RulerPicture<'a> {
     pub fn new(ruler: &'a Ruler, body: Rect) -> Self {
         let columns = LABEL_WIDTH + ERROR_WIDTH + if body.width >= WIDE { NOTE_WIDTH } else { 0.0 };
-        let area = Rect::new(
-            body.x + LABEL_WIDTH,
-            body.y + SCALE_HEIGHT,
-            body.width - columns,
-            body.height - SCALE_HEIGHT - LEGEND_HEIGHT,
-        );
+        let height = body.height - SCALE_HEIGHT - LEGEND_HEIGHT;
+        let area = Rect::new(body.x + LABEL_WIDTH, body.y + SCALE_HEIGHT, body.width - columns, height);
         Self { ruler, body, area, pitch: area.height / ruler.rows.len().max(1) as f64 }
     }
 
@@ -64,12 +60,12 @@ impl<'a> RulerPicture<'a> {
         let Self { area, body, .. } = *self;
         out.rect(area, 0.0, fill(Color::Panel).stroke(Color::Line, 1.0));
         out.line(&[Point::new(area.x, area.y), Point::new(area.right(), area.y)], stroke(Color::Frame, 1.4));
+
         for tick in -10..=10_i32 {
+            let out = &mut out.scope(tick);
             let x = area.center().x + f64::from(tick) * area.width / 20.0;
-            out.line(
-                &[Point::new(x, area.y), Point::new(x, area.y - if tick % 5 == 0 { 6.0 } else { 3.0 })],
-                stroke(Color::Frame, 1.0),
-            );
+            let length = if tick % 5 == 0 { 6.0 } else { 3.0 };
+            out.line(&[Point::new(x, area.y), Point::new(x, area.y - length)], stroke(Color::Frame, 1.0));
             if tick.abs() == 10 || tick.abs() == 5 && area.width > 340.0 {
                 let ms = self.ruler.reach_ms / 10 * u64::from(tick.unsigned_abs());
                 let amount = if ms < 5_000 { format!("{ms} ms") } else { format!("{} s", ms / 1_000) };
@@ -78,19 +74,22 @@ impl<'a> RulerPicture<'a> {
             }
         }
         out.text(Point::new(area.center().x, body.y + 7.0), "True time", Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
+
         let (x, y) = (area.center().x - Font::SMALL.width(self.ruler.legend) / 2.0 + 10.0, body.bottom() - 6.0);
         bar(out, Rect::around(Point::new(x - 18.0, y), 24.0, 8.0));
         out.text(Point::new(x, y), self.ruler.legend, Font::SMALL, Anchor::Start, Color::Mute);
     }
 
     fn row(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>, row: &RulerRow, clock: Rect) {
-        let (Point { x, y }, right) = (clock.center(), self.area.right() + ERROR_WIDTH);
+        let Point { x, y } = clock.center();
+        let right = self.area.right() + ERROR_WIDTH;
         let (face, ink) = if row.is_wrong { (Color::FaultGround, Color::Fault) } else { (Color::Panel, Color::Ink) };
         out.text(Point::new(self.body.x, y), &row.label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
         out.text(Point::new(right, y), &row.text, Font::SMALL_BOLD, Anchor::End, ink);
         if self.body.width >= WIDE {
             out.text(Point::new(right + 12.0, y), &row.note, Font::SMALL, Anchor::Start, Color::Mute);
         }
+
         let Some(error_us) = row.error_us else { return };
         out.line(&[Point::new(self.x(0), y), Point::new(x, y)], stroke(ink, 2.5));
         dial(out, Point::new(x, y), clock.width / 2.0, self.share(error_us), face, ink);
@@ -99,7 +98,7 @@ impl<'a> RulerPicture<'a> {
         {
             let reach = self.ruler.reach_ms.max(1) as f64;
             let value = ((self.share(error_us) + 1.0) * reach).round() as u64;
-            hotspots.push(Hotspot::drag(drag, clock, value, (self.area.x, self.area.width / 2.0 / reach)));
+            hotspots.push(Hotspot::drag(drag, clock, value, self.area.x, self.area.width / 2.0 / reach));
         }
     }
 }
@@ -113,18 +112,18 @@ impl Picture for RulerPicture<'_> {
         self.scale(out);
         for (index, row) in self.ruler.rows.iter().enumerate() {
             if let Some((low_us, high_us)) = row.bounds_us {
+                let out = &mut out.scope(&row.label);
                 // It is taller than the clock, so that a tight bound still shows.
                 let height = (self.pitch - 3.0).min(32.0);
                 let (left, y) = (self.x(low_us), self.locate(index, 0).center().y);
                 bar(out, Rect::new(left - 2.0, y - height / 2.0, self.x(high_us) - left + 4.0, height));
             }
         }
-        out.line(
-            &[Point::new(self.x(0), self.area.y - 6.0), Point::new(self.x(0), self.area.bottom())],
-            stroke(Color::Ink, 1.8),
-        );
+
+        let true_time = [self.area.y - 6.0, self.area.bottom()].map(|y| Point::new(self.x(0), y));
+        out.line(&true_time, stroke(Color::Ink, 1.8));
         for (index, row) in self.ruler.rows.iter().enumerate() {
-            self.row(out, hotspots, row, self.locate(index, 0));
+            self.row(&mut out.scope(&row.label), hotspots, row, self.locate(index, 0));
         }
     }
 

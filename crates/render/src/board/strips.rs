@@ -4,7 +4,7 @@ use view::geometry::Point;
 use view::scene::{CellState, Strip, StripCursor, Strips, Tie};
 use view::shapes::Anchor;
 
-use super::{CHAR_WIDTH, Hotspot, Picture, SizeRange, cell, column_width, controls};
+use super::{CHAR_WIDTH, Hotspot, Picture, SizeRange, TieStart, cell, column_width, controls};
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
@@ -24,11 +24,11 @@ const NOTE_WIDTH_MIN: f64 = 64.0;
 struct Measures {
     pitch: f64,
     columns_min: usize,
-    /// The width of the labels, and of the count of hidden cells.
-    margins: (f64, f64),
+    label_width: f64,
+    more_width: f64,
     note_width: f64,
-    /// The height of the flags above and below a row.
-    flags: (f64, f64),
+    upper_flag_height: f64,
+    lower_flag_height: f64,
     head_height: f64,
 }
 
@@ -37,31 +37,32 @@ impl Measures {
         let is_table = !strips.headings.is_empty();
         let text = if strips.chars == 0 { 12.0 } else { (strips.chars as f64 * (CHAR_WIDTH + 0.6) + 10.0).max(25.0) };
         let cursors = strips.rows.iter().map(|row| row.cursors.len()).max().unwrap_or(0);
-        let flag = |least: usize| if cursors >= least { FLAG_HEIGHT } else { 0.0 };
         let narrow_columns = if strips.chars == 0 { 12 } else { 5 };
         Self {
             pitch: strips.headings.iter().map(|it| Font::SMALL.width(it) + 3.0).fold(text, f64::max),
             columns_min: if is_table { strips.columns } else { strips.columns.min(narrow_columns) },
-            margins: (column_width(strips.label_chars), if is_table { 4.0 } else { MORE_WIDTH }),
+            label_width: column_width(strips.label_chars),
+            more_width: if is_table { 4.0 } else { MORE_WIDTH },
             note_width: if strips.note_chars == 0 { 0.0 } else { column_width(strips.note_chars) + 12.0 },
-            flags: (flag(2), flag(1)),
+            upper_flag_height: if cursors > 1 { FLAG_HEIGHT } else { 0.0 },
+            lower_flag_height: if cursors > 0 { FLAG_HEIGHT } else { 0.0 },
             head_height: if is_table { HEAD_HEIGHT } else { 0.0 },
         }
     }
 
     fn width(&self, columns: usize, note_width: f64) -> f64 {
-        self.margins.0 + columns as f64 * self.pitch + self.margins.1 + note_width
+        self.label_width + columns as f64 * self.pitch + self.more_width + note_width
     }
 }
 
 pub fn size(strips: &Strips) -> SizeRange {
-    let (it, rows) = (Measures::of(strips), strips.rows.len() as f64);
-    let legend = if it.flags.1 > 0.0 { HEAD_HEIGHT } else { 0.0 };
-    let height = it.head_height + rows * (ROW_HEIGHT + it.flags.0 + it.flags.1);
+    let it = Measures::of(strips);
+    let rows = strips.rows.len() as f64;
+    let legend = if it.lower_flag_height > 0.0 { HEAD_HEIGHT } else { 0.0 };
     SizeRange {
         width: it.width(strips.columns, it.note_width),
         width_min: it.width(it.columns_min, it.note_width.min(NOTE_WIDTH_MIN)),
-        height,
+        height: it.head_height + rows * (ROW_HEIGHT + it.upper_flag_height + it.lower_flag_height),
         height_min: it.head_height + legend + rows * ROW_HEIGHT_MIN,
     }
 }
@@ -85,11 +86,13 @@ impl<'a> StripsPicture<'a> {
         let room = body.width - it.width(0, note_width);
         let count = (((room + 0.5) / it.pitch) as usize).clamp(1, strips.columns.max(1));
         let width = room.min(count as f64 * it.pitch * 1.35);
-        let is_tall = body.height + 0.5 >= size(strips).height;
-        let (height, (above, below)) = if is_tall { (ROW_HEIGHT, it.flags) } else { (ROW_HEIGHT_MIN, (0.0, 0.0)) };
-        let cells = Rect::new(body.x + it.margins.0, body.y + it.head_height + above + 1.0, width, height - 3.0);
-        let (row_pitch, note_x) = (height + above + below, cells.right() + it.margins.1);
-        Self { strips, body, cells, count: count as u64, row_pitch, has_flags: is_tall, note_x }
+
+        let has_flags = body.height + 0.5 >= size(strips).height;
+        let height = if has_flags { ROW_HEIGHT } else { ROW_HEIGHT_MIN };
+        let (above, below) = if has_flags { (it.upper_flag_height, it.lower_flag_height) } else { (0.0, 0.0) };
+        let cells = Rect::new(body.x + it.label_width, body.y + it.head_height + above + 1.0, width, height - 3.0);
+        let note_x = cells.right() + it.more_width;
+        Self { strips, body, cells, count: count as u64, row_pitch: height + above + below, has_flags, note_x }
     }
 
     fn pitch(&self) -> f64 {
@@ -109,13 +112,15 @@ impl<'a> StripsPicture<'a> {
         match row.capacity {
             Some(slots) => {
                 for position in end.max(window.start)..(row.first + slots as u64).min(window.end) {
-                    out.rect(window.cell(position), 4.0, stroke(Color::Cut, 0.9).dashed_if(true));
+                    out.scope(position).rect(window.cell(position), 4.0, stroke(Color::Cut, 0.9).dashed_if(true));
                 }
             }
             None if self.strips.headings.is_empty() => out.rect(window.cells, 5.0, stroke(Color::Line, 1.0)),
             None => {}
         }
+
         for (position, it) in (row.first..).zip(&row.cells).filter(|(position, _)| window.shows(*position)) {
+            let out = &mut out.scope(position);
             // A run of cells at risk has one warning sign, at its end.
             let next = row.cells.get((position + 1 - row.first) as usize);
             let run_continues = window.shows(position + 1) && next.is_some_and(|next| next.state == it.state);
@@ -131,6 +136,7 @@ impl<'a> StripsPicture<'a> {
             let top = y + 7.0;
             out.stripes(Rect::new(span.x + 2.0, top, span.width - 4.0, span.bottom() + 1.0 - top), Color::Ink);
         }
+
         let more = row.more + end.saturating_sub(window.end);
         if more > 0 {
             let text = if more < 1_000 { format!("+{more}") } else { format!("+{}k", (more / 1_000).min(99)) };
@@ -144,35 +150,39 @@ impl<'a> StripsPicture<'a> {
     fn cursors(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>, row: &Strip, window: &Window) {
         let mut flags: Vec<Rect> = Vec::new();
         // Flags are drawn above all bars.
-        let mut above_bars = Drawing::default();
+        let mut above_bars = out.overlay();
         for (index, cursor) in row.cursors.iter().enumerate() {
-            let (x, is_above) = (window.x(cursor.before), index % 2 == 1);
+            let out = &mut out.scope((&cursor.label, cursor.hue));
+            let above_bars = &mut above_bars.scope(out.owner);
+            let x = window.x(cursor.before);
             let label = match window.start.saturating_sub(cursor.before) {
                 0 => cursor.label.clone(),
                 behind => format!("{} −{behind}", cursor.label),
             };
-            let y = if is_above { window.cells.y - FLAG_HEIGHT } else { window.cells.bottom() + 2.0 };
-            let flag = self.place_flag(&label, Point::new(x, y), &flags).filter(|_| self.has_flags);
+            let y = if index % 2 == 1 { window.cells.y - FLAG_HEIGHT } else { window.cells.bottom() + 2.0 };
+            let flag = if self.has_flags { self.place_flag(&label, Point::new(x, y), &flags) } else { None };
+
             let bar = Rect { x, width: 0.0, ..window.cells };
             let reach = flag.map_or(bar, |flag| bar.union(&flag));
             out.line(&[Point::new(x, reach.y), Point::new(x, reach.bottom())], stroke(Color::Ink, 2.2));
             match flag {
                 Some(flag) => {
-                    let ink = cursor_ground(&mut above_bars, cursor, flag);
+                    let ink = cursor_ground(above_bars, cursor, flag);
                     above_bars.text(flag.center(), &label, Font::SMALL_BOLD, Anchor::Middle, ink);
                     flags.push(flag);
                 }
                 None => {
                     let y = window.cells.y + (index as f64 + 0.5) * window.cells.height / row.cursors.len() as f64;
-                    cursor_ground(&mut above_bars, cursor, Rect::around(Point::new(x, y), 9.0, 7.0));
+                    cursor_ground(above_bars, cursor, Rect::around(Point::new(x, y), 9.0, 7.0));
                 }
             }
+
             if let Some(drag) = &cursor.drag {
                 if self.has_flags {
-                    controls::knob(&mut above_bars, bar.center());
+                    controls::knob(above_bars, bar.center());
                 }
-                let axis = (window.cells.x - window.start as f64 * window.pitch, window.pitch);
-                hotspots.push(Hotspot::drag(drag, bar, cursor.before, axis));
+                let origin = window.cells.x - window.start as f64 * window.pitch;
+                hotspots.push(Hotspot::drag(drag, bar, cursor.before, origin, window.pitch));
             }
         }
         out.figures.append(&mut above_bars.figures);
@@ -203,12 +213,14 @@ impl<'a> StripsPicture<'a> {
                 cursors.push(cursor);
             }
         }
+
         let width_of = |cursor: &StripCursor| Font::SMALL.width(&cursor.label) + 13.0;
         let spare = self.body.width - cursors.iter().copied().map(width_of).sum::<f64>();
         let gap = (spare / cursors.len() as f64).clamp(3.0, 8.0);
         for cursor in cursors {
             let width = width_of(cursor);
             if x + width <= self.body.right() {
+                let out = &mut out.scope((&cursor.label, cursor.hue));
                 cursor_ground(out, cursor, Rect::around(Point::new(x + 5.0, y), 9.0, 7.0));
                 out.text(Point::new(x + 13.0, y), &cursor.label, Font::SMALL, Anchor::Start, Color::Mute);
                 x += width + gap;
@@ -254,10 +266,12 @@ impl Window {
 impl Picture for StripsPicture<'_> {
     fn draw(&self, out: &mut Drawing, hotspots: &mut Vec<Hotspot>) {
         for (column, heading) in self.strips.headings.iter().enumerate() {
+            let out = &mut out.scope(heading);
             let x = self.cells.x + (column as f64 + 0.5) * self.pitch();
             out.text(Point::new(x, self.body.y + 7.0), heading, Font::SMALL, Anchor::Middle, Color::Mute);
         }
-        for (row, window) in self.windows() {
+        for (index, (row, window)) in self.windows().enumerate() {
+            let out = &mut out.scope(index);
             self.row(out, row, &window);
             self.cursors(out, hotspots, row, &window);
         }
@@ -267,16 +281,14 @@ impl Picture for StripsPicture<'_> {
     }
 
     fn animate(&self, out: &mut Drawing, time_us: f64) {
-        for (row, window) in self.windows() {
+        for (index, (row, window)) in self.windows().enumerate() {
             for (position, it) in (row.first..).zip(&row.cells).filter(|(position, _)| window.shows(*position)) {
                 if let CellState::Leased { from_us, until_us } = it.state {
                     let left = (until_us as f64 - time_us) / until_us.saturating_sub(from_us).max(1) as f64;
                     let rect = window.cell(position).grown(-3.0);
                     let right = rect.x + left.clamp(0.0, 1.0) * rect.width;
-                    out.line(
-                        &[Point::new(rect.x, rect.bottom()), Point::new(right, rect.bottom())],
-                        stroke(Color::Ink, 2.4),
-                    );
+                    let line = [rect.x, right].map(|x| Point::new(x, rect.bottom()));
+                    out.scope((index, position)).line(&line, stroke(Color::Ink, 2.4));
                 }
             }
         }
@@ -286,12 +298,11 @@ impl Picture for StripsPicture<'_> {
         self.strips.rows.get(row).map_or(self.body, |it| self.window(row, it).cell(column))
     }
 
-    fn ties(&self) -> Vec<(Tie, Point, bool)> {
+    fn ties(&self) -> Vec<(usize, Tie, TieStart)> {
         let mut ties = Vec::new();
-        for (row, window) in self.windows() {
-            ties.extend(
-                row.ties.iter().map(|tie| (*tie, Point::new(self.body.right(), window.cells.center().y), false)),
-            );
+        for (index, (row, window)) in self.windows().enumerate() {
+            let start = Point::new(self.body.right(), window.cells.center().y);
+            ties.extend(row.ties.iter().map(|tie| (index, *tie, TieStart::Right(start))));
         }
         ties
     }

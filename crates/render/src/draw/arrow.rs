@@ -6,6 +6,7 @@ use view::scene::architecture::{Call, CallHealth};
 use view::shapes::Anchor;
 use view::{Link, Stage};
 
+use super::link_key;
 use crate::layout::Layout;
 use crate::layout::diagram::{Arrow, CLOCK_WIDTH, LINE_HEIGHT, STACK_OFFSET, obstacle};
 use crate::shapes::color::Color;
@@ -20,7 +21,12 @@ pub fn draw_on(out: &mut Drawing, stage: &Stage, layout: &Layout, link: &Link) -
     let arrows = || diagram.arrows.iter().filter(|arrow| arrow.joins(link.a, link.b));
     for arrow in arrows() {
         if let Some(call) = shown_call(stage, layout, arrow) {
-            draw(out, visible_part(stage, layout, arrow), &call, is_severed || link.held);
+            draw(
+                &mut out.scope(link_key(stage, arrow.ends)),
+                visible_part(stage, layout, arrow),
+                &call,
+                is_severed || link.held,
+            );
         }
     }
     arrows().next().is_some()
@@ -49,10 +55,13 @@ pub fn draw_labels(out: &mut Drawing, stage: &Stage, layout: &Layout) {
     for arrow in layout.arrows() {
         let Some(label) = &arrow.label else { continue };
         let Some(call) = shown_call(stage, layout, arrow) else { continue };
+        let out = &mut out.scope(link_key(stage, arrow.ends));
         let (edge, ink) =
             if call.health == CallHealth::Failing { (Color::Fault, Color::Fault) } else { (Color::Line, Color::Mute) };
         out.rect(label.rect, 9.0, fill(Color::Panel).stroke(edge, 1.0));
-        let (mut x, top) = (label.rect.center().x, label.rect.y + 2.0 + LINE_HEIGHT / 2.0);
+
+        let mut x = label.rect.center().x;
+        let top = label.rect.y + 2.0 + LINE_HEIGHT / 2.0;
         if label.has_clock {
             out.icon(icons::CLOCK, Point::new(label.rect.x + 9.5, top), 12.0, ink);
             x += CLOCK_WIDTH / 2.0 - 1.0;
@@ -65,7 +74,8 @@ pub fn draw_labels(out: &mut Drawing, stage: &Stage, layout: &Layout) {
 
 /// An arrow's points up to the callee's status or stack, which would hide its head.
 fn visible_part<'a>(stage: &Stage, layout: &Layout, arrow: &'a Arrow) -> &'a [Point] {
-    let (callee, seat) = (arrow.ends.1, &layout.plan.seats[arrow.ends.1]);
+    let (_, callee) = arrow.ends;
+    let seat = &layout.plan.seats[callee];
     let has_status = stage.scene.as_ref().and_then(|scene| scene.card(callee)).is_some_and(|it| it.status.is_some());
     let mut card = if has_status { obstacle(seat) } else { seat.body };
     if stage.stack(callee).is_some() {
@@ -83,21 +93,18 @@ fn draw(out: &mut Drawing, points: &[Point], call: &Call, is_blocked: bool) {
         CallHealth::Slow => (Color::Frame, &[12.0, 6.0]),
         CallHealth::Failing => (Color::Fault, &[6.0, 6.0]),
     };
-    let (style, last) = (stroke(color, width), points.len() - 1);
+    let style = stroke(color, width);
+
+    let last = points.len() - 1;
     if call.health == CallHealth::Slow && !is_blocked {
         // Amber has too little contrast for the line itself.
         out.line(&points[..last], stroke(Color::Tint(1), width + 6.0));
     }
     out.line(&points[..last], if is_blocked { style.dotted() } else { style.dashed(dash) });
+
     let (tip, base) = (points[last], points[last - 2]);
     let size = (6.5 + width) / stroke_length(&[base, tip]).max(0.1);
-    let (dx, dy) = ((tip.x - base.x) * size, (tip.y - base.y) * size);
-    out.line(
-        &[
-            tip,
-            Point::new(tip.x - dx - dy / 2.0, tip.y - dy + dx / 2.0),
-            Point::new(tip.x - dx + dy / 2.0, tip.y - dy - dx / 2.0),
-        ],
-        fill(color),
-    );
+    let head = (tip - base) * size;
+    let aside = Point::new(-head.y, head.x) * 0.5;
+    out.line(&[tip, tip - head + aside, tip - head - aside], fill(color));
 }

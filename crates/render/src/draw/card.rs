@@ -23,14 +23,16 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
     let kind = card.status.as_ref().map(|status| status.kind);
     let strip = Rect::new(body.x, body.bottom(), body.width, seat.detail.status_height());
     let whole = if kind.is_some() { body.union(&strip) } else { body };
+
     out.rect(whole, RADIUS, fill(Color::Panel));
     if let Some(status) = &card.status {
-        out.rect_with_radii(strip, (0.0, RADIUS), fill(marks::status_colors(status.kind).0));
+        out.rect_with_radii(strip, 0.0, RADIUS, fill(marks::status_colors(status.kind).0));
         marks::status_text(out, status, strip);
     }
     let crashed = kind == Some(StatusKind::Crashed);
     let edge = if crashed || kind == Some(StatusKind::Trouble) { Color::Fault } else { Color::Frame };
     out.rect(whole, RADIUS, stroke(edge, 1.5).dashed_if(crashed));
+
     let ink = if crashed { Color::Mute } else { Color::Ink };
     let rows = &card.rows[..seat.detail.rows(card.rows.len())];
     match seat.detail {
@@ -46,6 +48,7 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
     } else {
         lines(out, card, rows, seat);
     }
+
     if let Some(token) = &card.token {
         let fits = marks::token_label_width(token) + 2.0 * TOKEN_RADIUS + 8.0 <= body.width;
         marks::token(out, token, token_center(seat), fits && matches!(seat.detail, Detail::Full(_)));
@@ -54,11 +57,8 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
 
 /// Draws the card that shows behind the top one of a stack.
 pub fn draw_stack(out: &mut Drawing, seat: &Seat) {
-    out.rect(
-        seat.body.moved(Point::new(STACK_OFFSET, -STACK_OFFSET)),
-        RADIUS,
-        fill(Color::Panel).stroke(Color::Frame, 1.0),
-    );
+    let behind = seat.body.moved(Point::new(STACK_OFFSET, -STACK_OFFSET));
+    out.rect(behind, RADIUS, fill(Color::Panel).stroke(Color::Frame, 1.0));
 }
 
 /// The center of a card's token.
@@ -86,16 +86,18 @@ fn line_box(seat: &Seat, index: usize) -> Rect {
     Rect::new(seat.body.x + inset, top, seat.body.width - 2.0 * inset, ROW_HEIGHT)
 }
 
-fn title(out: &mut Drawing, node: &Node, name: &str, Point { x: left, y }: Point, ink: Color) {
-    out.icon(node.identity.kind.icon(), Point::new(left + INSET + 10.0, y), 20.0, ink);
-    out.text(Point::new(left + INSET + 26.0, y), name, Font::NAME, Anchor::Start, ink);
+fn title(out: &mut Drawing, node: &Node, name: &str, left_edge: Point, ink: Color) {
+    let start = left_edge.moved(INSET, 0.0);
+    out.icon(node.identity.kind.icon(), start.moved(10.0, 0.0), 20.0, ink);
+    out.text(start.moved(26.0, 0.0), name, Font::NAME, Anchor::Start, ink);
 }
 
 /// The name, after the icon if both fit. It stands low, clear of a token.
 fn compact_title(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, body: Rect, ink: Color) {
     const ICON_WIDTH: f64 = 19.0;
     let name = Font::SMALL_BOLD.shorten_name(name, renames, body.width - 4.0);
-    let (mut x, y, width) = (body.center().x, body.y + 18.0, Font::SMALL_BOLD.width(&name));
+    let width = Font::SMALL_BOLD.width(&name);
+    let (mut x, y) = (body.center().x, body.y + 18.0);
     if width + ICON_WIDTH + 10.0 <= body.width {
         out.icon(node.identity.kind.icon(), Point::new(x - width / 2.0 - 2.0, y), 16.0, ink);
         x += ICON_WIDTH / 2.0;
@@ -105,19 +107,22 @@ fn compact_title(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, 
 
 /// A label at the left of a line, and its value at the right.
 fn labeled_value(out: &mut Drawing, row: &Row, line: Rect, font: Font) {
-    let (y, room) = (line.center().y, (line.width - font.width(&row.label) - 2.0).max(line.width / 2.0));
+    let y = line.center().y;
+    let room = (line.width - font.width(&row.label) - 2.0).max(line.width / 2.0);
     let width = marks::value(out, row, Point::new(line.right() + 2.0, y), Anchor::End, room);
     out.text(Point::new(line.x, y), &font.shorten(&row.label, line.width - width), font, Anchor::Start, Color::Mute);
 }
 
 /// The rows and outcomes below the title.
 fn lines(out: &mut Drawing, card: &Card, rows: &[Row], seat: &Seat) {
-    let outcomes = card.outcomes.as_ref().filter(|_| seat.detail.shows_outcomes());
+    let outcomes = if seat.detail.shows_outcomes() { card.outcomes.as_ref() } else { None };
     if !rows.is_empty() || outcomes.is_some() {
         let y = seat.body.y + seat.detail.title_height();
         out.line(&[Point::new(seat.body.x + 1.0, y), Point::new(seat.body.right() - 1.0, y)], stroke(Color::Line, 1.0));
     }
+
     for (index, row) in rows.iter().enumerate() {
+        let out = &mut out.scope(index);
         let line = line_box(seat, index);
         if matches!(seat.detail, Detail::Compact(_)) {
             marks::value(out, row, line.center(), Anchor::Middle, line.width);
@@ -128,10 +133,7 @@ fn lines(out: &mut Drawing, card: &Card, rows: &[Row], seat: &Seat) {
         }
     }
     if let Some(outcomes) = outcomes {
-        marks::outcomes(
-            out,
-            outcomes,
-            line_box(seat, rows.len()).moved(Point::new(0.0, -seat.detail.label_height())).grown(1.0),
-        );
+        let line = line_box(seat, rows.len()).moved(Point::new(0.0, -seat.detail.label_height()));
+        marks::outcomes(out, outcomes, line.grown(1.0));
     }
 }

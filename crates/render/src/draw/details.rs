@@ -19,32 +19,17 @@ const GAP: f64 = 9.0;
 /// Draws the plate beside a node. It is empty if the node already shows everything.
 #[must_use]
 pub fn plate(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
-    let (node, card) = (&stage.nodes[index], stage.scene.as_ref().and_then(|scene| scene.card(index)));
-    let Some(card) = card else { return Vec::new() };
-    let drawn = draw::node(stage, layout, index);
-    let is_drawn = |part: &str| {
-        part.is_empty() || drawn.iter().any(|figure| matches!(figure, Figure::Text { text, .. } if text.contains(part)))
-    };
-    let rows = card.rows.iter().filter(|row| !(row.value.is_empty() || is_drawn(&row.label) && is_drawn(&row.value)));
-    let mut lines: Vec<String> =
-        rows.map(|row| format!("{}{}{}", row.label, if row.label.is_empty() { "" } else { ": " }, row.value)).collect();
-    let phrases = card.token.iter().map(|token| &token.label).chain(card.status.iter().map(|status| &status.text));
-    let phrases = phrases.chain(card.tally.iter().map(|tally| &tally.text));
-    lines.extend(phrases.filter(|phrase| !is_drawn(phrase)).cloned());
-    lines.extend(node.title.map(str::to_owned));
-    let name = stage.card_name(index);
-    if lines.is_empty() && (node.is_renamed || is_drawn(&node.identity.name)) && is_drawn(name) {
+    let lines = plate_lines(stage, layout, index);
+    if lines.is_empty() {
         return Vec::new();
     }
-    let title = if node.is_renamed { name.to_owned() } else { format!("{} {}", node.identity.name, node.id) };
-    let texts = || [(title.trim(), Font::BODY_BOLD)].into_iter().chain(lines.iter().map(|line| (&**line, Font::BODY)));
 
     // Unlike the scene, the plate keeps its size on a stage that is scaled down.
     let zoom = (1.0 / layout.scale).max(1.0);
-    let width = (texts().map(|(text, font)| font.width(text)).fold(0.0, f64::max) + 2.0 * PADDING) * zoom;
-    let height = (texts().count() as f64 * LINE_HEIGHT + PADDING) * zoom;
-    let (slot, stage_size) = (layout.slot(index), stage.size());
-    let bounds = Rect::new(0.0, 0.0, stage_size.width, stage_size.height).grown(-2.0);
+    let width = (lines.iter().map(|(text, font)| font.width(text)).fold(0.0, f64::max) + 2.0 * PADDING) * zoom;
+    let height = (lines.len() as f64 * LINE_HEIGHT + PADDING) * zoom;
+    let slot = layout.slot(index);
+    let bounds = Rect::new(0.0, 0.0, stage.size().width, stage.size().height).grown(-2.0);
     let mut plate = freest_side(slot, Size::new(width, height), bounds, &layout.taken());
     if stage.overlay().is_some() {
         // Beside its node, it would cover a neighbor on the ring.
@@ -52,14 +37,41 @@ pub fn plate(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
         plate = Rect::around(ring.center(), width, height);
     }
     let plate = plate.within(&bounds);
-    let mut drawing = Drawing::default();
-    drawing.rect(plate, 8.0, fill(Color::Panel).stroke(Color::Ink, 1.5));
-    for (line, (text, font)) in texts().enumerate() {
-        let at =
-            Point::new(plate.x + PADDING * zoom, plate.y + (PADDING / 2.0 + (line as f64 + 0.5) * LINE_HEIGHT) * zoom);
-        drawing.text(at, text, Font { size: font.size * zoom, ..font }, Anchor::Start, Color::Ink);
+
+    let mut out = Drawing::of(&stage.nodes[index].id);
+    out.rect(plate, 8.0, fill(Color::Panel).stroke(Color::Ink, 1.5));
+    for (line, (text, font)) in lines.into_iter().enumerate() {
+        let offset = Point::new(PADDING, PADDING / 2.0 + (line as f64 + 0.5) * LINE_HEIGHT) * zoom;
+        let font = Font { size: font.size * zoom, ..font };
+        out.text(Point::new(plate.x, plate.y) + offset, &text, font, Anchor::Start, Color::Ink);
     }
-    drawing.figures
+    out.figures
+}
+
+/// A title and the texts that a node's drawing lacks, or nothing if it is complete.
+fn plate_lines(stage: &Stage, layout: &Layout, index: usize) -> Vec<(String, Font)> {
+    let node = &stage.nodes[index];
+    let Some(card) = stage.scene.as_ref().and_then(|scene| scene.card(index)) else { return Vec::new() };
+    let drawn = draw::node(stage, layout, index);
+    let is_drawn = |part: &str| {
+        part.is_empty() || drawn.iter().any(|figure| matches!(figure, Figure::Text { text, .. } if text.contains(part)))
+    };
+
+    let rows = card.rows.iter().filter(|row| !(row.value.is_empty() || is_drawn(&row.label) && is_drawn(&row.value)));
+    let mut lines: Vec<String> =
+        rows.map(|row| format!("{}{}{}", row.label, if row.label.is_empty() { "" } else { ": " }, row.value)).collect();
+    let phrases = card.token.iter().map(|token| &token.label).chain(card.status.iter().map(|status| &status.text));
+    let phrases = phrases.chain(card.tally.iter().map(|tally| &tally.text));
+    lines.extend(phrases.filter(|phrase| !is_drawn(phrase)).cloned());
+    lines.extend(node.title.map(str::to_owned));
+
+    let name = stage.card_name(index);
+    if lines.is_empty() && (node.is_renamed || is_drawn(&node.identity.name)) && is_drawn(name) {
+        return Vec::new();
+    }
+    let title = if node.is_renamed { name.to_owned() } else { format!("{} {}", node.identity.name, node.id) };
+    let body = lines.into_iter().map(|line| (line, Font::BODY));
+    [(title.trim().to_owned(), Font::BODY_BOLD)].into_iter().chain(body).collect()
 }
 
 /// The place above, below or beside a node at which a plate covers the least. Among equals, it is the first of those.

@@ -17,7 +17,8 @@ const LABEL_PADDING: f64 = 6.0;
 /// The shares of a link at which its label is tried, from the moved node on. Links are farthest apart at their other ends.
 const SHARES: [f64; 9] = [0.55, 0.65, 0.45, 0.75, 0.35, 0.85, 0.25, 0.93, 0.15];
 /// The offsets from the link that are tried. A label that is beside its link still touches it.
-const OFFSETS: [(f64, f64); 5] = [(0.0, 0.0), (0.0, -0.5), (0.0, 0.5), (-0.5, 0.0), (0.5, 0.0)];
+const OFFSETS: [Point; 5] =
+    [Point::new(0.0, 0.0), Point::new(0.0, -0.5), Point::new(0.0, 0.5), Point::new(-0.5, 0.0), Point::new(0.5, 0.0)];
 
 /// The distances of one node.
 #[derive(Clone, Debug, PartialEq)]
@@ -35,11 +36,10 @@ impl DistanceMarks {
     /// The dashed outline of the node's home. It belongs below the nodes.
     #[must_use]
     pub fn ghost(&self, stage: &Stage) -> Vec<Figure> {
-        let mut out = Drawing::default();
-        if let Some((home, node)) = self.home.zip(stage.nodes.get(self.node)) {
-            let radius = if let Some(Outline::Round(radius)) = node.outline { radius } else { 10.0 };
-            out.rect(home, radius.min(home.height / 2.0), stroke(Color::Mute, 1.2).dashed(&[4.0, 4.0]));
-        }
+        let Some((home, node)) = self.home.zip(stage.nodes.get(self.node)) else { return Vec::new() };
+        let mut out = Drawing::of(&node.id);
+        let radius = if let Some(Outline::Round(radius)) = node.outline { radius } else { 10.0 };
+        out.rect(home, radius.min(home.height / 2.0), stroke(Color::Mute, 1.2).dashed(&[4.0, 4.0]));
         out.figures
     }
 
@@ -62,9 +62,11 @@ impl DistanceMarks {
             let text = view::duration(latency_us);
             let route = shapes::route(stage, self.node, peer);
             let Some(rect) = placer.place(&route, font.width(&text) + 2.0 * LABEL_PADDING) else { continue };
+            let key = super::link_key(stage, (self.node, peer));
             if !is_drawn(stage, self.node, peer) {
-                out.line(&route, stroke(Color::Cut, 0.35));
+                out.scope(key).line(&route, stroke(Color::Cut, 0.35));
             }
+            let labels = &mut labels.scope(key);
             labels.rect(rect, LABEL_HEIGHT / 2.0, fill(Color::Panel).stroke(rim, 1.2));
             labels.text(rect.center(), &text, font, Anchor::Middle, ink);
         }
@@ -102,9 +104,9 @@ impl Placer {
     }
 
     fn place(&mut self, route: &[Point], width: f64) -> Option<Rect> {
-        let at = |share: f64, (dx, dy): (f64, f64)| {
+        let at = |share: f64, offset: Point| {
             let rect = Rect::around(shapes::along(route, share), width, LABEL_HEIGHT);
-            rect.moved(Point::new(dx * width, dy * LABEL_HEIGHT)).within(&self.bounds)
+            rect.moved(Point::new(offset.x * width, offset.y * LABEL_HEIGHT)).within(&self.bounds)
         };
         let is_clear = |rect: &Rect, rooms: &[Rect]| !rooms.iter().any(|room| room.intersects(rect));
 

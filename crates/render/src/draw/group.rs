@@ -12,6 +12,7 @@ use crate::shapes::text::Font;
 pub fn draw(out: &mut Drawing, scene: &Scene, layout: &Layout) {
     let seats = groups::place(&layout.plan, scene);
     for seat in &seats {
+        let out = &mut out.scope(seat.group);
         let hue = scene.groups[seat.group].hue;
         let style = fill(hue.map_or(Color::None, Color::Wash)).stroke(hue.map_or(Color::Cut, Color::Hue), 1.5);
         for outline in &seat.outlines {
@@ -19,6 +20,7 @@ pub fn draw(out: &mut Drawing, scene: &Scene, layout: &Layout) {
         }
     }
     for seat in &seats {
+        let out = &mut out.scope(seat.group);
         let label =
             Font::SMALL_BOLD.shorten(&scene.groups[seat.group].label[..seat.label_bytes], seat.label.width + 0.5);
         out.text(Point::new(seat.label.x, seat.label.center().y), &label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);

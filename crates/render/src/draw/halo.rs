@@ -7,7 +7,7 @@ use view::placement::Outline;
 use view::scene::{Scene, Target};
 use view::{Stage, shapes};
 
-use super::{card, round};
+use super::{card, token_center};
 use crate::layout::Layout;
 use crate::layout::detail::Detail;
 use crate::layout::diagram::STACK_OFFSET;
@@ -31,24 +31,29 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, ta
     if last_node >= stage.nodes.len() {
         return;
     }
+
     let mut obstacles: Vec<Rect> = below.iter().filter_map(Figure::text_box).collect();
-    obstacles.extend(token_boxes(scene, layout));
+    if layout.custom.is_none() {
+        obstacles.extend(token_boxes(scene, layout));
+    }
+
     if let Target::Link(a, b) = target
         && scene.wire(a, b).is_none_or(|wire| wire.gate.is_none())
     {
         let route = shapes::route(stage, a, b);
-        draw_clear_of(out, &route, (Color::Glow, 2.0 * LINK_MARGIN), &obstacles);
+        draw_clear_of(out, &route, Color::Glow, 2.0 * LINK_MARGIN, &obstacles);
         // A solid line would make a cut link look whole.
         for side in [-LINK_MARGIN, LINK_MARGIN] {
-            draw_clear_of(out, &parallel(&route, side), (Color::Accent, LINE_WIDTH / 2.0), &obstacles);
+            draw_clear_of(out, &parallel(&route, side), Color::Accent, LINE_WIDTH / 2.0, &obstacles);
         }
     }
+
     let Shape { rect, radius, mut margin } = Shape::of(stage, scene, layout, target);
     // It widens if text hides all of it.
     while out.figures.is_empty() && margin < layout.plan.bounds.width {
         let outline = |by: f64| rounded(rect.grown(by), radius + by, layout.plan.bounds.grown(-LINE_WIDTH / 2.0));
-        draw_clear_of(out, &outline(margin / 2.0), (Color::Glow, margin), &obstacles);
-        draw_clear_of(out, &outline(margin), (Color::Accent, LINE_WIDTH), &obstacles);
+        draw_clear_of(out, &outline(margin / 2.0), Color::Glow, margin, &obstacles);
+        draw_clear_of(out, &outline(margin), Color::Accent, LINE_WIDTH, &obstacles);
         margin += STEP;
     }
 }
@@ -78,18 +83,18 @@ impl Shape {
 }
 
 fn token_boxes(scene: &Scene, layout: &Layout) -> impl Iterator<Item = Rect> {
-    scene.cards.iter().filter(|_| layout.custom.is_none()).filter_map(|card| {
-        let (token, seat) = (card.token.as_ref()?, &layout.plan.seats[card.node]);
-        let center =
-            if seat.detail.has_corners() { card::token_center(seat) } else { round::token_center(token, seat) };
-        let badge = Rect::around(center, 1.7 * TOKEN_RADIUS, 1.7 * TOKEN_RADIUS);
+    scene.cards.iter().filter_map(|card| {
+        let token = card.token.as_ref()?;
+        let seat = &layout.plan.seats[card.node];
+        let badge = Rect::around(token_center(token, seat), 1.7 * TOKEN_RADIUS, 1.7 * TOKEN_RADIUS);
         let label_width = if matches!(seat.detail, Detail::Full(_)) { token_label_width(token) } else { 0.0 };
         Some(badge.union(&badge.moved(Point::new(-label_width, 0.0))))
     })
 }
 
 /// Draws the stretches of a line that touch no obstacle.
-fn draw_clear_of(out: &mut Drawing, line: &[Point], (color, width): (Color, f64), obstacles: &[Rect]) {
+#[track_caller]
+fn draw_clear_of(out: &mut Drawing, line: &[Point], color: Color, width: f64, obstacles: &[Rect]) {
     let mut points = evenly_spaced(line, (stroke_length(line) / STEP) as usize + 1);
     let is_blocked = |point: &Point| obstacles.iter().any(|it| it.distance(*point) < width / 2.0 + 0.5);
     // A loop starts at a gap, so that two translucent ends do not overlap.
@@ -107,10 +112,10 @@ fn draw_clear_of(out: &mut Drawing, line: &[Point], (color, width): (Color, f64)
 fn rounded(rect: Rect, radius: f64, bounds: Rect) -> Vec<Point> {
     let radius = radius.min(rect.width.min(rect.height) / 2.0);
     let mut points = Vec::new();
-    for (quarter, Point { x, y }) in (2..6).zip(rect.grown(-radius).corners()) {
+    for (quarter, center) in (2..6).zip(rect.grown(-radius).corners()) {
         for step in 0..=16 {
             let (sin, cos) = (FRAC_PI_2 * (f64::from(quarter) + f64::from(step) / 16.0)).sin_cos();
-            points.push(bounds.nearest(Point::new(x + radius * cos, y + radius * sin)));
+            points.push(bounds.nearest(center + Point::new(cos, sin) * radius));
         }
     }
     points.push(points[0]);
@@ -119,11 +124,9 @@ fn rounded(rect: Rect, radius: f64, bounds: Rect) -> Vec<Point> {
 
 /// The line at a distance beside a route.
 pub fn parallel(route: &[Point], distance: f64) -> Vec<Point> {
-    let shifted = |(index, Point { x, y }): (usize, &Point)| {
-        let (before, after) = (route[index.saturating_sub(1)], route[(index + 1).min(route.len() - 1)]);
-        let (dx, dy) = (after.x - before.x, after.y - before.y);
-        let scale = distance / dx.hypot(dy).max(0.01);
-        Point::new(x - dy * scale, y + dx * scale)
+    let shifted = |(index, &point): (usize, &Point)| {
+        let tangent = route[(index + 1).min(route.len() - 1)] - route[index.saturating_sub(1)];
+        point + Point::new(-tangent.y, tangent.x) * (distance / tangent.length().max(0.01))
     };
     route.iter().enumerate().map(shifted).collect()
 }

@@ -11,23 +11,21 @@ use crate::shapes::text::Font;
 
 /// The height of a headline, in pixels.
 pub const HEADLINE_HEIGHT: f64 = 50.0;
+/// A sparkline's start moves in steps of this width, so that it does not follow every digit.
+const SPARKLINE_STEP: f64 = 28.0;
 
 /// Draws a headline in a box of this width, with its top left corner at the origin.
 #[must_use]
 pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
-    let mut out = Drawing::default();
+    let mut out = Drawing::of(&headline.label);
     let (ink, ground) = if headline.warning { (Color::Fault, Color::FaultGround) } else { (Color::Ink, Color::Chip) };
     let left = if headline.warning { 17.0 } else { 0.0 };
     if headline.warning {
         out.icon(icons::WARNING, Point::new(7.0, 10.0), 13.0, ink);
     }
-    out.text(
-        Point::new(left, 10.0),
-        &Font::SMALL.shorten(&headline.label, width - left),
-        Font::SMALL,
-        Anchor::Start,
-        Color::Mute,
-    );
+    let label = Font::SMALL.shorten(&headline.label, width - left);
+    out.text(Point::new(left, 10.0), &label, Font::SMALL, Anchor::Start, Color::Mute);
+
     let font = Font { size: 22.0, bold: true };
     if let Some(before) = headline.before.as_ref().filter(|before| **before != headline.value)
         && let Some(start) = draw_before(&mut out, before, width - font.width(&headline.value))
@@ -37,9 +35,10 @@ pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
     }
 
     out.text(Point::new(0.0, 33.0), &font.shorten(&headline.value, width), font, Anchor::Start, ink);
-    // The sparkline's start moves in steps, so that it does not follow every digit.
-    let (start, end) = ((((font.width(&headline.value) + 8.0) / 28.0).ceil() * 28.0).max(56.0), width - 4.0);
-    if headline.history.len() >= 2 && end - start >= 28.0 {
+
+    let start = ((font.width(&headline.value) + 8.0) / SPARKLINE_STEP).ceil().max(2.0) * SPARKLINE_STEP;
+    let end = width - 4.0;
+    if headline.history.len() >= 2 && end - start >= SPARKLINE_STEP {
         let (top, bottom) = (23.0, 43.0);
         let most = headline.history.iter().copied().max().unwrap_or(0).max(1) as f64;
         let pitch = (end - start) / (headline.history.len() - 1) as f64;
@@ -57,17 +56,16 @@ pub fn headline(headline: &Headline, width: f64) -> Vec<Figure> {
 /// Draws an earlier value and an arrow, if they fit into a width. Returns where the present value starts.
 fn draw_before(out: &mut Drawing, before: &str, width: f64) -> Option<f64> {
     let font = Font { size: 15.0, bold: false };
-    let tail = font.width(before) + 5.0;
-    let tip = tail + 13.0;
-    if tip + 5.0 > width {
+    let start = Point::new(0.0, 34.0);
+    let tail = start.moved(font.width(before) + 5.0, 0.0);
+    let tip = tail.moved(13.0, 0.0);
+    let end = tip.x + 5.0;
+    if end > width {
         return None;
     }
 
-    out.text(Point::new(0.0, 34.0), before, font, Anchor::Start, Color::Mute);
-    out.line(&[Point::new(tail, 34.0), Point::new(tip, 34.0)], stroke(Color::Mute, 1.4));
-    out.line(
-        &[Point::new(tip - 4.0, 30.5), Point::new(tip, 34.0), Point::new(tip - 4.0, 37.5)],
-        stroke(Color::Mute, 1.4),
-    );
-    Some(tip + 5.0)
+    out.text(start, before, font, Anchor::Start, Color::Mute);
+    out.line(&[tail, tip], stroke(Color::Mute, 1.4));
+    out.line(&[tip.moved(-4.0, -3.5), tip, tip.moved(-4.0, 3.5)], stroke(Color::Mute, 1.4));
+    Some(end)
 }

@@ -4,7 +4,8 @@ use view::geometry::Point;
 use view::scene::{CallOutcome, Card, Status, StatusKind};
 use view::{Message, Node, Renames};
 
-use super::motion::{Kind, dot};
+use super::flight::Kind;
+use super::motion::dot;
 use super::{peer, round};
 use crate::layout::detail::Detail;
 use crate::layout::plan::Seat;

@@ -8,15 +8,16 @@ use view::{Condition, Link, Stage};
 use crate::layout::Layout;
 use crate::layout::routes::{GATE_TEXT, GateSeat};
 use crate::shapes::color::Color;
+use crate::shapes::direction::Direction;
 use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
 pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, link: &Link) {
-    let wire = scene.wire(link.a, link.b);
     if !stage.shows_link(link) {
         return;
     }
+    let out = &mut out.scope(super::link_key(stage, (link.a, link.b)));
     let route = shapes::route(stage, link.a, link.b);
     if super::arrow::draw_on(out, stage, layout, link) {
         let is_clear =
@@ -29,25 +30,30 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, li
         // It only ties a gate to its ends. The border marks the cut.
         return out.line(&route, stroke(Color::Cut, 1.0).dotted());
     }
+
+    let wire = scene.wire(link.a, link.b);
     let dead = [link.a, link.b].iter().any(|&end| stage.nodes[end].condition == Condition::Crashed);
     let hue = wire.and_then(|wire| wire.hue);
     // A partial partition cuts many links that nobody uses, and they must not hide the ones that matter.
     let weight = if wire.is_some() { 1.0 } else { 0.6 };
-    if dead || !link.forward && !link.backward {
-        out.line(&route, stroke(Color::Cut, 1.6 * weight).dotted());
+    let style = if dead || !link.forward && !link.backward {
+        stroke(Color::Cut, 1.6 * weight).dotted()
     } else if let Some([before, behind]) = wire.and_then(|wire| split_at_open_gate(stage, layout, wire)) {
         out.line(&before, stroke(Color::Cut, 1.3));
         out.line(&behind, stroke(Color::Cut, 1.6).dotted());
+        return draw_cut(out, link, &route, cut_share(link), weight);
     } else if wire.is_some_and(|wire| wire.busy) {
         out.line(&route, stroke(Color::Tint(hue.unwrap_or(0)), 7.0));
-        out.line(&route, stroke(Color::Cut, 1.0));
+        stroke(Color::Cut, 1.0)
+    } else if let Some(hue) = hue {
+        stroke(Color::Hue(hue), 2.0).dashed_if(link.held)
+    } else if link.held {
+        stroke(Color::Cut, 1.3).dashed_if(true)
     } else {
         let is_among_peers = [link.a, link.b].iter().all(|&end| !layout.plan.seats[end].detail.has_corners());
-        let idle_width = if is_among_peers && stage.nodes.len() > 3 { 0.35 } else { 0.8 };
-        let style = hue
-            .map_or(stroke(Color::Cut, if link.held { 1.3 } else { idle_width }), |hue| stroke(Color::Hue(hue), 2.0));
-        out.line(&route, style.dashed_if(link.held));
-    }
+        stroke(Color::Cut, if is_among_peers && stage.nodes.len() > 3 { 0.35 } else { 0.8 })
+    };
+    out.line(&route, style);
     draw_cut(out, link, &route, cut_share(link), weight);
 }
 
@@ -55,13 +61,13 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, li
 fn draw_cut(out: &mut Drawing, link: &Link, route: &[Point], share: Option<f64>, weight: f64) {
     let Some(share) = share else { return };
     for offset in [-3.5, 3.5] {
-        let ends = [-1.0, 1.0].map(|side| beside(route, share, (offset + 3.0 * side, 8.0 * side)));
+        let ends = [-1.0, 1.0].map(|side| beside(route, share, offset + 3.0 * side, 8.0 * side));
         out.line(&ends, stroke(Color::Fault, 2.4 * weight));
     }
     // A one-way cut has an arrow in the direction that works.
     if link.forward != link.backward {
-        let (share, ahead) = (1.0 - share, if link.forward { 1.0 } else { -1.0 });
-        let corners = [(-6.0, 6.0), (7.0, 0.0), (-6.0, -6.0)].map(|(x, y)| beside(route, share, (x * ahead, y)));
+        let ahead = if link.forward { 1.0 } else { -1.0 };
+        let corners = [(-6.0, 6.0), (7.0, 0.0), (-6.0, -6.0)].map(|(x, y)| beside(route, 1.0 - share, x * ahead, y));
         out.line(&corners, fill(Color::Ink));
     }
 }
@@ -86,11 +92,10 @@ pub fn cut_box(stage: &Stage, link: &Link) -> Option<Rect> {
 }
 
 /// The point that lies `ahead` of a share of a route, and `left` of it.
-fn beside(route: &[Point], share: f64, (ahead, left): (f64, f64)) -> Point {
-    let (Point { x, y }, next) = (shapes::along(route, share), shapes::along(route, share + 0.02));
-    let length = (next.x - x).hypot(next.y - y).max(0.01);
-    let (dx, dy) = ((next.x - x) / length, (next.y - y) / length);
-    Point::new(x + dx * ahead + dy * left, y + dy * ahead - dx * left)
+fn beside(route: &[Point], share: f64, ahead: f64, left: f64) -> Point {
+    let point = shapes::along(route, share);
+    let direction = Direction::between(point, shapes::along(route, share + 0.02));
+    direction.step(point, ahead, -left)
 }
 
 /// The parts of a wire before and behind its gate, if that is open.
@@ -103,36 +108,34 @@ fn split_at_open_gate(stage: &Stage, layout: &Layout, wire: &Wire) -> Option<[Ve
 }
 
 pub fn draw_gate(out: &mut Drawing, gate: &Gate, seat: &GateSeat) {
+    const CONTACT_X: f64 = 13.0;
     let (ground, ink, blade_end) = match gate.state {
-        GateState::Closed => (Color::OkGround, Color::Ok, (13.0, 0.0)),
-        GateState::Open => (Color::FaultGround, Color::Fault, (6.0, -14.0)),
-        GateState::AwaitingProbe | GateState::HalfOpen => (Color::WaitGround, Color::Ink, (12.0, -7.0)),
+        GateState::Closed => (Color::OkGround, Color::Ok, Point::new(CONTACT_X, 0.0)),
+        GateState::Open => (Color::FaultGround, Color::Fault, Point::new(6.0, -14.0)),
+        GateState::AwaitingProbe | GateState::HalfOpen => (Color::WaitGround, Color::Ink, Point::new(12.0, -7.0)),
     };
-    let (rect, Point { x, y }) = (seat.switch, seat.switch.center());
-    out.rect(rect, 8.0, fill(ground).stroke(ink, 1.5));
+    let center = seat.switch.center();
+    let contact = |side: f64| center.moved(side * CONTACT_X, 0.0);
+
+    out.rect(seat.switch, 8.0, fill(ground).stroke(ink, 1.5));
     for side in [-1.0, 1.0] {
-        out.line(&[Point::new(x + side * rect.width / 2.0, y), Point::new(x + side * 13.0, y)], stroke(ink, 1.8));
+        out.line(&[center.moved(side * seat.switch.width / 2.0, 0.0), contact(side)], stroke(ink, 1.8));
     }
-    out.line(&[Point::new(x - 13.0, y), Point::new(x + blade_end.0, y + blade_end.1)], stroke(ink, 2.6));
+    out.line(&[contact(-1.0), center + blade_end], stroke(ink, 2.6));
     for side in [-1.0, 1.0] {
-        out.circle(Point::new(x + side * 13.0, y), 3.0, fill(Color::Panel).stroke(ink, 1.6));
+        out.circle(contact(side), 3.0, fill(Color::Panel).stroke(ink, 1.6));
     }
+
     if let Some(room) = seat.text.filter(|room| room.height < GATE_TEXT.height) {
         let word = gate.title.rsplit(' ').next().unwrap_or_default();
         out.text(room.center(), word, Font::SMALL_BOLD, Anchor::Middle, ink);
     } else if let Some(room) = seat.text {
-        let Point { x, y } = room.center();
         let title = Font::SMALL_BOLD.shorten(&gate.title, room.width);
+        let text = Font::SMALL.shorten(&gate.text, room.width);
         // Another link may pass behind the text.
         let width = Font::SMALL_BOLD.width(&title).max(Font::SMALL.width(&gate.text)).min(room.width);
-        out.rect(Rect::around(Point::new(x, y), width + 4.0, room.height - 4.0), 4.0, fill(Color::Ground));
-        out.text(Point::new(x, y - 7.5), &title, Font::SMALL_BOLD, Anchor::Middle, ink);
-        out.text(
-            Point::new(x, y + 7.5),
-            &Font::SMALL.shorten(&gate.text, room.width),
-            Font::SMALL,
-            Anchor::Middle,
-            Color::Mute,
-        );
+        out.rect(Rect::around(room.center(), width + 4.0, room.height - 4.0), 4.0, fill(Color::Ground));
+        out.text(room.center().moved(0.0, -7.5), &title, Font::SMALL_BOLD, Anchor::Middle, ink);
+        out.text(room.center().moved(0.0, 7.5), &text, Font::SMALL, Anchor::Middle, Color::Mute);
     }
 }

@@ -4,6 +4,7 @@ mod arrow;
 mod card;
 pub mod details;
 pub mod distance;
+mod flight;
 mod group;
 mod halo;
 mod headline;
@@ -17,19 +18,20 @@ mod sides;
 mod sites;
 
 use view::geometry::Point;
-use view::scene::{NodeKind, Target};
+use view::scene::{NodeKind, Target, Token};
 use view::{Link, Stage};
 
+pub(crate) use flight::{MessagePlace, label_boxes, message_places};
 pub(crate) use halo::parallel;
 pub use headline::{HEADLINE_HEIGHT, headline};
 pub use legend::{NodeSign, message_legend, message_sign, node_sign, outcome_legend};
 pub(crate) use link::cut_box;
-pub(crate) use motion::{label_boxes, message_places};
 
 use crate::board::Surroundings;
 use crate::layout::Layout;
 use crate::layout::detail::Detail;
 use crate::layout::diagram::card_title;
+use crate::layout::plan::Seat;
 use crate::shapes::figure::{Drawing, Figure};
 use crate::shapes::rect::Rect;
 
@@ -51,7 +53,7 @@ pub fn fixed_backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
     let mut around = board_surroundings(stage, layout);
     if let Some(seat) = layout.carrier.map(|node| &layout.plan.seats[node]) {
         around.frames.retain(|frame| Some(*frame) != seat.frame());
-        around.parts = around.parts.iter().map(|part| part.filter(|_| *part != seat.annex)).collect();
+        around.parts = around.parts.iter().map(|&part| if part == seat.annex { None } else { part }).collect();
     }
     backdrop_with(stage, layout, &around)
 }
@@ -61,10 +63,13 @@ pub fn fixed_backdrop(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 #[must_use]
 pub fn carried(stage: &Stage, layout: &Layout) -> Vec<Figure> {
     let Some((node, Point { x, y })) = layout.carrier.zip(layout.carried_origin()) else { return Vec::new() };
-    let (seat, mut around) = (&layout.plan.seats[node], board_surroundings(stage, layout));
+    let seat = &layout.plan.seats[node];
     let relative = |rect: Rect| rect.moved(Point::new(-x, -y));
+
+    let mut around = board_surroundings(stage, layout);
     around.frames = seat.frame().map(relative).into_iter().collect();
-    around.parts = around.parts.iter().map(|part| part.filter(|_| *part == seat.annex).map(relative)).collect();
+    around.parts =
+        around.parts.iter().map(|&part| if part == seat.annex { part.map(relative) } else { None }).collect();
     around.cards = around.cards.into_iter().map(relative).collect();
     layer(stage, layout, &|out, scene| {
         crate::board::draw(out, scene, &around);
@@ -113,6 +118,8 @@ pub fn node(stage: &Stage, layout: &Layout, index: usize) -> Vec<Figure> {
         else {
             return;
         };
+
+        let out = &mut out.scope(&node.id);
         if stage.stack(index).is_some() {
             card::draw_stack(out, seat);
         }
@@ -137,7 +144,7 @@ pub fn gates(stage: &Stage, layout: &Layout) -> Vec<Figure> {
         sites::draw_labels(out, stage, layout);
         for seat in &layout.gates {
             if let Some(gate) = scene.wire(seat.ends.0, seat.ends.1).and_then(|wire| wire.gate.as_ref()) {
-                link::draw_gate(out, gate, seat);
+                link::draw_gate(&mut out.scope(link_key(stage, seat.ends)), gate, seat);
             }
         }
     })
@@ -189,11 +196,22 @@ fn resting(stage: &Stage, layout: &Layout) -> Vec<Figure> {
 /// Draws one layer of a stage's scene, without text if that would be too small to read.
 fn layer(stage: &Stage, layout: &Layout, draw: &dyn Fn(&mut Drawing, &view::scene::Scene)) -> Vec<Figure> {
     let mut out = Drawing::default();
-    if let Some(scene) = stage.scene.as_ref().filter(|_| stage.nodes.len() == layout.plan.seats.len()) {
+    if let Some(scene) = &stage.scene
+        && stage.nodes.len() == layout.plan.seats.len()
+    {
         draw(&mut out, scene);
     }
     if layout.scale < 1.0 && !layout.is_overview() {
         out.figures.retain(|figure| !matches!(figure, Figure::Text { .. }));
     }
     out.figures
+}
+
+/// The key of something between two nodes. Unlike their indexes, it lasts when another node leaves.
+fn link_key(stage: &Stage, (from, to): (usize, usize)) -> [&str; 2] {
+    [&stage.nodes[from].id, &stage.nodes[to].id]
+}
+
+fn token_center(token: &Token, seat: &Seat) -> Point {
+    if seat.detail.has_corners() { card::token_center(seat) } else { round::token_center(token, seat) }
 }

@@ -9,7 +9,7 @@ use super::round;
 use crate::layout::plan::Seat;
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill};
-use crate::shapes::marks;
+use crate::shapes::marks::{self, CHIP_HEIGHT};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -26,10 +26,12 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
         Some(hue) if node.in_charge => (Color::Hue(hue), Color::Ink, Color::OnHue),
         hue => (hue.map_or(Color::Panel, Color::Tint), Color::Frame, Color::Ink),
     };
+
     out.circle(center, radius, fill(Color::Panel));
     out.circle(center, radius, fill(ground).stroke(edge, 1.6).dashed_if(is_crashed || node.contends));
     let label = if is_crashed { "Crashed" } else { &node.label };
     let shows_label = round::draw_name(out, name, renames, label, seat.body, ink);
+
     if let Some(token) = &card.token {
         marks::token(out, token, round::token_center(token, seat), false);
     }
@@ -42,26 +44,27 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
 }
 
 fn draw_tally(out: &mut Drawing, tally: &Tally, hue: Option<u32>, note: Rect) {
-    let Point { x, y } = note.center();
+    let center = note.center();
     let text_width = Font::SMALL_BOLD.width(&tally.text) + 8.0;
     let pitch = ((note.width - 8.0) / tally.of.max(1) as f64).min(17.0);
     let dots_width = pitch * tally.of as f64 + 8.0;
+
     // Links may pass behind the note.
     if note.height > 30.0 && text_width <= note.width {
-        out.rect(Rect::around(Point::new(x, y), text_width.max(dots_width), note.height), 7.0, fill(Color::Panel));
-        out.text(Point::new(x, y - 8.5), &tally.text, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
-        draw_dots(out, tally, hue, Point::new(x, y + 8.5), pitch);
+        out.rect(Rect::around(center, text_width.max(dots_width), note.height), 7.0, fill(Color::Panel));
+        out.text(center.moved(0.0, -8.5), &tally.text, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
+        draw_dots(out, tally, hue, center.moved(0.0, 8.5), pitch);
     } else if let Some((subject, _)) = tally.text.split_once(':')
         && let dots_width = COMPACT_PITCH * tally.of as f64
-        && let line = Rect::around(Point::new(x, y), Font::SMALL_BOLD.width(subject) + dots_width + 10.0, 20.0)
+        && let line = Rect::around(center, Font::SMALL_BOLD.width(subject) + dots_width + 10.0, CHIP_HEIGHT)
         && line.width <= note.width
     {
         out.rect(line, 7.0, fill(Color::Panel));
-        out.text(Point::new(line.x + 4.0, y), subject, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
-        draw_dots(out, tally, hue, Point::new(line.right() - 3.0 - dots_width / 2.0, y), COMPACT_PITCH);
+        out.text(Point::new(line.x + 4.0, center.y), subject, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
+        draw_dots(out, tally, hue, Point::new(line.right() - 3.0 - dots_width / 2.0, center.y), COMPACT_PITCH);
     } else {
-        out.rect(Rect::around(Point::new(x, y), dots_width, 20.0), 7.0, fill(Color::Panel));
-        draw_dots(out, tally, hue, Point::new(x, y), pitch);
+        out.rect(Rect::around(center, dots_width, CHIP_HEIGHT), 7.0, fill(Color::Panel));
+        draw_dots(out, tally, hue, center, pitch);
     }
 }
 

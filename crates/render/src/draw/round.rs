@@ -1,7 +1,7 @@
 //! Draws a node as a circle: a peer in a mesh, or one of a crowd.
 
 use view::geometry::Point;
-use view::scene::{Card, StatusKind, Token};
+use view::scene::{Card, Row, StatusKind, Token};
 use view::shapes::Anchor;
 use view::{Node, Renames};
 
@@ -9,7 +9,7 @@ use crate::layout::detail::Detail;
 use crate::layout::plan::Seat;
 use crate::shapes::color::Color;
 use crate::shapes::figure::{Drawing, fill, stroke};
-use crate::shapes::marks::{self, TOKEN_RADIUS};
+use crate::shapes::marks::{self, CHIP_HEIGHT, CHIP_PADDING, TOKEN_RADIUS};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -19,31 +19,35 @@ pub const TIMER_GAP: f64 = 5.5;
 const BADGE_GAP: f64 = 21.0;
 /// The most that a name reaches beyond the rim.
 const PLATE_OVERHANG: f64 = 9.0;
+/// The share of the diameter that text may fill.
+const TEXT_SHARE: f64 = 0.87;
+/// In a smaller circle, a status takes the place of the name.
+const BADGED_RADIUS_MIN: f64 = 13.0;
 
 pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card: &Card, seat: &Seat) {
     let (center, radius) = (seat.body.center(), seat.body.width / 2.0);
     let kind = card.status.as_ref().map(|status| status.kind);
     let has_badges = seat.badge_width > 0.0;
-    if let Some(kind) = kind.filter(|_| shows_icon(node, seat) || radius < 13.0) {
+    if let Some(kind) = kind
+        && (shows_icon(node, seat) || radius < BADGED_RADIUS_MIN)
+    {
         let (ground, ink) = marks::status_colors(kind);
         out.circle(center, radius, fill(ground).stroke(Color::Frame, 1.2));
         marks::status_icon(out, kind, center, 1.2 * radius, ink);
     } else {
-        let ink = disc(out, node, center, radius, kind == Some(StatusKind::Crashed));
+        let ink = disc(out, node, center, radius, kind);
         inside(out, node, name, renames, seat, ink);
         if !has_badges {
             draw_status_badge(out, card, seat);
         }
     }
+
     if let Some(token) = &card.token {
         marks::token(out, token, token_center(token, seat), is_labeled(token, seat));
     }
     if has_badges {
-        draw_state(
-            out,
-            card,
-            Rect::around(Point::new(center.x, center.y + radius + BADGE_GAP), seat.badge_width, 20.0),
-        );
+        let below = Point::new(center.x, center.y + radius + BADGE_GAP);
+        draw_state(out, card, Rect::around(below, seat.badge_width, CHIP_HEIGHT));
     } else if let Some(note) = seat.note {
         draw_row(out, card, seat.note_line(note));
     }
@@ -52,10 +56,10 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
 /// Draws the icon of a node's status on its rim.
 pub fn draw_status_badge(out: &mut Drawing, card: &Card, seat: &Seat) {
     let Some(status) = &card.status else { return };
-    let (Point { x, y }, offset) = (seat.body.center(), 0.4 * seat.body.width);
+    let center = seat.body.center() + Point::new(0.4, 0.4) * seat.body.width;
     let (ground, ink) = marks::status_colors(status.kind);
-    out.circle(Point::new(x + offset, y + offset), 8.0, fill(ground).stroke(Color::Frame, 1.0));
-    marks::status_icon(out, status.kind, Point::new(x + offset, y + offset), 11.0, ink);
+    out.circle(center, 8.0, fill(ground).stroke(Color::Frame, 1.0));
+    marks::status_icon(out, status.kind, center, 11.0, ink);
 }
 
 /// A dot shows its icon, unless only its id can tell whose part of the board hangs below it.
@@ -78,24 +82,26 @@ pub fn token_center(token: &Token, seat: &Seat) -> Point {
 }
 
 /// Draws the circle, and returns the color for what is inside it.
-fn disc(out: &mut Drawing, node: &Node, center: Point, radius: f64, crashed: bool) -> Color {
-    if crashed {
+#[track_caller]
+fn disc(out: &mut Drawing, node: &Node, center: Point, radius: f64, status: Option<StatusKind>) -> Color {
+    if status == Some(StatusKind::Crashed) {
         out.circle(center, radius, fill(Color::FaultGround).stroke(Color::Fault, 1.6).dashed_if(true));
         return Color::Mute;
     }
-    let hue = node.hue.filter(|_| !node.small);
-    if let Some(hue) = hue.filter(|_| node.in_charge) {
-        out.circle(center, radius, fill(Color::Hue(hue)).stroke(Color::Ink, 2.0));
-        return Color::OnHue;
-    }
+
+    let hue = if node.small { None } else { node.hue };
     // In a crowd, a colored rim is too thin to see a pattern in.
-    if let Some(hue) = hue.filter(|_| node.crowd.is_some()) {
-        out.circle(center, radius, fill(Color::Hue(hue)).stroke(Color::Frame, 1.5));
+    if let Some(hue) = hue
+        && (node.in_charge || node.crowd.is_some())
+    {
+        let (edge, width) = if node.in_charge { (Color::Ink, 2.0) } else { (Color::Frame, 1.5) };
+        out.circle(center, radius, fill(Color::Hue(hue)).stroke(edge, width));
         return Color::OnHue;
     }
+
     out.circle(center, radius, fill(Color::Panel));
     if let Some(hue) = hue {
-        out.circle(center, radius - 2.5, stroke(Color::Hue(hue), 4.0));
+        out.scope("hue").circle(center, radius - 2.5, stroke(Color::Hue(hue), 4.0));
     }
     out.circle(center, radius, stroke(Color::Frame, if node.contends { 2.4 } else { 1.5 }).dashed_if(node.contends));
     Color::Ink
@@ -109,10 +115,11 @@ pub fn draw_name(out: &mut Drawing, name: &str, renames: &Renames, label: &str, 
         60.0.. => (14.0, Font::SMALL),
         _ => (12.0, Font::SMALL),
     };
-    let shows_label = !label.is_empty() && diameter >= 48.0 && label_font.width(label) <= 0.87 * diameter;
+    let shows_label = !label.is_empty() && diameter >= 48.0 && label_font.width(label) <= TEXT_SHARE * diameter;
     let offset = if shows_label { size_max / 2.0 + 1.0 } else { 0.0 };
+
     let mut fonts = [size_max, f64::min(size_max, 14.0), 12.0].into_iter().map(|size| Font { size, bold: true });
-    if let Some(font) = fonts.find(|font| font.width(name) <= 0.87 * diameter) {
+    if let Some(font) = fonts.find(|font| font.width(name) <= TEXT_SHARE * diameter) {
         out.text(Point::new(x, y - offset), name, font, Anchor::Middle, ink);
     } else {
         let name = Font::SMALL.shorten_name(name, renames, diameter + 2.0 * PLATE_OVERHANG);
@@ -129,7 +136,7 @@ pub fn draw_name(out: &mut Drawing, name: &str, renames: &Renames, label: &str, 
 /// The icon or the name. One of a crowd is a plain dot, unless it has a custom name.
 fn inside(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, seat: &Seat, ink: Color) {
     let diameter = seat.body.width;
-    let room = if name == node.id { 0.87 * diameter } else { diameter + 2.0 * PLATE_OVERHANG };
+    let room = if name == node.id { TEXT_SHARE * diameter } else { diameter + 2.0 * PLATE_OVERHANG };
     let fits = Font::SMALL_BOLD.width(name) <= room && diameter >= 18.0;
     if shows_icon(node, seat) {
         out.icon(node.identity.kind.icon(), seat.body.center(), 17.0, ink);
@@ -144,8 +151,8 @@ fn inside(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, seat: &
 pub fn draw_state(out: &mut Drawing, card: &Card, line: Rect) {
     let (center, room) = (line.center(), line.width);
     if let Some(status) = &card.status {
-        let width = marks::fit_status(status, room - 14.0).2 + 14.0;
-        let pill = Rect::around(center, width, 20.0);
+        let width = marks::fit_status(status, room - 14.0).width + 14.0;
+        let pill = Rect::around(center, width, CHIP_HEIGHT);
         out.rect(pill, 10.0, fill(marks::status_colors(status.kind).0));
         marks::status_text(out, status, pill.grown(-3.5));
     } else {
@@ -154,26 +161,15 @@ pub fn draw_state(out: &mut Drawing, card: &Card, line: Rect) {
 }
 
 fn draw_row(out: &mut Drawing, card: &Card, line: Rect) {
-    let (center, room) = (line.center(), line.width);
-    if let Some(row) = card.rows.first().filter(|row| !row.value.is_empty()) {
-        let labeled = format!("{} {}", row.label, row.value);
-        // A word makes sense without its label, but a number does not.
-        let alone = (!row.value.contains(|it: char| it.is_ascii_digit())).then_some(&*row.value);
-        let fitting = [labeled.trim()].into_iter().chain(alone).find(|text| Font::SMALL_BOLD.width(text) + 8.0 <= room);
-        if let Some(text) = fitting {
-            // A tint is translucent, and links pass behind it.
-            out.rect(
-                Rect::around(center, (Font::BODY_BOLD.width(text) + 12.0).min(room), 20.0),
-                5.0,
-                fill(Color::Ground),
-            );
-            marks::value(
-                out,
-                &view::scene::Row { value: text.to_owned(), ..row.clone() },
-                center,
-                Anchor::Middle,
-                room,
-            );
-        }
-    }
+    let Some(row) = card.rows.first().filter(|row| !row.value.is_empty()) else { return };
+    let labeled = format!("{} {}", row.label, row.value);
+    // A word makes sense without its label, but a number does not.
+    let alone = (!row.value.contains(|it: char| it.is_ascii_digit())).then_some(&*row.value);
+    let fits = |text: &&str| Font::SMALL_BOLD.width(text) + 8.0 <= line.width;
+    let Some(text) = [labeled.trim()].into_iter().chain(alone).find(fits) else { return };
+
+    // A tint is translucent, and links pass behind it.
+    let width = (Font::BODY_BOLD.width(text) + CHIP_PADDING).min(line.width);
+    out.rect(Rect::around(line.center(), width, CHIP_HEIGHT), 5.0, fill(Color::Ground));
+    marks::value(out, &Row { value: text.to_owned(), ..row.clone() }, line.center(), Anchor::Middle, line.width);
 }

@@ -31,8 +31,9 @@ pub fn draw(out: &mut Drawing, stage: &Stage, layout: &Layout) {
         };
         let is_island = regions.surrounding.is_some();
         let style = if is_island { fill(ground).stroke(Color::Fault, 2.0) } else { fill(ground).stroke(edge, 0.7) };
-        out.rect(rect, 14.0, style.dashed_if(is_island));
+        out.scope(side).rect(rect, 14.0, style.dashed_if(is_island));
     }
+
     for border in &regions.borders {
         out.line(&zigzag(border), stroke(Color::Fault, 2.0));
     }
@@ -51,9 +52,9 @@ fn zigzag(line: &[Point]) -> Vec<Point> {
     let points = evenly_spaced(line, ((stroke_length(line) / TOOTH.width) as usize).max(2));
     let mut teeth = points.clone();
     for (index, around) in points.windows(3).enumerate() {
-        let (dx, dy) = (around[2].x - around[0].x, around[2].y - around[0].y);
-        let reach = if index % 2 == 0 { TOOTH.height } else { -TOOTH.height } / dx.hypot(dy).max(1.0);
-        teeth[index + 1] = Point::new(around[1].x - dy * reach, around[1].y + dx * reach);
+        let tangent = around[2] - around[0];
+        let reach = if index % 2 == 0 { TOOTH.height } else { -TOOTH.height } / tangent.length().max(1.0);
+        teeth[index + 1] = around[1] + Point::new(-tangent.y, tangent.x) * reach;
     }
     teeth
 }

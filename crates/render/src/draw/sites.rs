@@ -25,6 +25,7 @@ const MARK_HUES: [u32; 5] = [0, 1, 3, 4, 2];
 /// Draws the boxes, and the links between them with the wires that cross them.
 pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout) {
     for (index, (site, seat)) in stage.sites.list.iter().zip(&layout.plan.sites).enumerate() {
+        let out = &mut out.scope(&site.name);
         let is_down = stage.is_site_down(index);
         let style = match is_down {
             _ if stage.sites.drop_target == Some(index) => fill(Color::Chip).stroke(Color::Accent, 2.5),
@@ -50,6 +51,7 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout) {
     }
 
     for (link, seat) in stage.sites.links.iter().zip(&layout.plan.site_links) {
+        let out = &mut out.scope(site_link_key(stage, link));
         let is_dead = link.is_cut || stage.is_site_down(link.a) || stage.is_site_down(link.b);
         out.line(&seat.points, if is_dead { stroke(Color::Cut, 1.6).dotted() } else { stroke(Color::Line, 7.0) });
         if !is_dead {
@@ -58,14 +60,19 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout) {
     }
 }
 
+fn site_link_key<'a>(stage: &'a Stage, link: &SiteLink) -> [&'a str; 2] {
+    [link.a, link.b].map(|site| &*stage.sites.list[site].name)
+}
+
 /// Joins the ends of the wires in use to the link that they cross.
 fn draw_wires(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, seat: &LinkSeat) {
-    let ports = [(seat.ends.0, seat.points[0]), (seat.ends.1, seat.points[seat.points.len() - 1])];
     for wire in &scene.wires {
         let is_on_link = stage.sites.link_between(wire.from, wire.to).is_some_and(|it| (it.a, it.b) == seat.ends);
-        let Some(hue) = wire.hue.filter(|_| is_on_link) else { continue };
+        let (Some(hue), true) = (wire.hue, is_on_link) else { continue };
+        let out = &mut out.scope(super::link_key(stage, (wire.from, wire.to)));
         for node in [wire.from, wire.to] {
-            let (_, port) = ports[usize::from(stage.sites.of(node) == Some(seat.ends.1))];
+            let is_at_end = stage.sites.of(node) == Some(seat.ends.1);
+            let port = seat.points[if is_at_end { seat.points.len() - 1 } else { 0 }];
             out.line(&[edge_toward(&layout.plan.seats[node], port), port], stroke(Color::Hue(hue), 2.0));
         }
     }
@@ -90,6 +97,7 @@ pub fn draw_client(out: &mut Drawing, card: &Card, seat: &Seat) {
 /// Draws the label of each link between sites.
 pub fn draw_labels(out: &mut Drawing, stage: &Stage, layout: &Layout) {
     for (link, seat) in stage.sites.links.iter().zip(&layout.plan.site_links) {
+        let out = &mut out.scope(site_link_key(stage, link));
         let (text, ground, ink) = match *link {
             SiteLink { is_cut: true, .. } => ("cut".to_owned(), Color::FaultGround, Color::Fault),
             SiteLink { is_degraded: true, latency_us, .. } => (duration(latency_us), Color::WaitGround, Color::Ink),
@@ -113,10 +121,12 @@ pub fn draw_mark(out: &mut Drawing, stage: &Stage, layout: &Layout, node: usize)
         true => initials(name),
         false => Font::SMALL.shorten(name, seat.body.width.max(60.0)),
     };
+
     let mark = Rect::around(Point::new(seat.body.center().x, seat.body.y - 6.0), Font::SMALL.width(&name) + 10.0, 16.0);
     // At the top of the picture it would be pushed onto the node's name.
     let mark = if mark.y < layout.plan.bounds.y { Rect { y: seat.body.bottom() - 2.0, ..mark } } else { mark };
     let mark = mark.within(&layout.plan.bounds);
+    let out = &mut out.scope(&stage.nodes[node].id);
     out.rect(mark, 4.0, fill(Color::Panel).stroke(Color::Hue(MARK_HUES[site % MARK_HUES.len()]), 1.5));
     out.text(mark.center(), &name, Font::SMALL, Anchor::Middle, Color::Ink);
 }

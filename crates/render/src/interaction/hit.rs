@@ -5,7 +5,7 @@ use view::geometry::{Point, distance_to_segment};
 use view::pointer::{self, MessageHit};
 use view::shapes;
 
-use crate::draw;
+use crate::draw::{self, MessagePlace};
 use crate::layout::Layout;
 use crate::shapes::rect::Rect;
 
@@ -24,12 +24,12 @@ pub struct Messages<'a> {
 }
 
 impl<'a> Messages<'a> {
-    /// The center of each message, and its label's box if that is shown.
-    fn places(self, time_us: f64) -> Vec<(Point, Option<Rect>)> {
+    fn places(self, time_us: f64) -> Vec<MessagePlace> {
         let Self { stage, layout, still } = self;
+        let dot = |message| MessagePlace { center: shapes::message_position(stage, message, time_us), label: None };
         match stage.scene.as_ref().zip(layout) {
             Some((scene, layout)) => draw::message_places(stage, scene, layout, time_us, still),
-            None => stage.messages.iter().map(|it| (shapes::message_position(stage, it, time_us), None)).collect(),
+            None => stage.messages.iter().map(dot).collect(),
         }
     }
 
@@ -37,14 +37,14 @@ impl<'a> Messages<'a> {
     #[must_use]
     pub fn bounds(self, id: &str, time_us: f64) -> Option<Rect> {
         let index = self.stage.messages.iter().position(|message| message.id == id)?;
-        let (center, label) = *self.places(time_us).get(index)?;
+        let MessagePlace { center, label } = *self.places(time_us).get(index)?;
         Some(label.unwrap_or(Rect::around(center, 2.0 * DOT_RADIUS, 2.0 * DOT_RADIUS)))
     }
 
     /// Whether a spot is on a message's label.
     #[must_use]
     pub fn on_label(self, spot: Point, time_us: f64) -> bool {
-        self.layout.is_some() && self.places(time_us).iter().any(|(_, label)| label.is_some_and(|it| it.contains(spot)))
+        self.layout.is_some() && self.places(time_us).iter().filter_map(|it| it.label).any(|it| it.contains(spot))
     }
 
     /// The message that comes within `reach` of a spot between two times, in simulated µs. Later times take precedence.
@@ -62,11 +62,10 @@ impl<'a> Messages<'a> {
     }
 
     fn nearest(self, spot: Point, at_us: f64, reach: f64) -> Option<MessageHit<'a>> {
-        let to = |Point { x, y }: Point| (x - spot.x).hypot(y - spot.y);
-        let distance = |(center, label): (Point, Option<Rect>)| match label {
+        let distance = |place: MessagePlace| match place.label {
             Some(label) if label.contains(spot) => 0.0,
-            Some(label) => to(label.nearest(spot)) + DOT_RADIUS,
-            None => to(center),
+            Some(label) => label.nearest(spot).distance(spot) + DOT_RADIUS,
+            None => place.center.distance(spot),
         };
         let messages = self.stage.messages.iter().zip(self.places(at_us).into_iter().map(distance));
         let near = messages.filter(|(message, distance)| *distance <= reach && message.sent_us as f64 <= at_us);

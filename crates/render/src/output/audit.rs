@@ -27,7 +27,29 @@ const TEXT_MIN: f64 = 12.0;
 #[must_use]
 pub fn problems(stage: &Stage, layout: &Layout) -> Vec<String> {
     let Some(scene) = &stage.scene else { return Vec::new() };
-    let mut problems = Vec::new();
+    let mut problems = text_problems(stage, scene, layout);
+    problems.extend(node_problems(stage, layout));
+    if layout.diagram.is_some() {
+        problems.extend(hidden_links(stage, layout));
+    } else if layout.custom.is_none() {
+        problems.extend(side_problems(stage, scene, layout));
+    }
+    if layout.custom.is_none() && !layout.is_overview() {
+        problems.extend(bare_numbers(stage, scene, layout));
+        let missing = essentials::missing(&Spec::of(stage, scene), &layout.plan);
+        problems.extend(missing.iter().map(|it| describe(*it, stage)));
+    }
+
+    for headline in &scene.headlines {
+        let is_shortened = |figure: &Figure| matches!(figure, Figure::Text { text, .. } if text.ends_with('…'));
+        if draw::headline(headline, 170.0).iter().any(is_shortened) {
+            problems.push(format!("the headline \"{}\" is shortened", headline.label));
+        }
+    }
+    problems
+}
+
+fn text_problems(stage: &Stage, scene: &Scene, layout: &Layout) -> Vec<String> {
     let seats = &layout.plan.seats;
     // Each text, with the node that it belongs to.
     let mut texts: Vec<(Option<usize>, Figure)> = Vec::new();
@@ -36,6 +58,8 @@ pub fn problems(stage: &Stage, layout: &Layout) -> Vec<String> {
     }
     let others = [draw::sides, draw::backdrop, draw::gates].map(|layer| layer(stage, layout));
     texts.extend(others.into_iter().flatten().map(|figure| (None, figure)));
+
+    let mut problems = Vec::new();
     let mut boxes: Vec<(String, Rect)> = Vec::new();
     for (owner, figure) in &texts {
         let (Figure::Text { text, size, .. }, Some(rect)) = (figure, figure.text_box()) else { continue };
@@ -54,26 +78,10 @@ pub fn problems(stage: &Stage, layout: &Layout) -> Vec<String> {
         problems.extend(covered.map(|(other, _)| format!("\"{text}\" overlaps \"{other}\"")));
         boxes.push((text.clone(), rect));
     }
+
     for label in draw::label_boxes(stage, scene, layout, stage.time_us as f64) {
         let covered = boxes.iter().filter(|(_, rect)| rect.intersects(&label.grown(-2.0)));
         problems.extend(covered.map(|(text, _)| format!("a message's label overlaps \"{text}\"")));
-    }
-    problems.extend(node_problems(stage, layout));
-    if layout.diagram.is_some() {
-        problems.extend(hidden_links(stage, layout));
-    } else if layout.custom.is_none() {
-        problems.extend(side_problems(stage, scene, layout));
-    }
-    if layout.custom.is_none() && !layout.is_overview() {
-        problems.extend(bare_numbers(stage, scene, layout));
-        problems
-            .extend(essentials::missing(&Spec::of(stage, scene), &layout.plan).iter().map(|it| describe(*it, stage)));
-    }
-    for headline in &scene.headlines {
-        let is_shortened = |figure: &Figure| matches!(figure, Figure::Text { text, .. } if text.ends_with('…'));
-        if draw::headline(headline, 170.0).iter().any(is_shortened) {
-            problems.push(format!("the headline \"{}\" is shortened", headline.label));
-        }
     }
     problems
 }

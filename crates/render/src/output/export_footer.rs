@@ -1,6 +1,6 @@
 //! The strip below an exported picture, with the author's caption and any violation.
 
-use view::geometry::Point;
+use view::geometry::{Point, Size};
 use view::shapes::Anchor;
 
 use crate::output::svg::portable_markup;
@@ -17,8 +17,9 @@ const MARGIN: f64 = 16.0;
 /// Extends a standalone picture downward, and writes an alert and a caption there. Either may be empty.
 #[must_use]
 pub fn append(picture: &str, alert: &str, caption: &str) -> String {
-    let Some((width, height)) = size(picture) else { return picture.to_owned() };
-    let (mut text, mut bottom) = (Drawing::default(), height);
+    let Some(Size { width, height }) = size(picture) else { return picture.to_owned() };
+    let mut text = Drawing::default();
+    let mut bottom = height;
     for (paragraph, font, color) in [(alert, ALERT_FONT, Color::Fault), (caption, FONT, Color::Ink)] {
         for line in wrap(paragraph, font, width - 2.0 * MARGIN) {
             let line_height = font.size + LEADING;
@@ -31,18 +32,15 @@ pub fn append(picture: &str, alert: &str, caption: &str) -> String {
     }
 
     let total = bottom + MARGIN;
+    let resized = picture.replacen(&format!("0 0 {width} {height}\""), &format!("0 0 {width} {total}\""), 1);
     // The first two heights are those of the document and of its background.
-    let resized = picture.replacen(&format!("0 0 {width} {height}\""), &format!("0 0 {width} {total}\""), 1).replacen(
-        &format!(" height=\"{height}\""),
-        &format!(" height=\"{total}\""),
-        2,
-    );
+    let resized = resized.replacen(&format!(" height=\"{height}\""), &format!(" height=\"{total}\""), 2);
     format!("{}{}\n</svg>\n", resized.trim_end().trim_end_matches("</svg>"), portable_markup(&text.figures))
 }
 
-fn size(picture: &str) -> Option<(f64, f64)> {
+fn size(picture: &str) -> Option<Size> {
     let (width, height) = picture.split_once("viewBox=\"0 0 ")?.1.split_once('"')?.0.split_once(' ')?;
-    Some((width.parse().ok()?, height.parse().ok()?))
+    Some(Size::new(width.parse().ok()?, height.parse().ok()?))
 }
 
 /// Wraps at spaces, and within text that has none, such as Japanese.

@@ -50,6 +50,7 @@ impl Header {
         let whole = (width - 2.0 * MARGIN).max(100.0);
         let beside = whole - headline_pitch * headlines as f64;
         let caption_width = if beside >= WIDE_CAPTION { beside } else { whole };
+
         let heights = paragraphs(caption_width).map(|(font, lines)| LINE_SPACING * font.size * lines as f64);
         let caption_height = if caption == Caption::Shown { (1.5 * TOP + heights[0] + heights[1]).ceil() } else { 0.0 };
         let headlines_top = TOP + if beside >= WIDE_CAPTION { 0.0 } else { caption_height };
@@ -58,7 +59,8 @@ impl Header {
     }
 
     pub fn caption(&self, callout: &Callout) -> Vec<Figure> {
-        let (mut out, mut top) = (Drawing::default(), TOP);
+        let mut out = Drawing::default();
+        let mut top = TOP;
         let texts = [(&callout.title, Color::Ink), (&callout.text, Color::Mute)];
         for ((text, color), (font, lines_max)) in texts.into_iter().zip(paragraphs(self.caption_width)) {
             let mut lines = font.wrap(text, self.caption_width);

@@ -28,6 +28,7 @@ pub fn picture(pane: &Pane, width: f64, theme: Theme, title: &str) -> String {
     let width = drawings.iter().map(|drawing| drawing.width).fold(0.0, f64::max) + 2.0 * MARGIN;
     let gaps = BLOCK_GAP * drawings.len().saturating_sub(1) as f64;
     let height = drawings.iter().map(|drawing| drawing.height).sum::<f64>() + gaps + 2.0 * MARGIN;
+
     let hatch = format!("netsplit-{}-hatch", theme.name());
     let ground = theme.colors().find(|(name, _)| *name == "ground").map_or("none", |(_, value)| value);
     let rules = [
@@ -43,6 +44,7 @@ pub fn picture(pane: &Pane, width: f64, theme: Theme, title: &str) -> String {
          patternTransform=\"rotate(45)\"><rect class=\"fill-ground\" width=\"6\" height=\"6\"/>\
          <rect class=\"fill-mute\" opacity=\".5\" width=\"2\" height=\"6\"/></pattern></defs>"
     );
+
     let mut top = MARGIN;
     for drawing in &drawings {
         let _ = writeln!(out, "<g transform=\"translate({MARGIN} {top:.1})\">");

@@ -20,10 +20,11 @@ pub struct Splice {
 }
 
 /// Returns the replacements that turn `old` into `new`, the last one first, so that none shifts the positions of the next.
+/// A figure that only changes its key is kept.
 #[must_use]
 pub fn splices(old: &[Figure], new: &[Figure]) -> Vec<Splice> {
     let start = common_length(old, new);
-    let kept = old[start..].iter().rev().zip(new[start..].iter().rev()).take_while(|(a, b)| a == b).count();
+    let kept = old[start..].iter().rev().zip(new[start..].iter().rev()).take_while(|(a, b)| a.looks_like(b)).count();
     let (old, new) = (&old[..old.len() - kept], &new[..new.len() - kept]);
 
     let mut splices = Vec::new();
@@ -42,7 +43,7 @@ pub fn splices(old: &[Figure], new: &[Figure]) -> Vec<Splice> {
 }
 
 fn common_length(old: &[Figure], new: &[Figure]) -> usize {
-    old.iter().zip(new).take_while(|(a, b)| a == b).count()
+    old.iter().zip(new).take_while(|(a, b)| a.looks_like(b)).count()
 }
 
 /// The number of figures in each list before a nearby pair of equal ones, or the lists' lengths if there is no such pair.
@@ -50,26 +51,25 @@ fn lengths_before_match(old: &[Figure], new: &[Figure]) -> (usize, usize) {
     let near = (1..=SEARCH_DISTANCE).flat_map(|sum| (0..=sum).map(move |removed| (removed, sum - removed)));
     // Further away, only figures that have kept their position are found, which keeps the search linear.
     let far = (SEARCH_DISTANCE / 2..old.len().min(new.len())).map(|index| (index, index));
-    let is_match = |&(in_old, in_new): &(usize, usize)| old.get(in_old).is_some_and(|it| new.get(in_new) == Some(it));
+    let is_match =
+        |&(in_old, in_new): &(usize, usize)| old.get(in_old).zip(new.get(in_new)).is_some_and(|(a, b)| a.looks_like(b));
     near.chain(far).find(is_match).unwrap_or((old.len(), new.len()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::output::svg::markup;
     use crate::shapes::color::Color;
+    use crate::shapes::figure::{Drawing, fill};
 
+    /// A path for each letter. Different texts have no key in common.
     fn figures(letters: &str) -> Vec<Figure> {
-        let path = |d: char| Figure::Path {
-            key: crate::shapes::identity::Owner::default().shape(),
-            d: d.into(),
-            fill: Color::Ink,
-            stroke: Color::None,
-            width: 0.0,
-            dash: &[],
-            class: None,
-        };
-        letters.chars().map(path).collect()
+        let mut out = Drawing::of(letters);
+        for letter in letters.chars() {
+            out.push(letter.into(), fill(Color::Ink));
+        }
+        out.figures
     }
 
     #[test]
@@ -92,7 +92,7 @@ mod tests {
             for splice in splices {
                 patched.splice(splice.old, new[splice.new].iter().cloned());
             }
-            assert_eq!(patched, new);
+            assert_eq!(markup(&patched), markup(&new));
         }
     }
 }

@@ -15,7 +15,7 @@ pub use crate::output::export_header::Caption;
 use crate::output::export_header::{HEADLINE_PITCH, Header};
 use crate::shapes::bounds;
 use crate::shapes::color::Color;
-use crate::shapes::figure::{Figure, StyleClass, push_number};
+use crate::shapes::figure::{Figure, ICON_BOX, StyleClass, push_number};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
@@ -60,7 +60,7 @@ fn elements(figures: &[Figure], has_fixed_widths: bool) -> String {
             Figure::Icon { d, x, y, size, stroke, fill, width, .. } => {
                 open_path(&mut out, d, *fill, *stroke, *width, None);
                 attribute(&mut out, " transform=\"translate(", &[*x, *y], ")");
-                let thousandths = (size / 24.0 * 1_000.0).round() as u32;
+                let thousandths = (size / ICON_BOX * 1_000.0).round() as u32;
                 let _ = write!(out, " scale({}.{:03})\"/>", thousandths / 1_000, thousandths % 1_000);
             }
             Figure::Text { x, y, text, size, weight, anchor, fill, class, .. } => {

@@ -43,7 +43,7 @@ fn trace(d: &str, points: &mut Vec<Point>) {
 
         for arguments in numbers.chunks_exact(arity) {
             let origin = if is_relative { pen } else { Point::new(0.0, 0.0) };
-            let place = |pair: &[f64]| Point::new(origin.x + pair[0], origin.y + pair[1]);
+            let place = |pair: &[f64]| origin.moved(pair[0], pair[1]);
             let end = match letter {
                 b'H' => Point::new(origin.x + arguments[0], pen.y),
                 b'V' => Point::new(pen.x, origin.y + arguments[0]),
@@ -75,19 +75,20 @@ fn arc_extremes(from: Point, to: Point, arguments: &[f64]) -> impl Iterator<Item
     let clockwise = if arguments[4] > 0.0 { 1.0 } else { -1.0 };
 
     // The arc bulges from the middle of its chord in this direction.
-    let bulge = (clockwise * dy / chord, -clockwise * dx / chord);
-    let middle = (from.x + dx / 2.0, from.y + dy / 2.0);
+    let bulge = Point::new(clockwise * dy / chord, -clockwise * dx / chord);
+    let middle = from.lerp(to, 0.5);
     let offset = (radius * radius - chord * chord / 4.0).sqrt() * if is_large { 1.0 } else { -1.0 };
-    let (x, y) = (middle.0 + offset * bulge.0, middle.1 + offset * bulge.1);
+    let center = middle + bulge * offset;
 
-    [Point::new(x - radius, y), Point::new(x + radius, y), Point::new(x, y - radius), Point::new(x, y + radius)]
+    [center.moved(-radius, 0.0), center.moved(radius, 0.0), center.moved(0.0, -radius), center.moved(0.0, radius)]
         .into_iter()
-        .filter(move |Point { x, y }| (x - middle.0) * bulge.0 + (y - middle.1) * bulge.1 > 0.0)
+        .filter(move |point| (point.x - middle.x) * bulge.x + (point.y - middle.y) * bulge.y > 0.0)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::shapes::figure::{Drawing, fill};
 
     #[test]
     fn paths_are_measured_with_their_arcs() {
@@ -99,17 +100,9 @@ mod tests {
             ("M0 -10A10 10 0 1 1 -10 0", [-10.0, -10.0, 20.0, 20.0]),
             ("M0 0C0 8 6 8 6 2", [0.0, 0.0, 6.0, 8.0]),
         ] {
-            let (fill, stroke) = (Color::Ink, Color::None);
-            let rect = of(&[Figure::Path {
-                key: crate::shapes::identity::Owner::default().shape(),
-                d: d.to_owned(),
-                fill,
-                stroke,
-                width: 0.0,
-                dash: &[],
-                class: None,
-            }])
-            .unwrap();
+            let mut out = Drawing::default();
+            out.push(d.to_owned(), fill(Color::Ink));
+            let rect = of(&out.figures).unwrap();
             assert_eq!([rect.x, rect.y, rect.width, rect.height].map(f64::round), [x, y, width, height], "{d}");
         }
     }

@@ -11,6 +11,9 @@ use crate::shapes::identity::{Owner, ShapeKey};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
+/// The side of the box that an icon's path is given in.
+pub const ICON_BOX: f64 = 24.0;
+
 /// Something to draw, in stage units. Lines take their caps and joins from their container; in a scene they are round.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Figure {
@@ -57,6 +60,32 @@ impl Figure {
     pub const fn key(&self) -> ShapeKey {
         let (Self::Path { key, .. } | Self::Text { key, .. } | Self::Icon { key, .. }) = self;
         *key
+    }
+
+    /// Whether two figures are equal apart from their keys.
+    pub(crate) fn looks_like(&self, other: &Self) -> bool {
+        self.appearance() == other.appearance()
+    }
+
+    fn appearance(&self) -> impl PartialEq {
+        #[derive(PartialEq)]
+        enum Fields<P, T, I> {
+            Path(P),
+            Text(T),
+            Icon(I),
+        }
+
+        match self {
+            Self::Path { key: _, d, fill, stroke, width, dash, class } => {
+                Fields::Path((d, fill, stroke, width, dash, class))
+            }
+            Self::Text { key: _, x, y, text, size, weight, anchor, fill, class } => {
+                Fields::Text((x, y, text, size, weight, anchor, fill, class))
+            }
+            Self::Icon { key: _, d, x, y, size, stroke, fill, width } => {
+                Fields::Icon((d, x, y, size, stroke, fill, width))
+            }
+        }
     }
 
     /// The box that a text's letters cover, or `None` for other figures.
@@ -164,6 +193,11 @@ impl Drawing {
         Scope { drawing: self, outer }
     }
 
+    /// Starts an empty drawing with the same owner, for figures that are appended later so that they lie on top.
+    pub const fn overlay(&self) -> Self {
+        Self { figures: Vec::new(), owner: self.owner }
+    }
+
     /// Adds a path from SVG commands, each with its arguments.
     #[track_caller]
     pub fn path(&mut self, commands: &[(char, &[f64])], style: Style) {
@@ -184,9 +218,7 @@ impl Drawing {
     #[track_caller]
     pub fn line(&mut self, points: &[Point], style: Style) {
         let mut d = String::new();
-        for (index, Point { x, y }) in points.iter().enumerate() {
-            push_command(&mut d, if index == 0 { 'M' } else { 'L' }, &[*x, *y]);
-        }
+        push_polyline(&mut d, points);
         self.push(d, style);
     }
 
@@ -194,9 +226,8 @@ impl Drawing {
     #[track_caller]
     pub fn segments(&mut self, segments: &[[Point; 2]], style: Style) {
         let mut d = String::new();
-        for [from, to] in segments {
-            push_command(&mut d, 'M', &[from.x, from.y]);
-            push_command(&mut d, 'L', &[to.x, to.y]);
+        for segment in segments {
+            push_polyline(&mut d, segment);
         }
         self.push(d, style);
     }
@@ -206,9 +237,7 @@ impl Drawing {
     pub fn polygons(&mut self, outlines: &[Vec<Point>], style: Style) {
         let mut d = String::new();
         for outline in outlines {
-            for (index, Point { x, y }) in outline.iter().enumerate() {
-                push_command(&mut d, if index == 0 { 'M' } else { 'L' }, &[*x, *y]);
-            }
+            push_polyline(&mut d, outline);
             d.push('z');
         }
         self.push(d, style);
@@ -218,12 +247,12 @@ impl Drawing {
     #[track_caller]
     pub fn rect(&mut self, rect: Rect, radius: f64, style: Style) {
         let radius = radius.min(rect.width / 2.0).min(rect.height / 2.0);
-        self.rect_with_radii(rect, (radius, radius), style);
+        self.rect_with_radii(rect, radius, radius, style);
     }
 
     /// Adds a rectangle with one radius for its top corners and one for its bottom corners.
     #[track_caller]
-    pub fn rect_with_radii(&mut self, rect: Rect, (top, bottom): (f64, f64), style: Style) {
+    pub fn rect_with_radii(&mut self, rect: Rect, top: f64, bottom: f64, style: Style) {
         let corner = |radius: f64, dx: f64, dy: f64| [radius, radius, 0.0, 0.0, 1.0, dx * radius, dy * radius];
         let commands: [(char, &[f64]); 10] = [
             ('M', &[rect.x + top, rect.y]),
@@ -280,9 +309,10 @@ impl Drawing {
     /// Adds diagonal stripes.
     #[track_caller]
     pub fn stripes(&mut self, inner: Rect, color: Color) {
+        const PITCH: f64 = 8.0;
         let mut d = String::new();
-        for stripe in 1..((inner.width + inner.height) / 8.0) as u32 + 1 {
-            let offset = f64::from(stripe) * 8.0;
+        for stripe in 1..=((inner.width + inner.height) / PITCH) as u32 {
+            let offset = f64::from(stripe) * PITCH;
             let (right, down) = (offset.min(inner.width), offset.min(inner.height));
             push_command(&mut d, 'M', &[inner.x + right, inner.y + offset - right]);
             push_command(&mut d, 'L', &[inner.x + offset - down, inner.y + down]);
@@ -293,52 +323,38 @@ impl Drawing {
     /// Adds a line of text whose capitals are centered on `y`.
     #[track_caller]
     pub fn text(&mut self, Point { x, y }: Point, text: &str, font: Font, anchor: Anchor, fill: Color) {
-        if !text.is_empty() {
-            let (size, weight) = (font.size, if font.bold { 600 } else { 400 });
-            self.figures.push(Figure::Text {
-                key: self.owner.shape(),
-                x,
-                y: y + 0.36 * size,
-                text: text.to_owned(),
-                size,
-                weight,
-                anchor,
-                fill,
-                class: None,
-            });
+        if text.is_empty() {
+            return;
         }
+
+        let key = self.owner.shape();
+        let size = font.size;
+        let weight = if font.bold { 600 } else { 400 };
+        let y = y + 0.36 * size;
+        self.figures.push(Figure::Text { key, x, y, text: text.to_owned(), size, weight, anchor, fill, class: None });
     }
 
     /// Adds a stroked icon, with lines of the same weight at any size.
     #[track_caller]
     pub fn icon(&mut self, d: &'static str, center: Point, size: f64, color: Color) {
         let Rect { x, y, .. } = Rect::around(center, size, size);
-        self.figures.push(Figure::Icon {
-            key: self.owner.shape(),
-            d,
-            x,
-            y,
-            size,
-            stroke: color,
-            fill: Color::None,
-            width: 1.5 * 24.0 / size,
-        });
+        let key = self.owner.shape();
+        let width = 1.5 * ICON_BOX / size;
+        self.figures.push(Figure::Icon { key, d, x, y, size, stroke: color, fill: Color::None, width });
     }
 
     /// Adds a filled icon.
     #[track_caller]
     pub fn solid_icon(&mut self, d: &'static str, center: Point, size: f64, color: Color) {
         let Rect { x, y, .. } = Rect::around(center, size, size);
-        self.figures.push(Figure::Icon {
-            key: self.owner.shape(),
-            d,
-            x,
-            y,
-            size,
-            stroke: color,
-            fill: color,
-            width: 1.0,
-        });
+        let key = self.owner.shape();
+        self.figures.push(Figure::Icon { key, d, x, y, size, stroke: color, fill: color, width: 1.0 });
+    }
+}
+
+fn push_polyline(d: &mut String, points: &[Point]) {
+    for (index, point) in points.iter().enumerate() {
+        push_command(d, if index == 0 { 'M' } else { 'L' }, &point.to_array());
     }
 }
 

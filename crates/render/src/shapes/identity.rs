@@ -2,7 +2,8 @@
 //!
 //! A shape is identified by its owner, such as a node, a row or a message, and by the call that draws it. So it keeps its identity
 //! while it moves or changes its color or text, and while other shapes come and go. Code that draws several things in a loop names each
-//! owner with `Drawing::scope`, and a helper that draws for several callers is `#[track_caller]`.
+//! owner with `Drawing::scope`, and a helper that draws for several callers is `#[track_caller]`. The shapes of such a helper differ
+//! only by their order, so its optional ones must come last.
 //!
 //! Identities differ between builds. Compare them, but never write them to a file or sort output by them.
 

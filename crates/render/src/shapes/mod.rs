@@ -3,6 +3,7 @@
 pub(crate) mod bounds;
 pub(crate) mod color;
 pub(crate) mod dial;
+pub(crate) mod direction;
 pub(crate) mod figure;
 pub(crate) mod icons;
 pub(crate) mod identity;

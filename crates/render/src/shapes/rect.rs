@@ -107,6 +107,11 @@ impl Rect {
         ((x - point.x).powi(2) + (y - point.y).powi(2)).sqrt()
     }
 
+    /// The multiple of `step` that leads from the center to the edge.
+    pub(crate) fn steps_to_edge(&self, step: Point) -> f64 {
+        (self.width / 2.0 / step.x.abs().max(0.01)).min(self.height / 2.0 / step.y.abs().max(0.01))
+    }
+
     /// The positions of a rectangle of this size on a grid within `bounds`, in reading order.
     pub fn positions_in(self, bounds: Self, grid: f64) -> impl Iterator<Item = Self> {
         let count = |room: f64| if room < 0.0 { 0 } else { (room / grid) as u32 + 1 };

@@ -42,18 +42,6 @@ fn a_small_picture_drops_the_lesson_last() {
 }
 
 #[test]
-fn any_window_gets_a_layout() {
-    for (width, height) in [(0.0, 0.0), (f64::NAN, 10.0), (320.0, 160.0), (844.0, 190.0), (3_000.0, 2_000.0)] {
-        for (name, stage) in board_examples::all() {
-            let mut found = problems(stage, Viewport::new(width, height));
-            // These pictures cannot scroll.
-            found.retain(|problem| !problem.ends_with("is missing"));
-            assert_eq!(found, [""; 0], "{name} in {width} × {height}");
-        }
-    }
-}
-
-#[test]
 fn buttons_and_columns_are_targets_of_at_least_24_px() {
     let found = controls(board_examples::threads(), DESKTOP);
     assert_eq!(found.iter().map(|it| it.id).collect::<Vec<_>>(), [1, 2, 9, 12, 13, 16]);

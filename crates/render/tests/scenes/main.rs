@@ -3,6 +3,7 @@
 mod board;
 mod board_examples;
 mod examples;
+mod identity;
 
 use netsplit_render::output::audit;
 use netsplit_render::output::svg;
@@ -41,7 +42,7 @@ fn examples_have_no_faults_with_any_number_of_nodes() {
 #[test]
 fn any_window_gets_a_layout_with_every_node_in_it() {
     for (width, height) in [(0.0, 0.0), (f64::NAN, 10.0), (320.0, 160.0), (844.0, 190.0), (3_000.0, 2_000.0)] {
-        for (name, stage) in examples::all(9) {
+        for (name, stage) in examples::all(9).into_iter().chain(board_examples::all()) {
             let mut found = problems(stage, Viewport::new(width, height));
             // These pictures cannot scroll.
             found.retain(|problem| !problem.ends_with("is missing"));
