@@ -15,6 +15,10 @@ use crate::reactive::{Effect, Memo, RwSignal};
 
 /// The space around the nodes that a step zooms to, in stage units.
 const ZOOM_MARGIN: f64 = 36.0;
+/// An overflow of up to this many pixels does not count.
+const SCROLL_SLACK: f64 = 4.0;
+/// The share of the window that the button scrolls by.
+const SCROLL_STEP: f64 = 0.8;
 
 /// A handle to one stage's window.
 #[derive(Clone, Copy)]
@@ -29,7 +33,8 @@ pub struct Framing {
 
 impl Framing {
     pub fn new(playground: Playground) -> Self {
-        let (element, height) = (NodeRef::<Div>::new(), RwSignal::new(f64::from(u16::MAX)));
+        let element = NodeRef::<Div>::new();
+        let height = RwSignal::new(f64::from(u16::MAX));
         Effect::new(move |_| {
             if let Some(element) = element.get() {
                 let measured = element.clone();
@@ -44,7 +49,9 @@ impl Framing {
             }
         });
         let scroll_height = Memo::new(move |_| {
-            playground.with_layout(|_, layout| layout.height_px().round()).filter(|&px| px > height.get() + 4.0)
+            playground
+                .with_layout(|_, layout| layout.height_px().round())
+                .filter(|&px| px > height.get() + SCROLL_SLACK)
         });
         Self { element, scroll_height, height, scroll_top: RwSignal::new(0.0) }
     }
@@ -55,14 +62,12 @@ impl Framing {
 
     /// A button that says that the picture goes on, and scrolls to the rest.
     pub fn more_button(self) -> AnyView {
-        let is_at_end =
-            move || self.scroll_height.get().is_some_and(|px| self.scroll_top.get() + self.height.get() > px - 4.0);
+        let is_at_end = move || {
+            self.scroll_height.get().is_some_and(|px| self.scroll_top.get() + self.height.get() > px - SCROLL_SLACK)
+        };
         let scroll = move |_| {
-            self.scroll_to(if untrack(is_at_end) {
-                0.0
-            } else {
-                self.scroll_top.get_untracked() + 0.8 * self.height.get_untracked()
-            });
+            let further = self.scroll_top.get_untracked() + SCROLL_STEP * self.height.get_untracked();
+            self.scroll_to(if untrack(is_at_end) { 0.0 } else { further });
         };
         let label = move || if is_at_end() { "Scroll the picture up" } else { "Scroll the picture down" };
         let button = move || view! { <button class="scroll-on" class:back=is_at_end aria-label=label on:click=scroll><Glyph icon=Icon::Down /></button> };
@@ -85,6 +90,7 @@ impl Framing {
         });
         Effect::new(move |_| playground.send(Event::SetZoom(zoom.get().unwrap_or_default())));
         on_cleanup(move || playground.send(Event::SetZoom(Zoom::default())));
+
         let target_px = Memo::new(move |_| {
             if self.scroll_height.get().is_none() || !tours.is_running() || playground.playing.get() {
                 return None;

@@ -89,6 +89,7 @@ impl Gestures {
         if !event.is_primary() || event.button() != 0 || events::target_matches(event, ".board-controls") {
             return self.gesture.update(Gesture::press_elsewhere);
         }
+
         let Some(spot) = self.spot(event) else { return };
         self.track_wire(spot);
         let target = if events::target_matches(event, ".waiting") { Target::Background } else { self.target_at(spot) };

@@ -1,16 +1,15 @@
 //! A scene's headline figures, each with its sparkline.
 
 use leptos::prelude::*;
-use render::draw;
+use render::draw::{self, HEADLINE_HEIGHT};
 use render::output::svg;
 use view::scene::Headline;
 
 use crate::playground::use_playground;
 use crate::reactive::Memo;
 
-/// The size of a headline, in pixels.
+/// The width of a headline, in pixels.
 const WIDTH: f64 = 170.0;
-const HEIGHT: f64 = 50.0;
 
 /// The headlines that the scene lists.
 #[component]
@@ -35,7 +34,7 @@ pub fn Headlines() -> impl IntoView {
         // A small window shows the paragraph in place of the drawing.
         view! {
             <p class=move || class.get()><span>{move || label.get()}</span>" "<span class="value">{move || before.get()}<b>{move || value.get()}</b></span></p>
-            <svg role="img" aria-label=move || name.get() viewBox=format!("0 0 {WIDTH} {HEIGHT}") inner_html=move || markup.get()></svg>
+            <svg role="img" aria-label=move || name.get() viewBox=format!("0 0 {WIDTH} {HEADLINE_HEIGHT}") inner_html=move || markup.get()></svg>
         }
     };
     move || {

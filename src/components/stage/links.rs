@@ -1,15 +1,16 @@
-//! Links: a click or a key cuts or heals, and picks the link for whatever else can be done to it.
+//! Links. A click or a key cuts or heals one, and selects it.
 
 use leptos::prelude::*;
 use player::gesture::LINK_REACH;
 use render::output::svg;
 use render::{Rect, draw};
+use view::Stage;
 use view::geometry::Point;
 use view::shapes::route;
 
 use crate::components::list::For;
 use crate::components::ring::use_ring;
-use crate::playground::{Event, Playground, Selection, use_playground};
+use crate::playground::{Event, Selection, use_playground};
 use crate::reactive::Memo;
 
 use super::gesture::Gestures;
@@ -39,26 +40,19 @@ pub fn Links() -> impl IntoView {
     }
 }
 
-/// One link, as it is drawn.
 #[derive(Clone, PartialEq)]
-struct Look {
-    names: [String; 2],
+struct LinkState {
+    ids: [String; 2],
     route: Vec<Point>,
-    forward: bool,
-    backward: bool,
+    is_up: bool,
 }
 
-fn look(playground: Playground, a: usize, b: usize) -> Option<Look> {
-    playground.stage.with(|stage| {
+impl LinkState {
+    fn of(stage: &Stage, a: usize, b: usize) -> Option<Self> {
         let link = stage.links.iter().find(|link| (link.a, link.b) == (a, b))?;
-        let (from, to) = (stage.nodes.get(a)?, stage.nodes.get(b)?);
-        Some(Look {
-            names: [from.id.clone(), to.id.clone()],
-            route: route(stage, a, b),
-            forward: link.forward,
-            backward: link.backward,
-        })
-    })
+        let ids = [stage.nodes.get(a)?.id.clone(), stage.nodes.get(b)?.id.clone()];
+        Some(Self { ids, route: route(stage, a, b), is_up: link.up() })
+    }
 }
 
 fn points(spots: impl Iterator<Item = Point>) -> String {
@@ -69,10 +63,8 @@ fn points(spots: impl Iterator<Item = Point>) -> String {
 /// no height and counts as invisible.
 fn band(route: &[Point]) -> String {
     let side = |index: usize, offset: f64| {
-        let (before, after) = (route[index.saturating_sub(1)], route[(index + 1).min(route.len() - 1)]);
-        let (dx, dy) = (after.x - before.x, after.y - before.y);
-        let scale = offset / dx.hypot(dy).max(1.0);
-        Point::new(route[index].x - dy * scale, route[index].y + dx * scale)
+        let tangent = route[(index + 1).min(route.len() - 1)] - route[index.saturating_sub(1)];
+        route[index] + Point::new(-tangent.y, tangent.x) * (offset / tangent.length().max(1.0))
     };
     let left = (0..route.len()).map(|index| side(index, LINK_REACH));
     points(left.chain((0..route.len()).rev().map(|index| side(index, -LINK_REACH))))
@@ -81,32 +73,26 @@ fn band(route: &[Point]) -> String {
 #[component]
 fn LinkView(a: usize, b: usize) -> impl IntoView {
     let playground = use_playground();
-    // Only the drawing follows a drag. Nothing can be clicked until the drop.
-    let look = Memo::new(move |before: Option<&Option<Look>>| match before {
-        Some(before) if playground.is_dragging.get() => before.clone(),
-        _ => {
-            playground.is_dragging.track();
-            look(playground, a, b)
-        }
-    });
-    let up = move || look.with(|look| look.as_ref().is_some_and(|look| look.forward && look.backward));
     let gestures = expect_context::<Gestures>();
+    // Only the drawing follows a drag. Nothing can be clicked until the drop.
+    let state = Memo::new(move |before: Option<&Option<LinkState>>| match (before, playground.is_dragging.get()) {
+        (Some(before), true) => before.clone(),
+        _ => playground.stage.with(|stage| LinkState::of(stage, a, b)),
+    });
+    let up = move || state.with(|state| state.as_ref().is_some_and(|state| state.is_up));
+    let ids = move || state.with(|state| state.as_ref().map(|state| state.ids.clone()));
+    let name = move || ids().map(|[a, b]| format!("Link {a}–{b}"));
+
     let picked = Memo::new(move |_| {
-        let names = look.with(|look| look.as_ref().map(|look| look.names.clone()));
-        playground.selected.with(|picked| match (picked, names) {
-            (Some(Selection::Link(from, to)), Some([a, b])) => *from == a && *to == b,
-            _ => false,
-        })
+        let Some([a, b]) = ids() else { return false };
+        playground.selected.with(|selected| *selected == Some(Selection::Link(a, b)))
     });
     let threatened = Memo::new(move |_| gestures.cut_preview.with(|preview| preview.links.contains(&(a, b))));
     let lit = Memo::new(move |_| {
-        let names = look.with(|look| look.as_ref().map(|look| look.names.clone()));
-        playground.highlight.with(|lit| {
-            names
-                .is_some_and(|[a, b]| lit.iter().any(|name| *name == format!("{a}-{b}") || *name == format!("{b}-{a}")))
-        })
+        let Some([a, b]) = ids() else { return false };
+        playground.highlight.with(|lit| lit.iter().any(|it| *it == format!("{a}-{b}") || *it == format!("{b}-{a}")))
     });
-    let name = move || look.with(|look| look.as_ref().map(|look| format!("Link {}–{}", look.names[0], look.names[1])));
+
     let markup = Memo::new(move |_| {
         let markup = playground.with_layout(|stage, layout| {
             let link = stage.links.iter().find(|link| (link.a, link.b) == (a, b))?;
@@ -125,13 +111,14 @@ fn LinkView(a: usize, b: usize) -> impl IntoView {
         Some(view! { {title}<path class="label-reach" d=labels.get()></path> })
     };
     let lines = move || {
-        look.get().map(|look| {
+        state.get().map(|state| {
             view! {
-                <polygon class="reach" points=band(&look.route)></polygon>
-                <polyline class="route" points=points(look.route.iter().copied())></polyline>
+                <polygon class="reach" points=band(&state.route)></polygon>
+                <polyline class="route" points=points(state.route.iter().copied())></polyline>
             }
         })
     };
+
     view! {
         <g
             class="link"

@@ -34,6 +34,7 @@ pub fn LiveControls() -> impl IntoView {
             None => playground.with_scene(|scene| with_params(&scene.controls)).unwrap_or_default(),
         }
     });
+
     move || {
         let controls: Vec<(Control, &'static ParamInfo)> = controls.get();
         (!controls.is_empty() || has_lookup.get()).then(|| {
@@ -77,6 +78,7 @@ fn slider(control: Control, param: &'static ParamInfo, setting: Memo<Setting>) -
     let draft = RwSignal::new(None::<Setting>);
     let moves = StoredValue::new(0_u32);
     let shown = move || draft.get().unwrap_or_else(|| setting.get());
+
     let apply = move || {
         let Some(value) = draft.get_untracked() else { return };
         draft.set(None);
@@ -97,6 +99,7 @@ fn slider(control: Control, param: &'static ParamInfo, setting: Memo<Setting>) -
             }
         });
     };
+
     let text = move || with_unit(shown(), param);
     view! {
         <input

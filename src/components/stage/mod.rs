@@ -2,6 +2,7 @@
 //! serves them all.
 
 pub mod board;
+mod feedback;
 pub mod framing;
 pub mod gesture;
 pub mod ghost;
@@ -19,13 +20,9 @@ mod waiting;
 pub mod zoom;
 
 use leptos::html::{Canvas, Div, Section};
-use player::HoveredMessage;
-use std::fmt::Write as _;
-
 use leptos::prelude::*;
-use render::Rect;
 use render::layout::reveal::Part;
-use view::geometry::{Point, Size};
+use view::geometry::Size;
 use view::placement::Placement;
 use view::{Picture, Stage};
 
@@ -33,7 +30,7 @@ use crate::app::use_router;
 use crate::loader::split_point;
 use crate::platform::canvas::Painter;
 use crate::platform::{events, measure, media};
-use crate::playground::{Event, Selection, use_playground};
+use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::{Effect, Memo, RwSignal};
 
 use super::guide::Guide;
@@ -50,19 +47,21 @@ split_point!(diagram: fn diagram() -> fn(RwSignal<bool>) -> AnyView = |narrow| {
 
 split_point!(diagram: fn sequence_diagram() -> fn(()) -> AnyView = |()| view! { <sequence::SequenceDiagram /> }.into_any());
 
-/// The narrowest stage that has room for a sequence diagram, without and with logs or a board in its scene, in pixels.
-const SEQUENCE_WIDTHS_MIN: (i32, i32) = (1_080, 1_700);
+/// The narrowest stage that has room for a sequence diagram, in pixels.
+const SEQUENCE_WIDTH_MIN: i32 = 1_080;
+/// The same beside logs or a board.
+const WIDE_SEQUENCE_WIDTH_MIN: i32 = 1_700;
 
-/// The button that names what is picked, first among what can be done to it.
+/// The id of the first button in the selection's menu.
 pub const PICKED_ID: &str = "picked";
 
-/// How large the stage is drawn, in pixels per unit; copies share it.
+/// The stage's scale, in pixels per unit.
 #[derive(Clone, Copy)]
 pub struct Fit(RwSignal<f64>);
 
 impl Fit {
-    /// How much larger than usual words have to be, in units of the stage, to be read; style/stage.css does the same.
-    pub fn grown(self) -> f64 {
+    /// The factor that keeps text readable on a stage that is scaled down. `style/stage.css` uses the same.
+    pub fn text_scale(self) -> f64 {
         (1.0 / self.0.get()).max(1.0)
     }
 }
@@ -78,16 +77,18 @@ pub fn StageView() -> impl IntoView {
     let section = NodeRef::<Section>::new();
     let ring = use_ring();
     let space_time = space_time::Place::of_lab();
-    // Of two stages the first one has what is common to both.
+    // Of two stages, the first has the controls that they share.
     let second = playground.is_second();
     let narrow = RwSignal::new(media::is_narrow());
     if let Some(guard) = media::on_narrow_change(move |now| narrow.set(now)) {
         guard.keep();
     }
+
     let gestures = gesture::Gestures::new(playground, ring, layers);
     provide_context(gestures);
     provide_context(waiting::GivenFormOpen(RwSignal::new(false)));
     Effect::new(move |_| playground.is_dragging.set(gestures.dragging.get()));
+
     let has_preview = Memo::new(move |_| !second && playground.branch_preview.with(Option::is_some));
     let is_by_hand = Memo::new(move |_| !second && playground.is_by_hand());
     let width = RwSignal::new(0);
@@ -96,7 +97,7 @@ pub fn StageView() -> impl IntoView {
         is_by_hand.get()
             && !router.in_explainer()
             && playground.picture.get() == Picture::Network
-            && width.get() >= if is_wide() { SEQUENCE_WIDTHS_MIN.1 } else { SEQUENCE_WIDTHS_MIN.0 }
+            && width.get() >= if is_wide() { WIDE_SEQUENCE_WIDTH_MIN } else { SEQUENCE_WIDTH_MIN }
     });
     let has_sites = Memo::new(move |_| playground.stage.with(|stage| !stage.sites.is_empty()));
     let has_table = Memo::new(move |_| {
@@ -105,6 +106,7 @@ pub fn StageView() -> impl IntoView {
             && playground.contrast.with(Option::is_none)
             && !has_sequence.get()
     });
+
     let reaching = Memo::new(move |_| playground.hovered.with(Option::is_some));
     let fit = RwSignal::new(1.0);
     provide_context(Fit(fit));
@@ -126,15 +128,18 @@ pub fn StageView() -> impl IntoView {
             events::on_resize(&layers, measure).keep();
         }
     });
+
     let framing = framing::Framing::new(playground);
     provide_context(framing);
     if !second {
         framing.follow_tour(playground);
     }
     let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
-    let words = move || if paired.get() { view! { <side::Side /> }.into_any() } else { view! { <Guide /> }.into_any() };
-    // A lesson's words take the whole head.
+    let caption =
+        move || if paired.get() { view! { <side::Side /> }.into_any() } else { view! { <Guide /> }.into_any() };
+    // A lesson's caption takes the whole head.
     let in_lesson = Memo::new(move |_| router.in_lesson() && !paired.get());
+
     let zooming = zoom::Zooming::new(playground, layers);
     let zoomed = Memo::new(move |_| playground.zoom.get().scale > 1.0);
     Effect::new(move |_| {
@@ -144,29 +149,14 @@ pub fn StageView() -> impl IntoView {
             playground.repaint(|_| {});
         }
     });
-    Effect::new(move |_| {
-        if let Some((canvas, motion)) = canvas.get().zip(motion.get()) {
-            events::on_resize(&canvas, move || playground.repaint(Painter::resize)).keep();
-            playground.set_painter(Painter::new(canvas).map(|painter| painter.with_group(motion.into())));
-        }
-    });
-    Effect::new(move |_| {
-        if let Some(section) = section.get() {
-            let measured = section.clone();
-            events::on_resize(&section, move || width.set(measured.client_width())).keep();
-            events::on_visibility_change(&section, move |seen| playground.send(Event::SetVisible(seen))).keep();
-        }
-    });
-    on_cleanup(move || {
-        playground.set_painter(None);
-        // Whatever is shown next says itself whether it can be seen.
-        playground.send(Event::SetVisible(true));
-    });
+    attach_painter(playground, canvas, motion);
+    observe_section(playground, section, width);
+
     let view_box = move || size.with(|Size { width, height }| format!("0 0 {width} {height}"));
     view! {
         <section class="stage" class:with-sequence=move || has_sequence.get() class:with-table=move || has_table.get() class:touring=move || in_lesson.get() && !router.in_explainer() class:free-play=move || router.tours().is_free_play() class:scenario=move || router.in_explainer() && router.tours().is_scenario() class:ring=move || ring.shown.get() class:space-time=move || space_time.shown.get() class:logged=move || space_time.is_logged() aria-label=if second { "Second stage" } else { "Stage" } node_ref=section>
             <div class="stage-head">
-                {words}
+                {caption}
                 {move || (!in_lesson.get()).then(headlines::Headlines)}
             </div>
             {(!second).then(|| view! { <picture::PictureBar /> })}
@@ -190,7 +180,7 @@ pub fn StageView() -> impl IntoView {
                     on:pointermove=move |event| {
                         if zooming.pan(&event) {
                             gestures.cancel();
-                        } else if !zooming.moved(&event) {
+                        } else if !zooming.pinch(&event) {
                             gestures.moved(&event);
                         }
                     }
@@ -228,9 +218,9 @@ pub fn StageView() -> impl IntoView {
                         <g class="motion" node_ref=motion></g>
                         <scene::Annotations />
                         {move || has_preview.get().then(|| view! { <ghost::Ghosts /> })}
-                        <Caught />
-                        <Hover />
-                        <Stroke />
+                        <feedback::Caught />
+                        <feedback::Hover />
+                        <feedback::Stroke />
                     </svg>
                 </div>
                 {framing.more_button()}
@@ -247,79 +237,26 @@ pub fn StageView() -> impl IntoView {
     .into_any()
 }
 
-/// The stroke that somebody draws, and what it would do, in a word.
-#[component]
-fn Stroke() -> impl IntoView {
-    let playground = use_playground();
-    let gestures = expect_context::<gesture::Gestures>();
-    let path = move || {
-        gestures.stroke.with(|stroke| {
-            let mut path = String::new();
-            for (index, Point { x, y }) in stroke.iter().enumerate() {
-                let _ = write!(path, "{}{x:.1} {y:.1}", if index == 0 { 'M' } else { 'L' });
-            }
-            path
-        })
-    };
-    let word = move || {
-        let preview = gestures.cut_preview.get();
-        match (preview.nodes.len(), preview.links.len()) {
-            _ if preview.messages.len() == 1 => "lose 1 message".to_owned(),
-            _ if preview.messages.len() > 1 => format!("lose {} messages", preview.messages.len()),
-            (0, 0) => String::new(),
-            (0, 1) => "cut 1 link".to_owned(),
-            (0, links) => format!("cut {links} links"),
-            (nodes @ 5.., _) => format!("split off {nodes} nodes"),
-            (..) => playground.stage.with_untracked(|stage| {
-                let names: Vec<_> = preview.nodes.iter().map(|&index| stage.card_name(index)).collect();
-                format!("split off {}", names.join(", "))
-            }),
+/// Lets the playground paint what moves, for as long as the stage exists.
+fn attach_painter(playground: Playground, canvas: NodeRef<Canvas>, motion: NodeRef<leptos::svg::G>) {
+    Effect::new(move |_| {
+        if let Some((canvas, motion)) = canvas.get().zip(motion.get()) {
+            events::on_resize(&canvas, move || playground.repaint(Painter::resize)).keep();
+            playground.set_painter(Painter::new(canvas).map(|painter| painter.with_group(motion.into())));
         }
-    };
-    let end = move || gestures.stroke.with(|stroke| stroke.last().copied().unwrap_or_default());
-    view! {
-        <path class="stroke" class:loop=move || gestures.cut_preview.with(|preview| !preview.nodes.is_empty()) d=path></path>
-        <text class="text-remark stroke-word" x=move || end().x + 14.0 y=move || end().y - 12.0>{word}</text>
-    }
-    .into_any()
-}
-
-/// A ring around the message that is picked.
-#[component]
-fn Caught() -> impl IntoView {
-    let playground = use_playground();
-    let bounds = Memo::new(move |_| match playground.selected.get() {
-        Some(Selection::Message(id)) => playground.message_bounds(&id),
-        _ => None,
     });
-    move || bounds.get().map(ring_around)
+    on_cleanup(move || playground.set_painter(None));
 }
 
-/// A ring around a message and its label.
-fn ring_around(bounds: Rect) -> AnyView {
-    let Rect { x, y, width, height } = bounds.grown(4.5);
-    view! { <rect class="caught" x=x y=y width=width height=height rx=height / 2.0></rect> }.into_any()
-}
-
-/// The message under the pointer: which it is, and when it lands.
-#[component]
-fn Hover() -> impl IntoView {
-    let playground = use_playground();
-    let fit = expect_context::<Fit>();
-    let hovered = move || {
-        playground.hovered.get().map(|HoveredMessage { pointer: Point { x, y }, bounds, text: words }| {
-            let grown = fit.grown();
-            // The plate is above the pointer, and stays on the stage.
-            let half = (3.8 * words.chars().count() as f64 + 10.0) * grown;
-            let Size { width, .. } = playground.stage.with_untracked(Stage::size);
-            let x = x.clamp(half.min(width / 2.0), (width - half).max(width / 2.0));
-            let y = if y < 60.0 { y + 44.0 * grown } else { y - 26.0 };
-            view! {
-                {ring_around(bounds)}
-                <rect class="hover-plate" x=x - half y=y - 16.0 * grown width=2.0 * half height=23.0 * grown rx="6"></rect>
-                <text class="hover-words" x=x y=y text-anchor="middle">{words}</text>
-            }
-        })
-    };
-    view! { <g class="hover" aria-hidden="true">{hovered}</g> }.into_any()
+/// Tracks the stage's width, and tells the playground whether the stage is in view.
+fn observe_section(playground: Playground, section: NodeRef<Section>, width: RwSignal<i32>) {
+    Effect::new(move |_| {
+        if let Some(section) = section.get() {
+            let measured = section.clone();
+            events::on_resize(&section, move || width.set(measured.client_width())).keep();
+            events::on_visibility_change(&section, move |seen| playground.send(Event::SetVisible(seen))).keep();
+        }
+    });
+    // The next view reports its own visibility.
+    on_cleanup(move || playground.send(Event::SetVisible(true)));
 }

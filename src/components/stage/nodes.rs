@@ -19,7 +19,7 @@ use super::super::ring::use_ring;
 use super::PICKED_ID;
 use super::gesture::Gestures;
 
-/// How far an arrow key moves a node, in units of the stage.
+/// The distance that an arrow key moves a node, in stage units.
 const NUDGE: i32 = 16;
 
 /// The nodes that are shown.
@@ -59,17 +59,36 @@ fn outline_path(node: &Node, gap: f64) -> String {
     )
 }
 
+/// The paths around a node. Around a round node, the focus ring and the glow clear its timer.
+#[derive(Clone, Default, PartialEq)]
+struct Outlines {
+    hit_area: String,
+    focus: String,
+    glow: String,
+}
+
+impl Outlines {
+    fn of(node: &Node) -> Self {
+        let reach = shapes::reach(node) - shapes::radius(node);
+        let is_card = matches!(node.outline, Some(Outline::Card(..)));
+        let gaps = if is_card { [2.0, 5.0, 9.0] } else { [reach, reach + 10.0, 18.0] };
+        let [hit_area, focus, glow] = gaps.map(|gap| outline_path(node, gap));
+        Self { hit_area, focus, glow }
+    }
+}
+
 #[component]
 fn NodeView(index: usize) -> impl IntoView {
     let playground = use_playground();
     let gestures = expect_context::<Gestures>();
     let ring = use_ring();
-    // The timer runs on the canvas; a node is drawn anew only when something else about it changes.
+    // The canvas draws the timer, so its changes are ignored here.
     let node = Memo::new(move |_| {
         playground.stage.with(|stage| {
             stage.nodes.get(index).map(|node| Node { timer_us: None, work: Work::default(), ..node.clone() })
         })
     });
+
     let is_picked = move |node: &Node| {
         playground.selected.with(|picked| matches!(picked, Some(Selection::Node(id)) if *id == node.id))
     };
@@ -78,7 +97,7 @@ fn NodeView(index: usize) -> impl IntoView {
     let lit = Memo::new(move |_| {
         let id = node.with(|node| node.as_ref().map(|node| node.id.clone()));
         let Some(id) = id else { return false };
-        // Somebody points at it in a pane; on the stage itself that needs no glow.
+        // It glows while a pane points at it, but not under the pointer on the stage itself.
         let elsewhere = || playground.pointed.with(|pointed| matches!(pointed, Some(Id::Node(name)) if *name == id));
         playground.highlight.with(|names| names.contains(&id)) || gestures.pointed.get().is_none() && elsewhere()
     });
@@ -86,46 +105,39 @@ fn NodeView(index: usize) -> impl IntoView {
         let is_blamed = |node: &Node| playground.is_blamed(&node.id);
         node.with(|node| node.as_ref().is_some_and(is_blamed))
     });
-    // Beside another run the eye goes to what is not as it is there.
     let differs = Memo::new(move |_| {
         playground.differing.with(|names| node.with(|node| node.as_ref().is_some_and(|node| names.contains(&node.id))))
     });
-    // What it works on is told as it is when somebody comes to it, and when the run stands still: a name that never stays
-    // the same would be read out again and again.
-    let called = Memo::new(move |before: Option<&Option<String>>| {
-        if let Some(before) = before.filter(|_| playground.is_dragging.get()) {
+
+    // The label is frozen while the node has the focus during playback, or a screen reader would keep repeating it.
+    let label = Memo::new(move |before: Option<&Option<String>>| {
+        if playground.is_dragging.get()
+            && let Some(before) = before
+        {
             return before.clone();
         }
-        playground.is_dragging.track();
         node.with(|_| ());
         if !(playground.playing.get() && gestures.pointed.get() == Some(index)) {
             playground.stage.track();
         }
         playground.stage.with_untracked(|stage| (index < stage.nodes.len()).then(|| stage.spoken_node(index)))
     });
-    // The hit area, the focus ring and the glow. Around a round node, the last two clear its timer.
-    let outlines = Memo::new(move |_| {
-        let paths = |node: &Node| {
-            let reach = shapes::reach(node) - shapes::radius(node);
-            let is_card = matches!(node.outline, Some(Outline::Card(..)));
-            let gaps = if is_card { [2.0, 5.0, 9.0] } else { [reach, reach + 10.0, 18.0] };
-            gaps.map(|gap| outline_path(node, gap))
-        };
-        node.with(|node| node.as_ref().map(paths).unwrap_or_default())
-    });
-    let outline = move |which: usize| move || outlines.with(|paths| paths[which].clone());
+    let outlines = Memo::new(move |_| node.with(|node| node.as_ref().map(Outlines::of).unwrap_or_default()));
+    let outline = move |path: fn(&Outlines) -> &str| move || outlines.with(|all| path(all).to_owned());
     let place = Memo::new(move |_| {
         node.with(|node| node.as_ref().map(|node| format!("translate({} {})", node.position.x, node.position.y)))
     });
+
     let pick = move || {
         if let Some(node) = node.get_untracked() {
             playground.send(Event::Select(Some(Selection::Node(node.id))));
         }
     };
-    let point = move |here: bool| {
-        gestures.pointed.set(here.then_some(index));
-        // Panes light it up as well.
-        playground.send(Event::PointAt(node.get_untracked().filter(|_| here).map(|node| Id::Node(node.id))));
+    let point = move |is_pointed: bool| {
+        gestures.pointed.set(is_pointed.then_some(index));
+        // Panes highlight it as well.
+        let node = if is_pointed { node.get_untracked() } else { None };
+        playground.send(Event::PointAt(node.map(|node| Id::Node(node.id))));
     };
     let act = move |node: &Node| {
         if playground.stage.with_untracked(|stage| stage.stack(index).is_some()) {
@@ -138,6 +150,7 @@ fn NodeView(index: usize) -> impl IntoView {
     let double_click = DoubleClick::new();
     let tours = use_router().tours();
     let is_fixed = Memo::new(move |_| playground.is_one_machine() || playground.has_fixed_overlay());
+
     let key = move |event: leptos::ev::KeyboardEvent| {
         let Some(node) = node.get_untracked() else { return };
         if ring.forward_key(Some(&node.id), &event) {
@@ -162,8 +175,9 @@ fn NodeView(index: usize) -> impl IntoView {
         }
         event.prevent_default();
     };
+
     view! {
-        <path class="glow" class:lit=move || lit.get() class:differs=move || differs.get() class:blamed=move || blamed.get() transform=move || place.get() d=outline(2)></path>
+        <path class="glow" class:lit=move || lit.get() class:differs=move || differs.get() class:blamed=move || blamed.get() transform=move || place.get() d=outline(|it| &it.glow)></path>
         <g
             class="node"
             class:picked=move || picked.get()
@@ -173,7 +187,7 @@ fn NodeView(index: usize) -> impl IntoView {
             transform=move || place.get()
             aria-label=move || {
                 let part = if blamed.get() { ", part of what broke" } else { "" };
-                called.with(|called| called.as_ref().map(|called| format!("{called}{part}")))
+                label.with(|label| label.as_ref().map(|label| format!("{label}{part}")))
             }
             aria-pressed=move || picked.get().to_string()
             aria-keyshortcuts=move || if is_fixed.get() { "X" } else { "X ArrowLeft ArrowRight ArrowUp ArrowDown" }
@@ -203,8 +217,8 @@ fn NodeView(index: usize) -> impl IntoView {
             }
             on:keydown=key
         >
-            <path class="reach" d=outline(0)></path>
-            <path class="focus" d=outline(1)></path>
+            <path class="reach" d=outline(|it| &it.hit_area)></path>
+            <path class="focus" d=outline(|it| &it.focus)></path>
         </g>
     }
     .into_any()

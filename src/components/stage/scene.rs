@@ -29,14 +29,6 @@ fn figures(class: &'static str, draw: Box<Draw>) -> AnyView {
 /// The sides of a partition, groups, shelves and board, below the links.
 #[component]
 pub fn Backdrop() -> impl IntoView {
-    // The hash ring has a component of its own for these layers.
-    let unless_custom =
-        |draw| -> Box<Draw> {
-            let draw = in_step_with_board(draw);
-            Box::new(move |stage, layout| {
-                if layout.custom.is_some() && stage.overlay().is_none() { Vec::new() } else { draw(stage, layout) }
-            })
-        };
     let playground = use_playground();
     let home =
         move |stage: &Stage, _: &Layout| playground.distance_marks().map(|it| it.ghost(stage)).unwrap_or_default();
@@ -45,11 +37,20 @@ pub fn Backdrop() -> impl IntoView {
         Some(format!("translate({x:.1} {y:.1})"))
     });
     (
-        figures("sides", unless_custom(draw::sides)),
-        figures("backdrop", unless_custom(draw::fixed_backdrop)),
+        figures("sides", unless_ring(draw::sides)),
+        figures("backdrop", unless_ring(draw::fixed_backdrop)),
         view! { <g transform=move || carried_place.get()>{figures("carried", in_step_with_board(draw::carried))}</g> },
         figures("node-home", Box::new(home)),
     )
+}
+
+/// Leaves a layer out for the hash ring, which has a component of its own for it.
+fn unless_ring(draw: fn(&Stage, &Layout) -> Vec<Figure>) -> Box<Draw> {
+    let draw = in_step_with_board(draw);
+    Box::new(move |stage, layout| {
+        let is_ring = layout.custom.is_some() && stage.overlay().is_none();
+        if is_ring { Vec::new() } else { draw(stage, layout) }
+    })
 }
 
 /// Makes a part follow each step that changes the board.
@@ -96,6 +97,7 @@ pub fn Annotations() -> impl IntoView {
         }
         subject.get().map(|subject| draw::halo(stage, layout, subject)).unwrap_or_default()
     };
+
     let plate = move |stage: &Stage, layout: &Layout| {
         let selected = playground.selected.with(|selected| selected.as_ref()?.node_on(stage));
         match gestures.pointed.get().or(selected) {
@@ -109,6 +111,7 @@ pub fn Annotations() -> impl IntoView {
             _ => Vec::new(),
         }
     };
+
     let latencies = move |stage: &Stage, layout: &Layout| {
         playground.distance_marks().map(|marks| marks.labels(stage, layout)).unwrap_or_default()
     };

@@ -26,6 +26,7 @@ pub fn SequenceDiagram() -> impl IntoView {
             events::on_resize(&frame, measure).keep();
         }
     });
+
     let version = Memo::new(move |_| {
         playground.revision.track();
         (playground.story_version.get(), playground.read(session::Session::step_count))

@@ -24,6 +24,7 @@ pub fn Side() -> impl IntoView {
             _ => title,
         }
     });
+
     let is_violated = Memo::new(move |_| playground.violation.with(Option::is_some));
     let close = move |_| {
         playground.send(Event::Compare(None));
@@ -39,6 +40,7 @@ pub fn Side() -> impl IntoView {
             }
         })
     };
+
     view! {
         <div class="side" class:is-violated=move || is_violated.get()>
             <div>

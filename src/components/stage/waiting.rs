@@ -61,13 +61,10 @@ fn LogRows() -> impl IntoView {
     let rows: Memo<Vec<(String, Rect)>> = Memo::new(move |_| {
         let is_offered = playground.read(Session::has_given_logs) && !playground.reveal.with(Reveal::is_partial);
         let rows = playground.with_layout(|stage, layout| {
-            Waiting::new(stage, layout)
-                .logs
-                .into_iter()
-                .map(|(node, rect)| (stage.nodes[node].id.clone(), rect))
-                .collect()
+            let logs = Waiting::new(stage, layout).logs;
+            logs.into_iter().map(|(node, rect)| (stage.nodes[node].id.clone(), rect)).collect()
         });
-        rows.filter(|_| is_offered).unwrap_or_default()
+        if is_offered { rows.unwrap_or_default() } else { Vec::new() }
     });
     let row = move |(node, Rect { x, y, width, height }): (String, Rect)| {
         let open = move |_| {

@@ -1,9 +1,8 @@
-//! How near the stage is: by wheel or two fingers, by buttons, by keys. Of two stages side by side both show the same part.
+//! Zooms and pans the stage by wheel, pinch, buttons and keys. Two stages side by side show the same part.
 //!
-//! The layers stay as large as they are, and what is in them is moved and enlarged by the style sheet; the canvas draws the part
-//! that is seen, so that it stays sharp.
+//! The layers keep their size, and CSS transforms their content. The canvas draws only the visible part, so that it stays sharp.
 
-use leptos::ev::{KeyboardEvent, PointerEvent, WheelEvent};
+use leptos::ev::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
 use leptos::html;
 use leptos::prelude::*;
 use player::gesture::CLICK_SLACK;
@@ -16,34 +15,39 @@ use crate::platform::{events, keyboard, measure};
 use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::{Memo, StoredValue};
 
-/// How much nearer or further one press of a button or key goes.
+/// The zoom factor for one press of a button or key.
 const STEP: f64 = 1.5;
 /// The same for a hundred pixels of a wheel.
 const WHEEL: f64 = 1.25;
 /// The share of the stage that an arrow key pans by.
 const PAN_STEP: f64 = 0.15;
 
-/// What fingers and wheels do to one stage; copies share it.
+/// A handle to the zoom gestures of one stage.
 #[derive(Clone, Copy)]
 pub struct Zooming {
     playground: Playground,
     layers: NodeRef<html::Div>,
-    /// Fingers on the stage, and where each was last, as shares of the layers.
-    fingers: StoredValue<Vec<(i32, Point)>>,
+    fingers: StoredValue<Vec<Finger>>,
     /// Whether a drag on the background pans, as it does in an enlarged architecture. Otherwise it cuts links.
     pub pans: Memo<bool>,
     grip: StoredValue<Option<Grip>>,
 }
 
+/// A finger on the stage, and its latest position as shares of the layers.
+#[derive(Clone, Copy)]
+struct Finger {
+    id: i32,
+    at: Point,
+}
+
 /// The latest position of a pointer that pans, in pixels.
 #[derive(Clone, Copy)]
 struct Grip {
-    at: (i32, i32),
+    at: Point,
     has_moved: bool,
 }
 
 impl Zooming {
-    /// For a playground, on the layers of its stage.
     pub fn new(playground: Playground, layers: NodeRef<html::Div>) -> Self {
         let pans = Memo::new(move |_| {
             playground.zoom.get().scale > 1.0 && playground.stage.with(|it| it.architecture().is_some())
@@ -51,43 +55,45 @@ impl Zooming {
         Self { playground, layers, fingers: StoredValue::new(Vec::new()), pans, grip: StoredValue::new(None) }
     }
 
-    /// Where a point of the window is, as shares of the layers.
-    fn share(self, x: i32, y: i32) -> Option<Point> {
+    /// Converts a point in the window to shares of the layers.
+    fn share(self, point: Point) -> Option<Point> {
         let layers = self.layers.get_untracked()?;
-        let Point { x: left, y: top } = measure::element_spot(&layers, f64::from(x), f64::from(y));
+        let spot = measure::element_spot(&layers, point.x, point.y);
         let (width, height) = (f64::from(layers.client_width()), f64::from(layers.client_height()));
-        (width > 0.0 && height > 0.0).then(|| Point::new(left / width, top / height))
+        (width > 0.0 && height > 0.0).then(|| Point::new(spot.x / width, spot.y / height))
     }
 
-    /// A wheel turns: with Ctrl it brings the stage nearer, and moves what is enlarged otherwise.
+    /// Zooms with Ctrl, and otherwise pans a zoomed stage.
     pub fn wheel(self, event: &WheelEvent) {
         let zoom = self.playground.zoom.get_untracked();
         if event.ctrl_key() || event.meta_key() {
             event.prevent_default();
-            if let Some(spot) = self.share(event.client_x(), event.client_y()) {
+            if let Some(spot) = self.share(client_point(event)) {
                 // A pinch on a touchpad comes as many small turns.
                 let turns = (event.delta_y() / 100.0).clamp(-1.0, 1.0);
                 self.playground.send(Event::SetZoom(zoom.scaled_by(WHEEL.powf(-turns), spot)));
             }
-        } else if let Some(layers) = self.layers.get_untracked().filter(|_| zoom.scale > 1.0) {
+        } else if zoom.scale > 1.0
+            && let Some(layers) = self.layers.get_untracked()
+        {
             event.prevent_default();
             let (width, height) = (f64::from(layers.client_width()), f64::from(layers.client_height()));
             self.playground.send(Event::SetZoom(zoom.moved(-event.delta_x() / width, -event.delta_y() / height)));
         }
     }
 
-    /// A pointer comes down; answers whether it is the second finger, so that the first one draws nothing.
+    /// Records a press, and returns whether it starts a pinch.
     pub fn down(self, event: &PointerEvent) -> bool {
         let grips = self.pans.get_untracked() && event.is_primary() && !events::target_matches(event, ".node");
-        self.grip.set_value(grips.then(|| Grip { at: (event.client_x(), event.client_y()), has_moved: false }));
+        self.grip.set_value(grips.then(|| Grip { at: client_point(event), has_moved: false }));
         if event.pointer_type() != "touch" {
             return false;
         }
-        let Some(spot) = self.share(event.client_x(), event.client_y()) else { return false };
+        let Some(spot) = self.share(client_point(event)) else { return false };
         let id = event.pointer_id();
         self.fingers.update_value(|fingers| {
-            fingers.retain(|(known, _)| *known != id);
-            fingers.push((id, spot));
+            fingers.retain(|finger| finger.id != id);
+            fingers.push(Finger { id, at: spot });
         });
         self.fingers.with_value(Vec::len) == 2
     }
@@ -95,28 +101,27 @@ impl Zooming {
     /// Follows a pointer that drags the background, and returns whether it does.
     pub fn pan(self, event: &PointerEvent) -> bool {
         let (Some(Grip { at, has_moved }), 1) = (self.grip.get_value(), event.buttons()) else { return false };
-        let (x, y) = (event.client_x(), event.client_y());
-        if !has_moved && f64::from(x - at.0).hypot(f64::from(y - at.1)) < CLICK_SLACK {
+        let pointer = client_point(event);
+        if !has_moved && pointer.distance(at) < CLICK_SLACK {
             return false;
         }
-        let Some((from, to)) = self.share(at.0, at.1).zip(self.share(x, y)) else { return false };
+
+        let Some((from, to)) = self.share(at).zip(self.share(pointer)) else { return false };
         self.playground.send(Event::SetZoom(self.playground.zoom.get_untracked().moved(to.x - from.x, to.y - from.y)));
-        self.grip.set_value(Some(Grip { at: (x, y), has_moved: true }));
+        self.grip.set_value(Some(Grip { at: pointer, has_moved: true }));
         // A second finger may start a pinch from here.
-        self.fingers.update_value(|fingers| fingers.iter_mut().for_each(|(_, spot)| *spot = to));
+        self.fingers.update_value(|fingers| fingers.iter_mut().for_each(|finger| finger.at = to));
         true
     }
 
-    /// A pointer moves; answers whether it is one of two fingers.
-    pub fn moved(self, event: &PointerEvent) -> bool {
-        let two = self.fingers.with_value(|fingers| match fingers[..] {
-            [one, other] => Some([one, other]),
-            _ => None,
-        });
-        let (Some(before), Some(spot)) = (two, self.share(event.client_x(), event.client_y())) else { return false };
-        let now = before.map(|(id, was)| (id, if id == event.pointer_id() { spot } else { was }));
-        let middle = |[(_, a), (_, b)]: [(i32, Point); 2]| a.midpoint(b);
-        let apart = |[(_, a), (_, b)]: [(i32, Point); 2]| a.distance(b).max(0.02);
+    /// Follows a pinch, and returns whether there is one.
+    pub fn pinch(self, event: &PointerEvent) -> bool {
+        let Ok(before) = self.fingers.with_value(|fingers| <[Finger; 2]>::try_from(&fingers[..])) else { return false };
+        let Some(at) = self.share(client_point(event)) else { return false };
+        let now = before.map(|finger| if finger.id == event.pointer_id() { Finger { at, ..finger } } else { finger });
+
+        let middle = |[a, b]: [Finger; 2]| a.at.midpoint(b.at);
+        let apart = |[a, b]: [Finger; 2]| a.at.distance(b.at).max(0.02);
         let (from, to) = (middle(before), middle(now));
         let zoom = self.playground.zoom.get_untracked().scaled_by(apart(now) / apart(before), from);
         self.playground.send(Event::SetZoom(zoom.moved(to.x - from.x, to.y - from.y)));
@@ -124,23 +129,27 @@ impl Zooming {
         true
     }
 
-    /// A pointer goes up or away.
     pub fn up(self, event: &PointerEvent) {
         self.grip.set_value(None);
-        self.fingers.update_value(|fingers| fingers.retain(|(id, _)| *id != event.pointer_id()));
+        self.fingers.update_value(|fingers| fingers.retain(|finger| finger.id != event.pointer_id()));
     }
 
-    /// What has the focus is brought into sight.
+    /// Pans the focused element into view.
     pub fn follow(self, event: &leptos::ev::FocusEvent) {
         let zoom = self.playground.zoom.get_untracked();
-        if let Some(Point { x, y }) =
-            measure::target_center(event).and_then(|(x, y)| self.share(x, y)).filter(|_| zoom.scale > 1.0)
+        if zoom.scale > 1.0
             && self.grip.get_value().is_none()
+            && let Some((x, y)) = measure::target_center(event)
+            && let Some(center) = self.share(Point::new(x.into(), y.into()))
         {
             let by = |at: f64| if (0.05..=0.95).contains(&at) { 0.0 } else { 0.5 - at };
-            self.playground.send(Event::SetZoom(zoom.moved(by(x), by(y))));
+            self.playground.send(Event::SetZoom(zoom.moved(by(center.x), by(center.y))));
         }
     }
+}
+
+fn client_point(event: &MouseEvent) -> Point {
+    Point::new(event.client_x().into(), event.client_y().into())
 }
 
 /// Zooms around the middle of the stage.
@@ -196,6 +205,7 @@ pub fn FitButton() -> impl IntoView {
         true
     })
     .keep();
+
     let zoomed = Memo::new(move |_| can_zoom.get() && zoom.get().scale > 1.0);
     let is_overview = Memo::new(move |_| playground.with_layout(|_, layout| layout.is_overview()) == Some(true));
     let fit = move || {

@@ -157,6 +157,7 @@ pub fn handle(id: u32, hotspot: Memo<Option<Hotspot>>) -> AnyView {
         grip: StoredValue::new(None),
         inputs: StoredValue::new(0),
     };
+
     let label = label_of(hotspot);
     let bound = move |bound: fn(Track) -> u64| move || track.get().map(|track| bound(track).to_string());
     let value = move || this.draft.get().or(track.get().map(|track| track.value)).map(|value| value.to_string());

@@ -1,4 +1,4 @@
-//! Asks something of a node, as a client would: the operations that a lab offers, with values to edit.
+//! The form that sends a request to a node: one of the lab's operations, with its arguments.
 
 use lab::commands::ops::{ArgInfo, ArgKind, OpInfo, OpTarget};
 use lab::commands::{NamedCommand, NamedOp, OpArg};
@@ -9,8 +9,8 @@ use view::{Condition, Node};
 use crate::playground::{Playground, use_playground};
 use crate::reactive::{Memo, RwSignal, StoredValue};
 
-use super::super::super::popover::Popover;
-use super::fields::{Choice, Number, Submit, Text, field, on_submit};
+use super::fields::{Choice, Number, Submit, Text, field, fixed_options, on_submit};
+use crate::components::popover::Popover;
 
 /// A button with the form for one node.
 #[component]
@@ -58,96 +58,102 @@ fn node_options(playground: Playground, ids: Vec<String>) -> Vec<(String, String
     ids.into_iter().map(|id| (id.clone(), label(&id))).collect()
 }
 
-/// The values of an operation's arguments, as its example has them. The node of an example may not be there.
-/// A key starts as `ring_key`, if there is one.
-fn values(op: &OpInfo, nodes: &[String], ring_key: Option<&str>) -> Vec<(&'static ArgInfo, Vec<RwSignal<String>>)> {
-    let there = |name: &str| {
-        let known = nodes.iter().any(|node| node == name);
-        field(if known { name.to_owned() } else { nodes.first().cloned().unwrap_or_else(|| name.to_owned()) })
-    };
-    let args = op.args.iter().map(|arg| {
-        let values = match arg.kind {
-            ArgKind::Node(name) => vec![there(name)],
-            ArgKind::Nodes(names, _) => names.iter().map(|name| there(name)).collect(),
+/// An argument in the form. A list of nodes has several fields.
+struct Argument {
+    info: &'static ArgInfo,
+    fields: Vec<RwSignal<String>>,
+}
+
+impl Argument {
+    /// Starts with the operation's example. The first server replaces a missing node, and `ring_key` replaces a key.
+    fn new(info: &'static ArgInfo, servers: &[String], ring_key: Option<&str>) -> Self {
+        let node_field = |example: &str| {
+            let server = servers.iter().find(|id| *id == example).or(servers.first());
+            field(server.map_or(example, String::as_str))
+        };
+        let fields = match info.kind {
+            ArgKind::Node(name) => vec![node_field(name)],
+            ArgKind::Nodes(names, _) => names.iter().map(|name| node_field(name)).collect(),
             ArgKind::Number(number, _) => vec![field(number.to_string())],
             ArgKind::Key(text, _) => vec![field(ring_key.unwrap_or(text))],
             ArgKind::Text(text, _) => vec![field(text)],
         };
-        (arg, values)
-    });
-    args.collect()
-}
+        Self { info, fields }
+    }
 
-/// The operation with the arguments that the form's fields hold.
-fn operation(op: &OpInfo, values: &[(&'static ArgInfo, Vec<RwSignal<String>>)]) -> NamedOp {
-    let value = |(arg, texts): &(&'static ArgInfo, Vec<RwSignal<String>>)| match arg.kind {
-        ArgKind::Nodes(..) => OpArg::Nodes(texts.iter().map(|text| text.get()).collect()),
-        ArgKind::Number(..) => {
-            let text = texts[0].get();
-            // Validation refuses a text in place of a number.
-            text.trim().parse().map_or(OpArg::Text(text), OpArg::Number)
+    fn value(&self) -> OpArg {
+        match self.info.kind {
+            ArgKind::Nodes(..) => OpArg::Nodes(self.fields.iter().map(|field| field.get()).collect()),
+            ArgKind::Number(..) => {
+                let text = self.fields[0].get();
+                // Validation refuses a text in place of a number.
+                text.trim().parse().map_or(OpArg::Text(text), OpArg::Number)
+            }
+            ArgKind::Node(_) | ArgKind::Key(..) | ArgKind::Text(..) => OpArg::Text(self.fields[0].get()),
         }
-        ArgKind::Node(_) | ArgKind::Key(..) | ArgKind::Text(..) => OpArg::Text(texts[0].get()),
-    };
-    NamedOp { id: op.id, args: values.iter().map(value).collect() }
+    }
+
+    fn view(&self, playground: Playground, servers: &[String]) -> AnyView {
+        let name = self.info.name;
+        let value = self.fields[0];
+        let node_choice = |name: &'static str, value: RwSignal<String>| {
+            let options = Signal::stored(node_options(playground, servers.to_vec()));
+            view! { <Choice name value options /> }.into_any()
+        };
+
+        match self.info.kind {
+            ArgKind::Node(_) => node_choice(name, value),
+            ArgKind::Nodes(..) => {
+                let rest = self.fields[1..].iter().map(|value| node_choice("Then", *value)).collect_view();
+                view! { {node_choice(name, value)} {rest} }.into_any()
+            }
+            ArgKind::Number(..) if !self.info.value_names.is_empty() => {
+                view! { <Choice name value options=fixed_options(&self.info.choices()) /> }.into_any()
+            }
+            ArgKind::Number(_, (min, max)) => view! { <Number name value min=min as f64 max=max as f64 /> }.into_any(),
+            ArgKind::Key(..) | ArgKind::Text(..) => view! { <Text name value /> }.into_any(),
+        }
+    }
 }
 
-/// An operation, its arguments, and whom it is asked of.
+/// An operation, its arguments and its target.
 #[component]
 pub fn AskForm(of: Option<String>) -> impl IntoView {
     let playground = use_playground();
     let choices = choices(playground, of.as_deref());
-    // Something that needs no election to be over, and changes something, is asked first.
+    // An operation that any node accepts works before there is a leader, so it is the default.
     let first = choices.iter().find(|(op, _)| op.of == OpTarget::Anybody).or(choices.first());
     let chosen = field(first.map_or("", |(op, _)| op.id));
     let names: Vec<(String, String)> = choices.iter().map(|(op, _)| (op.id.to_owned(), op.title.to_owned())).collect();
     let choices = StoredValue::new(choices);
-    let servers = StoredValue::new(playground.stage.with_untracked(|stage| {
-        stage.nodes.iter().filter(|node| !node.small).map(|node| node.id.clone()).collect::<Vec<_>>()
-    }));
-    let whom = field("");
+    let servers: Vec<String> = playground
+        .stage
+        .with_untracked(|stage| stage.nodes.iter().filter(|node| !node.small).map(|node| node.id.clone()).collect());
+
+    let target = field("");
     let form = move || {
         let id = chosen.get();
         let Some((op, nodes)) = choices.with_value(|all| all.iter().find(|(op, _)| op.id == id).cloned()) else {
             return ().into_any();
         };
-        whom.set(nodes.first().cloned().unwrap_or_default());
+        target.set(nodes.first().cloned().unwrap_or_default());
+
         let ring_key = playground.query(Player::ring_key);
-        let args = StoredValue::new(servers.with_value(|servers| values(op, servers, ring_key.as_deref())));
+        let args: Vec<_> = op.args.iter().map(|info| Argument::new(info, &servers, ring_key.as_deref())).collect();
+        let fields = args.iter().map(|arg| arg.view(playground, &servers)).collect_view();
         let command = Memo::new(move |_| {
-            Some(NamedCommand::Request { node: whom.get(), op: args.with_value(|args| operation(op, args)) })
+            let op = NamedOp { id: op.id, args: args.iter().map(Argument::value).collect() };
+            Some(NamedCommand::Request { node: target.get(), op })
         });
+
         let summary = move || {
-            let id = whom.get();
+            let id = target.get();
             let is_down = playground.stage.with(|stage| stage.nodes.iter().any(|node| node.id == id && is_down(node)));
             if is_down { "This node is down. Restart it to send it a request." } else { op.summary }
         };
-        let node = move |name: &'static str, value: RwSignal<String>| {
-            let options = Signal::stored(node_options(playground, servers.get_value()));
-            view! { <Choice name=name value=value options=options /> }.into_any()
-        };
-        let fields = args.with_value(|args| {
-            let fields = args.iter().map(|(arg, values)| match arg.kind {
-                ArgKind::Node(_) => node(arg.name, values[0]),
-                ArgKind::Nodes(..) => {
-                    let next = values.iter().skip(1).map(|value| node("Then", *value)).collect_view();
-                    view! { {node(arg.name, values[0])} {next} }.into_any()
-                }
-                ArgKind::Number(..) if !arg.value_names.is_empty() => {
-                    let option = |(number, name): (i64, &str)| (number.to_string(), name.to_owned());
-                    let options: Vec<(String, String)> = arg.choices().into_iter().map(option).collect();
-                    view! { <Choice name=arg.name value=values[0] options=Signal::stored(options) /> }.into_any()
-                }
-                ArgKind::Number(_, (min, max)) => {
-                    view! { <Number name=arg.name value=values[0] min=min as f64 max=max as f64 /> }.into_any()
-                }
-                ArgKind::Key(..) | ArgKind::Text(..) => view! { <Text name=arg.name value=values[0] /> }.into_any(),
-            });
-            fields.collect_view()
-        });
         // The selected node is the only target.
         let targets = of.is_none().then(|| {
-            view! { <Choice name="Send to" value=whom options=Signal::stored(node_options(playground, nodes)) /> }
+            view! { <Choice name="Send to" value=target options=Signal::stored(node_options(playground, nodes)) /> }
         });
         view! {
             <form on:submit=on_submit(command)>
@@ -163,6 +169,7 @@ pub fn AskForm(of: Option<String>) -> impl IntoView {
         }
         .into_any()
     };
+
     view! {
         <div class="fields">
             <Choice name="Operation" value=chosen options=Signal::stored(names) />

@@ -1,109 +1,99 @@
 //! A second run beside the first: the same seed and the same commands, with one difference.
 
 use lab::input::params::ParamInfo;
+use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
-use serde_json::Value;
 
+use super::fields::{Choice, Number, Text, field, fixed_options};
+use super::settings::{RANGE_SEPARATOR, text_of};
 use crate::app::use_router;
+use crate::components::popover::Closer;
+use crate::components::variant_menu::variant_label;
 use crate::playground::{Event, Playground, use_playground};
+use crate::reactive::RwSignal;
 
-use super::super::super::popover::Closer;
-use super::super::super::variant_menu::variant_label;
-use super::fields::{Choice, Number, Text, field};
-
-/// In what the second run differs, and the way back to one run.
+/// The form that chooses the second run's variant or setting, or closes that run.
 #[component]
 pub fn CompareForm() -> impl IntoView {
     let playground = use_playground();
     let router = use_router();
     let closer = expect_context::<Closer>();
+
     let lab = playground.lab.get_untracked();
     let variant = playground.variant.get_untracked().id;
     let variants = lab.variants.iter().filter(|other| other.id != variant);
     let mut options: Vec<_> = variants.map(|other| (other.id.to_owned(), variant_label(other))).collect();
-    options.extend(lab.params.iter().map(|param| (setting(param), param.title.to_owned())));
-    let what = field(options.first().map_or("", |(id, _)| id));
+    options.extend(lab.params.iter().map(|param| (url_key(param), param.title.to_owned())));
+
+    let difference = field(options.first().map_or("", |(id, _)| id));
     let value = field("");
-    let chosen = move || what.with(|what| lab.params.iter().find(|param| setting(param) == *what));
-    let form = move || {
-        chosen().map(|param| {
-            let now = now(playground, param);
-            let choices = param.choices();
-            let other = choices.iter().map(|(word, _)| *word).find(|word| *word != now);
-            value.set(other.map_or(now, str::to_owned));
-            let name = if param.unit.is_empty() { "Value".to_owned() } else { format!("Value, {}", param.unit) };
-            if !choices.is_empty() {
-                let options: Vec<_> =
-                    choices.iter().map(|(word, name)| ((*word).to_owned(), (*name).to_owned())).collect();
-                view! { <Choice name=name value=value options=Signal::stored(options) /> }.into_any()
-            } else if value.with_untracked(|value| value.contains("..")) {
-                view! { <Text name=name value=value /> }.into_any()
-            } else {
-                view! { <Number name=name value=value min=param.min as f64 max=param.max as f64 /> }.into_any()
-            }
-        })
-    };
-    let same = move || chosen().is_some_and(|param| value.with(|value| *value == now(playground, param)));
-    let beside = move || {
-        let text = match chosen() {
-            Some(_) => format!("{}:{}", what.get_untracked(), value.get_untracked().trim()),
-            None => what.get_untracked(),
+    let param = move || difference.with(|key| lab.params.iter().find(|param| url_key(param) == *key));
+    let is_unchanged = move || param().is_some_and(|param| value.get() == current_value(playground, param));
+
+    let compare = move || {
+        let text = match param() {
+            Some(_) => format!("{}:{}", difference.get(), value.get().trim()),
+            None => difference.get(),
         };
         match playground.try_send(Event::CompareWith(text)) {
             Ok(()) => {
-                // At home there is room for one stage.
+                // The home page has room for only one stage.
                 router.home.set(false);
                 closer.close();
             }
             Err(error) => playground.report(error.to_string()),
         }
     };
-    let alone = move || {
-        playground.contrast.with(Option::is_some).then(|| {
-            view! {
-                <button
-                    type="button"
-                    on:click=move |_| {
-                        playground.send(Event::Compare(None));
-                        closer.close();
-                    }
-                >
-                    "Back to one run"
-                </button>
-            }
-        })
+    let submit = move |event: SubmitEvent| {
+        event.prevent_default();
+        untrack(compare);
     };
+    let close = move |_| {
+        playground.send(Event::Compare(None));
+        closer.close();
+    };
+    let close_button = move || view! { <button type="button" on:click=close>"Back to one run"</button> };
+
     view! {
-        <form on:submit=move |event| {
-            event.prevent_default();
-            untrack(beside);
-        }>
+        <form on:submit=submit>
             <div class="fields">
-                <Choice name="The same run, but for" value=what options=Signal::stored(options) />
-                {form}
+                <Choice name="The same run, but for" value=difference options=Signal::stored(options) />
+                {move || param().map(|param| value_field(playground, param, value))}
             </div>
             <div class="row">
-                {alone}
-                <button class="primary" type="submit" disabled=same>"Show side by side"</button>
+                {move || playground.contrast.with(Option::is_some).then(close_button)}
+                <button class="primary" type="submit" disabled=is_unchanged>"Show side by side"</button>
             </div>
         </form>
     }
     .into_any()
 }
 
-/// As an address has a setting.
-fn setting(param: &ParamInfo) -> String {
+/// The field for a parameter. It resets `value` to the first other choice, or else to the current value.
+fn value_field(playground: Playground, param: &'static ParamInfo, value: RwSignal<String>) -> AnyView {
+    let current = current_value(playground, param);
+    let choices = param.choices();
+    let other = choices.iter().map(|(id, _)| *id).find(|id| *id != current);
+    value.set(other.unwrap_or(&current).to_owned());
+
+    let name = if param.unit.is_empty() { "Value".to_owned() } else { format!("Value, {}", param.unit) };
+    if !choices.is_empty() {
+        view! { <Choice name value options=fixed_options(choices) /> }.into_any()
+    } else if current.contains(RANGE_SEPARATOR) {
+        view! { <Text name value /> }.into_any()
+    } else {
+        view! { <Number name value min=param.min as f64 max=param.max as f64 /> }.into_any()
+    }
+}
+
+fn url_key(param: &ParamInfo) -> String {
     format!("set.{}", param.key)
 }
 
 /// The value of a parameter in the run that is open, as text.
-fn now(playground: Playground, param: &'static ParamInfo) -> String {
-    let value = playground.read(|session| {
+fn current_value(playground: Playground, param: &ParamInfo) -> String {
+    playground.read(|session| {
         let run = session.run_as_opened();
-        param.to_json(run.settings.get(run.variant.overrides, param))
-    });
-    match value {
-        Value::String(text) => text,
-        other => other.to_string(),
-    }
+        text_of(param, run.settings.get(run.variant.overrides, param))
+    })
 }

@@ -1,4 +1,4 @@
-//! The fields of the small forms: a label and a control, and what stands in it.
+//! Labeled form fields, and helpers that turn their text into commands.
 
 use std::num::TryFromIntError;
 
@@ -11,21 +11,17 @@ use crate::components::popover::Closer;
 use crate::playground::{Event, use_playground};
 use crate::reactive::{Memo, RwSignal};
 
-/// A number that somebody types.
+/// A number field.
 #[component]
 pub fn Number(
-    /// What it is called, with its unit.
+    /// The label, with the unit.
     #[prop(into)]
     name: String,
-    /// The number as text, so that what is half typed stays.
+    /// The number as text, so that incomplete input is kept.
     value: RwSignal<String>,
-    /// Smallest.
     min: f64,
-    /// Largest.
     max: f64,
-    /// By how much the arrows change it.
-    #[prop(default = 1.0)]
-    step: f64,
+    #[prop(default = 1.0)] step: f64,
 ) -> impl IntoView {
     view! {
         <label class="entry">
@@ -43,7 +39,7 @@ pub fn Number(
     .into_any()
 }
 
-/// A text that somebody types.
+/// A text field.
 #[component]
 pub fn Text(#[prop(into)] name: String, value: RwSignal<String>) -> impl IntoView {
     view! {
@@ -61,14 +57,14 @@ pub fn Text(#[prop(into)] name: String, value: RwSignal<String>) -> impl IntoVie
     .into_any()
 }
 
-/// One of several; each is a value and what it is called.
+/// A drop-down list. Each option is a value and its label.
 #[component]
 pub fn Choice(
     #[prop(into)] name: String,
     value: RwSignal<String>,
     #[prop(into)] options: Signal<Vec<(String, String)>>,
 ) -> impl IntoView {
-    let playground = crate::playground::use_playground();
+    let playground = use_playground();
     let options = move || {
         let chosen = value.get();
         let option = |(value, name): (String, String)| {
@@ -86,8 +82,12 @@ pub fn Choice(
     .into_any()
 }
 
-/// A number in a field, scaled to a whole one: milliseconds to microseconds, percent to parts per million. Nothing for
-/// an empty field.
+/// Options for a [`Choice`] that never change.
+pub fn fixed_options(options: &[(impl ToString, &str)]) -> Signal<Vec<(String, String)>> {
+    Signal::stored(options.iter().map(|(value, label)| (value.to_string(), (*label).to_owned())).collect())
+}
+
+/// Parses a number and scales it to an integer, such as ms to µs. Returns `None` for an empty field.
 pub fn scaled(text: &str, by: f64) -> Option<i64> {
     let number = json::number(text)?;
     let scaled = (number * by).round();

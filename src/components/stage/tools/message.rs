@@ -1,4 +1,4 @@
-//! What can be done to one message on its way.
+//! The actions of a message in flight.
 
 use lab::commands::{MessageAct, NamedCommand};
 use leptos::prelude::*;
@@ -13,7 +13,7 @@ use super::selection::{Act, LabButton, MoreActions, SelectionName};
 #[component]
 pub fn MessageTools(id: String, is_narrow: bool) -> impl IntoView {
     let playground = use_playground();
-    let about = {
+    let state = {
         let id = id.clone();
         Memo::new(move |_| {
             playground.revision.track();
@@ -24,19 +24,20 @@ pub fn MessageTools(id: String, is_narrow: bool) -> impl IntoView {
             })
         })
     };
+
     let act = |act| NamedCommand::Message { id: id.clone(), act };
     let [drop, hold, release, duplicate, deliver] =
         [MessageAct::Drop, MessageAct::Hold, MessageAct::Release, MessageAct::Duplicate, MessageAct::Deliver].map(act);
-    let still = move || match about.get() {
+    let hold_button = move || match state.get() {
         Some((_, true)) => view! { <Act name="Release" command=release.clone() /> },
         _ => view! { <Act name="Hold" command=hold.clone() /> },
     };
-    let name = move || about.get().map_or_else(String::new, |(name, _)| name);
+    let name = move || state.get().map_or_else(String::new, |(name, _)| name);
     view! {
         {move || view! { <SelectionName name=name() /> }}
         <LabButton id index=0 />
         <Act name="Drop" command=drop />
-        {still}
+        {hold_button}
         <MoreActions has_room=!is_narrow>
             <Act name="Duplicate" command=duplicate />
             <Act name="Deliver now" command=deliver />

@@ -52,6 +52,7 @@ pub fn Tools() -> impl IntoView {
             playground.send(Event::Select(None));
         }
     });
+
     let is_unguided = Memo::new(move |_| tours.step.with(Option::is_none));
     let is_exploring = Memo::new(move |_| {
         tours.standing.get() == StepStatus::Away
@@ -62,6 +63,7 @@ pub fn Tools() -> impl IntoView {
             || matches!(tours.kind(), Some(StepKind::FreePlay | StepKind::Scenario))
             || tours.step.with(|step| step.as_ref().is_some_and(|step| step.label.is_some()))
     });
+
     let has_header = Memo::new(move |_| router.chrome == Chrome::Full && !router.present.get());
     let offers_heal = Memo::new(move |_| has_task.get() || playground.is_highlighted("heal-all"));
     let offers_undo = Memo::new(move |_| is_exploring.get() || playground.is_highlighted("undo"));
@@ -78,6 +80,7 @@ pub fn Tools() -> impl IntoView {
     let offers_cluster_action = Memo::new(move |_| cluster::is_in_foot(playground, router));
     let offers_seed = Memo::new(move |_| playground.is_highlighted("seed"));
     let offers_distance = Memo::new(move |_| is_unguided.get() && distance::is_offered(playground));
+
     view! {
         <div class="tools" role="toolbar" aria-label="Actions">
             <SelectedToken />
@@ -216,7 +219,7 @@ pub fn Reseed() -> impl IntoView {
     .into_any()
 }
 
-/// The command that parts one node from all the others.
+/// The command that partitions one node from all the others.
 fn cut_off_command(playground: Playground, id: &str) -> NamedCommand {
     let others: Vec<String> = playground
         .stage

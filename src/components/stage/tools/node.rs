@@ -9,17 +9,17 @@ use crate::platform::focus;
 use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::{Memo, StoredValue};
 
-use super::super::super::list::For;
-use super::super::super::popover::Popover;
-use super::super::super::ring::bar::{RingMembership, RingWeight};
 use super::super::waiting::GivenFormOpen;
 use super::by_hand::{GivenForm, WaitingList};
 use super::fields::{Choice, Number, Submit, field, on_submit, range_us, scaled};
 use super::quick_request::{QuickRead, QuickRequestForm};
 use super::selection::{Act, LabButton, MoreActions, SelectionName, node_name};
 use super::{ask, cut_off_command};
+use crate::components::list::For;
+use crate::components::popover::Popover;
+use crate::components::ring::bar::{RingMembership, RingWeight};
 
-/// How far one press of a button moves a node, in units of the stage.
+/// The distance that a button moves a node, in stage units.
 const NUDGE: i32 = 32;
 
 /// The options of the disk form: the mode, its value in the `select` element, and its label.
@@ -101,7 +101,7 @@ fn ActionControl(id: String, action: NodeAction) -> impl IntoView {
         NodeAction::Placement => {
             view! { <Popover name="Edit">{crate::components::sites::server_form(id.clone())}</Popover> }.into_any()
         }
-        NodeAction::Move => view! { <Popover name="Move"><Place id=id.clone() /></Popover> }.into_any(),
+        NodeAction::Move => view! { <Popover name="Move"><NudgeButtons id=id.clone() /></Popover> }.into_any(),
         NodeAction::Replicas => view! { <Replicas id /> }.into_any(),
     }
 }
@@ -179,7 +179,7 @@ fn CutOff(id: String) -> impl IntoView {
 fn MoveOrRemove(id: String) -> impl IntoView {
     view! {
         <Popover name="Move or remove">
-            <Place id=id.clone() />
+            <NudgeButtons id=id.clone() />
             <div class="row">
                 <Act name="Remove node" command=NamedCommand::RemoveNode(id.clone()) />
             </div>
@@ -213,7 +213,7 @@ fn ClockForm(id: String) -> impl IntoView {
     .into_any()
 }
 
-/// What a disk does with writes.
+/// A disk's failure mode and write time.
 #[component]
 fn DiskForm(id: String) -> impl IntoView {
     let (mode, low, high) = (field("lose-unsynced"), field(""), field(""));
@@ -240,7 +240,7 @@ fn DiskForm(id: String) -> impl IntoView {
 
 /// Moves a node without dragging it.
 #[component]
-fn Place(id: String) -> impl IntoView {
+fn NudgeButtons(id: String) -> impl IntoView {
     let playground = use_playground();
     let nudge = move |dx: i32, dy: i32| playground.send(Event::NudgeNode { node: id.clone(), dx, dy });
     let buttons = [("Left", "←", -NUDGE, 0), ("Up", "↑", 0, -NUDGE), ("Down", "↓", 0, NUDGE), ("Right", "→", NUDGE, 0)];

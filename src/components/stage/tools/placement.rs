@@ -84,9 +84,9 @@ fn place(playground: Playground, framing: Framing, element: NodeRef<Div>, corner
     let window = measure::client_box(&viewport);
 
     let size = playground.stage.with_untracked(Stage::size);
-    let Point { x: left, y: top } = measure::stage_spot(&viewport, size, window.x, window.y);
-    let Point { x: right, y: bottom } = measure::stage_spot(&viewport, size, window.right(), window.bottom());
-    let bounds = Rect::new(left, top, right - left, bottom - top);
+    let top_left = measure::stage_spot(&viewport, size, window.x, window.y);
+    let diagonal = measure::stage_spot(&viewport, size, window.right(), window.bottom()) - top_left;
+    let bounds = Rect::new(top_left.x, top_left.y, diagonal.x, diagonal.y);
     let px_per_unit = window.width / bounds.width;
     let own_size = || {
         let own = measure::client_box(&element);
@@ -95,12 +95,9 @@ fn place(playground: Playground, framing: Framing, element: NodeRef<Div>, corner
 
     let Size { width, height } = own_size();
     let shown = corner.map(|Point { x, y }| Rect::new(x, y, width, height));
+    let can_stay = |rect| playground.query(|player| Surroundings::new(player, bounds).is_some_and(|it| it.keeps(rect)));
     let rect = match shown {
-        Some(shown)
-            if playground.query(|player| Surroundings::new(player, bounds).is_some_and(|it| it.keeps(shown))) =>
-        {
-            shown
-        }
+        Some(shown) if can_stay(shown) => shown,
         _ => {
             let try_shape = |shape: &'static str| -> Option<(&str, Place)> {
                 element.set_attribute("data-shape", shape).ok()?;
@@ -114,7 +111,7 @@ fn place(playground: Playground, framing: Framing, element: NodeRef<Div>, corner
         }
     };
 
-    let target = Point::new(window.x + (rect.x - left) * px_per_unit, window.y + (rect.y - top) * px_per_unit);
-    measure::move_to(&element, target, window);
-    Some(Point::new(rect.x, rect.y))
+    let corner = Point::new(rect.x, rect.y);
+    measure::move_to(&element, Point::new(window.x, window.y) + (corner - top_left) * px_per_unit, window);
+    Some(corner)
 }

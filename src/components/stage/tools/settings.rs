@@ -11,14 +11,13 @@ use crate::app::{Router, use_router};
 use crate::playground::{Event, Playground, use_playground};
 use crate::reactive::{RwSignal, StoredValue};
 
-use super::super::super::popover::Closer;
-use super::fields::{Choice, Number, field};
+use super::fields::{Choice, Number, field, fixed_options};
+use crate::components::popover::Closer;
 
 /// The keys of the network's parameters.
 const NETWORK_KEYS: [&str; 3] = [LATENCY.key, IN_ORDER.key, "loss-ppm"];
 
-/// The text between the ends of a range.
-const BETWEEN: &str = "..";
+pub(super) const RANGE_SEPARATOR: &str = "..";
 
 /// Whether the form has a field for a parameter. Distance has a switch of its own, one machine has no network, sites decide the
 /// numbers of nodes, and a restart would take a lesson's run away.
@@ -42,11 +41,11 @@ struct Entry {
 impl Entry {
     fn new(playground: Playground, param: &'static ParamInfo) -> Self {
         let before = text_of(param, untrack(|| playground.setting(param)));
-        Self { param, fields: before.split(BETWEEN).map(field).collect(), before }
+        Self { param, fields: before.split(RANGE_SEPARATOR).map(field).collect(), before }
     }
 
     fn text(&self) -> String {
-        self.fields.iter().map(|field| field.get().trim().to_owned()).collect::<Vec<_>>().join(BETWEEN)
+        self.fields.iter().map(|field| field.get().trim().to_owned()).collect::<Vec<_>>().join(RANGE_SEPARATOR)
     }
 
     fn is_changed(&self) -> bool {
@@ -65,8 +64,7 @@ impl Entry {
 
         let choices = param.choices();
         if !choices.is_empty() {
-            let options: Vec<_> = choices.iter().map(|(word, name)| ((*word).to_owned(), (*name).to_owned())).collect();
-            view! { <Choice name=name("") value=self.fields[0] options=Signal::stored(options) /> }.into_any()
+            view! { <Choice name=name("") value=self.fields[0] options=fixed_options(choices) /> }.into_any()
         } else if let [low, high] = self.fields[..] {
             view! { {number(name(", minimum"), low)} {number(name(", maximum"), high)} }.into_any()
         } else {
@@ -137,13 +135,13 @@ fn apply(playground: Playground, entries: &[Entry]) -> Result<(), String> {
     }
 
     let live_changes = (!commands.is_empty()).then_some(Event::ExecuteAll(commands));
-    restarts
-        .into_iter()
-        .chain(live_changes)
-        .try_for_each(|event| playground.try_send(event).map_err(|error| error.problem))
+    for event in restarts.into_iter().chain(live_changes) {
+        playground.try_send(event).map_err(|error| error.problem)?;
+    }
+    Ok(())
 }
 
-fn text_of(param: &ParamInfo, setting: Setting) -> String {
+pub(super) fn text_of(param: &ParamInfo, setting: Setting) -> String {
     match param.to_json(setting) {
         Value::String(text) => text,
         other => other.to_string(),

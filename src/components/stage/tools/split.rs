@@ -1,4 +1,4 @@
-//! Splits the network without drawing: tick who is on one side.
+//! The form that partitions the network without a gesture.
 
 use lab::commands::NamedCommand;
 use leptos::prelude::*;
@@ -8,7 +8,7 @@ use crate::reactive::{Memo, RwSignal};
 
 use super::fields::{Submit, on_submit};
 
-/// Who is on one side.
+/// A checkbox for each node. The checked nodes form one side.
 #[component]
 pub fn SplitForm() -> impl IntoView {
     let playground = use_playground();
@@ -32,6 +32,7 @@ pub fn SplitForm() -> impl IntoView {
         }
     });
     let boxes = boxes.collect_view();
+
     // A partition needs a node on each side.
     let command = Memo::new(move |_| {
         let inside: Vec<String> = side.with(|side| side.iter().cloned().collect());
