@@ -31,34 +31,6 @@ impl ElectionScene {
             history: History::default(),
         }
     }
-
-    fn callout(&self, LabContext { world, oracle, names, .. }: Context<'_>) -> Option<Callout> {
-        let at = |node: NodeId, title: &str, text: &str| {
-            Some(Callout::new(Target::Node(node.index()), format!("{} {title}", names.of(node)), text))
-        };
-        let leaders: Vec<_> = oracle.leaders.keys().copied().collect();
-        if let [.., lower, higher] = leaders[..] {
-            let text = if world.is_paused(higher) {
-                "The old leader is only paused, but a timeout cannot tell slow from dead."
-            } else if world.link_up(higher, lower) {
-                "This is a split brain. It lasts until the lower number steps down."
-            } else {
-                "Each side elects its highest number. Nobody counts a majority."
-            };
-            return at(lower, &format!("and {} both lead.", names.of(higher)), text);
-        }
-        let electing = world.node_ids().filter(|&node| world.node(node).is_some_and(Node::is_electing));
-        if let Some(highest) = electing.last() {
-            let text = election_rule(world.config().algorithm);
-            return Some(Callout::new(Target::Node(highest.index()), "An election is under way.", text));
-        }
-        match leaders[..] {
-            [leader] if self.election_message.is_within(PACE.callout_us, world.time_us()) => {
-                at(leader, "has won the election.", "It has heard from no higher number.")
-            }
-            _ => None,
-        }
-    }
 }
 
 const fn election_rule(algorithm: Algorithm) -> &'static str {
@@ -148,7 +120,6 @@ impl SceneModel<ElectionLab> for ElectionScene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|node| card(node, world)).collect(),
             wires: wires(world),
-            callout: self.callout(context),
             headlines: vec![
                 self.leaders.headline("Acting as leader", now_us).warn_if(self.leaders.get() != 1),
                 self.messages.headline("Election messages so far", now_us),
@@ -156,6 +127,33 @@ impl SceneModel<ElectionLab> for ElectionScene {
             controls,
             key_moment: self.election_message.is_within(PACE.key_moment_us, now_us),
             ..Scene::default()
+        }
+    }
+
+    fn callout(&self, LabContext { world, oracle, names, .. }: Context<'_>) -> Option<Finding> {
+        let leaders: Vec<_> = oracle.leaders.keys().copied().collect();
+        if let [.., lower, higher] = leaders[..] {
+            let text = if world.is_paused(higher) {
+                "The old leader is only paused, but a timeout cannot tell slow from dead."
+            } else if world.link_up(higher, lower) {
+                "This is a split brain. It lasts until the lower number steps down."
+            } else {
+                "Each side elects its highest number. Nobody counts a majority."
+            };
+            let title = format!("{} and {} both lead.", names.of(lower), names.of(higher));
+            return Some(Finding::at(lower, "split-brain", title, text));
+        }
+        let electing = world.node_ids().filter(|&node| world.node(node).is_some_and(Node::is_electing));
+        if let Some(highest) = electing.last() {
+            let text = election_rule(world.config().algorithm);
+            return Some(Finding::at(highest, "election", "An election is under way.", text));
+        }
+        match leaders[..] {
+            [leader] if self.election_message.is_within(PACE.callout_us, world.time_us()) => {
+                let title = format!("{} has won the election.", names.of(leader));
+                Some(Finding::at(leader, "elected", title, "It has heard from no higher number."))
+            }
+            _ => None,
         }
     }
 

@@ -99,7 +99,7 @@ fn classify(node: NodeId, note: Note, context: Context<'_>) -> Option<Incident> 
 
 impl ElectionScene {
     /// Returns the most serious thing that there is to say.
-    pub(super) fn callout(&self, context: Context<'_>) -> Option<Callout> {
+    pub(super) fn choose_callout(&self, context: Context<'_>) -> Option<Finding> {
         let world = context.world;
         let recent = self.callouts.latest.filter(|incident| world.time_us() < incident.at_us + PACE.callout_us);
         self.leader_without_lease(context)
@@ -109,38 +109,35 @@ impl ElectionScene {
             .or_else(|| self.paused_leader(context))
     }
 
-    fn describe(&self, Incident { kind, server, token, .. }: Incident) -> Callout {
+    fn describe(&self, Incident { kind, server, token, .. }: Incident) -> Finding {
         let name = self.name(server);
+        let link = self.link_to_database(server);
         match kind {
-            Kind::Rejected { highest } => self.at_write(
-                server,
-                format!("{name}’s stale write is rejected."),
-                format!("Its lease is gone. The database has seen token {highest}, so it rejects token {token}."),
-            ),
-            Kind::Overwritten { highest } => self.at_write(
-                server,
-                format!("{name} overwrote newer data."),
-                format!("Without fencing, the database accepts token {token} after token {highest}."),
-            ),
-            Kind::Late { newest } => self.at_write(
-                server,
-                "The old leader’s write still got in.".into(),
-                format!("The database had not seen token {newest}, so it accepted token {token}."),
-            ),
-            Kind::SteppedDown => at(
-                server,
-                format!("{name} stepped down in time."),
-                "It could not renew its lease, so it gave up before the registry expired it.",
-            ),
-            Kind::Resigned => at(
-                server,
-                format!("{name} gave up its lease."),
-                "The next in line does not have to wait for it to expire.",
-            ),
+            Kind::Rejected { highest } => {
+                let text =
+                    format!("Its lease is gone. The database has seen token {highest}, so it rejects token {token}.");
+                Finding::at(link, "write-rejected", format!("{name}’s stale write is rejected."), text).about(server)
+            }
+            Kind::Overwritten { highest } => {
+                let text = format!("Without fencing, the database accepts token {token} after token {highest}.");
+                Finding::at(link, "overwritten", format!("{name} overwrote newer data."), text).about(server)
+            }
+            Kind::Late { newest } => {
+                let text = format!("The database had not seen token {newest}, so it accepted token {token}.");
+                Finding::at(link, "late-write-applied", "The old leader’s write still got in.", text)
+            }
+            Kind::SteppedDown => {
+                let text = "It could not renew its lease, so it gave up before the registry expired it.";
+                Finding::at(server, "stepped-down", format!("{name} stepped down in time."), text).about(server)
+            }
+            Kind::Resigned => {
+                let text = "The next in line does not have to wait for it to expire.";
+                Finding::at(server, "resigned", format!("{name} gave up its lease."), text).about(server)
+            }
         }
     }
 
-    fn leader_without_lease(&self, context: Context<'_>) -> Option<Callout> {
+    fn leader_without_lease(&self, context: Context<'_>) -> Option<Finding> {
         let term = open_terms(context).find(|term| term.expired_us.is_some() && !context.world.is_paused(term.node))?;
         let bugs = context.world.config().bugs;
         let cause = if bugs.ignores_session_loss {
@@ -150,54 +147,52 @@ impl ElectionScene {
         } else {
             "The registry has expired its session, and it has not noticed yet."
         };
-        Some(at(term.node, format!("{} leads without a lease.", self.name(term.node)), cause))
+        let title = format!("{} leads without a lease.", self.name(term.node));
+        Some(Finding::at(term.node, "leads-without-lease", title, cause).about(term.node))
     }
 
-    fn stale_write_in_flight(&self, world: &World<Node>) -> Option<Callout> {
+    fn stale_write_in_flight(&self, world: &World<Node>) -> Option<Finding> {
         let highest = cards::data(world).highest;
         world.flights().iter().find_map(|flight| match *flight.msg {
-            Msg::Write(token) if token < highest && self.callouts.is_new(token) => Some(self.at_write(
-                flight.id.from,
-                format!("{} has sent a stale write.", self.name(flight.id.from)),
-                format!("It carries token {token}, and the database has already seen token {highest}."),
-            )),
+            Msg::Write(token) if token < highest && self.callouts.is_new(token) => {
+                let server = flight.id.from;
+                let title = format!("{} has sent a stale write.", self.name(server));
+                let text = format!("It carries token {token}, and the database has already seen token {highest}.");
+                Some(Finding::at(self.link_to_database(server), "stale-write-sent", title, text).about(server))
+            }
             _ => None,
         })
     }
 
-    fn outage(&self, world: &World<Node>) -> Option<Callout> {
+    fn outage(&self, world: &World<Node>) -> Option<Finding> {
         if !world.is_up(self.registry) {
             let text = "No lease can be granted or renewed until it is back.";
-            return Some(at(self.registry, "The registry is down.", text));
+            return Some(Finding::at(self.registry, "registry-down", "The registry is down.", text));
         }
         let first = cards::queue(world).first()?.owner;
         let title = || format!("{} is down but still first in line.", self.name(first));
-        (!world.is_up(first)).then(|| at(self.registry, title(), "Nobody can take over until its session expires."))
+        let text = "Nobody can take over until its session expires.";
+        (!world.is_up(first)).then(|| Finding::at(self.registry, "first-in-line-down", title(), text).about(first))
     }
 
-    fn paused_leader(&self, context: Context<'_>) -> Option<Callout> {
+    fn paused_leader(&self, context: Context<'_>) -> Option<Finding> {
         let term = open_terms(context).find(|term| context.world.is_paused(term.node))?;
         let name = self.name(term.node);
         Some(if term.expired_us.is_none() {
-            at(
-                term.node,
-                format!("{name} is paused and cannot renew."),
-                "Nobody can take over until its lease expires.",
-            )
+            let text = "Nobody can take over until its lease expires.";
+            Finding::at(term.node, "leader-paused", format!("{name} is paused and cannot renew."), text)
+                .about(term.node)
         } else if let leaders @ 2.. = self.leaders.get() {
             let count = if leaders == 2 { "Two" } else { "Several" };
             let text = format!("{name} is paused, and has not noticed that its lease expired.");
-            at(term.node, format!("{count} servers think they lead."), text)
+            Finding::at(term.node, "several-leaders", format!("{count} servers think they lead."), text)
         } else {
-            at(term.node, format!("{name}’s lease has expired."), "It is still paused, so it does not know.")
+            let text = "It is still paused, so it does not know.";
+            Finding::at(term.node, "lease-expired", format!("{name}’s lease has expired."), text).about(term.node)
         })
     }
 
-    fn at_write(&self, server: NodeId, title: String, text: String) -> Callout {
-        Callout::new(Target::Link(server.index(), self.database.index()), title, text)
+    const fn link_to_database(&self, server: NodeId) -> Target {
+        Target::Link(server.index(), self.database.index())
     }
-}
-
-fn at(node: NodeId, title: impl Into<String>, text: impl Into<String>) -> Callout {
-    Callout::new(Target::Node(node.index()), title, text)
 }

@@ -116,7 +116,6 @@ impl SceneModel<ElectionLab> for ElectionScene {
             lettered: Some("Server"),
             cards,
             wires,
-            callout: self.callout(context),
             headlines: self.headlines(world),
             controls: vec![
                 Control::slider("ttl-ms", "Lease length", (1_000, 6_000), 500),
@@ -125,6 +124,10 @@ impl SceneModel<ElectionLab> for ElectionScene {
             key_moment: self.callouts.is_key_moment(world),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        self.choose_callout(context)
     }
 
     fn changing_role(&self, node: NodeId, context: Context<'_>) -> Option<&'static str> {

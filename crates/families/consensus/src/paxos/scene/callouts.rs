@@ -105,7 +105,7 @@ impl Callouts {
         now_us < self.key_until_us
     }
 
-    pub fn current(&self, context: Context<'_>) -> Option<Callout> {
+    pub fn current(&self, context: Context<'_>) -> Option<Finding> {
         let (oracle, world) = (context.oracle, context.world);
         let acceptor = world.node_ids().next()?.index();
         let votes = || {
@@ -115,18 +115,15 @@ impl Callouts {
             let voter = cards::leading_tally(context).and_then(|(_, voters)| voters.iter().next());
             Target::Node(voter.map_or(acceptor, |voter| voter.index()))
         };
-        let conflict = oracle.slots.iter().find_map(|(number, slot)| Some((number, slot.decree, slot.conflict?)));
-        if let Some((slot, first, second)) = conflict {
-            let text = format!("Both {first} and {second} count as chosen. Replicas that apply them will disagree.");
-            return Some(Callout::new(votes(), format!("Slot {slot} has two values."), text));
+        let at_votes = |finding: Finding| Finding { explanation: finding.explanation.at(votes()), ..finding };
+        if let Some(conflict) = conflict(context) {
+            return Some(at_votes(conflict));
         }
         let incident = self.latest.filter(|it| world.time_us() < it.at_us + PACE.callout_us && world.is_up(it.node));
-        if let Some(slot) = oracle.first_gap()
+        if let Some(gap) = gap(context)
             && !incident.is_some_and(|it| matches!(it.kind, Kind::FilledGap(_)))
         {
-            // The callout points at the end of the log, so its title is about the slots there.
-            let text = format!("Slot {slot} is a gap. Nobody can apply a later slot until it is filled.");
-            return Some(Callout::new(votes(), format!("Later slots wait for slot {slot}."), text));
+            return Some(at_votes(gap));
         }
         // Without two proposers that could each get a majority, the duel is not what blocks them.
         let is_current = |it: &Incident| !matches!(it.kind, Kind::Duel) || reach::contenders(world).nth(1).is_some();
@@ -138,11 +135,26 @@ impl Callouts {
         Some(match self.chooser.filter(|&node| world.is_up(node)) {
             Some(node) => {
                 let text = format!("{} got a quorum to accept it in one ballot.", proposer_name(node, context));
-                Callout::new(Target::Node(node.index()), title, text)
+                Finding::at(node, "chosen", title, text)
             }
-            None => Callout::new(votes(), title, "A quorum accepted it in the same ballot."),
+            None => Finding::at(votes(), "chosen", title, "A quorum accepted it in the same ballot."),
         })
     }
+}
+
+pub(super) fn conflict(context: Context<'_>) -> Option<Finding> {
+    let mut slots = context.oracle.slots.iter();
+    let (number, first, second) = slots.find_map(|(number, slot)| Some((number, slot.decree, slot.conflict?)))?;
+    let text = format!("Both {first} and {second} count as chosen. Replicas that apply them will disagree.");
+    Some(Finding::new("conflict", Rank::Safety, Explanation::new(format!("Slot {number} has two values."), text)))
+}
+
+pub(super) fn gap(context: Context<'_>) -> Option<Finding> {
+    let slot = context.oracle.first_gap()?;
+    // The callout points at the end of the log, so its title is about the slots there.
+    let title = format!("Later slots wait for slot {slot}.");
+    let text = format!("Slot {slot} is a gap. Nobody can apply a later slot until it is filled.");
+    Some(Finding::new("gap", Rank::Service, Explanation::new(title, text)).keyed(slot))
 }
 
 fn proposer_name(node: NodeId, context: Context<'_>) -> impl fmt::Display {
@@ -150,37 +162,43 @@ fn proposer_name(node: NodeId, context: Context<'_>) -> impl fmt::Display {
     fmt::from_fn(move |f| write!(f, "Proposer {number}"))
 }
 
-fn explain(Incident { kind, node, .. }: Incident, context: Context<'_>) -> Callout {
+fn explain(Incident { kind, node, .. }: Incident, context: Context<'_>) -> Finding {
     let config = context.world.config();
     let who = proposer_name(node, context);
-    let (title, text) = match kind {
+    let (id, title, text) = match kind {
         Kind::Outbid => {
-            (format!("{who} was outbid."), "An acceptor had promised a higher ballot, so it said no.".into())
+            ("outbid", format!("{who} was outbid."), "An acceptor had promised a higher ballot, so it said no.".into())
         }
-        Kind::Duel if config.backoff => ("The proposers outbid each other.".into(), BACKOFF_TEXT.into()),
-        Kind::Duel => ("Livelock: they keep outbidding each other.".into(), LIVELOCK_TEXT.into()),
-        Kind::TimedOut => {
-            (format!("{who} timed out."), "Too few acceptors answered in time. It needs a new ballot.".into())
-        }
+        Kind::Duel if config.backoff => ("contention", "The proposers outbid each other.".into(), BACKOFF_TEXT.into()),
+        Kind::Duel => ("livelock", "Livelock: they keep outbidding each other.".into(), LIVELOCK_TEXT.into()),
+        Kind::TimedOut => (
+            "timed-out",
+            format!("{who} timed out."),
+            "Too few acceptors answered in time. It needs a new ballot.".into(),
+        ),
         Kind::Chosen(vote) => (
+            "got-chosen",
             format!("{who} got {} chosen.", vote.decree),
             format!("A quorum accepted it for slot {} in ballot {}.", vote.slot, vote.ballot),
         ),
         Kind::SkippedPrepare => (
+            "prepare-skipped",
             format!("{who} skips phase 1."),
             "Its promises cover all later slots, so a value needs only one round trip.".into(),
         ),
         Kind::Adopted(vote) => (
+            "adopted",
             format!("{who} has to propose {}.", vote.decree),
             "A promise reported that value. It may already be chosen, so no other is safe in its slot.".into(),
         ),
         Kind::FilledGap(slot) => (
+            "gap-filled",
             format!("{who} fills slot {slot} with a no-op."),
             "A no-op changes nothing, but it unblocks the later slots.".into(),
         ),
         Kind::CaughtUp(slot) => {
-            (format!("{who} caught up."), format!("A peer sent what it had missed, up to slot {slot}."))
+            ("caught-up", format!("{who} caught up."), format!("A peer sent what it had missed, up to slot {slot}."))
         }
     };
-    Callout::new(Target::Node(node.index()), title, text)
+    Finding::at(node, id, title, text)
 }

@@ -95,7 +95,6 @@ impl SceneModel<PaxosLab> for PaxosScene {
                 "Enough acceptors to choose",
                 "Too few acceptors to choose safely",
             )),
-            callout: self.callouts.current(context),
             headlines: self.headlines(context),
             controls: vec![Control::switch("backoff", "Random backoff"), Control::switch("pipeline", "Pipelined log")],
             key_moment: self.callouts.is_key_moment(now_us),
@@ -123,6 +122,10 @@ impl SceneModel<PaxosLab> for PaxosScene {
             }
         }
         scene
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        self.callouts.current(context)
     }
 
     fn changing_role(&self, node: NodeId, context: Context<'_>) -> Option<&'static str> {

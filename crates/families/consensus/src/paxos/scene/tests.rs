@@ -2,7 +2,7 @@
 
 use lab::cmd;
 use testkit::scene::{
-    bug_run, callout_title, card, check, headline_values, message_labels, save, scene, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, still, values,
 };
 
 use super::*;
@@ -18,7 +18,7 @@ fn log(scene: &Scene, owner: usize) -> Vec<&str> {
 fn the_showcase_ends_in_a_livelock() {
     let session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "Livelock: they keep outbidding each other.");
+    assert_eq!(callout_id(&session), "livelock");
     assert!(message_labels(&session).contains(&"no".to_owned()));
     assert_eq!(values(&card(&session, "n1")), ["4.1", ""]);
     assert_eq!(headline_values(&session)[1], "112 ms");
@@ -76,8 +76,8 @@ fn each_bug_ends_with_its_callout() {
         let (mut session, end_us) = bug_run(&ENTRY, variant.id);
         check(&mut session, end_us);
         save(&session, variant.id);
-        let expected = if variant.id == "leaves-gaps" { "Later slots wait for slot" } else { "has two values." };
-        assert!(callout_title(&session).contains(expected), "{}", variant.id);
+        let expected = if variant.id == "leaves-gaps" { "gap" } else { "conflict" };
+        assert_eq!(callout_id(&session), expected, "{}", variant.id);
     }
 }
 

@@ -106,7 +106,7 @@ fn a_traitor_can_pay_eve_in_its_own_name_but_not_in_a_clients() {
     assert_eq!(forged.metrics(["agreement-messages", "requests-executed"]), [3, 0]);
     let own = idle.commands((1..4).map(|to| cmd::request("n1", Op::FakePrePrepare(NodeId(to), 1)).at_ms(1)));
     assert_eq!(own.run_until_ms(500).assert_no_violation().detail("n4")["eve"], 10);
-    assert!(own.session_at_ms(100).stage().scene.unwrap().callout.as_ref().unwrap().title.contains("own name"));
+    assert_eq!(testkit::scene::callout_id(&own.session_at_ms(100)), "eve-paid");
 }
 
 #[test]
@@ -151,9 +151,10 @@ fn a_client_that_trusts_one_reply_is_not_said_to_wait_for_two() {
 
 #[test]
 fn the_callout_calls_a_client_by_its_name() {
-    use testkit::scene::{callout_title, step_until};
+    use testkit::scene::{callout_title, step_to_callout};
     let mut session = bank(4).at_ms(1, cmd::crash("n1")).session_at_ms(0);
-    assert!(step_until(&mut session, 2_000_000, |it| callout_title(it) == "Alice timed out and asked everyone."));
+    step_to_callout(&mut session, "retried", 2_000_000);
+    assert_eq!(callout_title(&session), "Alice timed out and asked everyone.");
 }
 
 #[test]

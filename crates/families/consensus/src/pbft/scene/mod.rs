@@ -17,13 +17,14 @@ use answers::{History, Situation};
 type Context<'a> = LabContext<'a, PbftLab>;
 
 const CLIENT_NAMES: [&str; 2] = ["Alice", "Carol"];
+const TOOK_OVER: &str = "took over as the primary.";
+const EVE_PAID_TEXT: &str = "PBFT only agrees on an order. Refusing a signed request is the bank’s job.";
 
-/// An event that gets a callout. The node's name begins the title.
+/// An event that gets a callout.
 #[derive(Clone, Copy)]
 struct Incident {
     node: NodeId,
-    title: &'static str,
-    text: &'static str,
+    note: Note,
     at_us: u64,
 }
 
@@ -53,55 +54,50 @@ impl PbftScene {
     fn client_name(&self, node: NodeId) -> Option<&'static str> {
         CLIENT_NAMES.get(node.0.checked_sub(self.replicas)? as usize).copied()
     }
-
-    fn callout(&self, LabContext { world, oracle, names, .. }: Context<'_>) -> Option<Callout> {
-        let at = |node: NodeId, title: &str, text: &str| {
-            let name = self.client_name(node).unwrap_or_else(|| names.of(node));
-            Some(Callout::new(Target::Node(node.index()), format!("{name} {title}"), text))
-        };
-        if let Some((node, title, text)) = harm(oracle) {
-            return at(node, title, text);
-        }
-        let incident = self.incident.filter(|it| world.time_us() < it.at_us + PACE.callout_us)?;
-        at(incident.node, incident.title, incident.text)
-    }
 }
 
-/// Returns the first node that lies have harmed, the rest of a title that begins with its name, and the cause.
-fn harm(oracle: &PbftOracle) -> Option<(NodeId, &'static str, &'static str)> {
+/// Reports the first node that lies have harmed.
+fn harm<'a>(oracle: &PbftOracle, name: impl Fn(NodeId) -> &'a str) -> Option<Finding> {
     let cause = if oracle.has_too_many_traitors() {
         "PBFT is safe only while fewer than a third of the replicas are traitors."
     } else {
         "With so few traitors, correct PBFT would have prevented that."
     };
-    let diverged = oracle.diverged.iter().map(|&node| (node, "is honest, but has diverged.", cause));
-    diverged.chain(oracle.deceived.iter().map(|&node| (node, "believed a false balance.", cause))).next()
+    let diverged = oracle.diverged.iter().map(|&node| (node, "is honest, but has diverged."));
+    let (node, predicate) =
+        diverged.chain(oracle.deceived.iter().map(|&node| (node, "believed a false balance."))).next()?;
+    let explanation = Explanation::new(format!("{} {predicate}", name(node)), cause);
+    Some(Finding::new("harm", Rank::Safety, explanation).about(node))
 }
 
-/// Returns the title and text of a note's callout.
-const fn describe(note: Note) -> Option<(&'static str, &'static str)> {
+/// Returns the id, title and text of a note's callout. The node's name begins the title.
+const fn describe(note: Note) -> Option<(&'static str, &'static str, &'static str)> {
     Some(match note {
-        Note::Turned(Behavior::Silent) => ("went silent.", "To the others, that looks just like a crash."),
-        Note::Equivocated(_) => {
-            ("told a backup to pay Eve.", "The backups compare what they were told. A request needs a quorum.")
+        Note::Turned(Behavior::Silent) => {
+            ("went-silent", "went silent.", "To the others, that looks just like a crash.")
         }
-        Note::Exposed(_) => {
-            ("was caught lying.", "It signed two requests with one number, so the backups ask for a new primary.")
-        }
+        Note::Equivocated(_) => (
+            "equivocated",
+            "told a backup to pay Eve.",
+            "The backups compare what they were told. A request needs a quorum.",
+        ),
+        Note::Exposed(_) => (
+            "exposed",
+            "was caught lying.",
+            "It signed two requests with one number, so the backups ask for a new primary.",
+        ),
         Note::Retried => (
+            "retried",
             "timed out and asked everyone.",
             "A replica that cannot execute the request in time asks for a new primary.",
         ),
-        Note::Executed(_, Some(Payee::Eve)) => (
-            "paid Eve, in a traitor’s own name.",
-            "PBFT only agrees on an order. Refusing a signed request is the bank’s job.",
+        Note::Executed(_, Some(Payee::Eve)) => ("eve-paid", "paid Eve, in a traitor’s own name.", EVE_PAID_TEXT),
+        Note::BecamePrimary(1..) => ("takeover", TOOK_OVER, "A new view keeps every request that may have committed."),
+        Note::RepliesDiffer => (
+            "replies-differ",
+            "got conflicting replies.",
+            "A result is safe once more replicas report it than there can be traitors.",
         ),
-        Note::BecamePrimary(1..) => {
-            ("took over as the primary.", "A new view keeps every request that may have committed.")
-        }
-        Note::RepliesDiffer => {
-            ("got conflicting replies.", "A result is safe once more replicas report it than there can be traitors.")
-        }
         _ => return None,
     })
 }
@@ -124,9 +120,9 @@ impl SceneModel<PbftLab> for PbftScene {
     fn observe(&mut self, record: &Record<Node>, context: Context<'_>) {
         self.history.observe(record, context.world);
         for (node, &note) in record.noted() {
-            if let Some((title, text)) = describe(note) {
+            if describe(note).is_some() {
                 let node = if let Note::Exposed(primary) = note { primary } else { node };
-                self.incident = Some(Incident { node, title, text, at_us: record.time_us });
+                self.incident = Some(Incident { node, note, at_us: record.time_us });
             }
             if matches!(note, Note::Proposed(_) | Note::Equivocated(_) | Note::Exposed(_)) {
                 self.proposal.mark(record.time_us);
@@ -163,7 +159,6 @@ impl SceneModel<PbftLab> for PbftScene {
                 with: "Enough to agree on payments",
                 without: "Too few to agree on payments",
             }),
-            callout: self.callout(context),
             headlines: vec![
                 self.executed.headline("Payments so far", now_us),
                 self.messages.headline("Agreement messages so far", now_us),
@@ -173,6 +168,16 @@ impl SceneModel<PbftLab> for PbftScene {
             key_moment: self.proposal.is_within(world.cluster().link.latency_us.1, now_us),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, oracle, names, .. }: Context<'_>) -> Option<Finding> {
+        let name = |node| self.client_name(node).unwrap_or_else(|| names.of(node));
+        harm(oracle, name).or_else(|| {
+            let Incident { node, note, .. } =
+                self.incident.filter(|it| world.time_us() < it.at_us + PACE.callout_us)?;
+            let (id, title, text) = describe(note)?;
+            Some(Finding::at(node, id, format!("{} {title}", name(node)), text).about(node))
+        })
     }
 
     fn changing_role(&self, node: NodeId, context: Context<'_>) -> Option<&'static str> {

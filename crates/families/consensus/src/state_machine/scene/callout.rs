@@ -10,30 +10,30 @@ use crate::state_machine::lab::PACE;
 const RECENT_STEPS: usize = 3;
 
 impl MachineScene {
-    pub(super) fn callout(&self, log: &Log, world: &World<Node>) -> Option<Callout> {
+    pub(super) fn choose_callout(&self, log: &Log, world: &World<Node>) -> Option<Finding> {
         self.wrong_order(log, world)
             .or_else(|| self.divergence(log, world))
             .or_else(|| self.fault(log, world))
             .or_else(|| self.replay(world))
     }
 
-    fn wrong_order(&self, log: &Log, world: &World<Node>) -> Option<Callout> {
+    fn wrong_order(&self, log: &Log, world: &World<Node>) -> Option<Finding> {
         replicas(world).find_map(|node| {
             let mut recent = self.tapes.of(node)?.steps.iter().rev().take(RECENT_STEPS);
             let step = recent.find(|step| step.input.origin == node && self.tapes.is_out_of_order(step, log))?;
             let text =
                 format!("{} applied its own {} without waiting for the log.", self.name(node), step.input.op.name());
-            Some(Callout::new(Target::Node(node.index()), "Commands ran in different orders.", text))
+            Some(Finding::at(node, "wrong-order", "Commands ran in different orders.", text))
         })
     }
 
-    fn divergence(&self, log: &Log, world: &World<Node>) -> Option<Callout> {
+    fn divergence(&self, log: &Log, world: &World<Node>) -> Option<Finding> {
         let has_read_clock = |node| self.tapes.of(node).is_some_and(|tape| tape.has_read_clock);
         let replayed =
             self.diverged(log, world).find(|&node| has_read_clock(node) && self.has_just_replayed(node, world));
         if let Some(node) = replayed {
             let text = format!("{} applied old commands with the current time.", self.name(node));
-            return Some(Callout::new(Target::Node(node.index()), "Replay gave a different state.", text));
+            return Some(Finding::at(node, "replay-diverged", "Replay gave a different state.", text));
         }
         let node = self.diverged(log, world).last()?;
         let config = world.config();
@@ -44,37 +44,39 @@ impl MachineScene {
         } else {
             "The clock reads have stopped, but the damage stays. Restart the replicas to replay."
         };
-        Some(Callout::new(Target::Node(self.log.index()), "Same log, different states.", text))
+        Some(Finding::at(self.log, "diverged", "Same log, different states.", text))
     }
 
-    fn fault(&self, log: &Log, world: &World<Node>) -> Option<Callout> {
+    fn fault(&self, log: &Log, world: &World<Node>) -> Option<Finding> {
         if world.node(self.log).is_none() && self.has_started {
             let text = "Its entries are safe on disk, but new commands have to wait.";
-            return Some(Callout::new(Target::Node(self.log.index()), "The log is down.", text));
+            return Some(Finding::at(self.log, "log-down", "The log is down.", text));
         }
         replicas(world).find_map(|node| {
             let is_cut_off = world.is_paused(node) || !world.link_up(self.log, node);
-            let (problem, text) = match world.node(node).and_then(Node::replica) {
+            let (id, problem, text) = match world.node(node).and_then(Node::replica) {
                 None if log.last_index() > 0 => {
-                    ("has lost its state", "It kept nothing on disk. After a restart it replays the log.")
+                    ("state-lost", "has lost its state", "It kept nothing on disk. After a restart it replays the log.")
                 }
-                Some(replica) if is_cut_off && replica.index < log.last_index() => {
-                    ("is falling behind", "Lag is not divergence: it can apply the missing entries later, in order.")
-                }
+                Some(replica) if is_cut_off && replica.index < log.last_index() => (
+                    "lagging",
+                    "is falling behind",
+                    "Lag is not divergence: it can apply the missing entries later, in order.",
+                ),
                 _ => return None,
             };
-            Some(Callout::new(Target::Node(node.index()), format!("{} {problem}.", self.name(node)), text))
+            Some(Finding::at(node, id, format!("{} {problem}.", self.name(node)), text).about(node))
         })
     }
 
-    fn replay(&self, world: &World<Node>) -> Option<Callout> {
+    fn replay(&self, world: &World<Node>) -> Option<Finding> {
         let node = replicas(world).find(|&node| self.has_just_replayed(node, world))?;
         let text = if self.tapes.of(node)?.has_read_clock {
             "It applied old commands with the current time."
         } else {
             "The commands carry their own timestamps, so the result is the same every time."
         };
-        Some(Callout::new(Target::Node(node.index()), format!("{} replayed the log.", self.name(node)), text))
+        Some(Finding::at(node, "replayed", format!("{} replayed the log.", self.name(node)), text).about(node))
     }
 
     fn has_just_replayed(&self, node: NodeId, world: &World<Node>) -> bool {

@@ -65,7 +65,6 @@ impl SceneModel<MachineLab> for MachineScene {
             flow: Flow::Down,
             cards: vec![Card { remark, ..Card::new(self.log.index(), 0).role("log") }],
             shelves: vec![self.log_shelf(&log, first)],
-            callout: self.callout(&log, world),
             headlines: vec![
                 self.diverged.headline("Diverged replicas", now_us).warn_above(0),
                 self.backlog.headline("Commands still to apply", now_us).warn_above(NORMAL_BACKLOG),
@@ -81,6 +80,10 @@ impl SceneModel<MachineLab> for MachineScene {
             scene.wires.push(Wire::new(self.log.index(), node.index()));
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, MachineLab>) -> Option<Finding> {
+        self.choose_callout(&current_log(world), world)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

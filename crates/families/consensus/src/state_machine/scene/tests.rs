@@ -4,7 +4,7 @@ use lab::cmd;
 use lab::prelude::{CellState, Mark};
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, still, values};
+use testkit::scene::{bug_run, callout_id, callout_title, card, check, headline_values, save, scene, still, values};
 
 use super::super::{Config, ENTRY};
 use super::{MachineLab, Op};
@@ -34,14 +34,14 @@ fn replicas_that_apply_the_same_log_show_the_same_state() {
         assert_eq!(values(&card(&session, replica)), ["STARTED", "400 ms", "900 ms"]);
     }
     assert_eq!(headline_values(&session), ["0", "0"]);
-    assert_eq!(callout_title(&session), "");
+    assert_eq!(callout_id(&session), "");
 }
 
 #[test]
 fn the_tapes_turn_red_from_the_first_clock_read() {
     let session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "Same log, different states.");
+    assert_eq!(callout_id(&session), "diverged");
     assert_eq!(headline_values(&session), ["3", "0"]);
     assert_eq!(tape(&session, "n1"), "start stop start stop!");
     let marks: Vec<Mark> = card(&session, "n1").rows.iter().map(|row| row.mark).collect();
@@ -53,7 +53,7 @@ fn the_first_button_forks_the_replicas_within_ten_seconds_of_playback() {
     let wait_ms = (10_000.0 * ENTRY.info.speed) as u64;
     for time_ms in (80..1_400).step_by(110) {
         let scenario = opening().at_ms(time_ms, cmd::set(Config::LOCAL_CLOCK, true));
-        assert_eq!(callout_title(&scenario.session_at_ms(time_ms + wait_ms)), "Same log, different states.");
+        assert_eq!(callout_id(&scenario.session_at_ms(time_ms + wait_ms)), "diverged");
     }
 }
 
@@ -100,16 +100,16 @@ fn lag_and_a_crash_are_not_divergence() {
 #[test]
 fn a_replay_that_reads_the_clock_is_called_out() {
     let scenario = opening().set("local-clock=on").at_ms(800, cmd::crash("n2")).at_ms(800, cmd::restart("n2"));
-    assert_eq!(callout_title(&scenario.session_at_ms(1_200)), "Replay gave a different state.");
+    assert_eq!(callout_id(&scenario.session_at_ms(1_200)), "replay-diverged");
 }
 
 #[test]
 fn each_bug_run_ends_with_its_callout() {
-    let bugs = [("reads-the-clock", "Same log, different states."), ("own-order", "Commands ran in different orders.")];
-    for (variant, title) in bugs {
+    let bugs = [("reads-the-clock", "diverged"), ("own-order", "wrong-order")];
+    for (variant, id) in bugs {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
     }
 }
 

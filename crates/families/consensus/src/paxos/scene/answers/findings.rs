@@ -7,7 +7,7 @@ use view::lens::ring::count;
 use super::{Situation, Source, offer_backoff};
 use crate::paxos::lab::ProposerState;
 use crate::paxos::proposer::ANNOUNCE_US;
-use crate::paxos::scene::callouts::{BACKOFF_TEXT, LIVELOCK_TEXT};
+use crate::paxos::scene::callouts::{BACKOFF_TEXT, LIVELOCK_TEXT, conflict, gap};
 use crate::paxos::scene::{reach, shows_logs};
 use crate::paxos::{Decree, Node};
 use crate::words::obstacles::describe;
@@ -15,11 +15,11 @@ use crate::words::obstacles::describe;
 impl Situation<'_> {
     pub fn findings(self) -> Vec<Finding> {
         let mut findings = Vec::new();
-        findings.extend(self.conflict());
+        findings.extend(conflict(self.context));
         findings.extend(self.scene.history.proposal.map(|proposal| proposal.finding(self)));
         findings.extend(self.no_majority());
         // The other findings assume that a slot has one value.
-        if self.conflict().is_some() {
+        if conflict(self.context).is_some() {
             return findings;
         }
 
@@ -32,7 +32,7 @@ impl Situation<'_> {
             findings.extend(self.learned(value));
         } else {
             findings.extend(self.running_proposers().filter_map(|proposer| self.blocked(proposer)));
-            findings.extend(self.gap());
+            findings.extend(gap(self.context));
             if shows_logs(self.context) {
                 findings.extend(self.forgotten());
             }
@@ -49,13 +49,6 @@ impl Situation<'_> {
 
     fn running_proposers(self) -> impl Iterator<Item = NodeId> {
         reach::proposers(self.world).filter(move |&proposer| is_running(self.world, proposer))
-    }
-
-    fn conflict(self) -> Option<Finding> {
-        let mut slots = self.context.oracle.slots.iter();
-        let (number, first, second) = slots.find_map(|(number, slot)| Some((number, slot.decree, slot.conflict?)))?;
-        let text = format!("Both {first} and {second} count as chosen, so replicas will disagree.");
-        Some(Finding::new("conflict", Rank::Safety, Explanation::new(format!("Slot {number} has two values."), text)))
     }
 
     fn no_majority(self) -> Option<Finding> {
@@ -168,13 +161,6 @@ impl Situation<'_> {
         let title = format!("{} needs a lossy link for a majority.", self.names.of(proposer));
         let text = format!("One lost message can stall a ballot for {}.", duration(self.config.timeout_us));
         Some(Finding::new("lossy", Rank::Service, Explanation::new(title, text)).about(proposer))
-    }
-
-    fn gap(self) -> Option<Finding> {
-        let slot = self.context.oracle.first_gap()?;
-        let text = format!("Nothing is chosen for slot {slot}, and the log is applied in order.");
-        let explanation = Explanation::new(format!("Later slots wait for slot {slot}."), text);
-        Some(Finding::new("gap", Rank::Service, explanation).keyed(slot))
     }
 
     fn duel(self) -> Option<Finding> {

@@ -4,7 +4,7 @@ use lab::clients::reach::{passes, stalled};
 use lab::prelude::*;
 
 use super::{Dismissal, Situation};
-use crate::pbft::scene::harm;
+use crate::pbft::scene::{EVE_PAID_TEXT, TOOK_OVER, harm};
 use crate::pbft::{Behavior, Node, Payee};
 use crate::words::obstacles::{describe_past, list};
 
@@ -12,7 +12,7 @@ impl Situation<'_> {
     pub fn findings(self) -> Vec<Finding> {
         let order = self.history.order;
         let mut findings = Vec::new();
-        findings.extend(self.harm());
+        findings.extend(harm(self.context.oracle, |node| self.names.of(node)));
         findings.extend(order.and_then(|order| order.payment(self)));
         findings.extend(self.beyond_f());
         findings.extend(self.split());
@@ -41,12 +41,6 @@ impl Situation<'_> {
         findings
     }
 
-    fn harm(self) -> Option<Finding> {
-        let (node, title, text) = harm(self.context.oracle)?;
-        let explanation = Explanation::new(format!("{} {title}", self.names.of(node)), text);
-        Some(Finding::new("harm", Rank::Safety, explanation).about(node))
-    }
-
     pub(super) fn no_client(self) -> Option<Finding> {
         let explanation =
             Explanation::new("Nobody makes payments.", "No client is left, and replicas only act on requests.");
@@ -72,7 +66,7 @@ impl Situation<'_> {
             Dismissal::Silent => format!("{old} was silent, so a request timed out and the backups changed the view."),
             Dismissal::TimedOut => format!("A request timed out under {old}, so the backups changed the view."),
         };
-        let title = format!("{} took over as the primary.", self.names.of(self.primary));
+        let title = format!("{} {TOOK_OVER}", self.names.of(self.primary));
         Some(Finding::new("takeover", Rank::Service, Explanation::new(title, text)).about(self.primary))
     }
 
@@ -83,8 +77,7 @@ impl Situation<'_> {
             return None;
         }
 
-        let text = "PBFT only agrees on an order. Refusing a signed request is the bank's job.";
-        let explanation = Explanation::new("Eve got paid, in a traitor's own name.", text);
+        let explanation = Explanation::new("Eve got paid, in a traitor's own name.", EVE_PAID_TEXT);
         Some(Finding::new("eve-paid", Rank::Service, explanation))
     }
 

@@ -13,28 +13,49 @@ use crate::raft::{
     wipes_disk,
 };
 
-/// A callout's title and text. `@` stands for the node and `#` for a number.
-type Template = (&'static str, &'static str);
+/// A callout's id and words. `@` stands for the node and `#` for a number.
+#[derive(Clone, Copy)]
+pub(super) struct Template {
+    pub id: &'static str,
+    pub title: &'static str,
+    text: &'static str,
+}
 
-const TRUNCATED: Template = ("@ dropped entries from index # on.", "The leader's log replaces a follower's.");
-const OLD_LEADER: Template =
-    ("@ still thinks it is the leader.", "It has not heard that term # elected another leader.");
-const LEADER_CRASHED: Template = ("The leader crashed.", "Followers notice only when an election timer runs out.");
-const WIPED: Template = ("@ restarted with an empty disk.", "It forgot its log and its vote, but it can still vote.");
+const fn template(id: &'static str, title: &'static str, text: &'static str) -> Template {
+    Template { id, title, text }
+}
+
+/// Replaces the placeholders in a template's title or text.
+pub(super) fn fill(words: &str, name: &str, number: u64) -> String {
+    words.replace('#', &number.to_string()).replace('@', name)
+}
+
+const TRUNCATED: Template =
+    template("truncated", "@ dropped entries from index # on.", "The leader's log replaces a follower's.");
+pub(super) const ELECTED: Template =
+    template("elected", "@ won the election for term #.", "Each of its heartbeats resets a follower's timer.");
+pub(super) const SLOW_HEARTBEATS: Template = template(
+    "slow-heartbeats",
+    "Heartbeats are too far apart.",
+    "A follower can time out even though the leader is healthy.",
+);
+pub(super) const OLD_LEADER: Template =
+    template("old-leader", "@ still thinks it is the leader.", "It has not heard that term # elected another leader.");
+const LEADER_CRASHED: Template =
+    template("leader-crashed", "The leader crashed.", "Followers notice only when an election timer runs out.");
+const WIPED: Template =
+    template("wiped", "@ restarted with an empty disk.", "It forgot its log and its vote, but it can still vote.");
 
 /// The callout for each safety property, at the node whose step violated it. If a step violates several, the first is
 /// shown.
-const VIOLATIONS: [(&Property, Template); 7] = [
-    (&ONE_VOTE_PER_TERM, ("@ voted twice in one term.", "Two candidates can now both win that term.")),
-    (
-        &ELECTION_SAFETY,
-        ("Split brain: two leaders in one term.", "Each can commit a different entry at the same index."),
-    ),
-    (&LOG_MATCHING, ("@'s log has diverged.", "It shares an index and term with another log, but not the contents.")),
-    (&LEADER_APPEND_ONLY, ("@ deleted entries while leading.", "A leader must only append to its log.")),
-    (&LEADER_COMPLETENESS, ("A leader lacks a committed entry.", "It can overwrite that entry on its followers.")),
-    (&STATE_MACHINE_SAFETY, ("@ applied a conflicting entry.", "A different entry was applied at that index before.")),
-    (&LINEARIZABILITY, ("A request got a wrong answer.", "No single up-to-date copy of the data could have given it.")),
+const VIOLATIONS: [(&Property, &str, &str); 7] = [
+    (&ONE_VOTE_PER_TERM, "@ voted twice in one term.", "Two candidates can now both win that term."),
+    (&ELECTION_SAFETY, "Split brain: two leaders in one term.", "Each can commit a different entry at the same index."),
+    (&LOG_MATCHING, "@'s log has diverged.", "It shares an index and term with another log, but not the contents."),
+    (&LEADER_APPEND_ONLY, "@ deleted entries while leading.", "A leader must only append to its log."),
+    (&LEADER_COMPLETENESS, "A leader lacks a committed entry.", "It can overwrite that entry on its followers."),
+    (&STATE_MACHINE_SAFETY, "@ applied a conflicting entry.", "A different entry was applied at that index before."),
+    (&LINEARIZABILITY, "A request got a wrong answer.", "No single up-to-date copy of the data could have given it."),
 ];
 
 /// A callout's template, with the values for its placeholders.
@@ -97,48 +118,48 @@ impl RaftScene {
         }
 
         if let Some(board) = oracle.board().filter(|board| board.violated()) {
-            for &(property, template) in VIOLATIONS.iter().rev() {
+            for &(property, title, text) in VIOLATIONS.iter().rev() {
                 if board.evidence(property).is_some_and(|evidence| evidence.step == record.step) {
-                    remember((Rank::Violation, 0, template));
+                    remember((Rank::Violation, 0, template(property.id, title, text)));
                 }
             }
         }
     }
 
-    pub(super) fn callout(&self, world: &World<Raft>, names: &Names) -> Option<Callout> {
+    pub(super) fn choose_callout(&self, world: &World<Raft>, names: &Names) -> Option<Finding> {
         let Some(Subject { node, number, template }) = self.subject(world) else {
             return self.commit_rule();
         };
 
-        if template == OLD_LEADER
+        if template.id == OLD_LEADER.id
+            && !reaches_quorum(world, node)
             && let Some(op) = stuck_write(world, node)
         {
             let title = format!("{} still takes writes, but cannot commit them.", names.of(node));
             let write = if op.to_string() == short_text(op) { op.to_string() } else { "them".into() };
             let text = format!("What happens to {write} when the network heals?");
-            return Some(Callout::new(Target::Node(node.index()), title, text));
+            return Some(Finding::at(node, "write-stuck", title, text));
         }
 
-        if template == TRUNCATED
+        if template.id == TRUNCATED.id
             && world.config().bugs == Bugs::default()
             && !self.has_lost_disk
             && let Some(write) = self.writes.overwritten(node, world.time_us())
         {
             let title = format!("{}'s {write} was overwritten.", names.of(node));
             let text = "It was uncommitted and conflicted with the new leader's log. A client may retry.";
-            return Some(Callout::new(Target::Node(node.index()), title, text));
+            return Some(Finding::at(node, "write-overwritten", title, text));
         }
 
-        let (title, text) = template;
-        let fill = |template: &str| template.replace('@', names.of(node)).replace('#', &number.to_string());
-        Some(Callout::new(Target::Node(node.index()), fill(title), fill(text)))
+        let name = names.of(node);
+        Some(Finding::at(node, template.id, fill(template.title, name, number), fill(template.text, name, number)))
     }
 
     /// Explains the logs while nothing else is happening.
-    fn commit_rule(&self) -> Option<Callout> {
+    fn commit_rule(&self) -> Option<Finding> {
         let log = Target::Shelf(self.leader?.index());
         let text = "In each log, the entries before the bar are committed.";
-        self.shows_logs.then(|| Callout::new(log, "A new write commits once a majority has it.", text))
+        self.shows_logs.then(|| Finding::at(log, "commit-rule", "A new write commits once a majority has it.", text))
     }
 
     /// Picks the most important subject for the callout.
@@ -164,15 +185,17 @@ impl RaftScene {
         let in_minority = !reaches_quorum(world, node);
 
         let template = if in_minority && config.bugs.majority_of_reachable {
-            ("@ cannot reach a majority.", "With this bug, it soon counts only the servers that it can reach.")
+            let text = "With this bug, it soon counts only the servers that it can reach.";
+            template("no-majority", "@ cannot reach a majority.", text)
         } else if self.is_deposed(leader) && in_minority {
             OLD_LEADER
         } else if self.is_deposed(leader) {
-            (OLD_LEADER.0, "It will step down once it hears from the leader of term #.")
+            Template { text: "It will step down once it hears from the leader of term #.", ..OLD_LEADER }
         } else if in_minority {
-            ("@ cannot reach a majority.", "It cannot commit new writes. Followers that miss its heartbeats time out.")
+            let text = "It cannot commit new writes. Followers that miss its heartbeats time out.";
+            template("no-majority", "@ cannot reach a majority.", text)
         } else if config.heartbeat_us >= config.election_timeout_us.0 {
-            ("Heartbeats are too far apart.", "A follower can time out even though the leader is healthy.")
+            SLOW_HEARTBEATS
         } else {
             return None;
         };
@@ -183,11 +206,7 @@ impl RaftScene {
 /// Returns the rank, number and callout of a note, if it deserves one.
 fn describe(note: &Note, is_leader: bool, shows_logs: bool) -> Option<(Rank, u64, Template)> {
     Some(match *note {
-        Note::BecameLeader { term, .. } => (
-            Rank::Election,
-            term,
-            ("@ won the election for term #.", "Each of its heartbeats resets a follower's timer."),
-        ),
+        Note::BecameLeader { term, .. } => (Rank::Election, term, ELECTED),
         Note::RefusedVote { reason, .. } => {
             let text = match reason {
                 VoteRefusal::OldTerm => "The candidate's term is out of date.",
@@ -195,7 +214,7 @@ fn describe(note: &Note, is_leader: bool, shows_logs: bool) -> Option<(Rank, u64
                 VoteRefusal::LogBehind { .. } => "Its own log is more up to date than the candidate's.",
                 VoteRefusal::HearsLeader => "It has heard from a leader too recently.",
             };
-            (Rank::Background, 0, ("@ refused a vote request.", text))
+            (Rank::Background, 0, template("vote-refused", "@ refused a vote request.", text))
         }
         Note::SteppedDown { was_leader: true, term, reason } => {
             let text = match reason {
@@ -206,28 +225,23 @@ fn describe(note: &Note, is_leader: bool, shows_logs: bool) -> Option<(Rank, u64
                 StepDownReason::Removed => "Its removal from the cluster has committed.",
                 StepDownReason::Wiped | StepDownReason::ForcedRecovery => return None,
             };
-            (Rank::Change, term, ("@ stepped down.", text))
+            (Rank::Change, term, template("stepped-down", "@ stepped down.", text))
         }
         Note::Truncated { from, .. } => (Rank::Change, from, TRUNCATED),
         Note::Applied { ref entry }
             if is_leader && matches!(entry.payload, Payload::Command { origin: Origin::Direct(_), .. }) =>
         {
-            (
-                Rank::Election,
-                entry.index,
-                ("@ committed the write at index #.", "Followers learn that from its next message."),
-            )
+            let text = "Followers learn that from its next message.";
+            (Rank::Election, entry.index, template("committed", "@ committed the write at index #.", text))
         }
-        Note::TookSnapshot { index } if is_leader && shows_logs => (
-            Rank::Background,
-            index,
-            ("@ took a snapshot up to index #.", "It holds the result of those entries, so nothing is lost."),
-        ),
-        Note::InstalledSnapshot { index } => (
-            Rank::Change,
-            index,
-            ("@ caught up from a snapshot.", "The leader had already compacted its log up to index #."),
-        ),
+        Note::TookSnapshot { index } if is_leader && shows_logs => {
+            let text = "It holds the result of those entries, so nothing is lost.";
+            (Rank::Background, index, template("snapshot-taken", "@ took a snapshot up to index #.", text))
+        }
+        Note::InstalledSnapshot { index } => {
+            let text = "The leader had already compacted its log up to index #.";
+            (Rank::Change, index, template("snapshot-installed", "@ caught up from a snapshot.", text))
+        }
         _ => return None,
     })
 }
@@ -256,7 +270,7 @@ fn split_vote(world: &World<Raft>) -> Option<Subject> {
     (candidates > 1).then_some(Subject {
         node: first?,
         number: term,
-        template: ("Term # has several candidates.", text),
+        template: template("split-vote", "Term # has several candidates.", text),
     })
 }
 
@@ -267,7 +281,8 @@ fn candidate(world: &World<Raft>) -> Option<Subject> {
         .filter(|(_, server)| campaigning(server))
         .max_by_key(|(_, server)| server.current_term)?;
     if matches!(server.role, Role::PreCandidate { .. }) {
-        let template = ("@ asks whether it could win.", "With pre-vote, it raises its term only if a majority agrees.");
+        let text = "With pre-vote, it raises its term only if a majority agrees.";
+        let template = template("pre-candidate", "@ asks whether it could win.", text);
         return Some(Subject { node, number: 0, template });
     }
 
@@ -278,7 +293,8 @@ fn candidate(world: &World<Raft>) -> Option<Subject> {
     } else {
         "It cannot reach a majority, so it should not be able to win."
     };
-    Some(Subject { node, number: server.current_term, template: ("@ asks for votes in term #.", text) })
+    let template = template("candidate", "@ asks for votes in term #.", text);
+    Some(Subject { node, number: server.current_term, template })
 }
 
 /// Returns a leader's newest uncommitted write, or else a write that a client is sending to the leader.

@@ -221,7 +221,6 @@ impl SceneModel<RaftLab> for RaftScene {
             wires: cards::wires(world),
             quorum: self.quorum(world),
             shelves: if self.shows_logs { self.shelves(world) } else { Vec::new() },
-            callout: self.callout(world, names),
             headlines: self.headlines(context),
             controls: Vec::from_iter(
                 world.topology().is_empty().then(|| Control::slider("heartbeat-ms", "Heartbeat every", (10, 400), 10)),
@@ -229,6 +228,10 @@ impl SceneModel<RaftLab> for RaftScene {
             key_moment: world.time_us() < self.slow_until_us,
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, names, .. }: LabContext<'_, RaftLab>) -> Option<Finding> {
+        self.choose_callout(world, names)
     }
 
     fn changing_role(&self, node: NodeId, context: LabContext<'_, RaftLab>) -> Option<&'static str> {

@@ -1,11 +1,12 @@
 //! Tests of the Raft labs' scenes.
 
 use lab::prelude::*;
-use session::{Run, Session};
+use session::Session;
 use testkit::Scenario;
+use testkit::scene::{bug_run, callout_id, callout_title, scene, still};
 
 use super::super::{RaftLab, put};
-use crate::raft::Op;
+use crate::raft::{self, Op};
 use crate::{raft_election, raft_log};
 
 fn election_lab() -> Scenario<RaftLab> {
@@ -14,21 +15,6 @@ fn election_lab() -> Scenario<RaftLab> {
 
 fn log_lab() -> Scenario<RaftLab> {
     Scenario::new(&raft_log::ENTRY)
-}
-
-fn showcase(entry: &'static Entry) -> Session {
-    let mut session = Run::of_showcase(entry).unwrap().open().unwrap();
-    session.seek(entry.info.showcase.still_us);
-    session
-}
-
-fn scene(session: &Session) -> Scene {
-    session.stage().scene.unwrap()
-}
-
-/// Returns the callout's title, or an empty string.
-fn title(session: &Session) -> String {
-    scene(session).callout.map(|callout| callout.title).unwrap_or_default()
 }
 
 /// Returns the text of a card's tally, or else of its first row.
@@ -58,14 +44,17 @@ fn an_election_shows_its_votes_in_slow_motion() {
     let mut session = election_lab().set("clients=0").session_at_ms(165);
     testkit::scene::save(&session, "election-votes");
     assert_eq!(
-        (title(&session), card_text(&session, 2)),
+        (callout_title(&session), card_text(&session, 2)),
         ("n3 asks for votes in term 1.".into(), "Has 1 vote, needs 3".into())
     );
     assert_eq!(labels(&session), ["vote?"; 4]);
     assert!(scene(&session).key_moment);
 
     session.seek(245_000);
-    assert_eq!((title(&session), card_text(&session, 0)), ("n3 won the election for term 1.".into(), String::new()));
+    assert_eq!(
+        (callout_title(&session), card_text(&session, 0)),
+        ("n3 won the election for term 1.".into(), String::new())
+    );
     assert_eq!(crowns(&session), [(2, "term 1".into(), true)]);
     assert!(!scene(&session).key_moment);
     assert_eq!(card_text(&session, 2), "", "the tally ends with the election");
@@ -77,23 +66,23 @@ fn an_election_shows_its_votes_in_slow_motion() {
 
 #[test]
 fn a_deposed_leader_wears_an_invalid_crown_until_it_steps_down() {
-    let mut session = showcase(&raft_election::ENTRY);
+    let mut session = still(&raft_election::ENTRY);
     testkit::scene::save(&session, "election-key");
-    assert_eq!(title(&session), "n3 still takes writes, but cannot commit them.");
+    assert_eq!(callout_title(&session), "n3 still takes writes, but cannot commit them.");
     let (valid, invalid): (Vec<_>, Vec<_>) = crowns(&session).into_iter().partition(|crown| crown.2);
     assert_eq!((valid.len(), invalid), (1, vec![(2, "term 1".into(), false)]));
     let leaders = scene(&session).headlines.swap_remove(0);
     assert_eq!((leaders.value.as_str(), leaders.warning), ("2", true));
 
     session.seek(350_000);
-    assert_eq!(title(&session), "n3 cannot reach a majority.");
+    assert_eq!(callout_title(&session), "n3 cannot reach a majority.");
     session.seek(1_200_000);
-    assert!(title(&session).ends_with("x=7 was overwritten.") && crowns(&session).iter().all(|crown| crown.2));
+    assert!(callout_title(&session).ends_with("x=7 was overwritten.") && crowns(&session).iter().all(|crown| crown.2));
 }
 
 #[test]
 fn the_partition_has_a_committed_write_on_one_side_and_a_stuck_one_on_the_other() {
-    let session = showcase(&raft_election::ENTRY);
+    let session = still(&raft_election::ENTRY);
     let cards = scene(&session).cards;
 
     let client = |node: usize| (&*cards[node].rows[0].value, &*cards[node].status.as_ref().unwrap().text);
@@ -134,7 +123,7 @@ fn a_write_is_pending_until_a_majority_acknowledges_it() {
     session.seek(318_000);
     assert!(labels(&session).contains(&"ack".into()));
     session.seek(333_000);
-    assert_eq!(title(&session), "n3 committed the write at index 2.");
+    assert_eq!(callout_title(&session), "n3 committed the write at index 2.");
     assert_eq!(cells(&session, 2, CellState::Plain), ["T1", "x=1"]);
     assert_eq!(scene(&session).shelves[2].cursors[0].before, 3);
     assert!(!scene(&session).key_moment);
@@ -142,9 +131,9 @@ fn a_write_is_pending_until_a_majority_acknowledges_it() {
 
 #[test]
 fn entries_on_a_minority_are_at_risk_and_then_dropped() {
-    let mut session = showcase(&raft_log::ENTRY);
+    let mut session = still(&raft_log::ENTRY);
     testkit::scene::save(&session, "log-key");
-    assert_eq!(title(&session), "n3 still takes writes, but cannot commit them.");
+    assert_eq!(callout_title(&session), "n3 still takes writes, but cannot commit them.");
     let at_risk = cells(&session, 2, CellState::AtRisk);
     assert!(at_risk.contains(&"x=1".into()) && at_risk.contains(&"x=2".into()), "{at_risk:?}");
     assert_eq!(cells(&session, 1, CellState::Pending), ["z=36"]);
@@ -153,7 +142,7 @@ fn entries_on_a_minority_are_at_risk_and_then_dropped() {
 
     session.seek(1_470_000);
     testkit::scene::save(&session, "log-healed");
-    assert_eq!(title(&session), "n3's x=2 was overwritten.");
+    assert_eq!(callout_title(&session), "n3's x=2 was overwritten.");
     assert!((0..5).all(|node| cells(&session, node, CellState::AtRisk).is_empty()));
 }
 
@@ -163,7 +152,7 @@ fn a_crashed_leader_keeps_its_log_and_falls_behind() {
     let committed = cells(&session, 2, CellState::Plain);
 
     session.seek(710_000);
-    assert_eq!(title(&session), "The leader crashed.");
+    assert_eq!(callout_id(&session), "leader-crashed");
     assert_eq!(cells(&session, 2, CellState::Plain), committed);
 
     session.seek(2_000_000);
@@ -174,7 +163,7 @@ fn a_crashed_leader_keeps_its_log_and_falls_behind() {
 #[test]
 fn compacted_entries_keep_their_cells() {
     let mut session = log_lab().session_at_ms(0);
-    while !title(&session).contains("snapshot") {
+    while !["snapshot-taken", "snapshot-installed"].contains(&callout_id(&session)) {
         assert!(session.step() && session.time_us() < 10_000_000);
     }
     session.seek(session.time_us() + 250_000);
@@ -188,7 +177,7 @@ fn compacted_entries_keep_their_cells() {
 #[test]
 fn the_heartbeat_slider_can_depose_a_healthy_leader() {
     let mut session = election_lab().at_ms(300, cmd::set_text("heartbeat-ms", "400")).session_at_ms(310);
-    assert_eq!(title(&session), "Heartbeats are too far apart.");
+    assert_eq!(callout_id(&session), "slow-heartbeats");
 
     session.seek(3_000_000);
     assert!(scene(&session).headlines[1].value.parse::<u64>().unwrap() > 5);
@@ -196,30 +185,29 @@ fn the_heartbeat_slider_can_depose_a_healthy_leader() {
 
 #[test]
 fn each_bug_gets_a_callout_and_fits_the_stage() {
-    const LACKS: &str = "A leader lacks a committed entry.";
-    const WRONG_ANSWER: &str = "A request got a wrong answer.";
     let expected = |variant| match variant {
-        "forgets-vote" => "n1 voted twice in one term.",
-        "wins-by-waiting" | "counts-late-votes" => "Split brain: two leaders in one term.",
-        "fixed-timeout" => "has several candidates.",
-        "votes-once-ever" => "asks for votes in term",
-        "no-vote-guard" => " term ",
-        "no-consistency-check" | "commits-beyond-verified" => "applied a conflicting entry.",
-        "stale-leader-reads" | "lease-reads-with-drift" => WRONG_ANSWER,
-        _ => LACKS,
+        "forgets-vote" => raft::ONE_VOTE_PER_TERM.id,
+        "wins-by-waiting" | "counts-late-votes" => raft::ELECTION_SAFETY.id,
+        "fixed-timeout" => "split-vote",
+        "votes-once-ever" => "candidate",
+        "no-vote-guard" => "elected",
+        "no-consistency-check" | "commits-beyond-verified" => raft::STATE_MACHINE_SAFETY.id,
+        "stale-leader-reads" | "lease-reads-with-drift" => raft::LINEARIZABILITY.id,
+        _ => raft::LEADER_COMPLETENESS.id,
     };
 
     let mut problems = Vec::new();
-    for (entry, folder) in [(&raft_election::ENTRY, "raft_election"), (&raft_log::ENTRY, "raft_log")] {
+    for entry in [&raft_election::ENTRY, &raft_log::ENTRY] {
         for variant in entry.info.variants.iter().filter(|variant| variant.kind == lab::VariantKind::Bug) {
-            let path = format!("{}/src/{folder}/bugs/{}.json", env!("CARGO_MANIFEST_DIR"), variant.id);
-            let json: Value = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
-            let mut session = testkit::read_run(entry, &json).unwrap().open().unwrap();
+            let (mut session, _) = bug_run(entry, variant.id);
             session.check_end().unwrap();
             testkit::scene::save(&session, &format!("bug-{}", variant.id));
 
-            if !title(&session).contains(expected(variant.id)) {
-                problems.push((variant.id, title(&session)));
+            if callout_id(&session) != expected(variant.id) {
+                problems.push((variant.id, callout_title(&session)));
+            }
+            if variant.id == "forgets-vote" {
+                assert_eq!(callout_title(&session), "n1 voted twice in one term.");
             }
             let end_us = session.time_us();
             session.seek(end_us.saturating_sub(400_000));
@@ -233,7 +221,7 @@ fn each_bug_gets_a_callout_and_fits_the_stage() {
 #[test]
 fn showcases_and_extreme_clusters_fit_the_stage() {
     for entry in [&raft_election::ENTRY, &raft_log::ENTRY] {
-        let mut session = showcase(entry);
+        let mut session = still(entry);
         session.seek(0);
         testkit::scene::check(&mut session, entry.info.showcase.until_us);
     }

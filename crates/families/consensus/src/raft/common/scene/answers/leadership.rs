@@ -3,6 +3,7 @@
 use lab::clients::reach::passes;
 use lab::prelude::*;
 
+use super::super::callouts::{ELECTED, OLD_LEADER, SLOW_HEARTBEATS, fill};
 use super::super::membership::REMOVE_FROM_CLUSTER;
 use super::super::{is_active, reach_count, reaches, reaches_quorum, running_servers, server};
 use super::history::Disruption;
@@ -22,10 +23,7 @@ impl Cluster<'_> {
             findings.push(finding.in_twin(format!("{name} would {still}{verb}")));
         }
 
-        if let Some(explanation) = self.standstill() {
-            // Each further fault changes the words, and so gets its own answer.
-            let words = explanation.text.clone();
-            let finding = Finding::new("standstill", Rank::Service, explanation).keyed_by_text(&words);
+        if let Some(finding) = self.standstill() {
             return findings.push(finding.in_past("For a while, no leader could work."));
         }
 
@@ -39,20 +37,25 @@ impl Cluster<'_> {
     }
 
     /// Explains a state in which no leader can last until the user repairs something.
-    pub(super) fn standstill(&self) -> Option<Explanation> {
+    pub(super) fn standstill(&self) -> Option<Finding> {
+        let standstill = |tag, explanation| Finding::new("standstill", Rank::Service, explanation).keyed_by_text(tag);
         if let Some((node, own)) = self.closest_without_majority() {
-            return Some(if own.is_leader() {
+            let explanation = if own.is_leader() {
                 self.shortage(format!("{} still leads, but cannot commit.", self.name(node)), node, own).at(node)
             } else {
                 self.shortage("No leader can be elected.".to_owned(), node, own)
-            });
+            };
+            // Each further fault changes the key, and so gets its own answer.
+            let obstacles = own.members().iter().map(|&peer| self.obstacle(node, peer).map_or(0, |it| it as u64 + 1));
+            return Some(obstacles.fold(standstill("shortage", explanation).keyed(node.0.into()), Finding::keyed));
         }
         if self.leader.is_none() && !self.members.all().iter().any(|&member| is_active(self.world, member)) {
-            return Some(Explanation::new("No member is working.", format!("A leader needs {}.", self.quorum_text())));
+            let text = format!("A leader needs {}.", self.quorum_text());
+            return Some(standstill("no-member", Explanation::new("No member is working.", text)));
         }
 
         if let Some(explanation) = self.lost_logs() {
-            return Some(explanation);
+            return Some(standstill("lost-logs", explanation));
         }
 
         let config = self.world.config();
@@ -67,7 +70,9 @@ impl Cluster<'_> {
             if working < members.len() {
                 text += &format!(" {working} of {} members are working.", members.len());
             }
-            Explanation::new("Heartbeats are too far apart.", text)
+            let finding = standstill(SLOW_HEARTBEATS.id, Explanation::new(SLOW_HEARTBEATS.title, text));
+            let (low_us, high_us) = config.election_timeout_us;
+            finding.keyed(config.heartbeat_us).keyed(low_us).keyed(high_us).keyed((members.len() - working) as u64)
         })
     }
 
@@ -163,17 +168,17 @@ impl Cluster<'_> {
 
         for (node, old) in servers().filter(|(node, old)| old.is_leader() && !reaches_quorum(world, *node)) {
             let count = reach_count(world, node, old) as u64;
-            findings.push(role_finding("old-leader", node, self.old_leader(node, old)).keyed(count));
+            findings.push(role_finding(OLD_LEADER.id, node, self.old_leader(node, old)).keyed(count));
         }
         findings.push(self.leader_finding(leader, own));
         findings.extend(self.latency_finding(leader));
 
         if let Some(mut explanation) = self.missing_members() {
-            let words = explanation.title.clone();
             // A joint configuration ends by itself.
             let opening = if self.members.is_joint() { "For now" } else { "Until the leader removes a member" };
             explanation.text = format!("{opening}, a commit needs {}.", self.quorum_text());
-            findings.push(role_finding("missing-members", leader, explanation).keyed_by_text(&words));
+            let finding = role_finding("missing-members", leader, explanation);
+            findings.push(self.scene.missing_members(world).fold(finding, Finding::about));
         }
 
         // An old leader that rejoins says more than the followers that come with it.
@@ -247,14 +252,14 @@ impl Cluster<'_> {
         };
 
         let text = format!("Term {} has elected another. {outlook}", self.scene.leader_term);
-        Explanation::new(format!("{name} still thinks it is the leader."), text)
+        Explanation::new(fill(OLD_LEADER.title, name, 0), text)
     }
 
     fn leader_finding(&self, leader: NodeId, own: &Server) -> Finding {
         let history = &self.scene.history;
         let name = self.name(leader);
         let explanation = if history.elected_us > history.command_us {
-            let title = format!("{name} won the election for term {}.", own.current_term);
+            let title = fill(ELECTED.title, name, own.current_term);
             Explanation::new(title, format!("Winning takes the votes of {}.", self.quorum_text()))
         } else {
             let reached = reach_count(self.world, leader, own);

@@ -151,7 +151,7 @@ impl Cluster<'_> {
         let newest = newest.and_then(|leader| Some((leader, server(self.world, leader)?)));
         match (newest.or_else(|| self.closest_without_majority()), self.standstill()) {
             (Some((node, own)), _) => self.shortage(title, node, own),
-            (None, Some(standstill)) => Explanation::new(title, standstill.title),
+            (None, Some(standstill)) => Explanation::new(title, standstill.explanation.title),
             (None, None) => Explanation::new(title, "An election has to come first."),
         }
     }

@@ -14,7 +14,7 @@ const LISTED_MAX: usize = 3;
 
 /// The reason that a member does not answer.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Obstacle {
+pub(super) enum Obstacle {
     /// Its machine was removed or never added, but the configuration still names it.
     Missing,
     Down,
@@ -98,7 +98,7 @@ impl<'a> Cluster<'a> {
         explanation.offer(label, with(obstacle).into_iter().map(repair).collect())
     }
 
-    fn obstacle(&self, node: NodeId, peer: NodeId) -> Option<Obstacle> {
+    pub(super) fn obstacle(&self, node: NodeId, peer: NodeId) -> Option<Obstacle> {
         let world = self.world;
         if reaches(world, node, peer) {
             return None;
