@@ -72,7 +72,6 @@ impl SceneModel<ShopLab> for ShopScene {
                 "Too few sites to agree",
             )),
             shelves: if self.is_last_seat { Vec::new() } else { seats::shelves(&self.customers, world, oracle) },
-            callout: callout::explain(&self.customers, world),
             headlines: self.customers.headlines(world, oracle),
             controls: if self.is_last_seat {
                 vec![Control::switch("store", "In a partition, stay")]
@@ -82,6 +81,10 @@ impl SceneModel<ShopLab> for ShopScene {
             key_moment: self.customers.is_key_moment(world.time_us()),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, ShopLab>) -> Option<Finding> {
+        callout::explain(&self.customers, world)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

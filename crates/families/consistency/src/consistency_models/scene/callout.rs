@@ -8,19 +8,19 @@ use super::{ChatScene, cards, name};
 use crate::consistency_models::lab::PACE;
 
 /// Explains the most important thing on the stage.
-pub(super) fn explain(scene: &ChatScene, world: &World<Node>) -> Option<Callout> {
-    let any_node = |explain: &dyn Fn(NodeId) -> Option<Callout>| world.node_ids().find_map(explain);
+pub(super) fn explain(scene: &ChatScene, world: &World<Node>) -> Option<Finding> {
+    let any_node = |explain: &dyn Fn(NodeId) -> Option<Finding>| world.node_ids().find_map(explain);
     any_node(&|node| missing_question(scene, node, world))
         .or_else(|| stale_read(scene, world))
         .or_else(|| any_node(&|node| held_back(scene, node, world)))
         .or_else(|| any_node(&|node| waiting(node, world)))
 }
 
-fn about(node: NodeId, event: &str, text: String) -> Callout {
-    Callout::new(Target::Node(node.index()), format!("{} {event}.", name(node)), text)
+fn about(node: NodeId, id: &'static str, event: &str, text: String) -> Finding {
+    Finding::at(node, id, format!("{} {event}.", name(node)), text).about(node)
 }
 
-fn missing_question(scene: &ChatScene, client: NodeId, world: &World<Node>) -> Option<Callout> {
+fn missing_question(scene: &ChatScene, client: NodeId, world: &World<Node>) -> Option<Finding> {
     let (window, config) = (scene.window(client), world.config());
     if !lacks_question(&window.messages) {
         return None;
@@ -31,28 +31,28 @@ fn missing_question(scene: &ChatScene, client: NodeId, world: &World<Node>) -> O
         _ => "",
     };
     let text = format!("{} got the answer first.{cause}", name(window.source?));
-    Some(about(client, "sees an answer, but no question", text))
+    Some(about(client, "answer-first", "sees an answer, but no question", text))
 }
 
-fn stale_read(scene: &ChatScene, world: &World<Node>) -> Option<Callout> {
+fn stale_read(scene: &ChatScene, world: &World<Node>) -> Option<Finding> {
     let read = scene.stale_read.filter(|read| world.time_us() < read.at_us + PACE.callout_us)?;
-    let (event, effect) = if read.vanished {
-        ("saw a message vanish", "A read returned less than this window had shown.")
+    let (id, event, effect) = if read.vanished {
+        ("message-vanished", "saw a message vanish", "A read returned less than this window had shown.")
     } else {
-        ("got a stale read", "A client had already seen newer data: not linearizable.")
+        ("stale-read", "got a stale read", "A client had already seen newer data: not linearizable.")
     };
-    Some(about(read.client, event, format!("{} was behind. {effect}", name(read.replica))))
+    Some(about(read.client, id, event, format!("{} was behind. {effect}", name(read.replica))))
 }
 
-fn held_back(scene: &ChatScene, replica: NodeId, world: &World<Node>) -> Option<Callout> {
+fn held_back(scene: &ChatScene, replica: NodeId, world: &World<Node>) -> Option<Finding> {
     let text = format!(
         "“{}” stays hidden until the writes that it depends on arrive.",
         sentence(scene.held_key(replica, world)?)
     );
-    Some(about(replica, "holds a message back", text))
+    Some(about(replica, "held-back", "holds a message back", text))
 }
 
-fn waiting(client: NodeId, world: &World<Node>) -> Option<Callout> {
+fn waiting(client: NodeId, world: &World<Node>) -> Option<Finding> {
     let config = world.config();
     let text = match (config.store, cards::overdue(client, world)?) {
         (Store::Strong, _) if !config.bugs.one_by_one_is_strong => {
@@ -63,5 +63,5 @@ fn waiting(client: NodeId, world: &World<Node>) -> Option<Callout> {
         }
         _ => "The request has timed out. The client retries until it gets a response.",
     };
-    Some(about(client, "has to wait", text.into()))
+    Some(about(client, "waiting", "has to wait", text.into()))
 }

@@ -117,7 +117,6 @@ impl SceneModel<TalkLab> for ChatScene {
         let mut scene = Scene {
             flow: Flow::Down,
             wires: vec![Wire::new(0, 1), Wire::new(1, 2), Wire::new(0, 2)],
-            callout: callout::explain(self, world),
             headlines: vec![self.order_headline(now_us), Self::wait_headline(now_us, ledger)],
             controls: CONTROLS.into(),
             key_moment: now_us < self.key_moment_until_us,
@@ -132,6 +131,10 @@ impl SceneModel<TalkLab> for ChatScene {
             }
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, TalkLab>) -> Option<Finding> {
+        callout::explain(self, world)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -31,29 +31,36 @@ impl Problem {
         matches!(self, Self::TextsDiffer(_) | Self::WrongCount { .. } | Self::NotRemoved(_))
     }
 
-    pub fn callout(&self, node: NodeId) -> Callout {
+    pub fn finding(&self, node: NodeId) -> Finding {
         let name = person(node);
-        let (title, text) = match self {
+        let (id, title, text) = match self {
             Self::HeldBack => (
+                "held-back",
                 "An edit is held back.",
                 format!("Causal delivery: {name} first needs an edit that its author had seen."),
             ),
             Self::AppliedEarly => (
+                "applied-early",
                 "An edit was applied too early.",
                 format!("{name} lacks an edit before it, so letters may be misplaced."),
             ),
             Self::TextsDiffer(peer) => (
+                "texts-differ",
                 "Same edits, different texts.",
                 format!("{name} and {} applied them in different orders. Gossip cannot repair that.", person(*peer)),
             ),
-            Self::WrongCount { count, sum } => {
-                ("The counter lost an update.", format!("The additions total {sum}, but last write wins left {count}."))
-            }
+            Self::WrongCount { count, sum } => (
+                "wrong-count",
+                "The counter lost an update.",
+                format!("The additions total {sum}, but last write wins left {count}."),
+            ),
             Self::NotRemoved(item) => (
+                "not-removed",
                 "A removed item is in the set.",
                 format!("“{}” was removed, but merging by union can only add.", clipped(item, QUOTE_CHARS)),
             ),
             Self::LostWrite { author, value } => (
+                "write-dropped",
                 "Last write wins dropped a write.",
                 format!(
                     "{}’s “{}” lost to a concurrent write, with no error.",
@@ -62,12 +69,12 @@ impl Problem {
                 ),
             ),
         };
-        Callout::new(Target::Node(node.index()), title, text)
+        Finding::at(node, id, title, text)
     }
 }
 
 /// Explains why replicas differ across a cut, or how they converged after a merge at `merged_at`.
-pub(super) fn progress(world: &World<Replica>, merged_at: Option<NodeId>) -> Option<Callout> {
+pub(super) fn progress(world: &World<Replica>, merged_at: Option<NodeId>) -> Option<Finding> {
     let of = world.config().shown;
     let running = || world.node_ids().filter_map(|node| Some((node, world.node(node)?)));
     let mut has_converged = true;
@@ -80,7 +87,7 @@ pub(super) fn progress(world: &World<Replica>, merged_at: Option<NodeId>) -> Opt
                     person(node),
                     person(peer)
                 );
-                return Some(Callout::new(Target::Node(node.index()), "The replicas have diverged.", text));
+                return Some(Finding::at(node, "diverged", "The replicas have diverged.", text));
             }
         }
     }
@@ -95,7 +102,10 @@ pub(super) fn progress(world: &World<Replica>, merged_at: Option<NodeId>) -> Opt
         }
         _ => return None,
     };
-    let title =
-        if has_converged { "The replicas converged without a conflict." } else { "Concurrent updates are merging." };
-    Some(Callout::new(Target::Node(node.index()), title, text))
+    let (id, title) = if has_converged {
+        ("converged", "The replicas converged without a conflict.")
+    } else {
+        ("merging", "Concurrent updates are merging.")
+    };
+    Some(Finding::at(node, id, title, text))
 }

@@ -269,14 +269,14 @@ impl SceneModel<CrdtLab> for CrdtScene {
             for peer in world.node_ids().filter(|&peer| peer > node) {
                 scene.wires.push(Wire::new(node.index(), peer.index()));
             }
-            if scene.callout.is_none() && world.is_up(node) {
-                scene.callout = problem.map(|problem| problem.callout(node));
-            }
         }
-        if scene.callout.is_none() {
-            scene.callout = callout::progress(world, self.merged_at);
-        }
+
         scene
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, CrdtLab>) -> Option<Finding> {
+        let problem = |node| Some(cells::contents(node, world.node(node)?, world, oracle).problem?.finding(node));
+        world.node_ids().find_map(problem).or_else(|| callout::progress(world, self.merged_at))
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -6,14 +6,13 @@ use session::Session;
 use sim::NodeId;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_to_callout,
+    still, values,
 };
 
 use crate::crdt::lab::CrdtLab;
 use crate::crdt::words::author_hue;
 use crate::crdt::{ENTRY, Op};
-
-const CONVERGED: &str = "The replicas converged without a conflict.";
 
 fn idle(settings: &str) -> Scenario<CrdtLab> {
     Scenario::opening(&ENTRY).set(settings)
@@ -96,7 +95,7 @@ fn a_run_with_generated_edits_opens_with_a_word_on_its_way() {
 fn the_merged_text_keeps_the_colors_of_its_authors() {
     let session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), CONVERGED);
+    assert_eq!(callout_id(&session), "converged");
     for node in 0..3 {
         assert_eq!(cells(&session, node), ["eggs", "milk", "tea"]);
         let hues: Vec<_> = scene(&session).shelves[node].cells.iter().map(|cell| cell.hue).collect();
@@ -108,14 +107,14 @@ fn the_merged_text_keeps_the_colors_of_its_authors() {
 fn texts_diverge_across_a_partition_and_playback_slows_for_the_merge() {
     let mut session = partitioned("", Op::Insert(0, "milk ".into()), Op::Insert(0, "eggs ".into())).session_at_ms(570);
     save(&session, "diverged");
-    assert_eq!(callout_title(&session), "The replicas have diverged.");
+    assert_eq!(callout_id(&session), "diverged");
     assert_eq!([cells(&session, 0), cells(&session, 1)], [["milk"], ["eggs"]]);
     assert_eq!(headline_values(&session), ["2", "0"]);
     assert!((100..200).any(|tick| {
         session.seek(tick * 10_000);
         scene(&session).key_moment
     }));
-    assert!(step_until(&mut session, 2_500_000, |it| callout_title(it) == CONVERGED));
+    step_to_callout(&mut session, "converged", 2_500_000);
     assert!(!scene(&session).key_moment);
 }
 
@@ -142,7 +141,7 @@ fn a_register_shows_its_lost_sibling_until_the_next_write() {
         .at_ms(2_100, cmd::request("n3", Op::Write("pink".into())))
         .session_at_ms(2_000);
     save(&session, "register");
-    assert_eq!(callout_title(&session), "Last write wins dropped a write.");
+    assert_eq!(callout_id(&session), "write-dropped");
     assert_eq!(cells(&session, 0), ["blue", "red"]);
     assert_eq!(scene(&session).shelves[0].cells[1].state, CellState::Lost);
     assert_eq!(headline_values(&session), ["0", "1"]);
@@ -169,21 +168,21 @@ fn an_edit_that_overtakes_its_dependency_is_held_back() {
         .at_ms(0, cmd::request("n1", Op::Insert(0, "tea ".into())))
         .at_ms(25, cmd::request("n2", Op::Insert(4, "milk ".into())))
         .session_at_ms(47);
-    assert_eq!(callout_title(&session), "An edit is held back.");
+    assert_eq!(callout_id(&session), "held-back");
     assert!(cells(&session, 2).is_empty());
 }
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, title) in [
-        ("counter-by-last-write", "The counter lost an update."),
-        ("set-without-tags", "A removed item is in the set."),
-        ("rga-without-causality", "Same edits, different texts."),
+    for (variant, id) in [
+        ("counter-by-last-write", "wrong-count"),
+        ("set-without-tags", "not-removed"),
+        ("rga-without-causality", "texts-differ"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         session.seek(end_us);
         save(&session, variant);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
         assert!(scene(&session).cards.iter().any(|card| card.rows[0].mark == Mark::Wrong));
         check(&mut session, 2_000_000);
     }

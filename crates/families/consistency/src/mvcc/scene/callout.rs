@@ -11,11 +11,11 @@ use crate::mvcc::lab::PACE;
 
 const AT_DATABASE: Target = Target::Node(DATABASE.index());
 
-pub fn explain(history: &History, world: &World<Node>) -> Option<Callout> {
+pub fn explain(history: &History, world: &World<Node>) -> Option<Finding> {
     let Some(database) = database(world) else {
         let text = "Open transactions and their locks are gone. Commits that reached the disk survive.";
         // At time 0 it has not booted yet.
-        return (world.time_us() > 0).then(|| Callout::new(AT_DATABASE, "The database is down.", text));
+        return (world.time_us() > 0).then(|| Finding::at(AT_DATABASE, "database-down", "The database is down.", text));
     };
     let is_current = |incident: &Incident| match incident.kind {
         IncidentKind::NobodyOnCall => history.on_call() == 0,
@@ -36,18 +36,18 @@ pub fn is_key_moment(history: &History, world: &World<Node>) -> bool {
     })
 }
 
-fn lock_wait(database: &Database) -> Option<Callout> {
+fn lock_wait(database: &Database) -> Option<Finding> {
     let locks = &database.locks;
     if locks.waiters().iter().any(|waiter| locks.would_deadlock(waiter.request.tx, waiter.row)) {
         let text = "Each transaction waits for a row that another has locked. Only a timeout will end it.";
-        return Some(Callout::new(AT_DATABASE, "Deadlock, and nothing detects it.", text));
+        return Some(Finding::at(AT_DATABASE, "deadlock", "Deadlock, and nothing detects it.", text));
     }
     let waiter = locks.waiters().first()?;
     let holder = database.open.get(&locks.holder(waiter.row)?)?.client;
     let title = format!("{} waits for a row lock.", display_name(waiter.request.client));
     let (holder, row) = (display_name(holder), row_name(waiter.row));
     let text = format!("{holder}’s transaction has locked the row “{row}”, and keeps the lock until it ends.");
-    Some(Callout::new(Target::Node(waiter.request.client.index()), title, text))
+    Some(Finding::at(waiter.request.client, "lock-wait", title, text).about(waiter.request.client))
 }
 
 /// A row's current version, or the database if the row is not shown.
@@ -56,7 +56,7 @@ fn at_row(history: &History, row: Row) -> Target {
 }
 
 /// Explains the moments at which every doctor on call has a leave that is written but not committed.
-fn disjoint_writes(history: &History, database: &Database) -> Option<Callout> {
+fn disjoint_writes(history: &History, database: &Database) -> Option<Finding> {
     let leaver = |row| {
         let mut isolated = database.open.iter().filter(|(_, open)| open.isolation > Isolation::ReadUncommitted);
         isolated.find(|(_, open)| open.writes.len() == 1 && open.writes.get(&row) == Some(&0))
@@ -69,67 +69,84 @@ fn disjoint_writes(history: &History, database: &Database) -> Option<Callout> {
         [] => None,
         [last] => {
             let text = "If this transaction commits, nobody is on call.";
-            Some(Callout::new(at_row(history, last), "The last doctor is trying to leave.", text))
+            Some(Finding::at(at_row(history, last), "last-leaving", "The last doctor is trying to leave.", text))
         }
         _ => {
             let text = "They wrote different rows, and neither sees the other’s uncommitted write.";
-            Some(Callout::new(AT_DATABASE, "Both doctors are trying to leave.", text))
+            Some(Finding::at(AT_DATABASE, "both-leaving", "Both doctors are trying to leave.", text))
         }
     }
 }
 
-fn describe(Incident { kind, client, .. }: Incident, history: &History) -> Callout {
+fn describe(Incident { kind, client, .. }: Incident, history: &History) -> Finding {
     let name = display_name(client);
-    let (title, text): (String, String) = match kind {
+    let (id, title, text) = match kind {
         IncidentKind::NobodyOnCall => {
             let text = "One had to stay. Each saw the other on call and wrote a different row, so both committed.";
             let last = std::cmp::max_by_key(ALICE, BOB, |&row| history.current(row).at);
-            return Callout::new(at_row(history, last), "Write skew: nobody is on call.", text);
+            return Finding::at(at_row(history, last), "nobody-on-call", "Write skew: nobody is on call.", text);
         }
         IncidentKind::WriteSkew => (
-            "Write skew.".into(),
+            "write-skew",
+            "Write skew.",
             "Two transactions each read a row that the other changed, and both committed.".into(),
         ),
-        IncidentKind::LostUpdate => {
-            ("Lost update.".into(), format!("{name} wrote a value based on an old read, and overwrote a newer commit."))
-        }
+        IncidentKind::LostUpdate => (
+            "lost-update",
+            "Lost update.",
+            format!("{name} wrote a value based on an old read, and overwrote a newer commit."),
+        ),
         IncidentKind::StaleLockedRead => (
-            "FOR UPDATE returned a stale row.".into(),
+            "stale-locked-read",
+            "FOR UPDATE returned a stale row.",
             format!("{name} got the lock, but read the old version and committed anyway."),
         ),
-        IncidentKind::DirtyRead => ("Dirty read.".into(), format!("{name} read a write that was not committed yet.")),
-        IncidentKind::NonrepeatableRead => {
-            ("Non-repeatable read.".into(), format!("{name} read a row twice in one transaction, and got two values."))
+        IncidentKind::DirtyRead => {
+            ("dirty-read", "Dirty read.", format!("{name} read a write that was not committed yet."))
         }
-        IncidentKind::Phantom => {
-            ("Phantom read.".into(), format!("{name} counted twice in one transaction, and different rows matched."))
-        }
-        IncidentKind::LockedRowChanged(row) => (
-            format!("{name} got the lock, but the row changed."),
-            format!("The snapshot had an old version of {}, so the transaction was aborted.", row_name(row)),
+        IncidentKind::NonrepeatableRead => (
+            "non-repeatable-read",
+            "Non-repeatable read.",
+            format!("{name} read a row twice in one transaction, and got two values."),
         ),
-        IncidentKind::Abort(reason) => describe_abort(name, reason),
+        IncidentKind::Phantom => (
+            "phantom-read",
+            "Phantom read.",
+            format!("{name} counted twice in one transaction, and different rows matched."),
+        ),
+        IncidentKind::LockedRowChanged(row) => {
+            let title = format!("{name} got the lock, but the row changed.");
+            let text = format!("The snapshot had an old version of {}, so the transaction was aborted.", row_name(row));
+            return Finding::at(client, "locked-row-changed", title, text).about(client);
+        }
+        IncidentKind::Abort(reason) => return describe_abort(client, reason),
     };
-    Callout::new(Target::Node(client.index()), title, text)
+    Finding::at(client, id, title, text)
 }
 
-fn describe_abort(name: &str, reason: AbortReason) -> (String, String) {
-    let (cause, text) = match reason {
+fn describe_abort(client: NodeId, reason: AbortReason) -> Finding {
+    let (id, cause, text) = match reason {
         AbortReason::Overwritten(row) => (
+            "write-conflict",
             "write conflict",
             format!("Another transaction changed {} first, and the first committer wins.", row_name(row)),
         ),
         AbortReason::Dangerous(other) => (
+            "serialization-failure",
             "serialization failure",
             format!("T{other} changed a row that this transaction had read. A retry will see it."),
         ),
-        AbortReason::Deadlock(row) => {
-            ("deadlock", format!("Waiting for {} would have closed a cycle. The abort freed its locks.", row_name(row)))
+        AbortReason::Deadlock(row) => (
+            "deadlock-victim",
+            "deadlock",
+            format!("Waiting for {} would have closed a cycle. The abort freed its locks.", row_name(row)),
+        ),
+        AbortReason::TooLong => {
+            ("ran-too-long", "ran too long", "The transaction’s writes were discarded and its locks freed.".into())
         }
-        AbortReason::TooLong => ("ran too long", "The transaction’s writes were discarded and its locks freed.".into()),
         AbortReason::Asked | AbortReason::Gone => {
-            ("abandoned", "The client gave up its transaction, so its writes were discarded.".into())
+            ("abandoned", "abandoned", "The client gave up its transaction, so its writes were discarded.".into())
         }
     };
-    (format!("{name} was aborted: {cause}."), text)
+    Finding::at(client, id, format!("{} was aborted: {cause}.", display_name(client)), text).about(client)
 }

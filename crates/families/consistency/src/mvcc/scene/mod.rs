@@ -39,7 +39,6 @@ impl SceneModel<MvccLab> for MvccScene {
         let mut scene = Scene {
             cards: vec![cards::database_card(world)],
             board: vec![table::versions(history, world).button(self.button(world))],
-            callout: callout::explain(history, world),
             headlines: vec![self.rule_headline(world), self.cost_headline(world)],
             controls: CONTROLS.into(),
             key_moment: callout::is_key_moment(history, world),
@@ -50,6 +49,10 @@ impl SceneModel<MvccLab> for MvccScene {
             scene.wires.push(Wire::new(client.index(), DATABASE.index()));
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, MvccLab>) -> Option<Finding> {
+        callout::explain(&self.0, world)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -2,7 +2,8 @@
 
 use session::Session;
 use testkit::scene::{
-    bug_run, callout_title, card, check, headline_values, message_labels, save, scene, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_to_callout,
+    still, values,
 };
 use view::scene::CellState;
 
@@ -33,7 +34,7 @@ fn a_healthy_shop_asks_before_it_sells() {
     save(&session, "opening");
     assert_eq!(message_labels(&session), ["seat 4 free?"; 2]);
     assert_eq!(headline_values(&session), ["0", "0"]);
-    assert_eq!(callout_title(&session), "");
+    assert_eq!(callout_id(&session), "");
 }
 
 #[test]
@@ -99,15 +100,15 @@ fn a_missed_moment_stalls_the_hints() {
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, title) in [
-        ("refuses-on-majority-side", "turned a customer away."),
-        ("counter-called-vector-clock", "has lost count."),
-        ("local-reads", "served a stale read."),
+    for (variant, id) in [
+        ("refuses-on-majority-side", "turned-away"),
+        ("counter-called-vector-clock", "lost-count"),
+        ("local-reads", "stale-read"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         save(&session, variant);
-        assert!(callout_title(&session).ends_with(title), "{variant}: {}", callout_title(&session));
+        assert_eq!(callout_id(&session), id, "{variant}");
     }
 }
 
@@ -115,8 +116,7 @@ fn each_bug_is_explained() {
 fn the_story_fits_every_window() {
     let story = cut_off().at_ms(3_000, cmd::set(Config::STORE, Store::Ap)).at_ms(5_000, cmd::heal_all());
     let mut healed = story.session_at_ms(5_000);
-    assert!(testkit::scene::step_until(&mut healed, 5_400_000, |it| callout_title(it)
-        == "The merge revealed double sales."));
+    step_to_callout(&mut healed, "apologies", 5_400_000);
     save(&healed, "healed");
     assert_eq!(red_seats(&healed, 0), ["5", "6", "7"]);
     check(&mut story.at_ms(5_500, cmd::crash("n2")).at_ms(6_000, cmd::add_node("n4")).session_at_ms(0), 7_000_000);

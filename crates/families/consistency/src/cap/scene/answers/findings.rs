@@ -106,9 +106,8 @@ impl Situation<'_> {
         };
 
         let title = format!("{} is {fault}, and serves no customers.", self.names.of(site));
-        Some(
-            Finding::new("site-stopped", Rank::Service, Explanation::new(title, text)).about(site).keyed_by_text(fault),
-        )
+        let finding = Finding::new("site-stopped", Rank::Service, Explanation::new(title, text)).about(site);
+        Some(finding.keyed(self.world.presence(site) as u64).keyed(self.world.is_up(site).into()))
     }
 
     fn blocked_site(&self, site: NodeId) -> Option<Finding> {

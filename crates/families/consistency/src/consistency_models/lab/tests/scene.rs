@@ -2,7 +2,9 @@
 
 use lab::prelude::Mark;
 use session::Session;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, step_until, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, check, headline_values, save, scene, step_to_callout, still, values,
+};
 
 use super::super::{INFO, SLOW_LINK_MS};
 use super::*;
@@ -102,23 +104,23 @@ fn the_causal_store_takes_answers_on_both_sides_of_a_partition() {
     save(&session, "causal-partition");
     assert_window(&session, "c2", ["Lunch today?", "Yes, at noon!", ""]);
     assert_window(&session, "c3", ["Lunch today?", "", "Count me in."]);
-    assert_eq!(callout_title(&session), "");
+    assert_eq!(callout_id(&session), "");
 }
 
 #[test]
 fn without_sticky_sessions_a_message_can_vanish() {
     let mut session = slow_link("sticky=off thread-every-ms=1200").session_at_ms(0);
-    assert!(step_until(&mut session, 8_000_000, |session| callout_title(session).ends_with("saw a message vanish.")));
+    step_to_callout(&mut session, "message-vanished", 8_000_000);
     save(&session, "vanish");
 }
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, event) in [("reply-before-comment", OUT_OF_ORDER), ("one-by-one-is-strong", "got a stale read.")] {
+    for (variant, event) in [("reply-before-comment", "answer-first"), ("one-by-one-is-strong", "stale-read")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         save(&session, variant);
-        assert!(callout_title(&session).ends_with(event), "{variant}: {}", callout_title(&session));
+        assert_eq!(callout_id(&session), event, "{variant}");
     }
 }
 

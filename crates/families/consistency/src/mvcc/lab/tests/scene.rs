@@ -3,7 +3,8 @@
 use lab::prelude::{CellState, Content, Mark};
 use session::{BoardEffect, Session};
 use testkit::scene::{
-    bug_run, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_to_callout,
+    step_until, still, values,
 };
 
 use super::*;
@@ -17,10 +18,9 @@ fn leave(settings: &str) -> Session {
 }
 
 #[track_caller]
-fn play_to(session: &mut Session, title: &str) {
+fn play_to(session: &mut Session, id: &str) {
     let limit_us = session.time_us() + 4_000_000;
-    assert!(step_until(session, limit_us, |it| callout_title(it).contains(title)), "no callout says: {title}");
-    let callout = scene(session).callout.unwrap();
+    let callout = step_to_callout(session, id, limit_us).callout.unwrap();
     assert!(callout.title.chars().count() <= 45 && callout.text.chars().count() <= 90, "{callout:?}");
 }
 
@@ -41,7 +41,7 @@ fn table(session: &Session) -> Vec<String> {
 fn the_showcase_ends_with_two_stale_snapshots_and_nobody_on_call() {
     let session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "Write skew: nobody is on call.");
+    assert_eq!(callout_id(&session), "nobody-on-call");
     assert_eq!(table(&session), ["alice|(on call)|off|", "bob|(on call)|off|"]);
     let (alice, bob) = (card(&session, "c1"), card(&session, "c2"));
     assert_eq!(values(&alice), ["bob: on call", "alice: off"]);
@@ -56,25 +56,27 @@ fn the_write_skew_comes_within_ten_seconds() {
     let mut session = leave("isolation=snapshot");
     session.seek(58_000);
     assert_eq!(message_labels(&session), ["2 on call", "2 on call"]);
-    play_to(&mut session, "Both doctors are trying to leave.");
+    play_to(&mut session, "both-leaving");
     assert_eq!(table(&session), ["alice||on call|off", "bob||on call|off"]);
     session.seek(90_000);
     save(&session, "pending");
-    play_to(&mut session, "Write skew");
+    play_to(&mut session, "nobody-on-call");
     assert!(scene(&session).key_moment && session.time_us() < 120_000);
 }
 
 #[test]
 fn for_update_shows_the_locks_the_wait_and_the_abort() {
     let mut session = leave("isolation=snapshot for-update=on latency-ms=10");
-    play_to(&mut session, "Bob waits for a row lock.");
+    play_to(&mut session, "lock-wait");
+    assert_eq!(callout_title(&session), "Bob waits for a row lock.");
     session.seek(67_000);
     save(&session, "waiting");
     assert_eq!(table(&session), ["alice||on call||locked: T1", "bob||on call||locked: T1"]);
     assert_eq!(card(&session, "c1").token.unwrap().label, "2 rows");
     assert_eq!(card(&session, "c2").status.unwrap().text, "Waiting for alice");
     assert_eq!(headline_values(&session), ["2", "1"]);
-    play_to(&mut session, "Bob got the lock, but the row changed.");
+    play_to(&mut session, "locked-row-changed");
+    assert_eq!(callout_title(&session), "Bob got the lock, but the row changed.");
     session.seek(97_000);
     save(&session, "aborted");
     assert_eq!((card(&session, "c1").token, headline_values(&session)), (None, vec!["1".to_owned(); 2]));
@@ -92,18 +94,18 @@ fn an_old_version_stays_while_a_snapshot_sees_it() {
 
 #[test]
 fn each_anomaly_and_abort_is_named() {
-    for (settings, title) in [
-        ("isolation=read-uncommitted workload=counter", "Dirty read."),
-        ("isolation=read-committed workload=counter", "Lost update."),
-        ("isolation=read-committed workload=counter", "Non-repeatable read."),
-        ("isolation=read-committed workload=orders", "Phantom read."),
-        ("workload=counter", "was aborted: write conflict"),
-        ("workload=doctors", "was aborted: serialization failure"),
-        ("workload=transfers for-update=on", "was aborted: deadlock"),
+    for (settings, id) in [
+        ("isolation=read-uncommitted workload=counter", "dirty-read"),
+        ("isolation=read-committed workload=counter", "lost-update"),
+        ("isolation=read-committed workload=counter", "non-repeatable-read"),
+        ("isolation=read-committed workload=orders", "phantom-read"),
+        ("workload=counter", "write-conflict"),
+        ("workload=doctors", "serialization-failure"),
+        ("workload=transfers for-update=on", "deadlock-victim"),
     ] {
         let mut session = mvcc().set(settings).session_at_ms(0);
-        play_to(&mut session, title);
-        if title == "Lost update." {
+        play_to(&mut session, id);
+        if id == "lost-update" {
             save(&session, "lost-update");
         }
     }
@@ -112,7 +114,7 @@ fn each_anomaly_and_abort_is_named() {
 #[test]
 fn clients_that_wait_for_a_crashed_database_are_counted() {
     let session = mvcc().at_ms(320, cmd::crash("n1")).session_at_ms(1_500);
-    assert_eq!(callout_title(&session), "The database is down.");
+    assert_eq!(callout_id(&session), "database-down");
     assert_eq!(headline_values(&session), ["2", "3"]);
 }
 
@@ -170,15 +172,15 @@ fn the_hints_lead_from_write_skew_to_one_doctor_on_call() {
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, title) in [
-        ("no-conflict-check", "Lost update."),
-        ("no-lock-recheck", "FOR UPDATE returned a stale row."),
-        ("no-deadlock-detection", "Deadlock, and nothing detects it."),
+    for (variant, id) in [
+        ("no-conflict-check", "lost-update"),
+        ("no-lock-recheck", "stale-locked-read"),
+        ("no-deadlock-detection", "deadlock"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         save(&session, variant);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
     }
 }
 
