@@ -58,8 +58,7 @@ impl ChordScene {
         let ring = RingState::new(context);
         let mut findings = Vec::from_iter(self.request.as_ref().and_then(|request| request_finding(request, &ring)));
         if ring.members.is_empty() {
-            let explanation = Explanation::new("The ring is gone.", "A node can only join through a member.");
-            findings.push(Finding::new("no-ring", Rank::Service, explanation));
+            findings.push(no_ring());
             return findings;
         }
 
@@ -463,4 +462,9 @@ fn recovery(ring: &RingState<'_>) -> Option<Finding> {
     let text = format!("Node {id} has yet to find its successor, Node {}, by stabilizing.", ring.next_after(id));
     let explanation = ring.about(Explanation::new("The ring is not whole yet.", text), id);
     Some(Finding::new("ring-not-whole", rank, explanation).keyed(rank as u64))
+}
+
+pub(super) fn no_ring() -> Finding {
+    let explanation = Explanation::new("The ring is gone.", "A node can only join through a member.");
+    Finding::new("no-ring", Rank::Service, explanation)
 }

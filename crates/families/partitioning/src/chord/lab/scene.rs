@@ -3,7 +3,7 @@
 use lab::prelude::overlay::{Overlay, Peer, Route, Shortcut};
 use lab::prelude::*;
 
-use super::answers::{Arrival, Departure, Request, RequestState, cut_off_machines};
+use super::answers::{Arrival, Departure, Request, RequestState, cut_off_machines, no_ring};
 use super::ring_state::RingState;
 use super::{ChordLab, INFO, reasons, words};
 use crate::chord::identifiers::successor_in;
@@ -178,64 +178,68 @@ impl ChordScene {
         }
     }
 
-    fn event_callout(&self, LabContext { world, oracle, .. }: Context<'_>) -> Option<Callout> {
+    fn event_callout(&self, LabContext { world, oracle, .. }: Context<'_>) -> Option<Finding> {
         let (node, note) = self.latest.as_ref()?;
         if !self.latest_seen.is_within(PACE.callout_us, world.time_us()) {
             return None;
         }
         let id = self.space.id(*node)?;
-        let (subject, title, text) = match note {
+        let (subject, finding_id, title, text) = match note {
             Note::Found { lookup, owner } if oracle.is_right(lookup.key, *owner) => (
                 *owner,
+                "owner-found",
                 format!("Node {owner} owns key {}.", lookup.key),
                 format!("Node {}, the last one before the key, named its successor.", lookup.path.last()?),
             ),
             Note::Found { lookup, owner } => (
                 *owner,
+                "wrong-owner",
                 format!("Node {id} got a wrong answer for key {}.", lookup.key),
                 match oracle.skipped(lookup.key, *owner) {
                     Some(closer) => format!("It was told Node {owner}, but Node {closer} comes first."),
                     None => format!("It was told Node {owner}, which has left the ring."),
                 },
             ),
-            Note::LookupFailed(lookup) => {
-                (id, format!("The lookup of key {} failed.", lookup.key), "No answer came in time.".to_owned())
-            }
+            Note::LookupFailed(lookup) => (
+                id,
+                "lookup-failed",
+                format!("The lookup of key {} failed.", lookup.key),
+                "No answer came in time.".to_owned(),
+            ),
             _ if oracle.rings.len() > 1 => return None,
             Note::Joined { successor, .. } => (
                 id,
+                "joined",
                 format!("Node {id} joined before Node {successor}."),
                 "The others find out by stabilizing.".to_owned(),
             ),
             Note::NewSuccessor(next) => (
                 id,
+                "closer-successor",
                 format!("Node {id} found a closer successor."),
                 format!("Its old successor told it about Node {next}."),
             ),
             Note::SuccessorDropped { silent, next } => (
                 id,
+                "successor-dropped",
                 format!("Node {id} took Node {silent} for dead."),
                 if *next == id { "It knows no other node.".to_owned() } else { format!("It moved on to Node {next}.") },
             ),
             _ => return None,
         };
         let machine = world.node_ids().find(|&machine| self.space.id(machine) == Some(subject)).unwrap_or(*node);
-        Some(Callout::new(Target::Node(machine.index()), title, text))
+        Some(Finding::at(machine, finding_id, title, text))
     }
 
-    fn state_callout(&self, LabContext { world, oracle, .. }: Context<'_>) -> Option<Callout> {
+    fn state_callout(&self, LabContext { world, oracle, .. }: Context<'_>) -> Option<Finding> {
         if oracle.metrics.members == 0 {
-            let target = Target::Node(world.node_ids().next()?.index());
-            return Some(Callout::new(target, "The ring is gone.", "A node can only join through a member."));
+            return Some(no_ring().about(world.node_ids().next()?));
         }
         let smallest = oracle.rings.iter().min_by_key(|ring| ring.len())?;
         let machine = self.space.machine(smallest[0])?;
         (oracle.rings.len() > 1).then(|| {
-            Callout::new(
-                Target::Node(machine.index()),
-                format!("There are {} separate rings.", oracle.rings.len()),
-                "Each has its own owner for every key, and Chord has no step that merges them.",
-            )
+            let text = "Each has its own owner for every key, and Chord has no step that merges them.";
+            Finding::at(machine, "separate-rings", format!("There are {} separate rings.", oracle.rings.len()), text)
         })
     }
 }
@@ -286,11 +290,14 @@ impl SceneModel<ChordLab> for ChordScene {
             flow: Flow::Mesh,
             cards: context.world.node_ids().map(|id| self.card(id, context)).collect(),
             overlay: Some(self.overlay(context.world)),
-            callout: self.event_callout(context).or_else(|| self.state_callout(context)),
             headlines: vec![self.hops.mean_headline(in_tenths, "Mean hops, all nodes", context.window())],
             key_moment: self.route().is_some_and(|route| route.owner.is_none()),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        self.event_callout(context).or_else(|| self.state_callout(context))
     }
 
     fn changing_role(&self, node: NodeId, context: Context<'_>) -> Option<&'static str> {

@@ -144,7 +144,7 @@ fn the_caption_says_when_no_member_is_left_to_join() {
     let all =
         ["n1", "n2", "n3"].into_iter().flat_map(|node| [cmd::crash(node).at_ms(10), cmd::restart(node).at_ms(20)]);
     let session = ring().set("nodes=3").commands(all).session_at_ms(2_000);
-    assert_eq!(testkit::scene::callout_title(&session), "The ring is gone.");
+    assert_eq!(testkit::scene::callout_id(&session), "no-ring");
 }
 
 #[test]

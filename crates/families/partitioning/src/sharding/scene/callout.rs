@@ -7,21 +7,23 @@ use crate::sharding::lab::{PACE, ShardingLab};
 use crate::sharding::oracle::{StaleRead, Switch};
 use crate::sharding::words::{refusal_text, shard_name};
 use crate::sharding::{KeyPattern, Node, ROUTER, Step};
-use algorithms::shard_map::{Shard, ShardKey, Strategy};
+use algorithms::shard_map::{ShardKey, Strategy};
 
+/// Most callouts point at the router, which keeps them clear of the messages below the key space.
 pub(super) fn explain(
     scene: &ShardingScene,
-    router: &RouterState,
-    hot: Option<Shard>,
+
     LabContext { world, oracle, names, .. }: LabContext<'_, ShardingLab>,
-) -> Option<Callout> {
+) -> Option<Finding> {
     let is_news = |time_us: u64| world.time_us() < time_us + PACE.callout_us;
+    let router = &RouterState::of(world);
     let map = &router.plan.routing.map;
     if let Some(read) = oracle.stale_read.filter(|read| is_news(read.time_us)) {
         return Some(stale_read(read));
     }
     if let Some((refusal, _)) = scene.refusal.filter(|&(_, time_us)| is_news(time_us)) {
-        return Some(at_router("The operation was refused.", format!("Nothing changed: {}.", refusal_text(refusal))));
+        let text = format!("Nothing changed: {}.", refusal_text(refusal));
+        return Some(Finding::at(ROUTER, "refused", "The operation was refused.", text));
     }
     if !router.plan.moves.is_empty() && router.plan.step != Step::Delete {
         return Some(moving(router, world, names));
@@ -38,44 +40,34 @@ pub(super) fn explain(
         } else {
             "Any shard may hold some of the keys. This is scatter-gather."
         };
-        return Some(at_router(format!("The scan asked {} of {} shards.", scan.asked, scan.shards), text));
+        let title = format!("The scan asked {} of {} shards.", scan.asked, scan.shards);
+        return Some(Finding::at(ROUTER, "scan-asked", title, text));
     }
     if let Some(switch) = switch {
         return Some(switched(switch, router));
     }
-    if let Some(shard) = hot {
+    if let Some(shard) = scene.traffic.hot_shard(map, world) {
         let text = if map.strategy() == Strategy::KeyRange && world.config().key_pattern == KeyPattern::Timestamp {
             "A timestamp key always sorts last, so it lands in the last range."
         } else {
             "The other shards get none of the load."
         };
-        return Some(at_router(format!("{} takes every write.", shard_name(shard)), text));
+        return Some(Finding::at(ROUTER, "hot-shard", format!("{} takes every write.", shard_name(shard)), text));
     }
     let is_wide = map.shards().len() >= 10 && world.config().scan_interval_us > 0;
     (is_wide && scene.traffic.slow_scans.get() >= 30).then(|| {
-        at_router(
-            "A scan waits for its slowest shard.",
-            "The more shards it asks, the more likely one of them is slow.",
-        )
+        let text = "The more shards it asks, the more likely one of them is slow.";
+        Finding::at(ROUTER, "slow-scans", "A scan waits for its slowest shard.", text)
     })
 }
 
-/// Points at the router, which keeps the callout clear of the messages below the key space.
-fn at_router(title: impl Into<String>, text: impl Into<String>) -> Callout {
-    Callout::new(Target::Node(ROUTER.index()), title, text)
-}
-
-fn stale_read(read: StaleRead) -> Callout {
-    let result = if read.is_missing { "found nothing" } else { "was stale" };
+fn stale_read(read: StaleRead) -> Finding {
+    let (id, result) = if read.is_missing { ("key-missing", "found nothing") } else { ("stale-read", "was stale") };
     let title = format!("A read of {} {result}.", read.key.name());
-    Callout::new(
-        Target::Node(read.server.index()),
-        title,
-        "This server answered without having the key’s current data.",
-    )
+    Finding::at(read.server, id, title, "This server answered without having the key’s current data.")
 }
 
-fn moving(router: &RouterState, world: &World<Node>, names: &Names) -> Callout {
+fn moving(router: &RouterState, world: &World<Node>, names: &Names) -> Finding {
     let is_missing = |&id: &NodeId| {
         !world.is_up(id)
             || world.is_paused(id)
@@ -83,20 +75,23 @@ fn moving(router: &RouterState, world: &World<Node>, names: &Names) -> Callout {
     };
     if let Some(id) = (0..=world.config().servers).map(NodeId).find(is_missing) {
         let title = format!("The move needs {}.", if id == ROUTER { "the router" } else { names.of(id) });
-        return at_router(title, "It resumes when that node is back. Nothing is deleted before the switch.");
+        let text = "It resumes when that node is back. Nothing is deleted before the switch.";
+        return Finding::at(ROUTER, "move-blocked", title, text).keyed((id == ROUTER).into());
     }
     if router.plan.step == Step::Copy {
-        at_router("Copying keys to their new shard.", "The old owner keeps taking writes meanwhile.")
+        let text = "The old owner keeps taking writes meanwhile.";
+        Finding::at(ROUTER, "copying", "Copying keys to their new shard.", text)
     } else {
-        at_router("Catching up and handing over.", "The old owner sends the latest writes, and redirects new requests.")
+        let text = "The old owner sends the latest writes, and redirects new requests.";
+        Finding::at(ROUTER, "handing-over", "Catching up and handing over.", text)
     }
 }
 
-fn switched(switch: Switch, router: &RouterState) -> Callout {
+fn switched(switch: Switch, router: &RouterState) -> Finding {
     let title = format!("Switched: {} % of the keys moved.", switch.percent());
     let text = format!(
         "The router uses map version {}. Only now may the old owners delete their copies.",
         router.plan.routing.epoch
     );
-    at_router(title, text)
+    Finding::at(ROUTER, "switched", title, text)
 }

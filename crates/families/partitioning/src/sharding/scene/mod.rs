@@ -115,12 +115,15 @@ impl SceneModel<ShardingLab> for ShardingScene {
             wires: wires(&router, world),
             board,
             lesson: Some(Lesson::Part(0)),
-            callout: callout::explain(self, &router, hot, context),
             headlines: self.traffic.headlines(hot.is_some(), context),
             controls: CONTROLS.into(),
             key_moment: self.traffic.is_key_moment(world),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, ShardingLab>) -> Option<Finding> {
+        callout::explain(self, context)
     }
 
     fn label(&self, msg: &Msg, names: &Names) -> Option<MessageLabel> {

@@ -79,7 +79,7 @@ impl TreeView {
         BoardPart::new(title, Content::Strips(strips))
     }
 
-    pub fn explain(&self, world: &World<Node>, names: &Names) -> Option<Callout> {
+    pub fn explain(&self, world: &World<Node>, names: &Names) -> Option<Finding> {
         let shown = self.recent(world)?;
         let ((server, sources), result) = (shown.server.as_ref()?, shown.result.as_ref()?);
         let runs = sources.iter().filter(|source| !source.entries.is_empty()).count() as u64;
@@ -90,7 +90,7 @@ impl TreeView {
             }
             _ => format!("{} merged {runs} sorted runs, and kept the newest entry of each key.", names.of(*server)),
         };
-        Some(Callout::new(Target::Board(Place::new(1, 1 + TABLES_MAX, 0)), title, text))
+        Some(Finding::at(Target::Board(Place::new(1, 1 + TABLES_MAX, 0)), "scan-returned", title, text))
     }
 }
 

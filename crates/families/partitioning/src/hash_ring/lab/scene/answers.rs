@@ -1,6 +1,7 @@
 //! The findings from which the caption answers a move: lost keys, unreachable keys, handoffs and the user's request.
 
 use lab::clients::reach::{is_lossy_either_way, is_running, stopped};
+use lab::facts::Subject;
 use lab::prelude::*;
 
 use super::super::change_ring;
@@ -109,13 +110,13 @@ impl RingScene {
 
         let title = format!("{} {state}.", keys_are(keys, total));
         let mut explanation = Explanation::new(title, format!("{}{reason}.{others}", describe(&causes, names)));
-        explanation.subject = causes.iter().find_map(|&cause| present_node(cause, world)).map(super::target);
+        explanation.subject = causes.iter().find_map(|&cause| present_node(cause, world)).map(Subject::target);
         // A replay keeps the faults, but not the requests that changed the ring.
         if config.replicas == 1 && config.servers > 3 && self.epoch == 0 && causes.len() == 1 && !config.cache {
             explanation = explanation.offer_replay("Replay with 3 replicas", "replicas", 3);
         }
         let finding = Finding::new("keys-unavailable", Rank::Service, explanation);
-        finding.keyed(keys as u64).keyed_by_text(state)
+        finding.keyed(keys as u64).keyed(access as u64)
     }
 
     /// A lossy link to the only replica of some keys fails requests, unless the client retries.
@@ -160,7 +161,7 @@ impl RingScene {
         } else {
             Explanation::new("No key is affected.", format!("{faults}, but other servers own all the keys."))
         };
-        let explanation = Explanation { subject: present_node(causes[0], world).map(super::target), ..explanation };
+        let explanation = Explanation { subject: present_node(causes[0], world).map(Subject::target), ..explanation };
         Some(Finding::new("fault-masked", Rank::Role, explanation).keyed(causes.len() as u64))
     }
 
@@ -333,7 +334,7 @@ pub(super) fn stalled_handoff(Context { world, names, .. }: Context<'_>) -> Opti
         let title = format!("The handoff is waiting for {name}.");
         (Rank::Service, offer_forced_removal(Explanation::new(title, text), culprit, world))
     };
-    explanation.subject = present_node(stall.causes[0], world).map(super::target);
+    explanation.subject = present_node(stall.causes[0], world).map(Subject::target);
     Some(Finding::new("handoff-stalled", rank, explanation).keyed(culprit.0.into()))
 }
 

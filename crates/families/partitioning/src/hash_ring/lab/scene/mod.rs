@@ -115,10 +115,6 @@ struct Request {
     result: Option<Ret>,
 }
 
-const fn target(node: NodeId) -> Target {
-    Target::Node(node.index())
-}
-
 /// A rounded percentage.
 const fn percent(part: u64, whole: u64) -> u64 {
     (100 * part + whole / 2) / whole
@@ -320,12 +316,15 @@ impl SceneModel<HashRingLab> for RingScene {
         Scene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|id| card(world, id)).collect(),
-            callout: self.callout(context),
             headlines: self.headlines(context),
             controls: vec![Control::slider("replicas", "Replicas", (1, 5), 1)],
             key_moment: self.is_moving() && faults::stall(world, &ring::newest_view(world)).is_none(),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, HashRingLab>) -> Option<Finding> {
+        self.choose_callout(context)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

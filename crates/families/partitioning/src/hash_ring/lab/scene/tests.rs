@@ -1,7 +1,7 @@
 //! The scene at its key moments.
 
 use session::{Run, Session};
-use testkit::scene::{bug_run, callout_title, check, headline_values, save, scene, still};
+use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, scene, still};
 
 use super::super::ENTRY;
 use super::*;
@@ -96,15 +96,15 @@ fn a_stalled_or_refused_change_is_explained() {
 
 #[test]
 fn each_bug_gets_a_callout_that_names_its_effect() {
-    for (variant, title) in [
-        ("unsorted-ring", "A key had no owner."),
-        ("modulo-called-consistent", "Keys moved that could have stayed."),
-        ("drops-before-confirmed", "An acknowledged write went missing."),
-        ("new-ring-at-once", "An acknowledged write went missing."),
+    for (variant, id) in [
+        ("unsorted-ring", "no-owner"),
+        ("modulo-called-consistent", "needless-moves"),
+        ("drops-before-confirmed", "write-missing"),
+        ("new-ring-at-once", "write-missing"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         session.seek(end_us + 200_000);
-        assert_eq!(callout_title(&session), title, "{variant}");
+        assert_eq!(callout_id(&session), id, "{variant}");
         check(&mut session, end_us + 300_000);
     }
 }

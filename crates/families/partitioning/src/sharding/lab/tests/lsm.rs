@@ -3,7 +3,7 @@
 use lab::cmd;
 use lab::prelude::{CellState, Content};
 use sim::{Event, Map};
-use testkit::scene::{callout_title, check, save, scene, step_until};
+use testkit::scene::{callout_title, check, save, scene, step_to_callout};
 use testkit::{Scenario, Trial};
 
 use super::{ENTRY, ShardingLab, ask, quiet, sharding};
@@ -143,7 +143,8 @@ fn the_scene_shows_the_runs_that_a_scan_has_merged() {
     let scenario = Scenario::<ShardingLab>::opening(&ENTRY).set("storage=lsm keys=48");
     let mut session = scenario.at_ms(3_500, ask(Op::Scan(38, 10))).session_at_ms(3_400);
     save(&session, "lsm-idle");
-    assert!(step_until(&mut session, 5_000_000, |it| callout_title(it).contains("returned 10 rows")));
+    step_to_callout(&mut session, "scan-returned", 5_000_000);
+    assert!(callout_title(&session).contains("10 rows"));
     save(&session, "lsm-scan");
     let Content::Strips(strips) = &scene(&session).board[1].content else { panic!("the tree has no strips") };
     let (result, sources) = strips.rows.split_last().unwrap();

@@ -4,7 +4,7 @@ use lab::cmd;
 use lab::prelude::{Bar, CellState, Content, Ranges};
 use session::{BoardEffect, Session};
 use testkit::Scenario;
-use testkit::scene::{callout_title, problems, save, scene, still};
+use testkit::scene::{callout_id, callout_title, problems, save, scene, still};
 
 use super::{ENTRY, ShardingLab, ask, sharding};
 use crate::sharding::scene::{FEWER, MORE, SCAN};
@@ -74,7 +74,7 @@ fn dragging_a_boundary_moves_keys_while_writes_continue() {
         ("S2 to S1", CellState::Pending, Some(drag.id))
     );
     check(&mut session, "copy", 360);
-    assert_eq!(callout_title(&session), "Catching up and handing over.");
+    assert_eq!(callout_id(&session), "handing-over");
     check(&mut session, "handover", 600);
     assert_eq!(
         (callout_title(&session).as_str(), bars(&session)[0].high.1),
@@ -102,7 +102,7 @@ fn the_buttons_scan_and_change_the_number_of_shards() {
 fn a_stale_read_is_explained() {
     let scenario = opening().variant("reads-during-move").at_ms(2_000, ask(Op::MoveBoundary(1, 450)));
     let mut session = scenario.at_ms(2_010, ask(Op::Get(300))).session_at_ms(2_250);
-    assert!(callout_title(&session).ends_with("found nothing."));
+    assert_eq!(callout_id(&session), "key-missing");
     check(&mut session, "bug", 1_000);
 }
 
@@ -110,7 +110,7 @@ fn a_stale_read_is_explained() {
 fn the_scene_fits_the_smallest_and_largest_settings() {
     check(&mut sharding("shards=1 servers=1 keys=0").session_at_ms(100), "smallest", 500);
     let mut wide = opening().set("shards=100 strategy=hash-range scan-every-ms=100").session_at_ms(3_050);
-    assert_eq!((bars(&wide).len(), callout_title(&wide).as_str()), (100, "A scan waits for its slowest shard."));
+    assert_eq!((bars(&wide).len(), callout_id(&wide)), (100, "slow-scans"));
     check(&mut wide, "hundred", 500);
     let largest = sharding("shards=100 servers=8 strategy=tokens").at_ms(400, ask(Op::Reshard(3)));
     check(&mut largest.at_ms(450, cmd::crash("n2")).session_at_ms(500), "largest", 500);
