@@ -3,7 +3,7 @@
 use lab::runtime::summary::Severity;
 use serde_json::{Value, json};
 use session::{Run, Session};
-use testkit::scene::{callout_title, card, headline_values, scene, step_until};
+use testkit::scene::{callout_id, callout_title, card, headline_values, scene, step_until};
 use view::scene::{CellState, Content};
 
 use crate::sweeps::base;
@@ -156,7 +156,7 @@ fn the_quorums_and_the_headline_agree_with_a_stale_read() {
         play_ms(&mut session, 10);
         let headlines = headline_values(&session);
         assert_eq!(headlines[1], session.metrics()["stale-reads"].to_string());
-        if callout_title(&session) == "Stale read: the quorums did not overlap." {
+        if callout_id(&session) == "stale-no-overlap" {
             assert_eq!(headlines[0], "0");
             stale_moments += 1;
         }

@@ -4,7 +4,7 @@ use lab::prelude::*;
 use view::lens::ring::count;
 
 use super::oracle::{GossipMetrics, GossipOracle};
-use super::scene::GossipScene;
+use super::scene::{GossipScene, RUMOR_SETTLED};
 use super::swim::MemberState;
 use super::words::{self, version_name};
 use super::{Bugs, Config, GossipKind, Msg, Node, Op, StopRule, Timer, Topology, Version, panes};
@@ -19,7 +19,7 @@ pub(super) const PACE: Pace = Pace::of(&INFO);
 const RUMORS_AND_CUTS: &[&str] = &["write", "cut", "partition", "heal", "heal-all"];
 
 /// The scene has no callout while a rumor spreads, and reports the outcome once it has reached every node or died out.
-const RUMOR_HAS_SETTLED: Predicate = Predicate::finding("rumor-settled");
+const RUMOR_HAS_SETTLED: Predicate = Predicate::finding(RUMOR_SETTLED);
 
 static INFO: LabInfo = LabInfo {
     id: "gossip",

@@ -20,7 +20,7 @@ fn press_after(lab: &str, wait_us: u64) -> Page {
 fn quorum_shows_a_stale_read_well_within_ten_seconds() {
     for wait_us in (0..1_500_000).step_by(37_000) {
         let mut page = press_after("quorum", wait_us);
-        let viewed_ms = page.watch(20_000.0, |it| callout_title(it.session()).starts_with("Stale read"));
+        let viewed_ms = page.watch(20_000.0, |it| callout_id(it.session()).starts_with("stale-"));
         assert!(viewed_ms < 8_000.0, "{viewed_ms} ms, pressed after {wait_us} µs");
     }
 }

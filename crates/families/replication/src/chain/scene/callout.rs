@@ -69,7 +69,7 @@ impl ChainScene {
         (now_us < at_us + PACE.callout_us).then_some(notice)
     }
 
-    pub(super) fn callout(&self, view: &View, world: &World<Node>) -> Option<Callout> {
+    pub(super) fn choose_callout(&self, view: &View, world: &World<Node>) -> Option<Finding> {
         match self.recent_notice(world.time_us()) {
             Some(notice @ Notice::WrongRead { .. }) => Some(self.describe(notice)),
             notice => self
@@ -80,53 +80,65 @@ impl ChainScene {
     }
 
     /// A callout at a node, whose title begins with the node's name.
-    fn about(&self, node: NodeId, event: &str, text: &str) -> Callout {
-        Callout::new(Target::Node(node.index()), format!("{} {event}.", self.name(node)), text)
+    fn about(&self, node: NodeId, id: &'static str, event: &str, text: &str) -> Finding {
+        let finding = Finding::at(node, id, format!("{} {event}.", self.name(node)), text);
+        // Which client an event hits is a matter of chance.
+        if self.is_client(node) { finding } else { finding.about(node) }
     }
 
-    fn describe(&self, notice: Notice) -> Callout {
+    fn describe(&self, notice: Notice) -> Finding {
         match notice {
             Notice::WrongRead { client, version, seen } if version < seen => {
                 let got = if version == 0 { "no value".into() } else { format!("v{version}") };
                 let text = format!("It got {got}, although a client had seen v{seen} before this read began.");
-                self.about(client, "got a stale read", &text)
+                self.about(client, "stale-read", "got a stale read", &text)
             }
             Notice::WrongRead { client, .. } => self.about(
                 client,
+                "wrong-read",
                 "read a wrong value",
                 "No single order of the writes explains what the clients have seen.",
             ),
             Notice::NewTail(node) => self.about(
                 node,
+                "new-tail",
                 "is the new tail",
                 "Every committed write had to pass through it, so it can take over without copying.",
             ),
             Notice::NewHead(node) => self.about(
                 node,
+                "new-head",
                 "is the new head",
                 "Clients retry here. A write that only the old head had was never committed.",
             ),
-            Notice::Bypassed(node) => {
-                self.about(node, "was removed", "Its predecessor resends the dirty versions to the next server.")
-            }
-            Notice::Joined(node) => {
-                self.about(node, "joined as the tail", "It copied the old tail first, so it has every committed write.")
-            }
+            Notice::Bypassed(node) => self.about(
+                node,
+                "bypassed",
+                "was removed",
+                "Its predecessor resends the dirty versions to the next server.",
+            ),
+            Notice::Joined(node) => self.about(
+                node,
+                "joined",
+                "joined as the tail",
+                "It copied the old tail first, so it has every committed write.",
+            ),
             Notice::VersionQuery(node) => self.about(
                 node,
+                "version-query",
                 "asked the tail",
                 "A read found a dirty version there. Only the tail knows whether it is committed.",
             ),
             Notice::ReadDuringWrite { client, version, newest } => {
                 let text =
                     format!("The read is not stale: v{newest} had not reached the tail, so it was not committed.");
-                self.about(client, &format!("read v{version}, not v{newest}"), &text)
+                self.about(client, "read-during-write", &format!("read v{version}, not v{newest}"), &text)
             }
         }
     }
 
     /// Describes a state that the correct protocol rules out.
-    fn unsafe_state(&self, view: &View, world: &World<Node>) -> Option<Callout> {
+    fn unsafe_state(&self, view: &View, world: &World<Node>) -> Option<Finding> {
         let joined = |node| server(world, node).filter(|server| server.joined);
         for pair in view.chain.windows(2) {
             if let (Some(first), Some(second)) = (joined(pair[0]), joined(pair[1]))
@@ -134,7 +146,7 @@ impl ChainScene {
                 && let Some(write) = first.history.lacks(&second.history)
             {
                 let text = "Its successor has that write, so the servers now disagree about the history.";
-                return Some(self.about(pair[0], &format!("has lost v{}", write.version), text));
+                return Some(self.about(pair[0], "version-lost", &format!("has lost v{}", write.version), text));
             }
         }
         let is_unfenced = |&node: &NodeId| {
@@ -142,34 +154,45 @@ impl ChainScene {
             view.place(node).is_none() && joined(node).is_some_and(|it| it.view.epoch > 0 && is_serving(it))
         };
         let text = "It does not know, and no lease stops it from answering clients with old data.";
-        Some(self.about(world.node_ids().find(is_unfenced)?, "was removed, but still serves", text))
+        Some(self.about(world.node_ids().find(is_unfenced)?, "unfenced", "was removed, but still serves", text))
     }
 
     /// Describes a fault that the chain has not been repaired for.
-    fn fault(&self, view: &View, world: &World<Node>) -> Option<Callout> {
+    fn fault(&self, view: &View, world: &World<Node>) -> Option<Finding> {
         let outage = |node| match world.node(node) {
-            None => Some("is down"),
-            Some(_) => world.is_paused(node).then_some("is paused"),
+            None => Some(("down", "is down")),
+            Some(_) => world.is_paused(node).then_some(("paused", "is paused")),
         };
         let is_cut = |a, b| !world.link_up(a, b) || !world.link_up(b, a);
-        if let Some(outage) = outage(self.service) {
-            return Some(self.about(self.service, outage, "No lease is renewed, and a broken chain is not repaired."));
+        if let Some((id, outage)) = outage(self.service) {
+            return Some(self.about(
+                self.service,
+                id,
+                outage,
+                "No lease is renewed, and a broken chain is not repaired.",
+            ));
         }
         for &node in &view.chain {
-            if let Some(outage) = outage(node) {
+            if let Some((id, outage)) = outage(node) {
                 let text = if view.chain.iter().all(|&member| world.node(member).is_none()) {
                     "No server of the chain is running. Requests wait until one comes back."
                 } else {
                     "Writes cannot pass it, and it cannot be removed until its lease has expired."
                 };
-                return Some(self.about(node, outage, text));
+                return Some(self.about(node, id, outage, text));
             }
             if is_cut(node, self.service) {
-                return Some(self.about(node, "cannot renew its lease", "Its link to the config service is cut."));
+                return Some(self.about(
+                    node,
+                    "cannot-renew",
+                    "cannot renew its lease",
+                    "Its link to the config service is cut.",
+                ));
             }
         }
         let pair = view.chain.windows(2).find(|pair| is_cut(pair[0], pair[1]))?;
         let text = "If writes go unacknowledged, the config service removes the server after the cut.";
-        Some(Callout::new(Target::Link(pair[0].index(), pair[1].index()), "A link of the chain is cut.", text))
+        let title = "A link of the chain is cut.";
+        Some(Finding::at(Target::Link(pair[0].index(), pair[1].index()), "link-cut", title, text))
     }
 }

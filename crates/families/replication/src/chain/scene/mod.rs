@@ -101,7 +101,6 @@ impl SceneModel<ChainLab> for ChainScene {
             flow: Flow::Down,
             lettered: Some("Server"),
             wires: view.chain.windows(2).map(|pair| link(pair[0], pair[1], world)).collect(),
-            callout: self.callout(view, world),
             headlines: vec![
                 self.headline(true, ledger.window(now_us), world),
                 self.headline(false, ledger.window(now_us), world),
@@ -126,6 +125,10 @@ impl SceneModel<ChainLab> for ChainScene {
             }
         }
         scene
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, ChainLab>) -> Option<Finding> {
+        self.choose_callout(oracle.view(), world)
     }
 
     fn changing_role(&self, node: NodeId, context: LabContext<'_, ChainLab>) -> Option<&'static str> {

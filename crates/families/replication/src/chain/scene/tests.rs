@@ -4,7 +4,8 @@ use lab::cmd;
 use lab::prelude::CallOutcome;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_to_callout,
+    still, values,
 };
 
 use crate::chain::lab::ChainLab;
@@ -40,7 +41,7 @@ fn the_lab_opens_with_dirty_versions_on_their_way() {
     save(&session, "opening");
     assert!(values(&card(&session, "n1"))[0].ends_with("dirty"));
     let limit_us = session.time_us() + ten_seconds_us();
-    assert!(step_until(&mut session, limit_us, |session| callout_title(session).contains(", not v")));
+    step_to_callout(&mut session, "read-during-write", limit_us);
     save(&session, "read");
     check(&mut session, 2_000_000);
 }
@@ -60,8 +61,8 @@ fn a_crashed_tail_is_replaced_within_ten_seconds_of_playback() {
     for crash_ms in (600..800).step_by(23) {
         let mut session = opening().at_ms(crash_ms, cmd::crash("n4")).session_at_ms(crash_ms + 250);
         assert_eq!(callout_title(&session), "Server D is down.");
-        assert!(step_until(&mut session, crash_ms * 1_000 + ten_seconds_us(), |it| callout_title(it)
-            == "Server C is the new tail."));
+        step_to_callout(&mut session, "new-tail", crash_ms * 1_000 + ten_seconds_us());
+        assert_eq!(callout_title(&session), "Server C is the new tail.");
     }
 }
 
@@ -71,8 +72,9 @@ fn a_restarted_server_rejoins_as_the_tail() {
     let mut session = scenario.session_at_ms(950);
     save(&session, "crashed");
     assert!(scene(&session).headlines[0].warning, "waiting writes count");
-    for title in ["Server B was removed.", "Server B joined as the tail."] {
-        assert!(step_until(&mut session, 2_500_000, |session| callout_title(session) == title), "{title}");
+    for id in ["bypassed", "joined"] {
+        step_to_callout(&mut session, id, 2_500_000);
+        assert!(callout_title(&session).starts_with("Server B"), "{id}");
     }
     save(&session, "rejoined");
     assert_eq!(values(&card(&session, "cfg")), ["A→C→D→B", "3"]);
@@ -89,7 +91,7 @@ fn without_the_config_service_the_leases_expire() {
 #[test]
 fn with_craq_a_dirty_server_asks_the_tail() {
     let mut session = opening().set("craq=on").session_at_ms(0);
-    assert!(step_until(&mut session, 3_000_000, |session| callout_title(session).ends_with("asked the tail.")));
+    step_to_callout(&mut session, "version-query", 3_000_000);
     session.seek(session.time_us() + 15_000);
     save(&session, "craq");
     assert!(message_labels(&session).contains(&"which version?".to_owned()));
@@ -97,18 +99,19 @@ fn with_craq_a_dirty_server_asks_the_tail() {
 
 #[test]
 fn each_bug_shows_what_went_wrong() {
-    for (variant, title) in [
-        ("reads-anywhere", "got a stale read."),
-        ("acks-at-head", "Client 2 got a stale read."),
-        ("no-fencing", "Client 2 got a stale read."),
-        ("unsaved-writes", "Server A has lost v1."),
-        ("late-version-answer", "read a wrong value."),
+    for (variant, id, name) in [
+        ("reads-anywhere", "stale-read", "Client"),
+        ("acks-at-head", "stale-read", "Client 2"),
+        ("no-fencing", "stale-read", "Client 2"),
+        ("unsaved-writes", "version-lost", "Server A has lost v1"),
+        ("late-version-answer", "wrong-read", "Client"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         save(&session, variant);
-        assert!(callout_title(&session).ends_with(title), "{variant}: {}", callout_title(&session));
-        if title.starts_with("Client 2") {
+        assert_eq!(callout_id(&session), id, "{variant}");
+        assert!(callout_title(&session).starts_with(name), "{variant}: {}", callout_title(&session));
+        if name == "Client 2" {
             assert_eq!(card(&session, "c2").outcomes.unwrap().last(), Some(&CallOutcome::Failed));
         }
     }
@@ -123,6 +126,7 @@ fn the_smallest_and_largest_chains_fit() {
         check(&mut session, 1_500_000);
         save(&session, name);
         session.seek(900_000);
-        assert!(step_until(&mut session, 1_500_000, |it| callout_title(it) == "Server B is the new head."));
+        step_to_callout(&mut session, "new-head", 1_500_000);
+        assert_eq!(callout_title(&session), "Server B is the new head.");
     }
 }

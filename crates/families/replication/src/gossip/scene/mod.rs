@@ -20,6 +20,9 @@ const WIRED_MAX: u32 = 6;
 /// In a crowd, messages are labeled only while at most this many nodes have the rumor.
 const LABELED_MAX: u32 = 12;
 
+/// The id of the callout about each outcome of a rumor.
+pub(super) const RUMOR_SETTLED: &str = "rumor-settled";
+
 type Context<'a> = LabContext<'a, GossipLab>;
 
 /// Counts the rounds since a write, also across changes of the gossip interval.
@@ -247,7 +250,6 @@ impl SceneModel<GossipLab> for GossipScene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|id| self.card(id, context, has_died_out, highest)).collect(),
             wires: wires(world),
-            callout: self.callout(context, can_spread),
             headlines: self.headlines(context, can_spread),
             controls: vec![
                 Control::switch("rumour", "Stop spreading"),
@@ -257,6 +259,10 @@ impl SceneModel<GossipLab> for GossipScene {
                 && matches!(self.notice, Some((Notice::Overwritten, _, at_us)) if world.time_us() < at_us + PACE.key_moment_us),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        self.choose_callout(context)
     }
 
     fn states(&self, node: NodeId, context: Context<'_>) -> States {

@@ -2,7 +2,9 @@
 
 use lab::cmd;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, problems, save, scene, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, check, headline_values, problems, save, scene, still, values,
+};
 
 use super::super::lab::GossipLab;
 use super::super::{Config, ENTRY, Op};
@@ -69,7 +71,7 @@ fn each_node_shows_the_round_in_which_it_got_the_rumor() {
 fn a_write_that_loses_and_a_rumor_on_a_crashed_node_are_explained() {
     let first = || small("nodes=3").at_ms(100, cmd::request("n1", Op::Write));
     let outranked = first().at_ms(200, cmd::request("n2", Op::Write)).session_at_ms(300);
-    assert_eq!(callout_title(&outranked), "This write lost to an earlier one.");
+    assert_eq!(callout_id(&outranked), "outranked");
 
     let crashed = first().at_ms(500, cmd::crash("n1")).session_at_ms(600);
     assert_eq!(callout_title(&crashed), "No running node has the rumor.");
@@ -77,14 +79,12 @@ fn a_write_that_loses_and_a_rumor_on_a_crashed_node_are_explained() {
 
 #[test]
 fn each_bug_has_its_callout() {
-    for (variant, title) in [
-        ("blind-overwrite", "Old gossip erased a newer value."),
-        ("holds-lock-while-calling", "Deadlock: nodes wait for each other."),
-        ("no-suspicion", "A live node is listed as dead."),
-    ] {
+    for (variant, id) in
+        [("blind-overwrite", "overwritten"), ("holds-lock-while-calling", "deadlock"), ("no-suspicion", "false-death")]
+    {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         assert_eq!(problems(&mut session, end_us, 4), [""; 0], "{variant}");
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
         save(&session, variant);
     }
 }

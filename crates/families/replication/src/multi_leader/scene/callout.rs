@@ -23,56 +23,58 @@ fn quoted(text: &str) -> String {
     format!("“{}”", clipped(text, QUOTE_CHARS))
 }
 
-fn at(node: NodeId, title: &str, text: impl Into<String>) -> Callout {
-    Callout::new(Target::Node(node.index()), title, text)
-}
-
 /// Whether each state has a write that the other has not heard of.
 pub(super) fn are_concurrent(one: &State, other: &State) -> bool {
     let has_news = |from: &State, to: &State| from.versions.iter().any(|version| !version.clock.dot.is_in(&to.heard));
     has_news(one, other) && has_news(other, one)
 }
 
-fn loss(world: &World<Leader>, node: NodeId, lost: &Version, kept: &Version) -> Callout {
+fn loss(world: &World<Leader>, node: NodeId, lost: &Version, kept: &Version) -> Finding {
     let (loser, winner) = (quoted(&lost.text), quoted(&kept.text));
     if world.config().bugs.counter_called_vector_clock {
-        at(node, "The counter hid a conflict.", format!("{winner} never saw {loser}, but one number cannot show that."))
+        let text = format!("{winner} never saw {loser}, but one number cannot show that.");
+        Finding::at(node, "conflict-hidden", "The counter hid a conflict.", text)
     } else if lost.has_seen(kept) {
-        at(
-            node,
-            "The later write lost to a faster clock.",
-            format!("{loser} was written after {winner}, but got an older timestamp."),
-        )
+        let text = format!("{loser} was written after {winner}, but got an older timestamp.");
+        Finding::at(node, "lost-to-skew", "The later write lost to a faster clock.", text)
     } else {
         let how = if lost.stamp.time_us == kept.stamp.time_us { "a tie by server id" } else { "on timestamp" };
-        at(node, "Last write wins lost an update.", format!("{winner} won {how}. The author of {loser} gets no error."))
+        let text = format!("{winner} won {how}. The author of {loser} gets no error.");
+        Finding::at(node, "lost-update", "Last write wins lost an update.", text)
     }
 }
 
-fn siblings(node: NodeId, state: &State, policy: Policy) -> Callout {
-    let (title, text) = match policy {
+fn siblings(node: NodeId, state: &State, policy: Policy) -> Finding {
+    let (id, title, text) = match policy {
         Policy::Keep => (
+            "siblings-kept",
             "Write conflict: no title wins.",
             "The authors had not seen each other’s edits, so their titles are kept as siblings.",
         ),
-        Policy::Concatenate => {
-            ("The siblings are concatenated.", "Readers get one text, but shared words repeat and deleted words stay.")
-        }
+        Policy::Concatenate => (
+            "concatenated",
+            "The siblings are concatenated.",
+            "Readers get one text, but shared words repeat and deleted words stay.",
+        ),
         Policy::MergeWords if state.title(policy).is_empty() => {
-            ("The merge left no words.", "Each word was deleted by one of the authors.")
+            ("merged-to-nothing", "The merge left no words.", "Each word was deleted by one of the authors.")
         }
-        Policy::MergeWords => {
-            ("Concurrent edits were merged.", "Added words stay and deleted words go. Nobody had to pick a winner.")
-        }
-        Policy::LastWriteWins => {
-            ("These siblings predate last write wins.", "The next write or replication here keeps only one title.")
-        }
+        Policy::MergeWords => (
+            "merged",
+            "Concurrent edits were merged.",
+            "Added words stay and deleted words go. Nobody had to pick a winner.",
+        ),
+        Policy::LastWriteWins => (
+            "old-siblings",
+            "These siblings predate last write wins.",
+            "The next write or replication here keeps only one title.",
+        ),
     };
-    at(node, title, text)
+    Finding::at(node, id, title, text)
 }
 
 /// Explains the most serious thing on the stage.
-pub(super) fn callout(world: &World<Leader>, oracle: &LeadersOracle, notice: Option<&Notice>) -> Option<Callout> {
+pub(super) fn callout(world: &World<Leader>, oracle: &LeadersOracle, notice: Option<&Notice>) -> Option<Finding> {
     let policy = world.config().policy();
     let servers = || world.node_ids().filter_map(|node| Some((node, &world.node(node)?.state)));
     if policy == Policy::MergeWords {
@@ -80,13 +82,11 @@ pub(super) fn callout(world: &World<Leader>, oracle: &LeadersOracle, notice: Opt
             let Some(fault) = oracle.edits.fault(&state.versions, &state.title(policy)) else { continue };
             let (author, word) = (city(fault.author), quoted(&fault.word));
             return Some(if fault.was_deleted {
-                at(
-                    node,
-                    "A deleted word came back.",
-                    format!("{author} deleted {word}, but the merge took it from another sibling."),
-                )
+                let text = format!("{author} deleted {word}, but the merge took it from another sibling.");
+                Finding::at(node, "word-came-back", "A deleted word came back.", text)
             } else {
-                at(node, "The merge lost a word.", format!("{author} added {word}, and nobody deleted it."))
+                let text = format!("{author} added {word}, and nobody deleted it.");
+                Finding::at(node, "word-lost", "The merge lost a word.", text)
             });
         }
     }
@@ -101,17 +101,14 @@ pub(super) fn callout(world: &World<Leader>, oracle: &LeadersOracle, notice: Opt
     for (node, state) in servers() {
         if let Some((other, _)) = servers().find(|(_, other)| are_concurrent(state, other)) {
             let text = format!("{} and {} each have a write that the other has not seen.", city(node), city(other));
-            return Some(at(node, "Two writes are concurrent.", text));
+            return Some(Finding::at(node, "concurrent", "Two writes are concurrent.", text));
         }
     }
     if let Some(Notice::Resolved(node)) = notice
         && world.is_up(*node)
     {
-        return Some(at(
-            *node,
-            "A new write replaced the siblings.",
-            "Its author had seen them, so this is not a lost update.",
-        ));
+        let text = "Its author had seen them, so this is not a lost update.";
+        return Some(Finding::at(*node, "resolved", "A new write replaced the siblings.", text));
     }
     if policy != Policy::LastWriteWins {
         return None;
@@ -119,5 +116,6 @@ pub(super) fn callout(world: &World<Leader>, oracle: &LeadersOracle, notice: Opt
     // Cards show timestamps in whole milliseconds.
     let is_in_future = |version: &Version| version.stamp.time_us >= world.time_us() + 1_000;
     let (node, _) = servers().find(|(_, state)| state.versions.iter().any(is_in_future))?;
-    Some(at(node, "This timestamp is in the future.", "It came from a server whose clock was ahead."))
+    let text = "It came from a server whose clock was ahead.";
+    Some(Finding::at(node, "future-timestamp", "This timestamp is in the future.", text))
 }

@@ -233,12 +233,15 @@ impl SceneModel<LeadersLab> for LeadersScene {
             flow: Flow::Right,
             cards: world.node_ids().map(|node| card(world, oracle, node, &all)).collect(),
             wires: wires(world),
-            callout: callout::callout(world, oracle, self.notice.as_ref()),
             headlines: self.headlines(world.time_us(), world.config()),
             controls: vec![Control::switch("conflicts", "On conflict"), Control::switch("topology", "Topology")],
             key_moment: is_first_conflict && is_conflict_arriving(world),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, LeadersLab>) -> Option<Finding> {
+        callout::callout(world, oracle, self.notice.as_ref())
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -5,7 +5,7 @@ use lab::prelude::Mark;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still,
+    bug_run, callout_id, card, check, headline_values, message_labels, save, scene, step_until, still,
 };
 
 use crate::multi_leader::lab::LeadersLab;
@@ -48,7 +48,7 @@ fn the_lab_opens_with_a_title_on_its_way() {
 fn every_card_shows_the_siblings_in_their_authors_colors() {
     let session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "Write conflict: no title wins.");
+    assert_eq!(callout_id(&session), "siblings-kept");
     for node in ["n1", "n2", "n3"] {
         assert_eq!(values(&session, node), ["Hat Sale", "Bag Sale", "London, Tokyo"]);
         let rows = card(&session, node).rows;
@@ -60,12 +60,12 @@ fn every_card_shows_the_siblings_in_their_authors_colors() {
 fn playback_slows_before_a_conflict_and_a_write_resolves_it() {
     let mut session = two_edits("").at_ms(2_000, write("n3", "Sale")).session_at_ms(1_170);
     save(&session, "concurrent");
-    assert_eq!(callout_title(&session), "Two writes are concurrent.");
+    assert_eq!(callout_id(&session), "concurrent");
     assert!(step_until(&mut session, 1_300_000, |it| scene(it).key_moment));
     session.seek(1_900_000);
     assert!(!scene(&session).key_moment);
     session.seek(2_600_000);
-    assert_eq!(callout_title(&session), "A new write replaced the siblings.");
+    assert_eq!(callout_id(&session), "resolved");
     assert_eq!(values(&session, "n1"), ["Sale", "", "New York"]);
 }
 
@@ -74,7 +74,7 @@ fn a_merge_shows_its_result_above_the_edits() {
     let session = two_edits("conflicts=merge merge=words").session_at_ms(1_300);
     save(&session, "merged");
     assert_eq!(values(&session, "n3"), ["Big Book Sale", "Big Toy Sale", "Book Sale"]);
-    assert_eq!(callout_title(&session), "Concurrent edits were merged.");
+    assert_eq!(callout_id(&session), "merged");
     assert!(message_labels(&session).is_empty(), "the copies under way bring nothing new");
 }
 
@@ -83,7 +83,7 @@ fn last_write_wins_shows_the_lost_title() {
     let session = two_edits("conflicts=last-write-wins").session_at_ms(1_800);
     save(&session, "lost");
     assert_eq!(values(&session, "n1"), ["Book Sale", "Big Toy Sale", "1.000 s"]);
-    assert_eq!(callout_title(&session), "Last write wins lost an update.");
+    assert_eq!(callout_id(&session), "lost-update");
     assert_eq!(headline_values(&session), ["0", "1"]);
 }
 
@@ -106,15 +106,15 @@ fn a_crashed_server_counts_as_behind_and_fails_writes() {
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, title) in [
-        ("lww-with-skew", "The later write lost to a faster clock."),
-        ("counter-called-vector-clock", "The counter hid a conflict."),
-        ("merges-by-union", "A deleted word came back."),
+    for (variant, id) in [
+        ("lww-with-skew", "lost-to-skew"),
+        ("counter-called-vector-clock", "conflict-hidden"),
+        ("merges-by-union", "word-came-back"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         session.seek(end_us);
         save(&session, variant);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
         assert!(scene(&session).cards.iter().flat_map(|card| &card.rows).any(|row| row.mark == Mark::Wrong));
         check(&mut session, 2_000_000);
     }

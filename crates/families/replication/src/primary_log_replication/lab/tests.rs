@@ -4,7 +4,9 @@ use lab::cmd;
 use lab::prelude::CellState;
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, check, headline_values, message_labels, save, scene, step_until, still};
+use testkit::scene::{
+    bug_run, callout_id, check, headline_values, message_labels, save, scene, step_to_callout, step_until, still,
+};
 
 use super::super::ENTRY;
 use crate::single_leader::lab::ReplicationLab;
@@ -75,14 +77,14 @@ fn commit_line(session: &Session) -> u64 {
 fn the_commit_line_moves_without_two_replicas() {
     let mut session = opening().commands(["n4", "n5"].map(|node| cmd::crash(node).at_ms(1_001))).session_at_ms(1_000);
     save(&session, "opening");
-    assert_eq!(callout_title(&session), "A post commits at a majority.");
+    assert_eq!(callout_id(&session), "commit-rule");
     let before = commit_line(&session);
     assert!(step_until(&mut session, 1_700_000, |it| message_labels(it)
         .iter()
         .any(|label| label.starts_with("has #"))));
     check(&mut session, 1_700_000);
     assert!(commit_line(&session) > before);
-    assert_eq!(callout_title(&session), "A majority is enough.");
+    assert_eq!(callout_id(&session), "majority-suffices");
     assert!(scene(&session).shelves[4].gap.is_some());
 }
 
@@ -90,7 +92,7 @@ fn the_commit_line_moves_without_two_replicas() {
 fn the_commit_line_stops_without_a_majority() {
     let mut session = still(&ENTRY);
     save(&session, "key");
-    assert_eq!(callout_title(&session), "No majority: the commit line stops.");
+    assert_eq!(callout_id(&session), "no-majority");
     assert_eq!(scene(&session).cards[0].status.as_ref().unwrap().text, "Reaches 2, needs 3");
     let before = commit_line(&session);
     check(&mut session, 3_200_000);
@@ -113,7 +115,7 @@ fn a_compacted_log_has_no_blanks() {
 #[test]
 fn a_snapshot_is_explained() {
     let mut session = opening().at_ms(500, cmd::crash("n5")).at_ms(3_500, cmd::restart("n5")).session_at_ms(3_500);
-    assert!(step_until(&mut session, 3_900_000, |it| callout_title(it) == "A replica catches up from a snapshot."));
+    step_to_callout(&mut session, "snapshot-installed", 3_900_000);
 }
 
 #[test]
@@ -121,9 +123,9 @@ fn uncommitted_entries_fall_off_a_replaced_primary() {
     let cuts = ["n2", "n3", "n4", "n5", "m1"].map(|other| cmd::cut("n1", other).at_ms(1_000));
     let mut session = opening().commands(cuts).at_ms(2_400, cmd::heal_all()).session_at_ms(2_300);
     save(&session, "replaced");
-    assert_eq!(callout_title(&session), "The old primary missed the failover.");
+    assert_eq!(callout_id(&session), "missed-failover");
     assert!(count_cells(&session, 0, CellState::Lost) > 0);
-    assert!(step_until(&mut session, 2_900_000, |it| callout_title(it) == "Conflicting entries fall off the log."));
+    step_to_callout(&mut session, "truncated", 2_900_000);
     check(&mut session, 2_900_000);
     assert_eq!(count_cells(&session, 0, CellState::Lost), 0);
     assert_eq!(session.metrics()["lost-after-failover"], 0);
@@ -135,7 +137,7 @@ fn the_bug_shows_the_posts_that_it_loses() {
     check(&mut session, end_us);
     session.seek(end_us + 100_000);
     save(&session, "bug");
-    assert_eq!(callout_title(&session), "Acknowledged posts are lost.");
+    assert_eq!(callout_id(&session), "posts-lost");
     assert!(scene(&session).cards.iter().flat_map(|card| &card.status).any(|status| status.text.ends_with(" lost")));
     assert_eq!(session.metrics()["lost-after-failover"], count_cells(&session, 0, CellState::Lost));
 }

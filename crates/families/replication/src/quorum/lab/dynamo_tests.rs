@@ -3,7 +3,7 @@
 use check::Status;
 use check::clients::LINEARIZABILITY;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, check, save, scene};
+use testkit::scene::{bug_run, callout_id, card, check, save, scene};
 
 use super::*;
 use crate::quorum::{Note, Op};
@@ -34,7 +34,7 @@ fn a_write_to_one_replica_needs_one_round_and_no_read_quorum() {
 
     let session = lone("dynamo=on").session_at_ms(55);
     save(&session, "dynamo-lone");
-    assert_eq!(callout_title(&session), "A write succeeded with most replicas down.");
+    assert_eq!(callout_id(&session), "minority-write");
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn a_read_returns_all_siblings_and_the_next_write_resolves_them() {
     session.seek(90_000);
     save(&session, "dynamo-key");
     assert_eq!(shelves(&session), [["7", "8"]; 3]);
-    assert_eq!(callout_title(&session), "Concurrent writes became siblings.");
+    assert_eq!(callout_id(&session), "siblings");
 
     session.seek(150_000);
     save(&session, "dynamo-read");
@@ -54,7 +54,7 @@ fn a_read_returns_all_siblings_and_the_next_write_resolves_them() {
 
     session.seek(250_000);
     assert_eq!(shelves(&session), [["15"]; 3]);
-    assert_eq!(callout_title(&session), "This write resolved the siblings.");
+    assert_eq!(callout_id(&session), "siblings-resolved");
 
     let run = scenario.run_until_ms(250);
     assert_eq!(run.assert_no_violation().status(&LINEARIZABILITY), Status::Pending);
@@ -96,7 +96,7 @@ fn last_write_wins_loses_an_acknowledged_write() {
     let (mut session, end_us) = bug_run(&ENTRY, "last-write-wins");
     check(&mut session, end_us);
     save(&session, "dynamo-last-write-wins");
-    assert_eq!(callout_title(&session), "This client’s acknowledged write was lost.");
+    assert_eq!(callout_id(&session), "write-lost");
 }
 
 #[test]

@@ -446,12 +446,15 @@ impl SceneModel<QuorumLab> for QuorumScene {
             wires: Self::wires(drawn),
             groups: Self::groups(drawn, world.config()),
             quorum: (!is_local).then(|| write_quorum(world.config())),
-            callout: self.callout(drawn, world),
             headlines,
             controls: if is_local { Vec::new() } else { quorum_sliders(world.config()) },
             key_moment: self.is_key_moment(world),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, QuorumLab>) -> Option<Finding> {
+        self.choose_callout(world)
     }
 
     fn states(&self, node: NodeId, _: LabContext<'_, QuorumLab>) -> States {

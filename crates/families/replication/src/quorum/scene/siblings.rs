@@ -5,6 +5,7 @@ use lab::prelude::*;
 use sim::Set;
 use view::lens::ring::count;
 
+use super::callout::{NO_QUORUM, NO_QUORUM_TITLE};
 use super::{CLIENT_TIER, QuorumScene, SERVER_TIER, has_timed_out, quorum_sliders, reachable};
 use crate::quorum::dynamo::{Sibling, merge};
 use crate::quorum::lab::{PACE, QuorumLab};
@@ -23,10 +24,19 @@ pub(in crate::quorum) struct SiblingScene {
     base: QuorumScene,
     /// The clients and keys whose last read returned siblings.
     unresolved: Set<(NodeId, u64)>,
-    /// The callout about the last finished operation, and its time.
-    latest: Option<(Callout, u64)>,
+    /// The callout about the last finished operation.
+    latest: Option<Notice>,
     sibling_count: Level,
     has_had_conflict: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Notice {
+    client: NodeId,
+    id: &'static str,
+    title: &'static str,
+    text: &'static str,
+    at_us: u64,
 }
 
 impl SiblingScene {
@@ -90,31 +100,6 @@ impl SiblingScene {
             siblings.map(|single| Cell::new(fit(values(single), 4, "long".into()), writer_hue(&single[0]))).collect();
         Shelf { owner: replica.index(), label: "Values", cells, ..Shelf::default() }
     }
-
-    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, QuorumLab>) -> Option<Callout> {
-        let now_us = world.time_us();
-        if let Some((writer, _)) = oracle.lost.filter(|&(_, at_us)| now_us < at_us + PACE.callout_us) {
-            let text = "Last write wins dropped it for a concurrent write, whose client never saw it.";
-            return Some(Callout::new(
-                Target::Node(writer.index()),
-                "This client’s acknowledged write was lost.",
-                text,
-            ));
-        }
-
-        if let Some(callout) = blocked_client(world) {
-            return Some(callout);
-        }
-        if let Some((callout, at_us)) = &self.latest
-            && now_us < at_us + PACE.callout_us
-        {
-            return Some(callout.clone());
-        }
-
-        let (replica, count) = self.most_siblings(world);
-        let text = "No writer had seen the others’ values, so the replica keeps them all.";
-        (count > 1).then(|| Callout::new(Target::Shelf(replica), "Concurrent writes became siblings.", text))
-    }
 }
 
 impl SceneModel<QuorumLab> for SiblingScene {
@@ -136,16 +121,26 @@ impl SceneModel<QuorumLab> for SiblingScene {
 
             let down = world.config().replicas().filter(|&replica| !world.is_up(replica)).count() as u32;
             let explanation = if is_stale {
-                Some(("Stale read.", "None of the replicas that answered had a write that was already acknowledged."))
+                Some((
+                    "stale-read",
+                    "Stale read.",
+                    "None of the replicas that answered had a write that was already acknowledged.",
+                ))
             } else if siblings.len() > 1 {
                 Some((
+                    "siblings-read",
                     "This read returned siblings.",
                     "Its context covers them all, so its next write will replace them.",
                 ))
             } else if !is_read && had_siblings {
-                Some(("This write resolved the siblings.", "Its vector covers every sibling that the client had read."))
+                Some((
+                    "siblings-resolved",
+                    "This write resolved the siblings.",
+                    "Its vector covers every sibling that the client had read.",
+                ))
             } else if !is_read && 2 * down > world.config().n {
                 Some((
+                    "minority-write",
                     "A write succeeded with most replicas down.",
                     "It took one round, and needed only W acknowledgments.",
                 ))
@@ -153,8 +148,8 @@ impl SceneModel<QuorumLab> for SiblingScene {
                 None
             };
 
-            self.latest = explanation
-                .map(|(title, text)| (Callout::new(Target::Node(client.index()), title, text), record.time_us));
+            self.latest =
+                explanation.map(|(id, title, text)| Notice { client, id, title, text, at_us: record.time_us });
         }
 
         let (_, count) = self.most_siblings(world);
@@ -179,7 +174,6 @@ impl SceneModel<QuorumLab> for SiblingScene {
         Scene {
             cards: world.node_ids().map(|node| self.card(world, node)).collect(),
             shelves: world.config().replicas().map(|replica| self.shelf(world, replica)).collect(),
-            callout: self.callout(context),
             headlines: vec![
                 self.sibling_count.headline("Most values on a replica", world.time_us()),
                 self.base.stale_headline(world.time_us()),
@@ -189,6 +183,27 @@ impl SceneModel<QuorumLab> for SiblingScene {
                 && world.flights().iter().any(|flight| !flight.held() && conflicts(flight.id.to, flight.msg)),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, QuorumLab>) -> Option<Finding> {
+        let now_us = world.time_us();
+        if let Some((writer, _)) = oracle.lost.filter(|&(_, at_us)| now_us < at_us + PACE.callout_us) {
+            let text = "Last write wins dropped it for a concurrent write, whose client never saw it.";
+            return Some(Finding::at(writer, "write-lost", "This client’s acknowledged write was lost.", text));
+        }
+
+        if let Some(callout) = blocked_client(world) {
+            return Some(callout);
+        }
+        if let Some(Notice { client, id, title, text, at_us }) = self.latest
+            && now_us < at_us + PACE.callout_us
+        {
+            return Some(Finding::at(client, id, title, text));
+        }
+
+        let (replica, count) = self.most_siblings(world);
+        let text = "No writer had seen the others’ values, so the replica keeps them all.";
+        (count > 1).then(|| Finding::at(Target::Shelf(replica), "siblings", "Concurrent writes became siblings.", text))
     }
 
     fn states(&self, node: NodeId, context: LabContext<'_, QuorumLab>) -> States {
@@ -229,12 +244,12 @@ impl Answers<QuorumLab> for SiblingScene {
 }
 
 /// Explains a client that has timed out and cannot reach its quorum, if there is one.
-fn blocked_client(world: &World<Node>) -> Option<Callout> {
+fn blocked_client(world: &World<Node>) -> Option<Finding> {
     world.node_ids().filter(|&node| has_timed_out(world, node)).find_map(|node| {
         let needed = world.config().quorum_for(world.node(node)?.dynamo_client()?.op()?);
         let reached = reachable(world, node).count();
         let text = format!("It needs {needed} of the replicas, and it can reach {reached}.");
-        (reached < needed).then(|| Callout::new(Target::Node(node.index()), super::callout::NO_QUORUM, text))
+        (reached < needed).then(|| Finding::at(node, NO_QUORUM, NO_QUORUM_TITLE, text))
     })
 }
 

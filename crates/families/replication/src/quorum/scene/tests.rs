@@ -8,7 +8,7 @@ use testkit::Scenario;
 use crate::quorum::lab::QuorumLab;
 use crate::quorum::{Config, ENTRY, Op};
 use testkit::scene::{
-    bug_run, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still,
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_until, still,
 };
 
 fn opening() -> Scenario<QuorumLab> {
@@ -59,7 +59,7 @@ fn small_quorums_give_a_stale_read_in_slow_motion() {
     session.seek(599_000);
     save(&session, "quorum-stale");
     assert_eq!(quorums(&session), [[0, 1], [3, 4]]);
-    assert_eq!(callout_title(&session), "Stale read: the quorums did not overlap.");
+    assert_eq!(callout_id(&session), "stale-no-overlap");
 
     let reader = card(&session, "c2");
     assert_eq!((reader.rows[0].value.as_str(), reader.rows[0].mark), ("x=3 v1", Mark::Wrong));
@@ -93,32 +93,32 @@ fn quorums_move_past_crashed_replicas_until_too_few_are_left() {
 
     session.seek(3_200_000);
     save(&session, "quorum-blocked");
-    assert_eq!(callout_title(&session), "No quorum, so this client waits.");
+    assert_eq!(callout_id(&session), "client-blocked");
     assert_eq!(headline_values(&session)[1], "0");
     scenario.run_until_ms(3_200).assert_no_violation();
 }
 
 #[test]
 fn each_bug_is_explained_at_the_end_of_its_run() {
-    for (variant, title) in [
-        ("no-write-back", "This read went back in time."),
-        ("counts-equal-values", "This read waits for equal values."),
-        ("wall-clock-versions", "Stale read: the last write was lost."),
-        ("failed-write-reappears", "This read returned a failed write."),
-        ("restore-from-old-replica", "Stale read: a replica forgot the write."),
+    for (variant, id) in [
+        ("no-write-back", "non-monotonic-read"),
+        ("counts-equal-values", "waits-for-equal"),
+        ("wall-clock-versions", "stale-clock-skew"),
+        ("failed-write-reappears", "read-failed-write"),
+        ("restore-from-old-replica", "stale-forgotten"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         session.check_end().unwrap();
         save(&session, &format!("quorum-{variant}"));
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
     }
 }
 
 #[test]
 fn waiting_for_all_replicas_is_not_blamed_on_a_missing_quorum() {
     let session = opening().variant("waits-for-all").at_ms(399, cmd::crash("n5")).session_at_ms(600);
-    assert_eq!(callout_title(&session), "This client waits for every replica.");
+    assert_eq!(callout_id(&session), "waits-for-all");
     assert_eq!(card(&session, "c1").rows[1].value, "1 ack");
 }
 

@@ -8,7 +8,7 @@ use crate::single_leader::oracle::log_of;
 use crate::single_leader::{Mode, Node};
 
 impl ReplicationScene {
-    pub(super) fn callout(&self, world: &World<Node>, at_risk: &[Post]) -> Option<Callout> {
+    pub(super) fn choose_callout(&self, world: &World<Node>, at_risk: &[Post]) -> Option<Finding> {
         self.explain_two_primaries(world)
             .or_else(|| self.explain_silent_primary(world, at_risk))
             .or_else(|| self.explain_loss(world))
@@ -18,38 +18,41 @@ impl ReplicationScene {
             .or_else(|| self.explain_mode(world, at_risk))
     }
 
-    pub(super) fn explain_two_primaries(&self, world: &World<Node>) -> Option<Callout> {
+    pub(super) fn explain_two_primaries(&self, world: &World<Node>) -> Option<Finding> {
         let (old, _) =
             self.leading.iter().find(|&(&server, &epoch)| epoch < self.epoch && is_running(world, server))?;
         let config = world.config();
-        let (title, text) = if config.bugs.two_primaries {
+        let (id, title, text) = if config.bugs.two_primaries {
             (
+                "split-brain",
                 "Split brain: there are two primaries.",
                 "Nothing fences the old one off. Posts that it acknowledges now are lost.",
             )
         } else if config.mode == Mode::Async {
             (
+                "missed-failover",
                 "The old primary missed the failover.",
                 "It waits for no replica, so it still acknowledges posts. They are lost.",
             )
         } else {
             (
+                "missed-failover",
                 "The old primary missed the failover.",
                 "Replicas reject its old epoch, so it cannot acknowledge new posts.",
             )
         };
-        Some(Callout::new(Target::Node(old.index()), title, text))
+        Some(Finding::at(*old, id, title, text))
     }
 
-    pub(super) fn explain_silent_primary(&self, world: &World<Node>, at_risk: &[Post]) -> Option<Callout> {
+    pub(super) fn explain_silent_primary(&self, world: &World<Node>, at_risk: &[Post]) -> Option<Finding> {
         let config = world.config();
         if is_running(world, self.primary) {
             return None;
         }
-        let primary = self.primary.index();
+
         if !is_running(world, config.monitor()) {
             let text = "The monitor is not running either, so nothing promotes a replica.";
-            return Some(Callout::new(Target::Node(primary), "The primary is silent.", text));
+            return Some(Finding::at(self.primary, "primary-silent", "The primary is silent.", text));
         }
         if !at_risk.is_empty() {
             let (posts, them) =
@@ -60,7 +63,7 @@ impl ReplicationScene {
             } else {
                 "The authors were told these posts are saved."
             };
-            return Some(Callout::new(Target::Shelf(primary), title, text));
+            return Some(Finding::at(Target::Shelf(self.primary.index()), "posts-at-risk", title, text));
         }
         let voters = config.servers().filter(|&server| can_talk(world, config.monitor(), server)).count();
         let text = if voters < config.failover_quorum() {
@@ -68,10 +71,10 @@ impl ReplicationScene {
         } else {
             "After a timeout, the monitor promotes the most up-to-date replica that answers."
         };
-        Some(Callout::new(Target::Node(primary), "The primary is silent.", text))
+        Some(Finding::at(self.primary, "primary-silent", "The primary is silent.", text))
     }
 
-    pub(super) fn explain_loss(&self, world: &World<Node>) -> Option<Callout> {
+    pub(super) fn explain_loss(&self, world: &World<Node>) -> Option<Finding> {
         if !is_recent(self.lost_us, world.time_us()) {
             return None;
         }
@@ -87,20 +90,17 @@ impl ReplicationScene {
             list(self.lost.iter(), self.lost_count.get(), config),
             if self.lost.len() == 1 { "it" } else { "them" }
         );
-        Some(Callout::new(target, title, text))
+        Some(Finding::at(target, "posts-lost", title, text))
     }
 
-    pub(super) fn explain_stale_read(&self, world: &World<Node>) -> Option<Callout> {
+    pub(super) fn explain_stale_read(&self, world: &World<Node>) -> Option<Finding> {
         let mut reads = self.authors.iter().filter_map(|(client, author)| Some((client, author.unseen?.1)));
         let (client, _) = reads.find(|&(_, at_us)| is_recent(Some(at_us), world.time_us()))?;
-        Some(Callout::new(
-            Target::Node(client.index()),
-            "A read missed its author’s own post.",
-            "The post was saved, but the server that answered was lagging behind.",
-        ))
+        let text = "The post was saved, but the server that answered was lagging behind.";
+        Some(Finding::at(*client, "stale-read", "A read missed its author’s own post.", text))
     }
 
-    fn explain_blocked_posts(&self, world: &World<Node>) -> Option<Callout> {
+    fn explain_blocked_posts(&self, world: &World<Node>) -> Option<Finding> {
         let config = world.config();
         let replicas = config.servers().filter(|&server| server != self.primary);
         let reached = replicas.filter(|&replica| can_talk(world, self.primary, replica)).count();
@@ -111,42 +111,46 @@ impl ReplicationScene {
             Mode::SemiSync if reached == 0 => "Semi-synchronous replication needs one replica, and none answers.",
             _ => return None,
         };
-        Some(Callout::new(Target::Shelf(self.primary.index()), "New posts cannot be acknowledged.", text))
+        let title = "New posts cannot be acknowledged.";
+        Some(Finding::at(Target::Shelf(self.primary.index()), "posts-blocked", title, text))
     }
 
-    pub(super) fn explain_recovery(&self, world: &World<Node>) -> Option<Callout> {
+    pub(super) fn explain_recovery(&self, world: &World<Node>) -> Option<Finding> {
         let now_us = world.time_us();
         if let Some((server, at_us)) = self.fenced
             && is_recent(Some(at_us), now_us)
             && !self.leading.contains_key(&server)
         {
             let text = "It has heard of a newer epoch and stepped down, so it takes no more posts.";
-            return Some(Callout::new(Target::Node(server.index()), "The old primary is fenced off.", text));
+            return Some(Finding::at(server, "fenced", "The old primary is fenced off.", text));
         }
         (is_recent(self.failover_us, now_us) && !self.has_losses(world)).then(|| {
             let text = "The new primary has every post that was acknowledged.";
-            Callout::new(Target::Shelf(self.primary.index()), "This failover lost nothing.", text)
+            Finding::at(Target::Shelf(self.primary.index()), "nothing-lost", "This failover lost nothing.", text)
         })
     }
 
-    fn explain_mode(&self, world: &World<Node>, at_risk: &[Post]) -> Option<Callout> {
-        let (title, text) = match world.config().mode {
+    fn explain_mode(&self, world: &World<Node>, at_risk: &[Post]) -> Option<Finding> {
+        let (id, title, text) = match world.config().mode {
             Mode::Async => (
+                "async",
                 "The primary acknowledges before it copies.",
                 "Clients hear “saved” while their post is still on a single disk.",
             ),
             // Posts from before a change of mode may still be on one disk.
             _ if !at_risk.is_empty() => return None,
             Mode::SemiSync => (
+                "semi-sync",
                 "The primary waits for one replica.",
                 "A post is on two disks before it is acknowledged, at the cost of a round trip.",
             ),
             Mode::Sync => (
+                "sync",
                 "The primary waits for every replica.",
                 "A post is on all disks before it is acknowledged, so the slowest replica sets the pace.",
             ),
             Mode::Majority => return None,
         };
-        Some(Callout::new(Target::Shelf(self.primary.index()), title, text))
+        Some(Finding::at(Target::Shelf(self.primary.index()), id, title, text))
     }
 }

@@ -68,9 +68,9 @@ impl MajorityScene {
         }
     }
 
-    fn explain_old_primary(&self, world: &World<Node>) -> Option<Callout> {
+    fn explain_old_primary(&self, world: &World<Node>) -> Option<Finding> {
         let mut callout = self.base.explain_two_primaries(world)?;
-        callout.text = if world.config().bugs.commits_on_append {
+        callout.explanation.text = if world.config().bugs.commits_on_append {
             "It waits for no replica, so it still acknowledges posts. They are lost."
         } else {
             "It has no majority, so it cannot commit new posts. It can still serve stale reads."
@@ -79,21 +79,21 @@ impl MajorityScene {
         Some(callout)
     }
 
-    fn explain_no_majority(&self, world: &World<Node>, reachable: usize) -> Option<Callout> {
+    fn explain_no_majority(&self, world: &World<Node>, reachable: usize) -> Option<Finding> {
         let needed = majority(world.config());
         if reachable >= needed {
             return None;
         }
-        let (title, result) = if self.committed_alone {
-            ("No majority, but the primary commits anyway.", "A failover can lose new posts.")
+        let (id, title, result) = if self.committed_alone {
+            ("commits-alone", "No majority, but the primary commits anyway.", "A failover can lose new posts.")
         } else {
-            ("No majority: the commit line stops.", "New posts are appended, but not acknowledged.")
+            ("no-majority", "No majority: the commit line stops.", "New posts are appended, but not acknowledged.")
         };
         let text = format!("A commit needs {needed} copies and can get only {reachable}. {result}");
-        Some(Callout::new(Target::Shelf(self.base.primary.index()), title, text))
+        Some(Finding::at(Target::Shelf(self.base.primary.index()), id, title, text))
     }
 
-    fn explain_repair(&self, world: &World<Node>) -> Option<Callout> {
+    fn explain_repair(&self, world: &World<Node>) -> Option<Finding> {
         let recent = |event: Option<(NodeId, u64)>| {
             let (server, at_us) = event?;
             (is_recent(Some(at_us), world.time_us()) && is_running(world, server))
@@ -105,13 +105,13 @@ impl MajorityScene {
             } else {
                 "The new primary’s log replaced them. None of them had been acknowledged."
             };
-            return Some(Callout::new(target, "Conflicting entries fall off the log.", text));
+            return Some(Finding::at(target, "truncated", "Conflicting entries fall off the log.", text));
         }
         let text = "The entries that it needed were compacted, so the primary sent its whole state.";
-        Some(Callout::new(recent(self.restored)?, "A replica catches up from a snapshot.", text))
+        Some(Finding::at(recent(self.restored)?, "snapshot-installed", "A replica catches up from a snapshot.", text))
     }
 
-    fn explain_commit_rule(&self, world: &World<Node>, reachable: usize) -> Option<Callout> {
+    fn explain_commit_rule(&self, world: &World<Node>, reachable: usize) -> Option<Finding> {
         let config = world.config();
         let (needed, servers) = (majority(config), config.servers().count());
         let monitor = world.node(config.monitor()).and_then(Node::monitor);
@@ -119,20 +119,24 @@ impl MajorityScene {
             // A failover is in progress.
             return None;
         }
-        let (title, text) = if config.bugs.commits_on_append {
-            ("The primary commits before it copies.", "It says “saved” while a post is still on one disk.".to_owned())
+        let (id, title, text) = if config.bugs.commits_on_append {
+            (
+                "commits-on-append",
+                "The primary commits before it copies.",
+                "It says “saved” while a post is still on one disk.".to_owned(),
+            )
         } else if reachable < servers {
             let text = format!(
                 "The primary reaches {reachable} of {servers} servers, counting itself. A commit needs {needed}."
             );
-            ("A majority is enough.", text)
+            ("majority-suffices", "A majority is enough.", text)
         } else {
             let text = format!(
                 "Once {needed} of {servers} servers confirm it, the commit line moves and its author hears “saved”."
             );
-            ("A post commits at a majority.", text)
+            ("commit-rule", "A post commits at a majority.", text)
         };
-        Some(Callout::new(Target::Shelf(self.base.primary.index()), title, text))
+        Some(Finding::at(Target::Shelf(self.base.primary.index()), id, title, text))
     }
 
     /// Whether the first post that cannot commit is about to reach the primary.
@@ -207,15 +211,6 @@ impl SceneModel<ReplicationLab> for MajorityScene {
         }
         let voters = config.servers().map(NodeId::index).collect();
         scene.quorum = Some(Quorum::majority(voters, "Enough copies to commit", "Too few copies to commit"));
-        scene.callout = self
-            .explain_old_primary(world)
-            .or_else(|| base.explain_silent_primary(world, &base.at_risk(world)))
-            .or_else(|| base.explain_loss(world))
-            .or_else(|| self.explain_no_majority(world, reachable))
-            .or_else(|| base.explain_stale_read(world))
-            .or_else(|| self.explain_repair(world))
-            .or_else(|| base.explain_recovery(world))
-            .or_else(|| self.explain_commit_rule(world, reachable));
         // Posts that are acknowledged without a copy matter more.
         if !scene.headlines[0].warning {
             let is_stuck = self.uncommitted.get() > 0 && reachable < needed;
@@ -227,6 +222,19 @@ impl SceneModel<ReplicationLab> for MajorityScene {
         ];
         scene.key_moment |= self.is_about_to_stall(world, reachable);
         scene
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, ReplicationLab>) -> Option<Finding> {
+        let base = &self.base;
+        let reachable = self.reachable(world);
+        self.explain_old_primary(world)
+            .or_else(|| base.explain_silent_primary(world, &base.at_risk(world)))
+            .or_else(|| base.explain_loss(world))
+            .or_else(|| self.explain_no_majority(world, reachable))
+            .or_else(|| base.explain_stale_read(world))
+            .or_else(|| self.explain_repair(world))
+            .or_else(|| base.explain_recovery(world))
+            .or_else(|| self.explain_commit_rule(world, reachable))
     }
 
     fn changing_role(&self, node: NodeId, context: LabContext<'_, ReplicationLab>) -> Option<&'static str> {

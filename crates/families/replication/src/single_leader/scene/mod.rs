@@ -9,6 +9,7 @@ mod tests;
 
 use algorithms::bounded::LastN;
 use algorithms::client::Origin;
+use lab::clients::reach::is_running;
 use lab::prelude::*;
 use sim::Map;
 
@@ -315,7 +316,6 @@ impl SceneModel<ReplicationLab> for ReplicationScene {
             wires: self.wires(world),
             shelves: world.config().servers().map(|server| self.shelf(world, server, &at_risk)).collect(),
             lesson: Some(Lesson::Row { node: self.initial.replicas as usize + 1, row: 0 }),
-            callout: self.callout(world, &at_risk),
             headlines: self.headlines(world.time_us()),
             controls: vec![
                 Control::switch("mode", "Replication"),
@@ -324,6 +324,10 @@ impl SceneModel<ReplicationLab> for ReplicationScene {
             key_moment: self.is_key_moment(world, &at_risk),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, ReplicationLab>) -> Option<Finding> {
+        self.choose_callout(world, &self.at_risk(world))
     }
 
     fn changing_role(&self, node: NodeId, context: LabContext<'_, ReplicationLab>) -> Option<&'static str> {
@@ -373,10 +377,6 @@ impl SceneModel<ReplicationLab> for ReplicationScene {
 /// Whether an event is recent enough to be explained.
 fn is_recent(event_us: Option<u64>, now_us: u64) -> bool {
     event_us.is_some_and(|event_us| now_us < event_us + PACE.callout_us)
-}
-
-fn is_running(world: &World<Node>, node: NodeId) -> bool {
-    world.is_up(node) && !world.is_paused(node)
 }
 
 /// Whether two nodes are running and can exchange messages.

@@ -4,11 +4,12 @@ use lab::cmd;
 use lab::prelude::CellState;
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{check, save};
+use testkit::scene::{
+    bug_run, callout_id, card, check, headline_values, message_labels, save, scene, step_to_callout, step_until, still,
+};
 
 use crate::single_leader::lab::ReplicationLab;
 use crate::single_leader::{Config, ENTRY, Mode};
-use testkit::scene::{bug_run, callout_title, card, headline_values, message_labels, scene, step_until, still};
 
 fn opening() -> Scenario<ReplicationLab> {
     Scenario::opening(&ENTRY)
@@ -36,7 +37,7 @@ fn the_posts_at_risk_in_a_crash_are_the_ones_that_the_failover_loses() {
     let mut session = still(&ENTRY);
     save(&session, "single-leader-key");
     let at_risk = cells(&session, 0, CellState::AtRisk);
-    assert_eq!(callout_title(&session), "The authors were told these posts are saved.");
+    assert_eq!(callout_id(&session), "posts-at-risk");
     assert!(card(&session, "m1").status.unwrap().text.starts_with("Failover in"));
 
     assert!(step_until(&mut session, 3_000_000, |it| scene(it).key_moment));
@@ -44,7 +45,7 @@ fn the_posts_at_risk_in_a_crash_are_the_ones_that_the_failover_loses() {
     session.seek(session.time_us() + 100_000);
     save(&session, "single-leader-lost");
     assert!(!scene(&session).key_moment);
-    assert_eq!(callout_title(&session), "Acknowledged posts are lost.");
+    assert_eq!(callout_id(&session), "posts-lost");
     assert_eq!(cells(&session, 0, CellState::Lost), at_risk);
     assert_eq!(session.metrics()["lost-after-failover"], at_risk.len());
     assert_eq!(headline_values(&session)[0], at_risk.len().to_string());
@@ -65,10 +66,10 @@ fn the_first_button_loses_a_post_within_ten_seconds() {
 fn a_semi_synchronous_primary_has_nothing_at_risk() {
     let mut session = opening().set("mode=semi-sync").at_ms(2_000, cmd::crash("n1")).session_at_ms(1_500);
     save(&session, "single-leader-semi-sync");
-    assert_eq!(callout_title(&session), "The primary waits for one replica.");
+    assert_eq!(callout_id(&session), "semi-sync");
     assert!(!step_until(&mut session, 2_900_000, |it| headline_values(it)[0] != "0" || scene(it).key_moment));
     session.seek(2_000_000);
-    assert!(step_until(&mut session, 2_900_000, |it| callout_title(it) == "This failover lost nothing."));
+    step_to_callout(&mut session, "nothing-lost", 2_900_000);
 }
 
 #[test]
@@ -91,7 +92,7 @@ fn a_restarted_primary_comes_back_as_a_replica() {
 #[test]
 fn a_blocked_post_counts_in_the_headline() {
     let session = opening().set("mode=sync").at_ms(1_000, cmd::crash("n3")).session_at_ms(4_000);
-    assert_eq!(callout_title(&session), "New posts cannot be acknowledged.");
+    assert_eq!(callout_id(&session), "posts-blocked");
     assert!(scene(&session).headlines[1].warning && headline_values(&session)[1].ends_with(" s"));
     assert_eq!(cells(&session, 0, CellState::Pending).len(), 2);
 }
@@ -102,7 +103,7 @@ fn a_lagging_replica_hides_a_post_from_its_author() {
     assert!(step_until(&mut session, 1_000_000, |it| scene(it).key_moment));
     assert!(message_labels(&session).iter().any(|label| label.starts_with("feed without")));
     session.seek(session.time_us() + 50_000);
-    assert_eq!(callout_title(&session), "A read missed its author’s own post.");
+    assert_eq!(callout_id(&session), "stale-read");
 }
 
 #[test]
@@ -110,10 +111,10 @@ fn only_the_bug_has_a_split_brain() {
     let (mut session, end_us) = bug_run(&ENTRY, "two-primaries");
     check(&mut session, end_us);
     save(&session, "single-leader-two-primaries");
-    assert_eq!(callout_title(&session), "Split brain: there are two primaries.");
+    assert_eq!(callout_id(&session), "split-brain");
     assert_eq!(scene(&session).cards.iter().filter(|card| card.token.is_some()).count(), 2);
     let mut fenced = Scenario::<ReplicationLab>::new(&ENTRY).at_ms(1_000, cmd::cut("n1", "m1")).session_at_ms(1_000);
-    assert!(step_until(&mut fenced, 2_000_000, |it| callout_title(it) == "The old primary is fenced off."));
+    step_to_callout(&mut fenced, "fenced", 2_000_000);
 }
 
 #[test]
