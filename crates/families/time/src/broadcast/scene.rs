@@ -18,7 +18,7 @@ use crate::reliable::lab::without_plumbing;
 const DELIVERED_MAX: usize = 256;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Finding {
+enum Incident {
     Held(PostId),
     AnswerFirst,
     Rescued,
@@ -27,7 +27,7 @@ enum Finding {
 #[derive(Clone)]
 pub(super) struct BroadcastScene {
     people: People,
-    finding: Option<(NodeId, Finding)>,
+    incident: Option<(NodeId, Incident)>,
     found: LastSeen,
     /// The texts that each member has delivered, in order. The member itself keeps only those on its screen.
     delivered: Map<NodeId, LastN<Rc<str>, DELIVERED_MAX>>,
@@ -35,29 +35,7 @@ pub(super) struct BroadcastScene {
 
 impl BroadcastScene {
     pub fn new(people: People) -> Self {
-        Self { people, finding: None, found: LastSeen::default(), delivered: Map::new() }
-    }
-
-    fn callout(&self, context: LabContext<'_, BroadcastLab>) -> Option<Callout> {
-        let is_recent = self.found.is_within(Pace::of(&INFO).callout_us, context.world.time_us());
-        let (member, title, text) = match (stranded(context), self.finding) {
-            (Some(member), _) => (member, "is missing a post", "Its sender crashed halfway, and nobody relayed it."),
-            (_, Some((member, Finding::Held(_)))) => {
-                (member, "holds a post back", "It has arrived, but an earlier post must be delivered first.")
-            }
-            (_, Some((member, Finding::AnswerFirst))) if is_recent => {
-                (member, "read the answer first", "It overtook its question, and nothing held it back.")
-            }
-            (_, Some((member, Finding::Rescued))) if is_recent => {
-                (member, "got a post from a relay", "In reliable broadcast, each member passes a new post on.")
-            }
-            _ => return None,
-        };
-        Some(Callout::new(
-            Target::Node(member.index()),
-            format!("{} {title}.", self.people.names(context.names).of(member)),
-            text,
-        ))
+        Self { people, incident: None, found: LastSeen::default(), delivered: Map::new() }
     }
 }
 
@@ -88,11 +66,11 @@ impl SceneModel<BroadcastLab> for BroadcastScene {
             if let Note::Delivered(post) = note {
                 self.delivered.entry(member).or_default().push(Rc::clone(&post.text));
             }
-            self.finding = match note {
-                Note::Held(post) => Some((member, Finding::Held(post.id))),
-                Note::AnswerFirst(_) => Some((member, Finding::AnswerFirst)),
-                Note::Rescued => Some((member, Finding::Rescued)),
-                Note::Delivered(post) if self.finding == Some((member, Finding::Held(post.id))) => None,
+            self.incident = match note {
+                Note::Held(post) => Some((member, Incident::Held(post.id))),
+                Note::AnswerFirst(_) => Some((member, Incident::AnswerFirst)),
+                Note::Rescued => Some((member, Incident::Rescued)),
+                Note::Delivered(post) if self.incident == Some((member, Incident::Held(post.id))) => None,
                 _ => continue,
             };
             self.found.mark(record.time_us);
@@ -110,12 +88,38 @@ impl SceneModel<BroadcastLab> for BroadcastScene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|id| card(id, world.node(id))).collect(),
             conversation: Some(Conversation { skews_ms: Vec::new(), faint_kinds: &["relay"], ..conversation }),
-            callout: self.callout(context),
             headlines: vec![Headline::count("Messages so far", vec![oracle.metrics.messages])],
             controls: vec![Control::switch("order", "Order"), Control::switch("reliable", "Reliable")],
             key_moment: self.found.is_within(Pace::of(&INFO).key_moment_us, world.time_us()),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, BroadcastLab>) -> Option<Finding> {
+        let is_recent = self.found.is_within(Pace::of(&INFO).callout_us, context.world.time_us());
+        let (member, id, predicate, text) = match (stranded(context), self.incident) {
+            (Some(member), _) => {
+                (member, "post-missing", "is missing a post", "Its sender crashed halfway, and nobody relayed it.")
+            }
+            (_, Some((member, Incident::Held(_)))) => (
+                member,
+                "held-back",
+                "holds a post back",
+                "It has arrived, but an earlier post must be delivered first.",
+            ),
+            (_, Some((member, Incident::AnswerFirst))) if is_recent => {
+                (member, "answer-first", "read the answer first", "It overtook its question, and nothing held it back.")
+            }
+            (_, Some((member, Incident::Rescued))) if is_recent => (
+                member,
+                "relayed",
+                "got a post from a relay",
+                "In reliable broadcast, each member passes a new post on.",
+            ),
+            _ => return None,
+        };
+        let title = format!("{} {predicate}.", self.people.names(context.names).of(member));
+        Some(Finding::at(member, id, title, text).about(member))
     }
 
     fn stored(&self, node: NodeId, context: LabContext<'_, BroadcastLab>) -> Option<Values> {

@@ -57,12 +57,17 @@ impl People {
         Conversation {
             skews_ms: world.node_ids().map(skew_ms).collect(),
             pause_us: self.pause_us,
-            clocks: if self.shows_all_clocks { &CLOCKS } else { named },
+            clocks: self.clocks(named),
             skew_max_ms: 200,
             omitted_kinds: &[],
             faint_kinds: &[],
             cut: None,
         }
+    }
+
+    /// The clocks that the diagram shows, given those that the guide has named.
+    pub const fn clocks(self, named: &'static [Clock]) -> &'static [Clock] {
+        if self.shows_all_clocks { &CLOCKS } else { named }
     }
 
     fn name<'a>(self, node: NodeId) -> Option<&'a str> {

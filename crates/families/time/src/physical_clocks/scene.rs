@@ -109,7 +109,7 @@ impl ClockScene {
     }
 
     /// Explains a bug or a fault.
-    fn fault_callout(&self, world: &World<Node>) -> Option<Callout> {
+    fn fault_callout(&self, world: &World<Node>) -> Option<Finding> {
         let now_us = world.time_us();
         let config = world.config();
 
@@ -118,26 +118,26 @@ impl ClockScene {
         {
             let text =
                 format!("{} went back by {}. Later events can get earlier timestamps.", name(node), plain_ms(by_us));
-            return Some(point_at(node, "A clock jumped backward.", text));
+            return Some(Finding::at(node, "stepped-back", "A clock jumped backward.", text));
         }
 
         if !world.is_up(SERVER) {
             let text = "No client can sync. Their clocks keep drifting, and their error bounds grow.";
-            return Some(point_at(SERVER, "The time server is down.", text));
+            return Some(Finding::at(SERVER, "server-down", "The time server is down.", text));
         }
 
         if let Some(Timeout { node, peer, at_us }) = self.timeout
             && now_us < at_us + 2 * TIMEOUT_US + config.poll_us
         {
             let text = format!("{} got no reply from {}. Without syncing, clocks drift apart.", name(node), name(peer));
-            return Some(point_at(node, "A time request went unanswered.", text));
+            return Some(Finding::at(node, "unanswered", "A time request went unanswered.", text));
         }
 
         if let Some(node) = self.first_to_measure
             && config.bugs.ignores_delay
         {
             let text = "A timestamp is already old when it arrives, so each offset is wrong by its travel time.";
-            return Some(point_at(node, "The network delay is ignored.", text));
+            return Some(Finding::at(node, "delay-ignored", "The network delay is ignored.", text));
         }
         None
     }
@@ -152,17 +152,14 @@ fn name(node: NodeId) -> String {
     }
 }
 
-fn point_at(node: NodeId, title: &str, text: impl Into<String>) -> Callout {
-    Callout::new(Target::Node(node.index()), title, text)
-}
-
 /// Formats an offset as `25 ms ahead of` or `25 ms behind`.
 fn relative(us: i64) -> String {
     format!("{} {}", plain_ms(us.unsigned_abs()), if us < 0 { "behind" } else { "ahead of" })
 }
 
 /// Explains the state of the clocks.
-fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
+fn clock_callout(world: &World<Node>) -> Option<Finding> {
+    let clients: Vec<Reading> = readings(world).collect();
     let scheme = world.config().scheme;
     if let Some(client) = clients.iter().find(|client| client.is_wrong_and_unaware()) {
         let offset_us = client.hidden_us.saturating_add(client.estimate.map_or(0, |estimate| estimate.error_us));
@@ -176,13 +173,13 @@ fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
         } else {
             format!("{name} thinks it is in sync, but it is {offset} the server.")
         };
-        return Some(point_at(client.node, "Synchronized, and still wrong.", text));
+        return Some(Finding::at(client.node, MISLED, "Synchronized, and still wrong.", text).keyed_by_text("settled"));
     }
 
     if let Some(client) = clients.iter().find(|client| client.is_misled()) {
         let text =
             format!("{} is slewing toward a time {} the server’s.", name(client.node), relative(client.hidden_us));
-        return Some(point_at(client.node, "A clock is heading for the wrong time.", text));
+        return Some(Finding::at(client.node, MISLED, "A clock is heading for the wrong time.", text));
     }
 
     if world.cluster().link.towards.is_some() {
@@ -191,13 +188,13 @@ fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
         } else {
             "Only the round trip can be measured. Each direction is assumed to take half of it."
         };
-        return Some(point_at(SERVER, "The path to the server is slower.", text));
+        return Some(Finding::at(SERVER, "asymmetric-path", "The path to the server is slower.", text));
     }
 
     if let Some(client) = clients.iter().find(|client| client.is_slewing()) {
         let pace = if client.estimate.is_some_and(|estimate| estimate.error_us > 0) { "slow" } else { "fast" };
         let text = format!("{} runs {pace} until its offset is gone, so its time never jumps.", name(client.node));
-        return Some(point_at(client.node, "Slewing corrects a clock gradually.", text));
+        return Some(Finding::at(client.node, "slewing", "Slewing corrects a clock gradually.", text));
     }
 
     if let Some(client) =
@@ -205,13 +202,13 @@ fn clock_callout(world: &World<Node>, clients: &[Reading]) -> Option<Callout> {
     {
         let text =
             format!("{} is {} true time. Only the server can tell it.", name(client.node), relative(client.error_us));
-        return Some(point_at(client.node, "A clock cannot see its own error.", text));
+        return Some(Finding::at(client.node, "unmeasured", "A clock cannot see its own error.", text));
     }
 
     let (server_us, _) = error_and_estimate(world, SERVER)?;
     if scheme == Scheme::Berkeley && server_us.unsigned_abs() >= SETTLED_US {
         let text = format!("Berkeley follows the average, so even the server is {} true time.", relative(server_us));
-        return Some(point_at(SERVER, "The average is not the true time.", text));
+        return Some(Finding::at(SERVER, "average-wrong", "The average is not the true time.", text));
     }
     None
 }
@@ -364,7 +361,6 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
             cards,
             wires,
             board: vec![ruler::part(world)],
-            callout: self.fault_callout(world).or_else(|| clock_callout(world, &clients)),
             headlines: vec![
                 headline("Worst true error", actual_us, &self.true_error, now_us),
                 headline("Worst estimated error", estimated_us, &self.estimated_error, now_us),
@@ -376,6 +372,10 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
             key_moment: key_us.is_some_and(|key_us| now_us < key_us + PACE.key_moment_us),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, PhysicalClocksLab>) -> Option<Finding> {
+        self.fault_callout(world).or_else(|| clock_callout(world))
     }
 
     fn act(&self, node: u32, position_ms: u64, context: LabContext<'_, PhysicalClocksLab>) -> Reaction {
@@ -396,23 +396,5 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
             Msg::DelayRequest { .. } => MessageLabel::new("Delay request"),
             Msg::DelayResponse { .. } => MessageLabel::new("Delay response").lands(Slot::Row(ESTIMATE_ROW)),
         })
-    }
-
-    fn answers(&self) -> Option<&dyn Answers<PhysicalClocksLab>> {
-        Some(self)
-    }
-}
-
-impl Answers<PhysicalClocksLab> for ClockScene {
-    fn findings(&self, context: LabContext<'_, PhysicalClocksLab>) -> Vec<Finding> {
-        let world = context.world;
-        let clients: Vec<Reading> = readings(world).collect();
-        if !clients.iter().any(Reading::is_misled) || self.fault_callout(world).is_some() {
-            return Vec::new();
-        }
-
-        let Some(Callout { title, text, target, .. }) = clock_callout(world, &clients) else { return Vec::new() };
-        let explanation = Explanation { subject: Some(target), ..Explanation::new(title, text) };
-        vec![Finding::new(MISLED, Rank::Service, explanation)]
     }
 }

@@ -44,26 +44,6 @@ fn cut(snapshot: Option<&Snapshot>, world: &World<Bank>) -> Cut {
     Cut { points, opening_balances, opening_balance, recorded: Some(RecordedState { balances, in_flight }) }
 }
 
-fn callout(snapshot: &Snapshot, real: u64, now_us: u64) -> Option<Callout> {
-    if now_us > snapshot.finished_us? + Pace::of(&INFO).callout_us {
-        return None;
-    }
-    let (&catcher, _) = snapshot.parts.iter().max_by_key(|(_, part)| part.in_flight())?;
-    let orphan = snapshot.orphans.values().next();
-    let title = match (orphan, snapshot.in_flight()) {
-        (Some(orphan), _) => format!("${} arrived from the future.", orphan.amount),
-        _ if snapshot.total() != real => "The snapshot does not add up.".to_owned(),
-        (None, 0) => "No money crossed the cut.".to_owned(),
-        (None, amount) => format!("${amount} was in flight. The markers caught it."),
-    };
-    let bank = orphan.map_or(catcher, |orphan| orphan.slot.to);
-    Some(Callout::new(
-        Target::Node(bank.index()),
-        title,
-        format!("The snapshot counted ${} of ${real}.", snapshot.total()),
-    ))
-}
-
 fn card(id: NodeId, bank: Option<&Bank>) -> Card {
     let recorded = bank.and_then(|bank| bank.recordings.get(&bank.snapshot)).map(|part| format!("${}", part.balance));
     Card {
@@ -92,11 +72,28 @@ impl SceneModel<SnapshotLab> for SnapshotScene {
                 faint_kinds: &["marker", "record-at"],
                 ..conversation
             }),
-            callout: oracle.latest().and_then(|snapshot| callout(snapshot, total, world.time_us())),
             headlines: vec![Headline::formatted("Real total", vec![total], |total| format!("${total}"))],
             controls: vec![Control::slider("transfer-every-ms", "Pay every (0 = off)", (0, 400), 50)],
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, SnapshotLab>) -> Option<Finding> {
+        let snapshot = oracle.latest()?;
+        let real = oracle.metrics().total;
+        if world.time_us() > snapshot.finished_us? + Pace::of(&INFO).callout_us {
+            return None;
+        }
+        let (&catcher, _) = snapshot.parts.iter().max_by_key(|(_, part)| part.in_flight())?;
+        let orphan = snapshot.orphans.values().next();
+        let (id, title) = match (orphan, snapshot.in_flight()) {
+            (Some(orphan), _) => ("orphan", format!("${} arrived from the future.", orphan.amount)),
+            _ if snapshot.total() != real => ("wrong-total", "The snapshot does not add up.".to_owned()),
+            (None, 0) => ("nothing-in-flight", "No money crossed the cut.".to_owned()),
+            (None, amount) => ("caught-in-flight", format!("${amount} was in flight. The markers caught it.")),
+        };
+        let bank = orphan.map_or(catcher, |orphan| orphan.slot.to);
+        Some(Finding::at(bank, id, title, format!("The snapshot counted ${} of ${real}.", snapshot.total())))
     }
 
     fn label(&self, packet: &Packet<Msg>, _: &Names) -> Option<MessageLabel> {

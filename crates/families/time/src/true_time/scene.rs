@@ -27,24 +27,6 @@ impl TrueTimeScene {
     }
 }
 
-fn callout(Finished { node, transaction, .. }: Finished, world: &World<Region>) -> Option<Callout> {
-    let Purpose::Second(first) = transaction.purpose else { return None };
-    if !transaction.is_reversed() {
-        return None;
-    }
-    let error_us = |id| world.clock(id).signed_wall_us(world.time_us()).abs_diff(world.time_us() as i64);
-    let text = if world.node_ids().any(|id| error_us(id) > world.config().uncertainty_us_of(id)) {
-        "A clock is off by more than its uncertainty, so the guarantee is gone."
-    } else {
-        "A snapshot between the two would show T2 without T1."
-    };
-    Some(Callout::new(
-        Target::Node(node.index()),
-        format!("T1 got timestamp {}, and then T2 got {}.", ms(first), ms(transaction.timestamp)),
-        text,
-    ))
-}
-
 fn card(id: NodeId, region: Option<&Region>) -> Card {
     let value = region.map(|region| region.shard.value().to_string());
     Card {
@@ -83,11 +65,26 @@ impl SceneModel<TrueTimeLab> for TrueTimeScene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|id| card(id, world.node(id))).collect(),
             conversation: Some(conversation),
-            callout: self.latest.and_then(|write| callout(write, world)),
             headlines: vec![if self.waits_us.is_empty() { wait.showing("–") } else { wait }],
             controls: vec![Control::slider("uncertainty-ms", "Clock uncertainty ±", (0, 15), 1)],
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, TrueTimeLab>) -> Option<Finding> {
+        let Finished { node, transaction, .. } = self.latest?;
+        let Purpose::Second(first) = transaction.purpose else { return None };
+        if !transaction.is_reversed() {
+            return None;
+        }
+        let error_us = |id| world.clock(id).signed_wall_us(world.time_us()).abs_diff(world.time_us() as i64);
+        let text = if world.node_ids().any(|id| error_us(id) > world.config().uncertainty_us_of(id)) {
+            "A clock is off by more than its uncertainty, so the guarantee is gone."
+        } else {
+            "A snapshot between the two would show T2 without T1."
+        };
+        let title = format!("T1 got timestamp {}, and then T2 got {}.", ms(first), ms(transaction.timestamp));
+        Some(Finding::at(node, "reversed", title, text))
     }
 
     fn label(&self, packet: &Packet<Msg>, _: &Names) -> Option<MessageLabel> {

@@ -7,7 +7,7 @@ use super::{CatchUp, is_running, replica_name};
 use crate::global_transaction_clock::Node;
 use crate::global_transaction_clock::lab::PACE;
 
-pub(super) fn callout(world: &World<Node>, tapes: &Tapes<'_>, catch_up: Option<CatchUp>) -> Option<Callout> {
+pub(super) fn callout(world: &World<Node>, tapes: &Tapes<'_>, catch_up: Option<CatchUp>) -> Option<Finding> {
     let broken = tapes.replicas().find_map(|tape| broken_order(tapes, tape));
     if broken.is_some() || tapes.is_unsequenced {
         return broken;
@@ -18,43 +18,51 @@ pub(super) fn callout(world: &World<Node>, tapes: &Tapes<'_>, catch_up: Option<C
         .or_else(|| catch_up.filter(|it| world.time_us() < it.at_us + PACE.callout_us).map(caught_up))
 }
 
-fn broken_order(tapes: &Tapes<'_>, tape: &Tape<'_>) -> Option<Callout> {
-    let (title, text) = if tape.has_skipped() {
+fn broken_order(tapes: &Tapes<'_>, tape: &Tape<'_>) -> Option<Finding> {
+    let (id, title, text) = if tape.has_skipped() {
         (
+            "gap-skipped",
             format!("{} skipped a gap.", replica_name(tape.node)),
             "It moved on without the missing transaction, so its balance cannot be trusted.",
         )
     } else if let Some(number) = tape.repeat() {
         (
+            "repeated",
             format!("#{number} repeats an earlier transaction."),
             "The sequencer gave a retry a new number, so it is applied twice.",
         )
     } else if tapes.is_unsequenced {
         tapes.conflict(tape)?;
         (
+            "orders-differ",
             "The replicas disagree on the order.".into(),
             "Each applies transactions as they arrive. Another order can give another balance.",
         )
     } else {
         (
+            "number-reused",
             format!("Two transactions got #{}.", tapes.conflict(tape)?),
             "The sequencer forgot that it had issued this number. Now the logs disagree.",
         )
     };
-    Some(Callout::new(Target::Shelf(tape.node.index()), title, text))
+    Some(Finding::at(Target::Shelf(tape.node.index()), id, title, text))
 }
 
-fn outage(world: &World<Node>) -> Option<Callout> {
+fn outage(world: &World<Node>) -> Option<Finding> {
     let sequencer = world.config().sequencer();
     if is_running(world, sequencer) {
         return None;
     }
-    let title = if world.is_up(sequencer) { "The sequencer is paused." } else { "The sequencer is down." };
+    let (id, title) = if world.is_up(sequencer) {
+        ("sequencer-paused", "The sequencer is paused.")
+    } else {
+        ("sequencer-down", "The sequencer is down.")
+    };
     let text = "No new transaction gets a number, so writes wait at every replica.";
-    Some(Callout::new(Target::Node(sequencer.index()), title, text))
+    Some(Finding::at(sequencer, id, title, text))
 }
 
-fn gap(world: &World<Node>, tape: &Tape<'_>) -> Option<Callout> {
+fn gap(world: &World<Node>, tape: &Tape<'_>) -> Option<Finding> {
     let missing = tape.missing.filter(|_| is_running(world, tape.node))?;
     let text = match tape.first_held() {
         _ if world.config().bugs.no_replay => {
@@ -64,28 +72,36 @@ fn gap(world: &World<Node>, tape: &Tape<'_>) -> Option<Callout> {
         None => format!("A heartbeat shows that it missed #{missing}. It needs a replay to move on."),
     };
     let title = format!("{} is blocked by a gap.", replica_name(tape.node));
-    Some(Callout::new(Target::Shelf(tape.node.index()), title, text))
+    Some(Finding::at(Target::Shelf(tape.node.index()), "gap", title, text))
 }
 
-fn unreachable_replica(world: &World<Node>, tape: &Tape<'_>) -> Option<Callout> {
+fn unreachable_replica(world: &World<Node>, tape: &Tape<'_>) -> Option<Finding> {
     let (node, sequencer) = (tape.node, world.config().sequencer());
-    let (problem, text) = if !is_running(world, node) {
-        ("has stopped", "The sequencer does not wait for it. Its log falls behind with each transaction.")
+    let (id, problem, text) = if !is_running(world, node) {
+        (
+            "replica-stopped",
+            "has stopped",
+            "The sequencer does not wait for it. Its log falls behind with each transaction.",
+        )
     } else if !world.link_up(sequencer, node) {
-        ("cannot hear the sequencer", "Broadcasts to it are lost, so its log falls behind.")
+        ("cannot-hear", "cannot hear the sequencer", "Broadcasts to it are lost, so its log falls behind.")
     } else if !world.link_up(node, sequencer) {
-        ("cannot reach the sequencer", "Its own transactions get no number, so they wait.")
+        ("cannot-reach", "cannot reach the sequencer", "Its own transactions get no number, so they wait.")
     } else {
         return None;
     };
-    Some(Callout::new(Target::Shelf(node.index()), format!("{} {problem}.", replica_name(node)), text))
+    Some(Finding::at(Target::Shelf(node.index()), id, format!("{} {problem}.", replica_name(node)), text))
 }
 
-fn caught_up(CatchUp { node, snapshot, .. }: CatchUp) -> Callout {
-    let (event, text) = if snapshot {
-        ("installed a snapshot", "It was too far behind for the log, so it copied the sequencer's state.")
+fn caught_up(CatchUp { node, snapshot, .. }: CatchUp) -> Finding {
+    let (id, event, text) = if snapshot {
+        (
+            "snapshot-installed",
+            "installed a snapshot",
+            "It was too far behind for the log, so it copied the sequencer's state.",
+        )
     } else {
-        ("replayed what it missed", "It applied the same transactions in the same order as everyone else.")
+        ("replayed", "replayed what it missed", "It applied the same transactions in the same order as everyone else.")
     };
-    Callout::new(Target::Shelf(node.index()), format!("{} {event}.", replica_name(node)), text)
+    Finding::at(Target::Shelf(node.index()), id, format!("{} {event}.", replica_name(node)), text)
 }

@@ -5,6 +5,7 @@ mod tape;
 #[cfg(test)]
 mod tests;
 
+use lab::clients::reach::is_running;
 use lab::prelude::*;
 
 use self::tape::{Tape, Tapes, store_of};
@@ -139,12 +140,15 @@ impl SceneModel<SequencerLab> for SequencerScene {
             cards,
             wires,
             shelves: tapes.shelves(),
-            callout: callout::callout(world, &tapes, self.catch_up),
             headlines: self.headlines(&tapes, context),
             controls: vec![Control::slider("transaction-every-ms", "Transaction interval", (0, 1_500), 100)],
             key_moment: is_key_moment(world, &tapes),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, .. }: LabContext<'_, SequencerLab>) -> Option<Finding> {
+        callout::callout(world, &Tapes::of(world, self.is_unsequenced), self.catch_up)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
@@ -190,10 +194,6 @@ fn is_key_moment(world: &World<Node>, tapes: &Tapes<'_>) -> bool {
 pub(super) fn is_sequencer_idle(world: &World<Node>) -> bool {
     let sequencer = world.config().sequencer();
     is_running(world, sequencer) && world.node(sequencer).is_some() && world.timers(sequencer).next().is_none()
-}
-
-fn is_running(world: &World<Node>, node: NodeId) -> bool {
-    world.is_up(node) && !world.is_paused(node)
 }
 
 fn replica_name(node: NodeId) -> String {

@@ -4,7 +4,9 @@ use lab::cmd;
 use lab::prelude::CellState;
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, headline_values, problems, save, scene, step_until, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, headline_values, problems, save, scene, step_until, still, values,
+};
 
 use crate::global_transaction_clock::lab::SequencerLab;
 use crate::global_transaction_clock::{ENTRY, Op};
@@ -30,7 +32,7 @@ fn the_lab_opens_with_transactions_on_every_tape() {
     session.seek(session.opening_us());
     save(&session, "opening");
     assert!(scene(&session).shelves.iter().all(|shelf| shelf.cells.len() >= 3));
-    assert_eq!(callout_title(&session), "");
+    assert_eq!(callout_id(&session), "");
     testkit::scene::check(&mut session, 4_000_000);
 }
 
@@ -60,7 +62,7 @@ fn writes_pile_up_while_the_sequencer_is_down() {
     let scenario = opening().set("transaction-every-ms=0").at_ms(0, cmd::crash("seq")).commands(deposits);
     let mut session = scenario.session_at_ms(400);
     save(&session, "outage");
-    assert_eq!(callout_title(&session), "The sequencer is down.");
+    assert_eq!(callout_id(&session), "sequencer-down");
     assert_eq!(headline_values(&session), ["0", "10"]);
     assert_eq!(card(&session, "n1").status.unwrap().text, "Rejecting writes");
     check(&mut session, 1_000_000);

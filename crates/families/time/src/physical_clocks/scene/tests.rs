@@ -3,7 +3,7 @@
 use session::{Run, Session};
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_title, card, check, headline_values, message_labels, save, step_until, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, step_until, still, values,
 };
 
 use super::super::ENTRY;
@@ -23,7 +23,7 @@ fn opening() -> Session {
 #[test]
 fn the_opening_shows_errors_that_the_clients_cannot_see() {
     let mut session = opening();
-    assert_eq!(callout_title(&session), "A clock cannot see its own error.");
+    assert_eq!(callout_id(&session), "unmeasured");
     assert_eq!(headline_values(&session), ["60.0 ms", "unknown"]);
 
     session.seek(session.time_us() + 50_000);
@@ -49,9 +49,9 @@ fn slowing_one_direction_at_any_time_misleads_a_client() {
 #[test]
 fn an_asymmetric_path_shows_as_a_true_error_with_no_estimated_error() {
     let scenario = exact().at_ms(2_500, cmd::set(TOWARDS.id(), 50));
-    assert_eq!(callout_title(&scenario.session_at_ms(1_000)), "Slewing corrects a clock gradually.");
-    assert_eq!(callout_title(&scenario.session_at_ms(2_400)), "");
-    assert_eq!(callout_title(&scenario.session_at_ms(3_000)), "The path to the server is slower.");
+    assert_eq!(callout_id(&scenario.session_at_ms(1_000)), "slewing");
+    assert_eq!(callout_id(&scenario.session_at_ms(2_400)), "");
+    assert_eq!(callout_id(&scenario.session_at_ms(3_000)), "asymmetric-path");
 
     let session = scenario.session_at_ms(8_000);
     assert_eq!(values(&card(&session, "n1")), ["60 ms", "10 ms"]);
@@ -71,30 +71,28 @@ fn an_asymmetric_path_shows_as_a_true_error_with_no_estimated_error() {
 #[test]
 fn berkeley_moves_the_server_away_from_true_time() {
     let session = exact().set("scheme=berkeley").session_at_ms(4_400);
-    assert_eq!(callout_title(&session), "The average is not the true time.");
+    assert_eq!(callout_id(&session), "average-wrong");
     assert_eq!(ruler_of(&session).rows[0].text, "+7.5 ms");
 }
 
 #[test]
 fn a_crashed_server_and_a_cut_link_each_get_a_callout() {
     let crashed = exact().at_ms(2_000, cmd::crash("n1")).session_at_ms(2_100);
-    assert_eq!(callout_title(&crashed), "The time server is down.");
+    assert_eq!(callout_id(&crashed), "server-down");
 
     let mut session = exact().session_at_ms(2_000);
     session.apply(&json!({"do": "cut", "from": "n1", "to": "n2"})).unwrap();
     session.seek(4_500_000);
-    assert_eq!(callout_title(&session), "A time request went unanswered.");
+    assert_eq!(callout_id(&session), "unanswered");
 }
 
 #[test]
 fn each_bug_is_explained() {
-    for (variant, title) in
-        [("ignores-delay", "The network delay is ignored."), ("steps-backwards", "A clock jumped backward.")]
-    {
+    for (variant, id) in [("ignores-delay", "delay-ignored"), ("steps-backwards", "stepped-back")] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         session.seek(end_us);
-        assert_eq!(callout_title(&session), title);
+        assert_eq!(callout_id(&session), id);
         save(&session, variant);
     }
 }

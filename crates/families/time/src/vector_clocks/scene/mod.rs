@@ -192,7 +192,6 @@ impl SceneModel<VectorClocksLab> for FeedScene {
         Scene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|node| self.card(world, node, names)).collect(),
-            callout: self.notices.callout(world, &self.people.names(names)),
             conversation: Some(
                 self.people.conversation(world, &[Clock::Vector], |node| world.config().offset_us(node)),
             ),
@@ -201,6 +200,10 @@ impl SceneModel<VectorClocksLab> for FeedScene {
             key_moment: is_reply_overtaking(world),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, LabContext { world, names, .. }: LabContext<'_, VectorClocksLab>) -> Option<Finding> {
+        self.notices.callout(world, &self.people.names(names))
     }
 
     fn label(&self, msg: &Msg, names: &Names) -> Option<MessageLabel> {

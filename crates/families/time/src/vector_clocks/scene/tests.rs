@@ -2,7 +2,7 @@
 
 use lab::cmd;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, still, values};
+use testkit::scene::{bug_run, callout_id, callout_title, card, check, headline_values, save, scene, still, values};
 
 use crate::vector_clocks::lab::VectorClocksLab;
 use crate::vector_clocks::{ENTRY, Op};
@@ -74,17 +74,17 @@ fn a_lost_write_counts_once_for_all_replicas() {
 #[test]
 fn each_bug_ends_with_its_callout() {
     for (variant, expected) in [
-        ("no-causal-delivery", "too early"),
-        ("last-writer-wins", "lost the write of"),
-        ("version-vectors-without-dots", "lost a write"),
-        ("ignores-contexts", "kept a false sibling"),
-        ("prunes-silent", "got a misleading vector"),
-        ("counter-called-vector-clock", "got a misleading vector"),
+        ("no-causal-delivery", "shown-early"),
+        ("last-writer-wins", "lost-to-timestamp"),
+        ("version-vectors-without-dots", "write-lost"),
+        ("ignores-contexts", "false-sibling"),
+        ("prunes-silent", "misleading-vector"),
+        ("counter-called-vector-clock", "misleading-vector"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         check(&mut session, end_us);
         session.seek(end_us);
-        assert!(callout_title(&session).contains(expected), "{variant}: {}", callout_title(&session));
+        assert_eq!(callout_id(&session), expected, "{variant}");
     }
 }
 

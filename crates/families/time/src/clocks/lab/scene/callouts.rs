@@ -24,7 +24,7 @@ impl Reading {
 
 /// An observation about the clocks.
 #[derive(Clone, Copy)]
-pub enum Finding {
+pub enum Incident {
     /// The wall clocks agree with a message's direction.
     InOrder { sent: Reading, received: Reading },
     /// The wall clocks put a receive before its send.
@@ -47,10 +47,10 @@ pub enum Finding {
     FalseConflict(NodeId),
 }
 
-impl Finding {
+impl Incident {
     const BUG_RANK: u8 = 3;
 
-    /// Returns the finding's priority. A callout gives way sooner to a finding of higher priority.
+    /// Returns the incident's priority. A callout gives way sooner to an incident of higher priority.
     pub const fn rank(&self) -> u8 {
         match self {
             Self::InOrder { .. } => 0,
@@ -64,40 +64,35 @@ impl Finding {
         }
     }
 
-    /// Whether only a bug variant can cause this finding.
+    /// Whether only a bug variant can cause this incident.
     pub const fn is_bug(&self) -> bool {
         self.rank() == Self::BUG_RANK
     }
 
     /// Builds the callout. `shows_lamport` says whether the diagram has Lamport timestamps beside its dots.
-    pub fn callout(&self, names: &Names, shows_lamport: bool) -> Callout {
-        let at = |node: NodeId, title: &str, text: String| Callout::new(Target::Node(node.index()), title, text);
+    pub fn finding(&self, names: &Names, shows_lamport: bool) -> Finding {
         let message = |sent: Reading, received: Reading| {
             let (from, to) = (names.of(sent.node), names.of(received.node));
             format!("{from} sent @{}, {to} received @{}.", sent.wall_ms, received.wall_ms)
         };
 
         match *self {
-            Self::InOrder { sent, received } => at(
-                received.node,
-                "The wall clocks got this one right.",
-                format!("{} Only skew larger than the delay flips the order.", message(sent, received)),
-            ),
-            Self::Reversed { sent, received } => at(
-                received.node,
-                "By wall clock, received before it was sent.",
-                format!(
+            Self::InOrder { sent, received } => {
+                let text = format!("{} Only skew larger than the delay flips the order.", message(sent, received));
+                Finding::at(received.node, "in-order", "The wall clocks got this one right.", text)
+            }
+            Self::Reversed { sent, received } => {
+                let text = format!(
                     "{} Lamport clocks had it right: {} < {}.",
                     message(sent, received),
                     sent.lamport,
                     received.lamport
-                ),
-            ),
+                );
+                Finding::at(received.node, "reversed", "By wall clock, received before it was sent.", text)
+            }
             Self::Replied { question, reply } => reply_callout(question, reply, names, shows_lamport),
-            Self::Concurrent(first, second) => at(
-                second.node,
-                "Two concurrent events.",
-                format!(
+            Self::Concurrent(first, second) => {
+                let text = format!(
                     "No chain of messages links {} @{} (Lamport {}) and {} @{} (Lamport {}).",
                     names.of(first.node),
                     first.wall_ms,
@@ -105,71 +100,69 @@ impl Finding {
                     names.of(second.node),
                     second.wall_ms,
                     second.lamport
-                ),
-            ),
-            Self::CaughtUp(event) => at(
-                event.node,
-                "A wall clock caught up with its hybrid clock.",
-                format!(
+                );
+                Finding::at(second.node, "concurrent", "Two concurrent events.", text)
+            }
+            Self::CaughtUp(event) => {
+                let text = format!(
                     "A message had pushed {}’s hybrid clock ahead. Both read {} ms at its local event.",
                     names.of(event.node),
                     event.wall_ms
-                ),
-            ),
-            Self::NotAdvanced { cause, received } => at(
-                received.node,
-                "The Lamport clock did not advance.",
-                format!(
+                );
+                Finding::at(event.node, "caught-up", "A wall clock caught up with its hybrid clock.", text)
+            }
+            Self::NotAdvanced { cause, received } => {
+                let text = format!(
                     "{}’s receive got timestamp {}, and its cause had {cause}. An effect needs a larger one.",
                     names.of(received.node),
                     received.lamport
-                ),
-            ),
-            Self::ForgotHistory(event) => at(
-                event.node,
-                "A process forgot its own history.",
-                format!(
+                );
+                Finding::at(received.node, "not-advanced", "The Lamport clock did not advance.", text)
+            }
+            Self::ForgotHistory(event) => {
+                let text = format!(
                     "{} overwrote its vector clock @{}, so it lost track of earlier causes.",
                     names.of(event.node),
                     event.wall_ms
-                ),
-            ),
-            Self::EffectFirst { node, cause, effect } => at(
-                node,
-                "An effect was ordered before its cause.",
-                format!(
+                );
+                Finding::at(event.node, "history-forgotten", "A process forgot its own history.", text)
+            }
+            Self::EffectFirst { node, cause, effect } => {
+                let text = format!(
                     "{} trusted the wall clocks and put {}’s event @{} before its cause, {}’s @{}.",
                     names.of(node),
                     names.of(effect.node),
                     effect.wall_ms,
                     names.of(cause.node),
                     cause.wall_ms
-                ),
-            ),
-            Self::Duplicate(node) => at(
-                node,
-                "A duplicate passed for a new event.",
-                format!("{} got the same message twice, and read the equal vector clocks as “before”.", names.of(node)),
-            ),
-            Self::FalseConflict(node) => at(
-                node,
-                "A false conflict.",
-                format!(
+                );
+                Finding::at(node, "effect-first", "An effect was ordered before its cause.", text)
+            }
+            Self::Duplicate(node) => {
+                let text = format!(
+                    "{} got the same message twice, and read the equal vector clocks as “before”.",
+                    names.of(node)
+                );
+                Finding::at(node, "duplicate", "A duplicate passed for a new event.", text)
+            }
+            Self::FalseConflict(node) => {
+                let text = format!(
                     "{} called a late message concurrent, although its vector clock shows it is not.",
                     names.of(node)
-                ),
-            ),
+                );
+                Finding::at(node, "false-conflict", "A false conflict.", text)
+            }
         }
     }
 }
 
-fn reply_callout(question: Reading, reply: Reading, names: &Names, shows_lamport: bool) -> Callout {
+fn reply_callout(question: Reading, reply: Reading, names: &Names, shows_lamport: bool) -> Finding {
     let asker = names.of(question.node);
     let replier = names.of(reply.node);
-    let (order, clock, verdict) = match reply.wall_ms.cmp(&question.wall_ms) {
-        Ordering::Less => ("sorts before", "slower clock", "Only by wall clock"),
-        Ordering::Equal => ("ties with", "slower clock", "Only by wall clock"),
-        Ordering::Greater => ("sorts after", "clock", "That holds on both clocks"),
+    let (id, order, clock, verdict) = match reply.wall_ms.cmp(&question.wall_ms) {
+        Ordering::Less => ("reply-first", "sorts before", "slower clock", "Only by wall clock"),
+        Ordering::Equal => ("reply-tied", "ties with", "slower clock", "Only by wall clock"),
+        Ordering::Greater => ("reply-last", "sorts after", "clock", "That holds on both clocks"),
     };
 
     let text = if shows_lamport {
@@ -183,5 +176,5 @@ fn reply_callout(question: Reading, reply: Reading, names: &Names, shows_lamport
             question.wall_ms, reply.wall_ms
         )
     };
-    Callout::new(Target::Node(reply.node.index()), format!("{replier}’s reply {order} the question."), text)
+    Finding::at(reply.node, id, format!("{replier}’s reply {order} the question."), text).about(reply.node)
 }

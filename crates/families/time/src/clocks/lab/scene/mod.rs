@@ -5,7 +5,6 @@ mod callouts;
 mod misordered;
 
 use algorithms::clocks::Order;
-use lab::facts::{self};
 use lab::prelude::*;
 use view::lens::comparison::Clock;
 
@@ -18,10 +17,10 @@ use crate::clocks::{EventKind, Msg, Note, Op, Process};
 use crate::common::People;
 use crate::stamp::{EventId, Stamp};
 use answers::{Situation, UserEvents};
-use callouts::{Finding, Reading};
+use callouts::{Incident, Reading};
 use misordered::Misordered;
 
-/// A callout of this age gives way to any finding, in µs.
+/// A callout of this age gives way to any incident, in µs.
 const STALE_US: u64 = 400_000;
 /// A callout of this age disappears when the next message arrives, in µs.
 const EXPIRY_US: u64 = 1_000_000;
@@ -29,19 +28,19 @@ const EXPIRY_US: u64 = 1_000_000;
 /// The clocks in the order in which the steps of the guide name them.
 const GUIDE_CLOCKS: &[Clock] = &[Clock::Wall, Clock::Lamport, Clock::Vector];
 
-/// The origin of a finding. The result of a user's request takes priority.
+/// The origin of an incident. The result of a user's request takes priority.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Origin {
     UserRequest,
     Background,
 }
 
-/// The finding in the callout.
+/// The incident in the callout.
 #[derive(Clone)]
 struct Shown {
-    finding: Finding,
+    incident: Incident,
     since_us: u64,
-    /// Whether the finding follows from the user's request.
+    /// Whether the incident follows from the user's request.
     requested: bool,
 }
 
@@ -93,7 +92,7 @@ impl ClocksScene {
     }
 
     /// Classifies a receive.
-    fn on_receive(&mut self, now_us: u64, sent: &Stamp, received: &Stamp) -> Finding {
+    fn on_receive(&mut self, now_us: u64, sent: &Stamp, received: &Stamp) -> Incident {
         self.received_us = now_us;
 
         let previous = self.previous(received);
@@ -111,61 +110,61 @@ impl ClocksScene {
         let sent = Reading::of(sent);
         let received = Reading::of(received);
         if forgot {
-            Finding::ForgotHistory(received)
+            Incident::ForgotHistory(received)
         } else if stuck {
-            Finding::NotAdvanced { cause: cause.0, received }
+            Incident::NotAdvanced { cause: cause.0, received }
         } else if reversed {
-            Finding::Reversed { sent, received }
+            Incident::Reversed { sent, received }
         } else {
-            Finding::InOrder { sent, received }
+            Incident::InOrder { sent, received }
         }
     }
 
     /// Classifies a local event.
-    fn on_local_event(&self, stamp: &Stamp, oracle: &ClocksOracle) -> Option<Finding> {
+    fn on_local_event(&self, stamp: &Stamp, oracle: &ClocksOracle) -> Option<Incident> {
         let was_ahead = self.previous(stamp).is_some_and(|previous| previous.hybrid.wall_us > previous.wall_us);
         if was_ahead && stamp.hybrid.wall_us == stamp.wall_us {
-            return Some(Finding::CaughtUp(Reading::of(stamp)));
+            return Some(Incident::CaughtUp(Reading::of(stamp)));
         }
 
         let other = self.last_dot.as_ref()?;
         let concurrent = oracle.order(other.event, stamp.event) == Some(Order::Concurrent)
             && other.vector.compare(&stamp.vector) == Order::Concurrent;
-        concurrent.then(|| Finding::Concurrent(Reading::of(other), Reading::of(stamp)))
+        concurrent.then(|| Incident::Concurrent(Reading::of(other), Reading::of(stamp)))
     }
 
-    /// Shows a finding, unless the current callout is more important or too new for the user to have read it.
-    fn offer(&mut self, finding: Finding, now_us: u64, origin: Origin) {
+    /// Shows an incident, unless the current callout is more important or too new for the user to have read it.
+    fn offer(&mut self, incident: Incident, now_us: u64, origin: Origin) {
         let requested = origin == Origin::UserRequest;
         let replaces = self.shown.as_ref().is_none_or(|shown| {
             let age_us = now_us.saturating_sub(shown.since_us);
-            if finding.is_bug() != shown.finding.is_bug() {
-                return finding.is_bug() || age_us >= STALE_US;
+            if incident.is_bug() != shown.incident.is_bug() {
+                return incident.is_bug() || age_us >= STALE_US;
             }
 
-            let outranks = finding.rank() > shown.finding.rank() && !shown.requested;
-            let min_age_us = if finding.rank() >= shown.finding.rank() { PACE.callout_us } else { STALE_US };
+            let outranks = incident.rank() > shown.incident.rank() && !shown.requested;
+            let min_age_us = if incident.rank() >= shown.incident.rank() { PACE.callout_us } else { STALE_US };
             requested || outranks || age_us >= min_age_us
         });
 
         if replaces {
-            self.shown = Some(Shown { finding, since_us: now_us, requested });
+            self.shown = Some(Shown { incident, since_us: now_us, requested });
         }
     }
 }
 
-/// Returns the finding for a comparison whose result contradicts the two vector clocks.
-fn wrong_comparison(node: NodeId, note: &Note) -> Option<Finding> {
+/// Returns the incident for a comparison whose result contradicts the two vector clocks.
+fn wrong_comparison(node: NodeId, note: &Note) -> Option<Incident> {
     let Note::Compared { first, second, order, .. } = note else { return None };
     match (first.vector.compare(&second.vector), *order) {
         (Order::Before, Order::After) => {
-            Some(Finding::EffectFirst { node, cause: Reading::of(first), effect: Reading::of(second) })
+            Some(Incident::EffectFirst { node, cause: Reading::of(first), effect: Reading::of(second) })
         }
         (Order::After, Order::Before) => {
-            Some(Finding::EffectFirst { node, cause: Reading::of(second), effect: Reading::of(first) })
+            Some(Incident::EffectFirst { node, cause: Reading::of(second), effect: Reading::of(first) })
         }
-        (Order::Equal, Order::Before) => Some(Finding::Duplicate(node)),
-        (Order::After | Order::Equal, Order::Concurrent) => Some(Finding::FalseConflict(node)),
+        (Order::Equal, Order::Before) => Some(Incident::Duplicate(node)),
+        (Order::After | Order::Equal, Order::Concurrent) => Some(Incident::FalseConflict(node)),
         _ => None,
     }
 }
@@ -204,16 +203,16 @@ impl SceneModel<ClocksLab> for ClocksScene {
         let is_command = matches!(record.event, Event::Command(_));
         if let Event::Deliver { msg, .. } = &record.event {
             let sent = msg.stamp();
-            let finding = self.on_receive(now_us, sent, stamp);
+            let incident = self.on_receive(now_us, sent, stamp);
             let is_requested = self.question.take_if(|question| *question == sent.event).is_some();
             let origin = if is_requested { Origin::UserRequest } else { Origin::Background };
             // In a chat, only replies and bugs get a callout.
-            if finding.is_bug() || !matches!(msg, Msg::Chat { .. }) {
-                self.offer(finding, now_us, origin);
+            if incident.is_bug() || !matches!(msg, Msg::Chat { .. }) {
+                self.offer(incident, now_us, origin);
             }
         } else if kind == EventKind::Local {
-            if let Some(finding) = self.on_local_event(stamp, context.oracle) {
-                self.offer(finding, now_us, if is_command { Origin::UserRequest } else { Origin::Background });
+            if let Some(incident) = self.on_local_event(stamp, context.oracle) {
+                self.offer(incident, now_us, if is_command { Origin::UserRequest } else { Origin::Background });
             }
         } else if is_command {
             self.question = Some(stamp.event);
@@ -225,13 +224,13 @@ impl SceneModel<ClocksLab> for ClocksScene {
                 self.latest.insert(node, stamp.clone());
             } else if let Note::Chatted { question, .. } = note {
                 if let Some(question) = question {
-                    let finding = Finding::Replied { question: Reading::of(question), reply: Reading::of(stamp) };
-                    self.offer(finding, now_us, Origin::UserRequest);
+                    let incident = Incident::Replied { question: Reading::of(question), reply: Reading::of(stamp) };
+                    self.offer(incident, now_us, Origin::UserRequest);
                 } else {
                     self.chats += 1;
                 }
-            } else if let Some(finding) = wrong_comparison(node, note) {
-                self.offer(finding, now_us, Origin::Background);
+            } else if let Some(incident) = wrong_comparison(node, note) {
+                self.offer(incident, now_us, Origin::Background);
             }
         }
     }
@@ -249,26 +248,29 @@ impl SceneModel<ClocksLab> for ClocksScene {
         let world = context.world;
         let conversation =
             self.people.conversation(world, &GUIDE_CLOCKS[..=self.guide_step], |node| world.config().offset_us(node));
-        let shows_lamport = conversation.clocks.last() == Some(&Clock::Lamport);
 
         let mut headlines = vec![self.misordered.by_wall_clock()];
         if conversation.clocks.contains(&Clock::Lamport) {
             headlines.push(self.misordered.by_lamport());
         }
 
-        let shown = self.shown.as_ref().filter(|shown| self.received_us < shown.since_us + EXPIRY_US);
         let is_users_question =
             |msg: &Msg| matches!(msg, Msg::Question { stamp } if Some(stamp.event) == self.question);
         Scene {
             flow: Flow::Mesh,
             cards: world.node_ids().map(|node| card(node, world.node(node))).collect(),
-            callout: shown.map(|shown| shown.finding.callout(&self.people.names(context.names), shows_lamport)),
             conversation: Some(conversation),
             headlines,
             controls: vec![Control::slider(LATENCY.key, "Latency", (10, 150), 10)],
             key_moment: self.question.is_some() && world.flights().iter().any(|flight| is_users_question(flight.msg)),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, ClocksLab>) -> Option<Finding> {
+        let shown = self.shown.as_ref().filter(|shown| self.received_us < shown.since_us + EXPIRY_US)?;
+        let shows_lamport = self.people.clocks(&GUIDE_CLOCKS[..=self.guide_step]).last() == Some(&Clock::Lamport);
+        Some(shown.incident.finding(&self.people.names(context.names), shows_lamport))
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
@@ -287,7 +289,7 @@ impl SceneModel<ClocksLab> for ClocksScene {
 }
 
 impl Answers<ClocksLab> for ClocksScene {
-    fn findings(&self, context: LabContext<'_, ClocksLab>) -> Vec<facts::Finding> {
+    fn findings(&self, context: LabContext<'_, ClocksLab>) -> Vec<Finding> {
         self.situation(context).findings()
     }
 

@@ -2,13 +2,12 @@
 
 use lab::prelude::*;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_title, card, check, headline_values, save, scene, still, values};
+use testkit::scene::{bug_run, callout_id, callout_title, card, check, headline_values, save, scene, still, values};
 
 use crate::clocks::Op;
 use crate::clocks::lab::{ClocksLab, ENTRY, N2};
 
 const REPLY_FIRST: &str = "Bob’s reply sorts before the question.";
-const REVERSED: &str = "By wall clock, received before it was sent.";
 
 /// n1 asks n2 at 100 ms, without background load.
 fn question() -> Scenario<ClocksLab> {
@@ -21,7 +20,7 @@ fn skew_misorders_the_question_but_not_the_answer() {
 
     let session = question().session_at_ms(150);
     let callout = scene(&session).callout.unwrap();
-    assert_eq!(callout.title, REVERSED);
+    assert_eq!(callout.key.id, "reversed");
     assert_eq!(callout.text, "Alice sent @160, Bob received @60. Lamport clocks had it right: 1 < 2.");
     assert_eq!(headline_values(&session), ["1", "0"]);
     assert!(!scene(&session).key_moment);
@@ -32,14 +31,14 @@ fn skew_misorders_the_question_but_not_the_answer() {
     save(&session, "key");
 
     let later = question().session_at_ms(2_000);
-    assert_eq!(callout_title(&later), REVERSED, "the diagram still shows this message");
+    assert_eq!(callout_id(&later), "reversed", "the diagram still shows this message");
     assert_eq!(headline_values(&later), ["1", "0"]);
 }
 
 #[test]
 fn skew_below_the_delay_keeps_the_order() {
     let session = question().set("skew-ms=5").session_at_ms(150);
-    assert_eq!(callout_title(&session), "The wall clocks got this one right.");
+    assert_eq!(callout_id(&session), "in-order");
     assert_eq!(headline_values(&session), ["0", "0"]);
 }
 
@@ -52,7 +51,7 @@ fn local_events_show_concurrency_and_the_hybrid_clock() {
     );
 
     let caught_up = question().at_ms(300, cmd::request("n2", Op::Local)).session_at_ms(310);
-    assert_eq!(callout_title(&caught_up), "A wall clock caught up with its hybrid clock.");
+    assert_eq!(callout_id(&caught_up), "caught-up");
 }
 
 #[test]
@@ -72,16 +71,16 @@ fn the_users_question_gets_the_callout_under_load() {
 
 #[test]
 fn each_bug_has_its_callout() {
-    for (variant, title) in [
-        ("no-tick-on-receive", "The Lamport clock did not advance."),
-        ("merge-without-max", "A process forgot its own history."),
-        ("wall-clock-order", "An effect was ordered before its cause."),
-        ("equal-is-before", "A duplicate passed for a new event."),
-        ("concurrent-unless-before", "A false conflict."),
+    for (variant, id) in [
+        ("no-tick-on-receive", "not-advanced"),
+        ("merge-without-max", "history-forgotten"),
+        ("wall-clock-order", "effect-first"),
+        ("equal-is-before", "duplicate"),
+        ("concurrent-unless-before", "false-conflict"),
     ] {
         let (mut session, end_us) = bug_run(&ENTRY, variant);
         session.seek(end_us);
-        assert_eq!(callout_title(&session), title, "{variant}");
+        assert_eq!(callout_id(&session), id, "{variant}");
         save(&session, variant);
         check(&mut session, end_us + 500_000);
     }
