@@ -14,7 +14,7 @@ const KEY_MOMENT_US: u64 = 500_000;
 /// The latest events that callouts refer to.
 #[derive(Clone, Default)]
 pub(super) struct Story {
-    declared_dead_us: Option<u64>,
+    declared_dead: LastSeen,
     /// The nodes that have sent or received a copy in the current repair.
     repairers: NodeSet,
     /// The name node that ran the last repair, the time at which that ended, and the number of nodes that took part.
@@ -28,7 +28,7 @@ impl Story {
     pub fn observe(&mut self, record: &Record<Node>) {
         for (node, note) in record.noted() {
             match *note {
-                Note::DeclaredDead(_) => self.declared_dead_us = Some(record.time_us),
+                Note::DeclaredDead(_) => self.declared_dead.mark(record.time_us),
                 Note::Copied(copy) if copy.is_repair => {
                     self.repairers = self.repairers.with(copy.source).with(copy.target);
                 }
@@ -43,51 +43,52 @@ impl Story {
     }
 
     pub fn is_repair_starting(&self, now_us: u64) -> bool {
-        self.declared_dead_us.is_some_and(|at_us| now_us < at_us + KEY_MOMENT_US)
+        self.declared_dead.is_within(KEY_MOMENT_US, now_us)
     }
 
-    pub fn explain(&self, context: LabContext<'_, FilesLab>) -> Option<Callout> {
+    pub fn explain(&self, context: LabContext<'_, FilesLab>) -> Option<Finding> {
         damage(context).or_else(|| self.misread(context)).or_else(|| repair(context)).or_else(|| self.calm(context))
     }
 
-    fn misread(&self, LabContext { world, .. }: LabContext<'_, FilesLab>) -> Option<Callout> {
+    fn misread(&self, LabContext { world, .. }: LabContext<'_, FilesLab>) -> Option<Finding> {
         let title = format!("The read of byte {} went wrong.", self.misread?);
         let text = "Some chunks were cut short, so dividing by the chunk size finds the wrong place.";
-        Some(point(world.config().client(), title, text))
+        Some(Finding::at(world.config().client(), "misread", title, text))
     }
 
-    fn calm(&self, LabContext { world, oracle, names, .. }: LabContext<'_, FilesLab>) -> Option<Callout> {
+    fn calm(&self, LabContext { world, oracle, names, .. }: LabContext<'_, FilesLab>) -> Option<Finding> {
         let (config, census) = (world.config(), &oracle.census);
         let holders = census.stored(config.highlight) & census.live;
         if let Some(holder) = holders.first() {
             let text = format!("Its live replicas are on {}.", names.list(&holders.iter().collect::<Vec<_>>()));
-            return Some(point(holder, format!("Chunk {} is highlighted.", config.highlight), &text));
+            let title = format!("Chunk {} is highlighted.", config.highlight);
+            return Some(Finding::at(holder, "highlighted", title, text));
         }
         if let Some(chunk) = census.first_in_one_rack.filter(|_| config.replication() > 1) {
             let title = format!("All replicas of chunk {chunk} share a rack.");
-            return Some(point(
-                census.stored(chunk).first()?,
-                title,
-                "One failed switch or power supply takes them all down.",
-            ));
+            let text = "One failed switch or power supply takes them all down.";
+            return Some(Finding::at(census.stored(chunk).first()?, "one-rack", title, text));
         }
         if self.is_file_refused && census.acknowledged == 0 {
             let text = "The cluster holds 10,000 chunks. Choose a smaller file or larger chunks.";
-            return Some(point(config.client(), "The stored file does not fit.".into(), text));
+            return Some(Finding::at(config.client(), "file-refused", "The stored file does not fit.", text));
         }
         let (id, name_node) = active_name_node(world)?;
         match self.repaired {
             _ if census.under_replicated > 0 => None,
             Some((name_node, at_us, nodes @ 2..)) if name_node == id && world.time_us() < at_us + PACE.callout_us => {
                 let text = format!("{nodes} data nodes shared the green copies. None went through the name node.");
-                Some(point(id, "Every chunk has its replicas again.".into(), &text))
+                Some(Finding::at(id, "repaired", "Every chunk has its replicas again.", text))
             }
-            _ if name_node.is_balancing => {
-                Some(point(id, "The balancer is running.".into(), "It moves one chunk at a time to the emptiest node."))
-            }
+            _ if name_node.is_balancing => Some(Finding::at(
+                id,
+                "balancing",
+                "The balancer is running.",
+                "It moves one chunk at a time to the emptiest node.",
+            )),
             _ if id == STANDBY => {
                 let text = "It gets the same heartbeats, so it already knows where the chunks are.";
-                Some(point(id, "The standby has taken over.".into(), text))
+                Some(Finding::at(id, "standby-active", "The standby has taken over.", text))
             }
             _ => None,
         }
@@ -95,7 +96,7 @@ impl Story {
 }
 
 /// Explains chunks that have no live replica.
-fn damage(LabContext { world, oracle, .. }: LabContext<'_, FilesLab>) -> Option<Callout> {
+fn damage(LabContext { world, oracle, .. }: LabContext<'_, FilesLab>) -> Option<Finding> {
     let census = &oracle.census;
     let chunk = census.first_lost?;
     let holders = census.stored(chunk);
@@ -108,28 +109,27 @@ fn damage(LabContext { world, oracle, .. }: LabContext<'_, FilesLab>) -> Option<
     } else {
         "There is nothing left to copy from. The data is gone unless a node comes back."
     };
-    Some(point(holders.first().unwrap_or(world.config().client()), title, text))
+    Some(Finding::at(holders.first().unwrap_or(world.config().client()), "chunks-lost", title, text))
 }
 
 /// Explains the state of the repair after a crash.
-fn repair(LabContext { world, oracle, names, .. }: LabContext<'_, FilesLab>) -> Option<Callout> {
+fn repair(LabContext { world, oracle, names, .. }: LabContext<'_, FilesLab>) -> Option<Finding> {
     let (config, census) = (world.config(), &oracle.census);
     let down = config.all_data_nodes() - census.live;
     let first = down.first().filter(|_| census.under_replicated > 0)?;
     let Some((id, name_node)) = active_name_node(world) else {
-        return Some(point(first, "No name node is active.".into(), "Nobody replaces the missing replicas."));
+        let text = "Nobody replaces the missing replicas.";
+        return Some(Finding::at(first, "no-name-node", "No name node is active.", text));
     };
     if let Some(unnoticed) = (down & name_node.live).first() {
         let title = format!("{} is down, but nobody knows yet.", names.of(unnoticed));
-        return Some(point(unnoticed, title, "Amber chunks have lost a replica. The name node waits for heartbeats."));
+        let text = "Amber chunks have lost a replica. The name node waits for heartbeats.";
+        return Some(Finding::at(unnoticed, "crash-unnoticed", title, text));
     }
     let lacks_rack = config.placement != Placement::Random && !spans_racks(census.live, config);
     if lacks_rack || census.fewest_replicas >= census.live.len() {
-        return Some(point(
-            id,
-            "The repair has to wait.".into(),
-            "Too few nodes or racks are left to take new replicas.",
-        ));
+        let text = "Too few nodes or racks are left to take new replicas.";
+        return Some(Finding::at(id, "repair-blocked", "The repair has to wait.", text));
     }
     if name_node.copies.is_empty() {
         return None;
@@ -138,9 +138,5 @@ fn repair(LabContext { world, oracle, names, .. }: LabContext<'_, FilesLab>) -> 
         Placement::Copysets => "Only the nodes in the same copyset have them, so few copies run at once.",
         _ => "Their other replicas (amber) are scattered, so many nodes can copy at once.",
     };
-    Some(point(first, "The survivors replace the hollow chunks.".into(), text))
-}
-
-fn point(node: NodeId, title: String, text: &str) -> Callout {
-    Callout::new(Target::Node(node.index()), title, text)
+    Some(Finding::at(first, "repairing", "The survivors replace the hollow chunks.", text))
 }

@@ -57,7 +57,6 @@ impl SceneModel<FilesLab> for FileScene {
             default_role: "spare",
             wires: vec![Wire::new(client, PRIMARY.index()), Wire::new(PRIMARY.index(), STANDBY.index())],
             board: self.shelves.parts(context),
-            callout: self.story.explain(context),
             headlines: vec![
                 self.endangered.headline("Chunks missing a replica", now_us).warn_above(0),
                 self.busy_nodes.headline("Nodes busy copying", now_us),
@@ -89,6 +88,10 @@ impl SceneModel<FilesLab> for FileScene {
             });
         }
         scene
+    }
+
+    fn callout(&self, context: LabContext<'_, FilesLab>) -> Option<Finding> {
+        self.story.explain(context)
     }
 
     fn changing_role(&self, node: NodeId, context: LabContext<'_, FilesLab>) -> Option<&'static str> {

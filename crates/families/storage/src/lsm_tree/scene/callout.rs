@@ -9,15 +9,16 @@ use super::super::{Merged, STORE, Search};
 use super::levels::{Levels, place};
 use super::{Lookup, LsmScene, WAL, recent};
 
-pub(super) fn choose(scene: &LsmScene, levels: &Levels<'_>, context: LabContext<'_, LsmLab>) -> Option<Callout> {
+pub(super) fn choose(scene: &LsmScene, context: LabContext<'_, LsmLab>) -> Option<Finding> {
     let LabContext { world, oracle, .. } = context;
-    if world.node(STORE).is_none() {
+    let Some(store) = world.node(STORE) else {
         let text = "It was only in memory. A restart has nothing but the log and the files.";
-        return Some(Callout::new(Target::Node(STORE.index()), "The crash wiped the memtable.", text));
-    }
+        return Some(Finding::at(STORE, "crashed", "The crash wiped the memtable.", text));
+    };
     if let Some(mismatch) = oracle.mismatch {
         return Some(wrong_result(mismatch));
     }
+    let levels = &Levels::new(scene, &store.tree, context);
     if let Some(lookup) = &scene.lookup {
         return lookup.done_us.map(|_| finished_lookup(lookup, levels, world.config().bloom_bits > 0));
     }
@@ -26,37 +27,34 @@ pub(super) fn choose(scene: &LsmScene, levels: &Levels<'_>, context: LabContext<
     }
     if let Some(replayed) = recent(scene.recovery, world.time_us()) {
         let title = format!("Recovery replayed {}.", count(replayed, "log record"));
-        return Some(Callout::new(
-            Target::Board(Place::new(WAL, 0, 0)),
-            title,
-            "All older writes were already safe in sorted files.",
-        ));
+        let text = "All older writes were already safe in sorted files.";
+        return Some(Finding::at(Target::Board(Place::new(WAL, 0, 0)), "recovered", title, text));
     }
     recent(scene.compaction, world.time_us()).map(|merged| finished_merge(merged, levels))
 }
 
-fn wrong_result(Mismatch { key, expected, actual, lost_in_crash }: Mismatch) -> Callout {
-    let title = match (expected, actual) {
-        _ if lost_in_crash => "The crash lost an acknowledged write.",
-        (None, _) => "A deleted key came back.",
-        (_, None) => "A lookup missed a stored key.",
-        _ => "A lookup returned an old value.",
+fn wrong_result(Mismatch { key, expected, actual, lost_in_crash }: Mismatch) -> Finding {
+    let (id, title) = match (expected, actual) {
+        _ if lost_in_crash => ("write-lost", "The crash lost an acknowledged write."),
+        (None, _) => ("key-came-back", "A deleted key came back."),
+        (_, None) => ("key-missed", "A lookup missed a stored key."),
+        _ => ("old-value", "A lookup returned an old value."),
     };
     let text = format!("“{key}” was {} when it should have been {}.", describe(actual), describe(expected));
-    Callout::new(Target::Node(STORE.index()), title, text)
+    Finding::at(STORE, id, title, text)
 }
 
-fn finished_lookup(lookup: &Lookup, levels: &Levels<'_>, has_filters: bool) -> Callout {
+fn finished_lookup(lookup: &Lookup, levels: &Levels<'_>, has_filters: bool) -> Finding {
     let files = count(levels.tree.runs().map(|(_, run)| run.tables.len() as u64).sum(), "file");
     let found = match lookup.searches.last() {
         Some(&Search::Found(value)) => Some(value),
         _ => levels.tree.memtable.get(lookup.key).map(|entry| entry.1),
     };
-    let title = match found {
-        Some(None) => "A tombstone hides the key.".to_owned(),
-        Some(Some(_)) if lookup.searches.is_empty() => "Found in the memtable.".to_owned(),
-        Some(Some(_)) => format!("Found after reading {} of {files}.", lookup.blocks_read()),
-        None => format!("Not found, after reading {} of {files}.", lookup.blocks_read()),
+    let (id, title) = match found {
+        Some(None) => ("tombstone", "A tombstone hides the key.".to_owned()),
+        Some(Some(_)) if lookup.searches.is_empty() => ("found-in-memtable", "Found in the memtable.".to_owned()),
+        Some(Some(_)) => ("found-in-file", format!("Found after reading {} of {files}.", lookup.blocks_read())),
+        None => ("not-found", format!("Not found, after reading {} of {files}.", lookup.blocks_read())),
     };
     let text = if found == Some(None) {
         "Files never change. Older values stay on disk until compaction drops them."
@@ -71,30 +69,33 @@ fn finished_lookup(lookup: &Lookup, levels: &Levels<'_>, has_filters: bool) -> C
     } else {
         "A file whose key range does not span the key is skipped without a disk read."
     };
-    Callout::new(Target::Board(place(levels.row_of_lookup(lookup), lookup.key)), title, text)
+    Finding::at(Target::Board(place(levels.row_of_lookup(lookup), lookup.key)), id, title, text)
 }
 
-fn finished_scan(&LsmMetrics { scan_entries, scan_tombstones, scan_keys, .. }: &LsmMetrics) -> Callout {
+fn finished_scan(&LsmMetrics { scan_entries, scan_tombstones, scan_keys, .. }: &LsmMetrics) -> Finding {
     let title = format!("The scan read {} for {}.", count(scan_entries, "entry"), count(scan_keys, "key"));
     let text = match scan_entries.saturating_sub(scan_keys + scan_tombstones) {
         0 if scan_tombstones == 0 => "Every entry in its range was a live key.".to_owned(),
         old => format!("It stepped over {} and {}.", count(scan_tombstones, "tombstone"), count(old, "old value")),
     };
-    Callout::new(Target::Node(STORE.index()), title, text)
+    Finding::at(STORE, "scanned", title, text)
 }
 
-fn finished_merge(merged: Merged, levels: &Levels<'_>) -> Callout {
+fn finished_merge(merged: Merged, levels: &Levels<'_>) -> Finding {
     let Merged { source, target, entries_in, entries_written } = merged;
-    let (title, text) = match source {
+    let (id, title, text) = match source {
         None => (
+            "flushed",
             "The full memtable was flushed.".to_owned(),
             format!("That wrote {} to level 1, and emptied the log.", count(entries_written, "entry")),
         ),
         Some(level) if entries_written == 0 => (
+            "level-emptied",
             format!("Level {} was emptied.", level + 1),
             "No file had to be written: the manifest alone records the change.".to_owned(),
         ),
         Some(_) => (
+            "compacted",
             format!("Compaction merged runs into level {}.", target + 1),
             format!(
                 "It read {} and wrote {entries_written}. Reads have fewer runs to check.",
@@ -102,5 +103,5 @@ fn finished_merge(merged: Merged, levels: &Levels<'_>) -> Callout {
             ),
         ),
     };
-    Callout::new(Target::Board(levels.place_of_level(target)), title, text)
+    Finding::at(Target::Board(levels.place_of_level(target)), id, title, text)
 }

@@ -328,7 +328,6 @@ impl SceneModel<LsmLab> for LsmScene {
                     .on_new_row(),
                 BoardPart::new("", Content::Strips(meters(&oracle.metrics))).on_new_row(),
             ],
-            callout: callout::choose(self, &levels, context),
             headlines: vec![self.read_cost(world), self.write_amplification(now_us)],
             controls: vec![
                 Control::switch("compaction", "Compaction"),
@@ -337,6 +336,10 @@ impl SceneModel<LsmLab> for LsmScene {
             key_moment: is_falling && self.lookup.as_ref().is_some_and(|lookup| levels.is_last_step(lookup)),
             ..Scene::default()
         }
+    }
+
+    fn callout(&self, context: LabContext<'_, LsmLab>) -> Option<Finding> {
+        callout::choose(self, context)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

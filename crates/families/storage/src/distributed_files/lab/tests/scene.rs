@@ -37,14 +37,14 @@ fn a_crash_leaves_hollow_chunks_that_the_survivors_replace() {
     let hollow = count(&key, CellState::Hollow);
     assert!(key.key_moment && hollow > 0);
     assert_eq!(count(&key, CellState::Waiting), 2 * hollow);
-    assert_eq!(title(&key), "The survivors replace the hollow chunks.");
+    assert_eq!(key.callout.as_ref().unwrap().key.id, "repairing");
     let repaired = look(&scenario, 5_500, "repaired");
     assert_eq!(count(&repaired, CellState::Done), hollow);
-    assert_eq!(title(&repaired), "Every chunk has its replicas again.");
+    assert_eq!(repaired.callout.as_ref().unwrap().key.id, "repaired");
     assert!(repaired.callout.unwrap().text.contains("data nodes shared the green copies"));
     testkit::scene::check(&mut scenario.session_at_ms(0), 7_500_000);
     let takeover = scenario.at_ms(7_000, cmd::crash("n1"));
-    assert_eq!(title(&look(&takeover, 9_900, "takeover")), "The standby has taken over.");
+    assert_eq!(look(&takeover, 9_900, "takeover").callout.unwrap().key.id, "standby-active");
 }
 
 #[test]
@@ -63,10 +63,10 @@ fn pressing_a_chunk_highlights_its_replicas() {
 
 #[test]
 fn each_bug_is_explained() {
-    assert!(title(&look(&opening().variant("same-rack"), 1_000, "same-rack")).ends_with("share a rack."));
+    assert_eq!(look(&opening().variant("same-rack"), 1_000, "same-rack").callout.unwrap().key.id, "one-rack");
     let lost = look(&crash(opening().variant("same-rack"), 1_000, &["d1", "d2", "d3"]), 1_500, "rack-lost");
-    assert!(count(&lost, CellState::Lost) > 0 && title(&lost).ends_with("no live replica."));
-    assert!(title(&look(&opening().variant("short-read"), 1_500, "short-read")).ends_with("went wrong."));
+    assert!(count(&lost, CellState::Lost) > 0 && lost.callout.unwrap().key.id == "chunks-lost");
+    assert_eq!(look(&opening().variant("short-read"), 1_500, "short-read").callout.unwrap().key.id, "misread");
     let write = opening().set("disk-sync-ms=50..50").variant("acks-after-one");
     let write = write.at_ms(2_000, cmd::request("c1", Op::Write(100)));
     let mut run = write.start();
@@ -78,7 +78,7 @@ fn each_bug_is_explained() {
 
 #[test]
 fn a_refused_file_is_explained() {
-    assert_eq!(title(&look(&opening().set("chunk-bytes=1"), 1_000, "refused")), "The stored file does not fit.");
+    assert_eq!(look(&opening().set("chunk-bytes=1"), 1_000, "refused").callout.unwrap().key.id, "file-refused");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The stage and its buttons.
 
 use session::BoardEffect;
-use testkit::scene::{callout_title, check, problems, save, scene, title};
+use testkit::scene::{callout_id, check, problems, save, scene, title};
 use view::scene::Content;
 
 use super::*;
@@ -92,9 +92,9 @@ fn each_button_has_its_effect() {
     };
     assert_eq!(press(PUT).metrics()["writes"], 31);
     assert!(press(FILL).metrics()["writes"].as_u64() > Some(31));
-    for (id, lookup, live_keys) in [(GET, "Found", 30), (MISS, "Not found", 30), (DELETE, "A tombstone", 29)] {
+    for (id, lookup, live_keys) in [(GET, "found-in-file", 30), (MISS, "not-found", 30), (DELETE, "tombstone", 29)] {
         let session = press(id);
-        assert!(callout_title(&session).starts_with(lookup), "{}", callout_title(&session));
+        assert_eq!(callout_id(&session), lookup);
         assert_eq!([&session.metrics()["lookups"], &session.metrics()["live-keys"]], [2, live_keys]);
     }
 }
