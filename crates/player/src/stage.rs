@@ -10,7 +10,7 @@ use render::{Arranger, Glide, Layout, Spread, Viewport};
 use session::Session;
 use view::Stage;
 use view::geometry::Point;
-use view::layout::{HEIGHT, WIDTH};
+use view::layout::{HEIGHT, Position, WIDTH};
 use view::lens::ring::{Query, Ring};
 
 use crate::display::Selection;
@@ -40,7 +40,7 @@ impl Grip {
 pub(crate) struct DraggedNode {
     pub id: String,
     /// The position in the run's units.
-    pub position: view::layout::Point,
+    pub position: Position,
     pub grip: Grip,
 }
 
@@ -130,7 +130,7 @@ impl Surface {
         }
         let layout = self.arrange_ring(session, &mut stage).or_else(|| self.arranger.arrange(&mut stage, viewport));
         if let Some((held, layout)) = self.arranger.held.zip(layout.as_ref()) {
-            let view::layout::Point { x, y } = stage.nodes[held].position;
+            let Position { x, y } = stage.nodes[held].position;
             let can_move = session.placed_server(&stage.nodes[held].id).is_some();
             let below = layout.site_at(Point::new(x.into(), y.into()));
             stage.sites.drop_target = below.filter(|_| can_move && below != stage.sites.of(held));
@@ -167,7 +167,7 @@ impl Surface {
         }
         let mut marks = distance::held_marks(session, stage, &spread, node);
         // A drop on another side of a partition changes sides, and no latency.
-        let view::layout::Point { x, y } = stage.nodes[node].position;
+        let Position { x, y } = stage.nodes[node].position;
         if layout.side_at(Point::new(x.into(), y.into())).is_some_and(|side| Some(side) != stage.sides.of(node)) {
             marks.latencies_us.clear();
         }

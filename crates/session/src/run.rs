@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::{Map, Value, json};
 use sim::{Command, Manual, NodeId, Stamped};
-use view::layout::Point;
+use view::layout::Position;
 
 use crate::catalog::Catalog;
 use crate::custom_names::CustomNames;
@@ -63,7 +63,7 @@ pub struct Run {
     /// The commands, ordered by time. Operations are stored as JSON.
     pub commands: Vec<Stamped<Value>>,
     /// The positions of nodes that the user has moved.
-    pub layout: sim::Map<NodeId, Point>,
+    pub layout: sim::Map<NodeId, Position>,
     /// Whether dragging a node on the page changes the latency of its links. It has no effect on a replay.
     pub drag_latency: bool,
     /// The names that an author has given to nodes.
@@ -436,7 +436,7 @@ pub fn check_seed(seed: u64) -> Result<u64, InputError> {
     Ok(seed)
 }
 
-fn read_layout(value: &Value, names: &Names) -> Result<sim::Map<NodeId, Point>, InputError> {
+fn read_layout(value: &Value, names: &Names) -> Result<sim::Map<NodeId, Position>, InputError> {
     let Value::Object(map) = value else {
         return Err(InputError::expected("", "an object", kind_of(value)));
     };
@@ -448,7 +448,7 @@ fn read_layout(value: &Value, names: &Names) -> Result<sim::Map<NodeId, Point>, 
             _ => None,
         };
         let (x, y) = point.ok_or_else(|| InputError::expected(name.as_str(), "a pair of whole numbers", position))?;
-        layout.insert(node, Point { x: x as i32, y: y as i32 });
+        layout.insert(node, Position { x: x as i32, y: y as i32 });
     }
     Ok(layout)
 }

@@ -43,7 +43,7 @@ impl Default for Placement {
 impl Placement {
     /// Converts a run position to a stage point.
     #[must_use]
-    pub fn to_stage(&self, at: crate::layout::Point) -> Point {
+    pub fn to_stage(&self, at: crate::layout::Position) -> Point {
         Point::new(
             self.origin.x + f64::from(at.x) * self.stretch.width,
             self.origin.y + f64::from(at.y) * self.stretch.height,

@@ -120,7 +120,7 @@ pub(crate) mod tests {
             id: id.into(),
             role: "follower".into(),
             label: String::new(),
-            position: crate::layout::Point { x, y: 100 },
+            position: crate::layout::Position { x, y: 100 },
             condition: Condition::Up,
             hue: None,
             in_charge: false,

@@ -156,7 +156,7 @@ mod tests {
             id: "n1".into(),
             role: "follower".into(),
             label: "term 1".into(),
-            position: crate::layout::Point { x, y },
+            position: crate::layout::Position { x, y },
             condition: Condition::Up,
             hue: Some(0),
             in_charge: false,

@@ -4,7 +4,7 @@ use std::mem::take;
 use std::sync::Arc;
 
 use crate::geometry::Size;
-use crate::layout::{HEIGHT, Point, WIDTH};
+use crate::layout::{HEIGHT, Position, WIDTH};
 use crate::placement::{Outline, Placement};
 use crate::scene::architecture::{Architecture, Component};
 use crate::scene::{Card, Identity, MessageLabel, Scene, Work};
@@ -250,7 +250,7 @@ pub struct Node {
     /// The line below the name, such as "term 2".
     pub label: String,
     /// The position of the node's center.
-    pub position: Point,
+    pub position: Position,
     /// Up, paused or crashed.
     pub condition: Condition,
     /// The hue of the node's term, ballot or shard, or `None` for gray.
@@ -540,7 +540,7 @@ mod tests {
             id: "n1".into(),
             role: "server".into(),
             label: "3 served".into(),
-            position: Point { x: 0, y: 0 },
+            position: Position { x: 0, y: 0 },
             condition: Condition::Up,
             hue: None,
             in_charge: false,

@@ -3,7 +3,7 @@
 use lab::input::params::DISTANCE_ON_US;
 use serde_json::{Value, json};
 use session::{Run, Session, link};
-use view::layout::Point;
+use view::layout::Position;
 
 fn open(run: &Run) -> Session {
     run.open().unwrap()
@@ -28,14 +28,14 @@ fn heartbeats(session: &mut Session, node: &str, until_us: u64) -> (u64, u64) {
     (least, most)
 }
 
-fn leader(session: &Session) -> (String, Point) {
+fn leader(session: &Session) -> (String, Position) {
     let stage = session.stage();
     let node = stage.nodes.iter().find(|node| node.in_charge).expect("somebody leads");
     (node.id.clone(), node.position)
 }
 
 /// Whole units between two points.
-fn distance(a: Point, b: Point) -> u64 {
+fn distance(a: Position, b: Position) -> u64 {
     let squared = |a: i32, b: i32| u64::from(a.abs_diff(b)).pow(2);
     (squared(a.x, b.x) + squared(a.y, b.y)).isqrt()
 }
@@ -54,17 +54,17 @@ fn a_node_that_is_dragged_away_hears_later() {
     assert_eq!(session.distance_us(), DISTANCE_ON_US);
     // What was under way keeps its time.
     session.seek(session.time_us() + 20_000);
-    let mut check = |at: Point| {
+    let mut check = |at: Position| {
         let apart_us = distance(centre, at) * DISTANCE_ON_US;
         let until_us = session.time_us() + 300_000;
         let (least, most) = heartbeats(&mut session, &follower.id, until_us);
         assert!(apart_us <= least && most <= apart_us + jitter_us, "{least} to {most} µs for {apart_us}");
-        let far = Point { x: centre.x + 900, y: centre.y };
+        let far = Position { x: centre.x + 900, y: centre.y };
         session.place(&follower.id, far).unwrap();
         session.seek(session.time_us() + 40_000);
         far
     };
-    let far = check(Point { x: follower.x, y: follower.y });
+    let far = check(Position { x: follower.x, y: follower.y });
     check(far);
     assert!(session.run().layout.is_empty(), "the run says it by commands");
     assert_eq!(leader, self::leader(&session).0, "nothing else happened");
@@ -74,11 +74,11 @@ fn a_node_that_is_dragged_away_hears_later() {
 fn the_switch_moves_nothing_on_the_stage() {
     let mut session = fresh(json!({"lab": "raft-log", "seed": 2, "layout": {"n2": [5, 6]}}));
     let places =
-        |session: &Session| -> Vec<Point> { session.stage().nodes.into_iter().map(|node| node.position).collect() };
+        |session: &Session| -> Vec<Position> { session.stage().nodes.into_iter().map(|node| node.position).collect() };
     session.seek(500_000);
     session.apply(&json!({"do": "add-node", "node": "n6"})).unwrap();
-    session.place("n4", Point { x: 70, y: 80 }).unwrap();
-    session.place("n6", Point { x: 320, y: 300 }).unwrap();
+    session.place("n4", Position { x: 70, y: 80 }).unwrap();
+    session.place("n6", Position { x: 320, y: 300 }).unwrap();
     let before = places(&session);
     session.set_distance(DISTANCE_ON_US).unwrap();
     assert_eq!(places(&session), before);
@@ -91,24 +91,24 @@ fn the_switch_moves_nothing_on_the_stage() {
     // To turn on what is on changes nothing.
     session.set_distance(DISTANCE_ON_US).unwrap();
     assert_eq!(told(&session).len(), 5);
-    session.place("n4", Point { x: 1, y: 2 }).unwrap();
+    session.place("n4", Position { x: 1, y: 2 }).unwrap();
     let moved = places(&session);
-    assert_eq!(moved[3], Point { x: 1, y: 2 });
+    assert_eq!(moved[3], Position { x: 1, y: 2 });
     session.seek(900_000);
     session.set_distance(0).unwrap();
     assert_eq!(places(&session), moved, "off, everybody stays where they are");
     assert_eq!(told(&session), ["add-node", "move", "move", "move", "set", "move", "set"]);
     // Now a place is a matter of looks again, also for a node that a command has moved.
-    session.place("n4", Point { x: 3, y: 4 }).unwrap();
+    session.place("n4", Position { x: 3, y: 4 }).unwrap();
     assert_eq!(told(&session).len(), 7);
-    assert_eq!(places(&session)[3], Point { x: 3, y: 4 });
+    assert_eq!(places(&session)[3], Position { x: 3, y: 4 });
     let mut other = open(&link::decode(catalog::catalog(), &link::encode(&session.run()).unwrap()).unwrap());
     other.check_end().unwrap();
     assert_eq!(places(&other), places(&session));
     // Back in time the run's own places are shown while they count.
     other.seek(600_000);
     assert_eq!(places(&other)[..3], moved[..3]);
-    assert_eq!(places(&other)[3], Point { x: 1, y: 2 });
+    assert_eq!(places(&other)[3], Position { x: 1, y: 2 });
 }
 
 #[test]

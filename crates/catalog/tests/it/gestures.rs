@@ -5,7 +5,7 @@ use render::output::audit;
 use render::{Arranger, Viewport, draw};
 use session::{Run, Session};
 use sim::random::{Domain, Stream};
-use view::layout::{HEIGHT, Point, WIDTH};
+use view::layout::{HEIGHT, Position, WIDTH};
 
 use crate::systems::entries;
 
@@ -17,7 +17,7 @@ fn random_gesture(session: &mut Session, random: &mut Stream) {
     let mut below = |count: usize| random.range(0, count as u64 - 1) as usize;
     let node = ids.remove(below(ids.len()));
     let other = ids.remove(below(ids.len()));
-    let at = Point { x: below(WIDTH as usize) as i32, y: below(HEIGHT as usize) as i32 };
+    let at = Position { x: below(WIDTH as usize) as i32, y: below(HEIGHT as usize) as i32 };
     let done = match below(5) {
         0 => session.execute(&NamedCommand::Cut(LinkRef { from: node, to: other, both: below(2) == 0 })),
         1 | 2 => session.place(&node, at),
@@ -118,7 +118,7 @@ fn one_undo_takes_back_a_change_of_sides() {
     session.apply(&serde_json::json!({"do": "partition", "groups": [["n1", "n2"], ["n3", "n4", "n5"]]})).unwrap();
     let mut untouched = session.run().open().unwrap();
 
-    session.move_to_side("n3", 0, Point { x: 100, y: 100 }).unwrap();
+    session.move_to_side("n3", 0, Position { x: 100, y: 100 }).unwrap();
     assert_eq!(session.state().sides, [vec!["n1", "n2", "n3"], vec!["n4", "n5"]], "c1 reaches both");
     session.seek(900_000);
     assert!(session.undo());

@@ -3,7 +3,7 @@
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use session::{Run, Session, link};
-use view::layout::Point;
+use view::layout::Position;
 
 fn run(value: Value) -> Run {
     Run::from_json(catalog::catalog(), &value).unwrap()
@@ -174,7 +174,7 @@ fn a_link_made_anywhere_is_the_same_run_elsewhere() {
     }
     session.apply(&json!({"do": "partition", "groups": [["n2"], ["n3", "n4"]]})).unwrap();
     session.apply(&json!({"do": "request", "node": "n5", "op": "time-out"})).unwrap();
-    session.place("n2", Point { x: 7, y: 9 }).unwrap();
+    session.place("n2", Position { x: 7, y: 9 }).unwrap();
     for until_us in [session.time_us(), 1_234_567, 2_000_000] {
         session.seek(until_us);
         let run = link::decode(catalog::catalog(), &link::encode(&session.run()).unwrap()).unwrap();
@@ -272,7 +272,7 @@ fn bad_input_leaves_the_session_as_it_was() {
         assert!(session.would_change(&command).is_err());
         assert_eq!((state(&session), session.run().to_json()), before, "{command}");
     }
-    assert!(session.place("n6", Point { x: 0, y: 0 }).is_err());
+    assert!(session.place("n6", Position { x: 0, y: 0 }).is_err());
     assert!(session.set_branch("").is_err());
     assert_eq!((state(&session), session.run().to_json()), before);
 }
@@ -440,7 +440,7 @@ fn machines_come_and_go_on_the_stage() {
         stage.nodes.iter().map(|node| (node.position.x, node.position.y)).collect();
     assert_eq!(places.len(), 7, "two machines stand in one place");
     // A link carries them; places on the stage are kept for them, too.
-    session.place("n6", Point { x: 11, y: 12 }).unwrap();
+    session.place("n6", Position { x: 11, y: 12 }).unwrap();
     let run = session.run();
     let mut other = open(&link::decode(catalog::catalog(), &link::encode(&run).unwrap()).unwrap());
     other.check_end().unwrap();

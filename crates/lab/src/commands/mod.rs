@@ -29,11 +29,9 @@ mod validate;
 mod write;
 
 pub use limits::{ADDED_MAX, COMMANDS_MAX, FAR, TIME_US_MAX};
-use limits::{BANDWIDTH_BPS_MAX, OFFSET_US_MAX, PPM_MAX};
 pub use named::{LinkRef, NamedCommand, NamedOp, OpArg};
 pub use read::{parse_duration, read_commands, read_untimed};
 pub use roster::{Roster, added};
 pub use schema::Schema;
 pub use sim::{DiskMode, LinkChange, MessageAct};
-use validate::{add_to_group, check_ends, check_span, read_message_id};
 pub use write::{is_called, word, write_command, write_message_id, write_stamped};

@@ -4,10 +4,9 @@ use serde_json::{Map, Value};
 use sim::clock::DRIFT_PPM_MAX;
 use sim::{Command, DiskMode, LinkChange, Manual, MessageAct, NodeId};
 
-use super::{
-    BANDWIDTH_BPS_MAX, FAR, OFFSET_US_MAX, PPM_MAX, Roster, SPAN_US_MAX, add_to_group, check_ends, check_span,
-    read_message_id, span_error,
-};
+use super::Roster;
+use super::limits::{BANDWIDTH_BPS_MAX, FAR, OFFSET_US_MAX, PPM_MAX, SPAN_US_MAX};
+use super::validate::{add_to_group, check_ends, check_span, read_message_id, span_error};
 use crate::input::error::InputError;
 
 /// A [`Command`] with names in place of ids. [`NamedCommand::resolve`] validates it.

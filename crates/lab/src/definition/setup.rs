@@ -3,7 +3,7 @@
 use check::FaultModel;
 use check::fault_plan::PlannedOps;
 use sim::{ClusterConfig, Protocol, Stamped};
-use view::layout::{self, Point};
+use view::layout::{self, Position};
 
 use super::{ClientModel, Lab, RunConfig};
 use crate::clients::{ServiceLimits, across_sites};
@@ -19,7 +19,7 @@ pub struct Setup<L: Lab> {
     pub oracle: L::Oracle,
     pub names: check::Names,
     /// The default node positions.
-    pub layout: Vec<Point>,
+    pub layout: Vec<Position>,
     /// The faults that the algorithm claims to tolerate.
     pub fault_model: FaultModel,
     /// Requests that sweeps issue in addition to the clients' own workload.
@@ -36,7 +36,7 @@ impl<L: Lab> Setup<L> {
         names: check::Names,
         config: <L::Protocol as Protocol>::Config,
         oracle: L::Oracle,
-        layout: Vec<Point>,
+        layout: Vec<Position>,
     ) -> Self {
         let cluster = ClusterConfig { disk_sync_us: (1_000, 1_000), ..ClusterConfig::of(names.first().count() as u32) };
         let fault_model = FaultModel::of(&[], 0, 0);
@@ -49,7 +49,7 @@ impl<L: Lab> Setup<L> {
     pub fn of(run: RunConfig<'_>) -> Self {
         let mut setup = L::setup(run);
         let added = (0..ADDED_MAX as usize).map(layout::added_node);
-        setup.cluster.positions = setup.layout.iter().copied().chain(added).map(|Point { x, y }| (x, y)).collect();
+        setup.cluster.positions = setup.layout.iter().copied().chain(added).map(|Position { x, y }| (x, y)).collect();
         for param in run.info.params {
             setup.cluster.set(param.id(), run.range(param));
         }

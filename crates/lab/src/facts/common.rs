@@ -24,6 +24,8 @@ pub const SERVING: &str = "serving";
 pub const REQUEST: &str = "request";
 /// The id of the finding that a card shows trouble, in a lab without findings of its own.
 pub const NODE_TROUBLE: &str = "node-trouble";
+/// The ids above. Answers treat them specially, so no callout may have one.
+pub const COMMON_IDS: [&str; 6] = [LOST_WRITES, DAMAGE, TROUBLE, SERVING, REQUEST, NODE_TROUBLE];
 
 /// The state from which the common findings are derived.
 pub(crate) struct Sources<'a> {
@@ -74,6 +76,7 @@ impl Sources<'_> {
 
     fn callout(&self) -> Option<Finding> {
         let mut finding = (self.callout)()?;
+        debug_assert!(!COMMON_IDS.contains(&finding.key.id), "the id {} is reserved", finding.key.id);
         finding.key.is_callout = true;
         finding.explanation.title = sentence(&finding.explanation.title);
         finding.explanation.text = sentence(&finding.explanation.text);

@@ -15,7 +15,7 @@ mod request;
 
 use view::scene::Headline;
 
-pub use common::{DAMAGE, LOST_WRITES, NODE_TROUBLE, REQUEST, SERVING, TROUBLE, explain_request};
+pub use common::{COMMON_IDS, DAMAGE, LOST_WRITES, NODE_TROUBLE, REQUEST, SERVING, TROUBLE, explain_request};
 pub use finding::{Explanation, Finding, NextAction, NextStep, Rank, Subject};
 pub use moves::{Effect, UserMove};
 pub use repair::offer_repair;

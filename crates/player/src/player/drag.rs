@@ -4,7 +4,7 @@ use lab::InputError;
 use session::Session;
 use view::Stage;
 use view::geometry::{Point, Size};
-use view::layout::{HEIGHT, WIDTH};
+use view::layout::{HEIGHT, Position, WIDTH};
 
 use super::Player;
 use crate::comparison::Side;
@@ -142,7 +142,7 @@ impl Player {
 }
 
 /// Moves a node to another side. It keeps its position in the run, so that it returns there on healing, unless distance is latency.
-fn join_side(session: &mut Session, id: &str, side: usize, dropped_at: view::layout::Point) -> Result<(), InputError> {
+fn join_side(session: &mut Session, id: &str, side: usize, dropped_at: Position) -> Result<(), InputError> {
     let position = match session.stage().nodes.iter().find(|node| node.id == id) {
         Some(node) if session.distance_us() == 0 => node.position,
         _ => dropped_at,
@@ -153,21 +153,21 @@ fn join_side(session: &mut Session, id: &str, side: usize, dropped_at: view::lay
 /// The index and the center of a node.
 fn find_node(stage: &Stage, id: &str) -> Option<(usize, Point)> {
     let index = stage.nodes.iter().position(|node| node.id == id)?;
-    let view::layout::Point { x, y } = stage.nodes[index].position;
+    let Position { x, y } = stage.nodes[index].position;
     Some((index, Point::new(x.into(), y.into())))
 }
 
 /// Converts a spot on the stage to the nearest position within the run's own plane.
-fn run_position(stage: &Stage, spot: Point) -> view::layout::Point {
-    let view::layout::Point { x, y } = free_position(stage, spot);
-    view::layout::Point { x: x.clamp(MARGIN, WIDTH - MARGIN), y: y.clamp(MARGIN, HEIGHT - MARGIN) }
+fn run_position(stage: &Stage, spot: Point) -> Position {
+    let Position { x, y } = free_position(stage, spot);
+    Position { x: x.clamp(MARGIN, WIDTH - MARGIN), y: y.clamp(MARGIN, HEIGHT - MARGIN) }
 }
 
 /// Converts a spot on or near the stage to a position in the run. A mesh leaves room around the run's plane.
-fn free_position(stage: &Stage, Point { x, y }: Point) -> view::layout::Point {
+fn free_position(stage: &Stage, Point { x, y }: Point) -> Position {
     let Size { width, height } = stage.size();
     let beyond = OVERSHOOT * width.max(height);
     let spot = Point::new(x.clamp(-beyond, width + beyond), y.clamp(-beyond, height + beyond));
     let Point { x, y } = stage.placement.as_ref().map_or(spot, |placement| placement.to_run(spot));
-    view::layout::Point { x: x.round() as i32, y: y.round() as i32 }
+    Position { x: x.round() as i32, y: y.round() as i32 }
 }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use view::Stage;
-use view::layout::Point;
+use view::layout::Position;
 
 use crate::diagrams::ring::overlay::{HeldPeer, OverlayArranger};
 use crate::layout::arranger::FlowArranger;
@@ -50,7 +50,7 @@ impl Arranger {
 
     /// Measures the latest layout by flow against the one in which all nodes have their `default_positions`.
     #[must_use]
-    pub fn spread(&self, default_positions: &[Point]) -> Option<Spread> {
+    pub fn spread(&self, default_positions: &[Position]) -> Option<Spread> {
         self.flow.spread(default_positions)
     }
 }

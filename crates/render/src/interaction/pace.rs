@@ -195,11 +195,19 @@ mod tests {
 
     #[test]
     fn only_a_new_callout_slows_playback_and_only_briefly() {
-        let callout = Some(Callout::new(Target::Node(0), "It crashed.", ""));
-        let (mut pacer, stage) = (Pacer::default(), stage(Scene { callout, ..Scene::default() }, Some(true)));
-        assert_eq!(factor_after(&mut pacer, &stage, 1_000.0), SLOW);
-        assert_eq!(factor_after(&mut pacer, &stage, 1_000.0), 1.0);
-        pacer.restart(&stage);
-        assert_eq!(factor_after(&mut pacer, &stage, 1_000.0), 1.0);
+        let saying = |id, title: &str| {
+            let callout =
+                Callout { key: FindingKey::new(id), title: title.into(), text: String::new(), target: Target::Node(0) };
+            stage(Scene { callout: Some(callout), ..Scene::default() }, Some(true))
+        };
+        let mut pacer = Pacer::default();
+        let crashed = saying("crashed", "It crashed.");
+
+        assert_eq!(factor_after(&mut pacer, &crashed, 1_000.0), SLOW);
+        assert_eq!(factor_after(&mut pacer, &crashed, 1_000.0), 1.0);
+        pacer.restart(&crashed);
+        assert_eq!(factor_after(&mut pacer, &crashed, 1_000.0), 1.0);
+        assert_eq!(factor_after(&mut pacer, &saying("crashed", "It is down."), 1_000.0), 1.0);
+        assert_eq!(factor_after(&mut pacer, &saying("paused", "It is down."), 1_000.0), SLOW);
     }
 }

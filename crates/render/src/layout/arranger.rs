@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use view::Stage;
-use view::layout::Point;
+use view::layout::Position;
 use view::scene::Flow;
 use view::side_summary::SideSummary;
 use view::sides::Sides;
@@ -36,7 +36,7 @@ struct Plans {
 #[derive(PartialEq)]
 struct Input {
     /// Each node's position in the run, and whether it was dragged there.
-    positions: Vec<(Point, bool)>,
+    positions: Vec<(Position, bool)>,
     held: Option<usize>,
     sides: Sides,
     summaries: Vec<SideSummary>,
@@ -76,7 +76,7 @@ impl FlowArranger {
     }
 
     /// Measures the latest layout against the one in which all nodes have their `default_positions`.
-    pub fn spread(&self, default_positions: &[Point]) -> Option<Spread> {
+    pub fn spread(&self, default_positions: &[Position]) -> Option<Spread> {
         let (input, layout) =
             self.latest.as_ref().filter(|(input, _)| input.positions.len() == default_positions.len())?;
         let mut plan = self.plans.as_ref()?.plan_of(layout).plan.clone();
@@ -151,7 +151,7 @@ impl Input {
 
     fn wishes(&self, plan: &Plan) -> Vec<Wish> {
         let placement = plan.placement();
-        let wish = |(node, &(position, is_moved)): (usize, &(Point, bool))| {
+        let wish = |(node, &(position, is_moved)): (usize, &(Position, bool))| {
             let point = placement.to_stage(position);
             match &plan.regions {
                 _ if self.held == Some(node) => Wish::Held(point),

@@ -45,6 +45,7 @@ pub mod waiting;
 use std::sync::Arc;
 
 use view::geometry::Point;
+use view::layout::Position;
 use view::placement::{Outline, Placement};
 use view::scene::{Flow, Scene, Target};
 use view::{Stage, shapes};
@@ -149,7 +150,7 @@ impl Layout {
     pub(crate) fn place_nodes(&self, stage: &mut Stage) {
         for (node, seat) in stage.nodes.iter_mut().zip(&self.plan.seats) {
             let Point { x, y } = seat.body.center();
-            node.position = view::layout::Point { x: x.round() as i32, y: y.round() as i32 };
+            node.position = Position { x: x.round() as i32, y: y.round() as i32 };
             node.outline = Some(if seat.detail.has_corners() {
                 Outline::Card(seat.body.width / 2.0, seat.body.height / 2.0)
             } else {

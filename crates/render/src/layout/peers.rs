@@ -1,7 +1,7 @@
 //! Lays out a mesh of peers with roles: large circles with a note beside each, and cards for their clients.
 
 use view::geometry::{Point, Size};
-use view::layout::{self, HEIGHT, WIDTH};
+use view::layout::{self, HEIGHT, Position, WIDTH};
 use view::scene::Flow;
 
 use super::detail::Detail;
@@ -44,14 +44,14 @@ fn plan_with_radius(spec: &Spec, area: Rect, (radius, link_min): (f64, f64), in_
     let (peers, added): (Vec<&NodeSpec>, Vec<_>) = peers.into_iter().partition(|peer| peer.node < in_circle);
     let circle = layout::circle(peers.len());
     let map = fit_map(area, radius, &circle, spec.to_scale)?;
-    let seat_at = |detail, Size { width, height }: Size, view::layout::Point { x, y }| {
+    let seat_at = |detail, Size { width, height }: Size, Position { x, y }| {
         let share = Point::new(f64::from(x) / f64::from(WIDTH), f64::from(y) / f64::from(HEIGHT));
         let mut seat = Seat::new(0, detail, Rect::new(0.0, 0.0, width, height));
         move_to(&mut seat, Point::new(map.x + share.x * map.width, map.y + share.y * map.height), area);
         seat
     };
 
-    let disc_at = |at: view::layout::Point| seat_at(Detail::Round, Size::new(2.0 * radius, 2.0 * radius), at);
+    let disc_at = |at: Position| seat_at(Detail::Round, Size::new(2.0 * radius, 2.0 * radius), at);
     let discs: Vec<Seat> = circle.iter().copied().map(disc_at).collect();
     let is_cramped = |pair: &[Seat]| pair[0].distance(pair[1].body.center()) < radius + link_min;
     if discs.windows(2).any(is_cramped) {
@@ -90,7 +90,7 @@ fn plan_with_radius(spec: &Spec, area: Rect, (radius, link_min): (f64, f64), in_
 }
 
 /// Maps run positions to the stage so that the circle of peers fills `area`, with room for notes below it.
-fn fit_map(area: Rect, radius: f64, circle: &[view::layout::Point], to_scale: bool) -> Option<Rect> {
+fn fit_map(area: Rect, radius: f64, circle: &[Position], to_scale: bool) -> Option<Rect> {
     let top = f64::from(circle.first()?.y);
     let span = (f64::from(HEIGHT) - 2.0 * top).max(RING_RADIUS);
     let (above, below) = match area.height {

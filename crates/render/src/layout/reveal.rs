@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use view::layout::{HEIGHT, Point, WIDTH};
+use view::layout::{HEIGHT, Position, WIDTH};
 use view::lens::comparison::Clock;
 use view::lens::space_time::SpaceTime;
 use view::scene::{NodeKind, Scene};
@@ -310,6 +310,6 @@ fn center_lone_node(stage: &mut Stage) {
     if let [only] = stage.shown_nodes().collect::<Vec<_>>()[..]
         && !stage.nodes[only].moved
     {
-        stage.nodes[only].position = Point { x: WIDTH / 2, y: HEIGHT / 2 };
+        stage.nodes[only].position = Position { x: WIDTH / 2, y: HEIGHT / 2 };
     }
 }

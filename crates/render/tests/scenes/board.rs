@@ -4,7 +4,7 @@ use netsplit_render::board::{Hotspot, HotspotKind};
 use netsplit_render::output::audit;
 use netsplit_render::{Arranger, Figure, Viewport, draw, hotspots};
 use view::Stage;
-use view::layout::Point;
+use view::layout::Position;
 use view::scene::{Arrangement, BoardPart, Card, Content, Graph, Lesson, Move, NodeKind, Place, Scene};
 
 use crate::{DESKTOP, PHONE, board_examples, examples, problems, texts};
@@ -171,7 +171,7 @@ fn an_empty_slot_is_not_drawn() {
 
 #[test]
 fn a_dragged_node_carries_the_same_figures_to_each_place() {
-    let held_at = |position: Point| {
+    let held_at = |position: Position| {
         let (mut stage, mut arranger) = (board_examples::partitions(), Arranger::default());
         (stage.nodes[1].position, stage.nodes[1].moved) = (position, true);
         arranger.held = Some(1);
@@ -181,7 +181,7 @@ fn a_dragged_node_carries_the_same_figures_to_each_place() {
         assert!(!texts(&fixed).contains(&"Topic: orders"));
         (layout.carried_origin().unwrap(), carried)
     };
-    let [(here, first), (there, second)] = [Point { x: 480, y: 120 }, Point { x: 500, y: 200 }].map(held_at);
+    let [(here, first), (there, second)] = [Position { x: 480, y: 120 }, Position { x: 500, y: 200 }].map(held_at);
     let boxes = |figures: &[Figure]| figures.iter().filter_map(Figure::text_box).collect::<Vec<_>>();
 
     assert_ne!(here, there);

@@ -17,8 +17,11 @@ pub fn all() -> [(&'static str, Stage); 6] {
 }
 
 fn machine(board: Vec<BoardPart>, target: Place) -> Stage {
-    let callout =
-        Callout::new(Target::Board(target), "Thread A read 0. Then B counted to 2.", "A will set it back to 1.");
+    let callout = crate::examples::callout(
+        Target::Board(target),
+        "Thread A read 0. Then B counted to 2.",
+        "A will set it back to 1.",
+    );
     let scene = Scene { cards: vec![Card::new(0, 0)], board, callout: Some(callout), ..Scene::default() };
     stage(&[("Process", NodeKind::Service)], scene)
 }
@@ -132,7 +135,11 @@ pub fn partitions() -> Stage {
         cards: (0..5).map(card).collect(),
         wires: vec![Wire::new(0, 1)],
         board: vec![BoardPart::new("Topic: orders", Content::Strips(strips)).owned_by(1)],
-        callout: Some(Callout::new(target, "Search read three messages, then crashed.", "It will get them again.")),
+        callout: Some(crate::examples::callout(
+            target,
+            "Search read three messages, then crashed.",
+            "It will get them again.",
+        )),
         ..Scene::default()
     };
     let consumers = ["Billing 1", "Billing 2", "Search"].map(|name| (name, NodeKind::Worker));

@@ -33,6 +33,10 @@ pub fn stage(nodes: &[(&str, NodeKind)], scene: Scene) -> Stage {
 }
 
 /// A message that is halfway at 500 µs.
+pub fn callout(target: Target, title: &str, text: &str) -> Callout {
+    Callout { key: FindingKey::new("example"), title: title.into(), text: text.into(), target }
+}
+
 pub fn message(from: usize, to: usize, shape: MessageShape, label: &str) -> Message {
     Message {
         id: format!("{from}>{to}"),
@@ -85,7 +89,7 @@ pub fn commit(banks: usize) -> Stage {
             members: (1..banks).collect(),
             hue: Some(0),
         }],
-        callout: Some(Callout::new(
+        callout: Some(callout(
             Target::Node(0),
             "It crashed after all three voted yes.",
             "No bank may commit or abort on its own, so the money stays locked.",
@@ -134,7 +138,7 @@ fn gates(services: usize) -> Stage {
     let scene = Scene {
         cards: [client(0), client(1), gateway].into_iter().chain((3..3 + services).map(service)).collect(),
         wires: [Wire::new(0, 2), Wire::new(1, 2)].into_iter().chain(gated).collect(),
-        callout: Some(Callout::new(
+        callout: Some(callout(
             Target::Link(2, 3),
             "Three timeouts opened the breaker.",
             "Calls now fail at once, and Payments gets a rest.",
@@ -173,7 +177,7 @@ fn logs(replicas: usize, flow: Flow) -> Stage {
         cards: [client(0)].into_iter().chain((1..=replicas).map(replica)).collect(),
         wires: [Wire::new(0, 1)].into_iter().chain((2..=replicas).map(|node| Wire::new(1, node))).collect(),
         shelves: (1..=replicas).map(log).collect(),
-        callout: Some(Callout::new(
+        callout: Some(callout(
             Target::Shelf(1),
             "The author was told that 7 to 9 are saved.",
             "No replica has them. When n3 takes over, they are lost.",

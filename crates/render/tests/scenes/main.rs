@@ -9,6 +9,7 @@ use netsplit_render::output::audit;
 use netsplit_render::output::svg;
 use netsplit_render::{Arranger, Figure, Viewport, draw};
 use view::geometry::Point;
+use view::layout::Position;
 use view::scene::{Lesson, MessageLabel, Row, Slot, Target};
 use view::{MessageShape, Stage, Theme, shapes};
 
@@ -104,10 +105,9 @@ fn a_dragged_card_stays_where_it_was_put_and_the_others_do_not_move() {
     let (mut before, mut after) = (examples::commit(4), examples::commit(4));
     arranger.arrange(&mut before, DESKTOP);
     let Point { x, y } = before.placement.as_ref().unwrap().to_run(Point::new(120.0, 110.0));
-    (after.nodes[1].position, after.nodes[1].moved) =
-        (view::layout::Point { x: x.round() as i32, y: y.round() as i32 }, true);
+    (after.nodes[1].position, after.nodes[1].moved) = (Position { x: x.round() as i32, y: y.round() as i32 }, true);
     let layout = arranger.arrange(&mut after, DESKTOP).unwrap();
-    let view::layout::Point { x, y } = after.nodes[1].position;
+    let Position { x, y } = after.nodes[1].position;
     assert!((x - 120).abs() <= 1 && (y - 110).abs() <= 1, "{x}, {y}");
     assert_eq!(after.nodes[2..], before.nodes[2..]);
     assert!(shapes::hits(&after.nodes[1], shapes::point_on_link(&after, (0, 1), 1.0)), "its link follows");
@@ -137,7 +137,7 @@ fn a_link_to_a_dragged_card_goes_around_one_in_its_row() {
     let row = f64::from(before.nodes[0].position.y);
     for (node, x) in [(0, 130.0), (1, 860.0), (2, 640.0)] {
         let Point { x, y } = before.placement.as_ref().unwrap().to_run(Point::new(x, row));
-        stage.nodes[node].position = view::layout::Point { x: x.round() as i32, y: y.round() as i32 };
+        stage.nodes[node].position = Position { x: x.round() as i32, y: y.round() as i32 };
         stage.nodes[node].moved = true;
     }
 
@@ -230,7 +230,7 @@ fn the_audit_finds_shortened_text_and_overlapping_cards() {
     let mut stage = examples::commit(4);
     stage.scene.as_mut().unwrap().cards[1].rows[0] = Row::new("Balance", "far too long to fit on a card");
     for node in &mut stage.nodes[2..4] {
-        (node.position, node.moved) = (view::layout::Point { x: 100, y: 100 }, true);
+        (node.position, node.moved) = (Position { x: 100, y: 100 }, true);
     }
     assert_eq!(problems(stage.clone(), DESKTOP).len(), 1, "dropped cards are nudged clear");
     // Only a card that is still held may cover another.

@@ -19,8 +19,6 @@ const NO_EFFECT_SECONDS: u64 = 1;
 const QUIET_SECONDS: u64 = 4;
 /// A result is left out if the guide's next hint follows within this many seconds on screen, and would cut it short.
 const HINT_SECONDS: u64 = 4;
-/// The findings that every lab has, apart from its callout and its leader.
-const COMMON_FINDINGS: [&str; 6] = [REQUEST, SERVING, TROUBLE, facts::DAMAGE, facts::LOST_WRITES, facts::NODE_TROUBLE];
 /// The longest smaller line that still gets a counterfactual, in characters.
 const TEXT_LENGTH_MAX: usize = 130;
 
@@ -140,7 +138,7 @@ impl Wording<'_> {
         self.is_hint_ahead()
             && match difference.change {
                 Change::Finding(key) if key.is_callout => self.session.has_watch_text(),
-                Change::Finding(key) => COMMON_FINDINGS.contains(&key.id),
+                Change::Finding(key) => facts::COMMON_IDS.contains(&key.id),
                 Change::Latency { .. } | Change::Figure { .. } => true,
             }
     }

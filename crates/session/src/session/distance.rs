@@ -6,7 +6,7 @@ use lab::narration::record::{PlainEvent, PlainRecord};
 use serde_json::Value;
 use sim::{Command, NodeId};
 use view::Stage;
-use view::layout::Point;
+use view::layout::Position;
 use view::narration::Weight;
 use view::scene::NodeKind;
 
@@ -43,7 +43,7 @@ impl Session {
     /// # Errors
     ///
     /// If there is no such node, or the run has no room for the commands.
-    pub fn drag(&mut self, node: &str, to: Option<Point>, stretches: &[(&str, Stretch)]) -> Result<(), InputError> {
+    pub fn drag(&mut self, node: &str, to: Option<Position>, stretches: &[(&str, Stretch)]) -> Result<(), InputError> {
         let node = self.names.find(node)?;
         let to = to.unwrap_or_else(|| self.default_position(node));
         if to == self.position(node) {
@@ -91,7 +91,7 @@ impl Session {
 
     /// The default positions of the nodes on the stage.
     #[must_use]
-    pub fn default_positions(&self) -> Vec<Point> {
+    pub fn default_positions(&self) -> Vec<Position> {
         self.core.net().node_ids().map(|node| self.default_position(node)).collect()
     }
 

@@ -4,7 +4,7 @@ use lab::InputError;
 use lab::commands::{LinkRef, NamedCommand};
 use lab::info::predicate::Predicate;
 use sim::{BranchId, NodeId};
-use view::layout::Point;
+use view::layout::Position;
 
 use super::Session;
 
@@ -14,7 +14,7 @@ pub(super) struct Gesture {
     /// Their positions in the branch's commands.
     commands: std::ops::Range<usize>,
     /// The node that it moved on the stage, with its earlier position.
-    moved: Option<(NodeId, Point)>,
+    moved: Option<(NodeId, Position)>,
 }
 
 impl Session {
@@ -60,7 +60,7 @@ impl Session {
     /// # Errors
     ///
     /// If there is no such node or side, or the run has no room for the commands.
-    pub fn move_to_side(&mut self, node: &str, side: usize, at: Point) -> Result<(), InputError> {
+    pub fn move_to_side(&mut self, node: &str, side: usize, at: Position) -> Result<(), InputError> {
         let (id, mut sides) = (self.names.find(node)?, self.stage().side_ids());
         if side >= sides.len() {
             return Err(InputError::new("side", format!("the network has {} sides", sides.len())));
@@ -80,7 +80,7 @@ impl Session {
         Ok(())
     }
 
-    fn record_gesture(&mut self, first: usize, moved: Option<(NodeId, Point)>) {
+    fn record_gesture(&mut self, first: usize, moved: Option<(NodeId, Position)>) {
         if self.applied() > first {
             self.gestures.push(Gesture { branch: self.core.position().branch, commands: first..self.applied(), moved });
         }

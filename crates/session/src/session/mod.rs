@@ -35,7 +35,7 @@ use std::cell::RefCell;
 use render::layout::reveal::Reveal;
 use serde_json::Value;
 use sim::{Command, Map, MessageId, NodeId, Presence};
-use view::layout::{self, Point};
+use view::layout::{self, Position};
 
 pub use edits::{Edit, ListedCommand};
 pub use sim::timeline::Facts as EngineStats;
@@ -64,9 +64,9 @@ pub struct Session {
     reveal: Reveal,
     /// The result of the survival table, once the page has it. It takes the place of the guide's question.
     pub survival: Option<String>,
-    layout: Map<NodeId, Point>,
+    layout: Map<NodeId, Position>,
     /// The default positions of the initial machines.
-    initial_layout: Vec<Point>,
+    initial_layout: Vec<Position>,
     opening_us: u64,
     /// The kinds of the messages that commands have targeted. The commands store only their ids.
     kinds: Map<MessageId, &'static str>,
@@ -130,7 +130,7 @@ impl Session {
     pub fn run(&self) -> Run {
         // A default position must be stored explicitly if a command has moved the node.
         let net = self.core.net();
-        let moved = |(node, here): &(&NodeId, &Point)| {
+        let moved = |(node, here): &(&NodeId, &Position)| {
             **here != self.default_position(**node) || net.position(**node).is_some()
         };
         let mut layout = Map::new();
@@ -393,7 +393,7 @@ impl Session {
 
     /// Moves a node on the stage. This changes only the layout, unless latency depends on distance
     /// ([`Session::distance_us`]). In that case it issues a `move` command, so call it only when a drag ends.
-    pub fn place(&mut self, node: &str, at: Point) -> Result<(), InputError> {
+    pub fn place(&mut self, node: &str, at: Position) -> Result<(), InputError> {
         if self.core.net().distance_us() > 0 {
             return self.execute(&NamedCommand::Move { node: node.to_owned(), x: at.x, y: at.y });
         }
@@ -419,9 +419,9 @@ impl Session {
             return Ok(());
         }
         let net = self.core.net();
-        let shown: Vec<(NodeId, Point)> = net.node_ids().map(|node| (node, self.position(node))).collect();
+        let shown: Vec<(NodeId, Position)> = net.node_ids().map(|node| (node, self.position(node))).collect();
         let elsewhere = shown.iter().filter(|(node, at)| net.place(*node) != (at.x, at.y));
-        let moves: Vec<_> = elsewhere.map(|&(node, Point { x, y })| Command::Move { node, x, y }).collect();
+        let moves: Vec<_> = elsewhere.map(|&(node, Position { x, y })| Command::Move { node, x, y }).collect();
         self.check_capacity(moves.len() + 1)?;
         if distance_us > 0 {
             moves.into_iter().try_for_each(|command| self.apply_now(command))?;
@@ -537,18 +537,18 @@ impl Session {
 
     /// Returns a machine's position. With distance-based latency it is part of the simulation. Otherwise the user's
     /// layout takes precedence over the default, and over `move` commands unless drags give those.
-    fn position(&self, node: NodeId) -> Point {
+    fn position(&self, node: NodeId) -> Position {
         let net = self.core.net();
         let (x, y) = net.place(node);
         match self.layout.get(&node) {
-            Some(_) if self.run.drag_latency && net.position(node).is_some() => Point { x, y },
+            Some(_) if self.run.drag_latency && net.position(node).is_some() => Position { x, y },
             Some(&here) if net.distance_us() == 0 => here,
-            _ => Point { x, y },
+            _ => Position { x, y },
         }
     }
 
     /// Returns a machine's default position: from the lab's layout, or between the others if it was added later.
-    fn default_position(&self, node: NodeId) -> Point {
+    fn default_position(&self, node: NodeId) -> Position {
         self.initial_layout
             .get(node.index())
             .copied()

@@ -155,14 +155,6 @@ pub struct Callout {
     pub target: Target,
 }
 
-impl Callout {
-    /// Creates a callout.
-    #[must_use]
-    pub fn new(target: Target, title: impl Into<String>, text: impl Into<String>) -> Self {
-        Self { key: FindingKey::new("callout"), title: title.into(), text: text.into(), target }
-    }
-}
-
 /// A part of a scene that a callout can point at.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -252,7 +244,12 @@ mod tests {
             cards: vec![Card::new(0, 0), Card::new(1, 1), Card::new(2, 1)],
             wires: vec![Wire::new(0, 1), Wire::new(0, 2)],
             groups: vec![Group { members: vec![1, 2], ..Group::default() }],
-            callout: Some(Callout::new(Target::Link(0, 1), "Cut", "")),
+            callout: Some(Callout {
+                key: FindingKey::new("cut"),
+                title: "Cut".into(),
+                text: String::new(),
+                target: Target::Link(0, 1),
+            }),
             lesson: Some(Lesson::Row { node: 2, row: 1 }),
             ..Scene::default()
         };

@@ -110,7 +110,7 @@ fn numbering(settings: &Settings) -> Numbering {
 }
 
 /// Places the nodes so that messages travel clockwise.
-fn ring_layout(config: &Config) -> Vec<layout::Point> {
+fn ring_layout(config: &Config) -> Vec<layout::Position> {
     let mut circle = layout::circle(config.nodes as usize);
     if config.order == Order::Descending {
         circle.reverse();

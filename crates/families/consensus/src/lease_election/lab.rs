@@ -143,7 +143,7 @@ impl Lab for ElectionLab {
             3 => vec![(320, 140), (320, 310), (320, 490), (100, 310), (540, 310)],
             _ => (0..=last).map(|place| (100 + 440 * place / last, 310)).chain([(320, 130), (320, 490)]).collect(),
         };
-        let layout = places.into_iter().map(|(x, y)| layout::Point { x, y }).collect();
+        let layout = places.into_iter().map(|(x, y)| layout::Position { x, y }).collect();
         let (ttl_us, oracle) = (config.ttl_us, ElectionOracle::new(names.clone()));
         let chaos_us = 5 * ttl_us;
         Setup {

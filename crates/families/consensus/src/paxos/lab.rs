@@ -278,9 +278,9 @@ pub(super) fn ballot_hue(ballot: Ballot) -> Option<u32> {
 }
 
 /// The acceptors in a row, and the proposers below them.
-fn places(config: &Config) -> Vec<layout::Point> {
+fn places(config: &Config) -> Vec<layout::Position> {
     let last = config.acceptors as i32 - 1;
     let acceptors = (0..=last).map(|place| (100 + 440 * place / last, 230));
     let proposers = [(170, 430), (470, 430), (320, 500)].into_iter().take(config.proposers as usize);
-    acceptors.chain(proposers).map(|(x, y)| layout::Point { x, y }).collect()
+    acceptors.chain(proposers).map(|(x, y)| layout::Position { x, y }).collect()
 }

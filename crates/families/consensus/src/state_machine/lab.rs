@@ -120,7 +120,7 @@ impl Lab for MachineLab {
             3 => &[(130, 370), (320, 460), (510, 370)],
             _ => &[(110, 310), (220, 460), (420, 460), (530, 310)],
         };
-        let layout = replicas.iter().chain(&[(320, 170)]).map(|&(x, y)| layout::Point { x, y }).collect();
+        let layout = replicas.iter().chain(&[(320, 170)]).map(|&(x, y)| layout::Position { x, y }).collect();
         let oracle = MachineOracle::new(names.clone());
         let calm_us = 2 * stall_us(run.range_us(&LATENCY).1, run.range_us(&DISK_SYNC).1, config.replicas.into());
         Setup {

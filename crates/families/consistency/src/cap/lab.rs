@@ -134,7 +134,7 @@ fn cut_london_off() -> cmd::LabCommand {
 }
 
 /// Two sites stand side by side, and more on a circle.
-fn positions(sites: u32) -> Vec<layout::Point> {
+fn positions(sites: u32) -> Vec<layout::Position> {
     let corners = layout::circle(4);
     if sites == 2 { vec![corners[3], corners[1]] } else { layout::circle(sites as usize) }
 }

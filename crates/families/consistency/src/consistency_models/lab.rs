@@ -150,7 +150,7 @@ impl Lab for TalkLab {
         let names = check::Names::servers_and_clients(PEOPLE, PEOPLE);
         let config = Config { bugs: run.bugs(), ..run.config() };
         let oracle = TalkOracle::new(names.clone());
-        let places = PLACES.iter().map(|&(x, y)| layout::Point { x, y }).collect();
+        let places = PLACES.iter().map(|&(x, y)| layout::Position { x, y }).collect();
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             ..Setup::new(names, config, oracle, places)

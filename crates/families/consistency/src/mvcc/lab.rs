@@ -234,7 +234,7 @@ impl Lab for MvccLab {
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(1, CLIENTS);
         let config = Config { bugs: run.bugs(), ..run.config() };
-        let layout = [(430, 290), (130, 130), (130, 290), (130, 450)].map(|(x, y)| layout::Point { x, y });
+        let layout = [(430, 290), (130, 130), (130, 290), (130, 450)].map(|(x, y)| layout::Position { x, y });
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![REQUESTS],

@@ -5,7 +5,7 @@ mod convergence;
 use algorithms::bounded::LastN;
 use histories::Completion;
 use lab::prelude::*;
-use view::layout::Point;
+use view::layout::Position;
 
 use self::convergence::Rollbacks;
 use super::lab::ScriptLab;
@@ -20,18 +20,18 @@ const ROWS: usize = 2;
 const ROW_CHARS: usize = 16;
 
 /// Returns the default positions: servers on a circle, each client near its first server, and services in the middle.
-pub(super) fn layout(config: &Config) -> Vec<Point> {
+pub(super) fn layout(config: &Config) -> Vec<Position> {
     let mut points = layout::circle(config.servers as usize);
     let mut corners = layout::corners(4);
     for client in 0..config.clients {
         let server = points[(client % config.servers) as usize];
-        let distance = |corner: &Point| (corner.x - server.x).pow(2) + (corner.y - server.y).pow(2);
+        let distance = |corner: &Position| (corner.x - server.x).pow(2) + (corner.y - server.y).pow(2);
         let nearest = (0..corners.len()).min_by_key(|&index| distance(&corners[index])).unwrap_or(0);
         points.push(corners.remove(nearest));
     }
     let services = (config.addresses.len() - points.len()) as i32;
     let x = |index: i32| layout::WIDTH / 2 + (2 * index + 1 - services) * 45;
-    points.extend((0..services).map(|index| Point { x: x(index), y: layout::HEIGHT / 2 }));
+    points.extend((0..services).map(|index| Position { x: x(index), y: layout::HEIGHT / 2 }));
     points
 }
 

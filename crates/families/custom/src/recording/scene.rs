@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use algorithms::bounded::LastN;
 use lab::prelude::*;
-use view::layout::Point;
+use view::layout::Position;
 
 use super::lab::RecordingLab;
 use super::{Call, Msg, Node, Note, Phase, Recording, Role};
@@ -24,11 +24,13 @@ fn count(recording: &Recording, role: Role) -> usize {
 }
 
 /// Returns the default positions: nodes on a circle, clients around them, and services in the middle.
-pub(super) fn layout(recording: &Recording) -> Vec<Point> {
+pub(super) fn layout(recording: &Recording) -> Vec<Position> {
     let (x, y) = (layout::WIDTH / 2, layout::HEIGHT / 2);
     let circle = |role, percent: i32| {
-        let scale =
-            move |point: Point| Point { x: x + (point.x - x) * percent / 100, y: y + (point.y - y) * percent / 100 };
+        let scale = move |point: Position| Position {
+            x: x + (point.x - x) * percent / 100,
+            y: y + (point.y - y) * percent / 100,
+        };
         layout::circle(count(recording, role)).into_iter().map(scale)
     };
     let (mut servers, mut clients, mut services) =

@@ -142,7 +142,7 @@ impl Lab for CaptureLab {
         let oracle = CaptureOracle::new(names.clone(), &config);
         let is_polling = config.method() == Capture::Poll;
         let calm_us = deadline_us(Bounds::GENEROUS, if is_polling { config.poll_us } else { 0 }) + 500_000;
-        let layout = [110, 320, 530].map(|x| layout::Point { x, y: 300 }).to_vec();
+        let layout = [110, 320, 530].map(|x| layout::Position { x, y: 300 }).to_vec();
         let mut faults = FaultKind::ALL.to_vec();
         if config.capture == Capture::Poll {
             // Polling does not tolerate a clock that steps back.

@@ -177,7 +177,7 @@ impl Lab for DeliveryLab {
         let names = check::Names::servers_and_clients(SENDER.0, 1);
         let config = Config { bugs: run.bugs(), ..run.config() };
         let points = [(110, 480), (270, 480), (410, 370), (550, 260), (550, 480), (110, 260)];
-        let positions = points.into_iter().map(|(x, y)| layout::Point { x, y }).collect();
+        let positions = points.into_iter().map(|(x, y)| layout::Position { x, y }).collect();
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![BURSTS],

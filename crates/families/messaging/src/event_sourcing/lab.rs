@@ -154,7 +154,7 @@ impl Lab for BankLab {
         let oracle = BankOracle::new(names.clone(), &config);
         let points = [(320, 370), (530, 260), (530, 480), (110, 300), (110, 440), (110, 160), (110, 580)];
         let positions =
-            points.into_iter().take((SERVERS + config.clients) as usize).map(|(x, y)| layout::Point { x, y });
+            points.into_iter().take((SERVERS + config.clients) as usize).map(|(x, y)| layout::Position { x, y });
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![RANDOM_OPS],

@@ -265,8 +265,8 @@ impl Lab for QueueLab {
 }
 
 /// Places the broker in the middle, the producer on its left and the consumers on its right.
-fn positions(consumers: u32) -> Vec<layout::Point> {
+fn positions(consumers: u32) -> Vec<layout::Position> {
     let count = consumers as i32;
     let column = (0..count).map(|index| (530, 370 + (2 * index + 1 - count) * 40));
-    [(320, 370), (110, 370)].into_iter().chain(column).map(|(x, y)| layout::Point { x, y }).collect()
+    [(320, 370), (110, 370)].into_iter().chain(column).map(|(x, y)| layout::Position { x, y }).collect()
 }

@@ -160,7 +160,7 @@ impl Lab for BackupLab {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers(3);
         let oracle = RecoveryOracle::new(names.clone());
-        let positions = [(320, 370), (110, 370), (530, 370)].map(|(x, y)| layout::Point { x, y });
+        let positions = [(320, 370), (110, 370), (530, 370)].map(|(x, y)| layout::Position { x, y });
         let mut setup = Setup::new(names, config, oracle, positions.into());
         setup.fault_model = FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US);
         setup.fault_model.interval_us = 400_000;

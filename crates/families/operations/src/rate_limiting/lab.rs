@@ -241,8 +241,8 @@ pub(super) fn limiter(node: NodeId, world: &World<Node>, ago_us: u64) -> Option<
 }
 
 /// Places the client on the left, the gateways in the middle and the store on the right.
-fn positions(gateways: u32) -> Vec<layout::Point> {
+fn positions(gateways: u32) -> Vec<layout::Position> {
     let count = gateways as i32;
     let column = (0..count).map(|index| (320, 370 + (2 * index + 1 - count) * 40));
-    [(530, 370), (110, 370)].into_iter().chain(column).map(|(x, y)| layout::Point { x, y }).collect()
+    [(530, 370), (110, 370)].into_iter().chain(column).map(|(x, y)| layout::Position { x, y }).collect()
 }

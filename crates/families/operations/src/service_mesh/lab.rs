@@ -181,7 +181,7 @@ impl Lab for MeshLab {
         let mut config = Config { bugs: run.bugs(), ..run.config() };
         config.initial_policy = config.policy();
         let names = check::Names::servers_and_clients(INSTANCES.len() as u32, 1).and("m1");
-        let positions = POSITIONS.map(|(x, y)| layout::Point { x, y }).into();
+        let positions = POSITIONS.map(|(x, y)| layout::Position { x, y }).into();
         Setup {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, CALM_US),
             planned_ops: vec![RANDOM_OPS],

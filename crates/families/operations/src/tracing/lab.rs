@@ -229,7 +229,7 @@ impl Lab for TracingLab {
 }
 
 /// Places the client and the services in a row, and the collector below them.
-fn positions(services: u32) -> Vec<layout::Point> {
+fn positions(services: u32) -> Vec<layout::Position> {
     let row = (0..=services as i32).map(|index| (60 + index * 520 / services as i32, 250));
-    [(320, 470)].into_iter().chain(row).map(|(x, y)| layout::Point { x, y }).collect()
+    [(320, 470)].into_iter().chain(row).map(|(x, y)| layout::Position { x, y }).collect()
 }

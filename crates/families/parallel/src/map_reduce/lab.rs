@@ -184,8 +184,9 @@ impl Lab for MapReduceLab {
         let options = config.options();
         let calm_us = deadline_us(&config, options, &sequential(&config, options), Bounds::GENEROUS) * 3 / 2;
         let width = config.workers as i32;
-        let workers = (0..width).map(|index| layout::Point { x: 320 + (2 * index + 1 - width) * 280 / width, y: 400 });
-        let layout = workers.chain([layout::Point { x: 320, y: 180 }]).collect();
+        let workers =
+            (0..width).map(|index| layout::Position { x: 320 + (2 * index + 1 - width) * 280 / width, y: 400 });
+        let layout = workers.chain([layout::Position { x: 320, y: 180 }]).collect();
         Setup {
             fault_model: FaultModel { interval_us: 600_000, ..FaultModel::of(&FaultKind::ALL, CHAOS_US, calm_us) },
             planned_ops: vec![RERUNS],

@@ -251,15 +251,15 @@ impl Lab for ChainLab {
 }
 
 /// The positions that distances are measured between: the chain as an arch, the service above it, the clients below.
-fn places(config: &Config) -> Vec<layout::Point> {
+fn places(config: &Config) -> Vec<layout::Position> {
     let (last, clients) = (config.servers as i32 - 1, config.clients as i32);
     let server = |place: i32| {
         let aside = 2 * place - last;
-        layout::Point { x: 80 + 480 * place / last, y: 222 + 118 * aside * aside / (last * last) }
+        layout::Position { x: 80 + 480 * place / last, y: 222 + 118 * aside * aside / (last * last) }
     };
-    let client = |place: i32| layout::Point { x: 320 + (2 * place - clients + 1) * 65, y: 510 };
+    let client = |place: i32| layout::Position { x: 320 + (2 * place - clients + 1) * 65, y: 510 };
     let places = (0..=last).map(server).chain((0..clients).map(client));
-    places.chain([layout::Point { x: 320, y: 70 }]).collect()
+    places.chain([layout::Position { x: 320, y: 70 }]).collect()
 }
 
 /// The newest chain that any running node knows.

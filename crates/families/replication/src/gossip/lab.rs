@@ -189,7 +189,7 @@ fn is_circle(config: &Config) -> bool {
     config.topology == Topology::Complete && config.nodes <= CIRCLE_MAX
 }
 
-fn positions(config: &Config) -> Vec<layout::Point> {
+fn positions(config: &Config) -> Vec<layout::Position> {
     if is_circle(config) {
         return layout::circle(config.nodes as usize);
     }
@@ -202,7 +202,7 @@ fn positions(config: &Config) -> Vec<layout::Point> {
 
     let position = |node| {
         let (column, row) = config.grid_position(NodeId(node));
-        layout::Point { x: (left + column * across) as i32, y: (top + row * down) as i32 }
+        layout::Position { x: (left + column * across) as i32, y: (top + row * down) as i32 }
     };
     (0..config.nodes).map(position).collect()
 }

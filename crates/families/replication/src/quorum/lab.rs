@@ -336,11 +336,11 @@ impl Lab for QuorumLab {
 
 /// Places the replicas on a circle, the clients on the left and the spare servers on the right, both from the bottom
 /// up.
-fn positions(config: &Config) -> Vec<layout::Point> {
+fn positions(config: &Config) -> Vec<layout::Position> {
     let circle = layout::circle(config.n as usize).into_iter();
-    let replicas =
-        circle.map(|layout::Point { x, y }| layout::Point { x: 335 + (x - 320) * 4 / 5, y: 290 + (y - 300) * 4 / 5 });
-    let column = |x: i32, count: u32| (0..count as i32).map(move |row| layout::Point { x, y: 525 - 95 * row });
+    let replicas = circle
+        .map(|layout::Position { x, y }| layout::Position { x: 335 + (x - 320) * 4 / 5, y: 290 + (y - 300) * 4 / 5 });
+    let column = |x: i32, count: u32| (0..count as i32).map(move |row| layout::Position { x, y: 525 - 95 * row });
     replicas.chain(column(595, config.spares)).chain(column(50, config.clients)).collect()
 }
 

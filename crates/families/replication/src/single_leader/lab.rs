@@ -171,14 +171,14 @@ const CALM_US: u64 = 6_000_000;
 pub(crate) struct ReplicationLab;
 
 /// Servers on the right, the first above; clients on the left; and the monitor between them, with a free way to each server.
-fn places(servers: u32) -> Vec<layout::Point> {
+fn places(servers: u32) -> Vec<layout::Position> {
     let half = servers as i32 - 1;
     let server = |place: i32| {
         let off = 2 * place - half;
         (560 - 200 * off * off / (half * half), 290 + 200 * off / half)
     };
     let others = [(185, 150), (185, 430), (310, 290)];
-    (0..=half).map(server).chain(others).map(|(x, y)| layout::Point { x, y }).collect()
+    (0..=half).map(server).chain(others).map(|(x, y)| layout::Position { x, y }).collect()
 }
 
 impl Lab for ReplicationLab {

@@ -157,7 +157,7 @@ impl Lab for BulkheadLab {
         let config = Config { bugs: run.bugs(), ..run.config() };
         // Clients on the left, services on the right, and n1 between them, with room for three pools beside it.
         let layout = [(320, 370), (505, 250), (505, 490), (110, 230), (110, 370), (110, 510)];
-        let layout = layout.map(|(x, y)| layout::Point { x, y }).into();
+        let layout = layout.map(|(x, y)| layout::Position { x, y }).into();
         Setup {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, 4_000_000),
             planned_ops: vec![MODE_CHANGES, BATCHES],

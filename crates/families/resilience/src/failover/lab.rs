@@ -179,7 +179,7 @@ impl Lab for FailoverLab {
         let config = Config { bugs: run.bugs(), ..run.config() };
         // A map: clients and the router are near the first region, and latency grows with distance.
         let layout = [(330, 250), (415, 345), (95, 390), (545, 500), (215, 170), (330, 130), (445, 170)];
-        let layout = layout.map(|(x, y)| layout::Point { x, y }).into();
+        let layout = layout.map(|(x, y)| layout::Position { x, y }).into();
         Setup {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, 8_000_000),
             planned_ops: vec![MODE_CHANGES],

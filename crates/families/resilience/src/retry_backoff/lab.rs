@@ -318,14 +318,14 @@ impl Lab for RetryLab {
 pub(super) const CROWD: u32 = 8;
 
 /// Clients on the left, the layers in a row behind them, the service last; or clients around what they call.
-fn positions(servers: u32, clients: usize) -> Vec<layout::Point> {
+fn positions(servers: u32, clients: usize) -> Vec<layout::Position> {
     if clients > CROWD as usize || servers == 1 && clients > 4 {
         // The layers stand in the middle.
-        let middle = |place| layout::Point { x: 320 + (servers as i32 - 1) * 55 - place * 110, y: 300 };
+        let middle = |place| layout::Position { x: 320 + (servers as i32 - 1) * 55 - place * 110, y: 300 };
         return (0..servers as i32).map(middle).chain(layout::circle(clients)).collect();
     }
-    let server = |place| layout::Point { x: 560 - place * 155, y: 370 };
+    let server = |place| layout::Position { x: 560 - place * 155, y: 370 };
     let apart = 420 / clients as i32;
-    let client = |place| layout::Point { x: 75, y: 370 - (clients as i32 - 1) * apart / 2 + place * apart };
+    let client = |place| layout::Position { x: 75, y: 370 - (clients as i32 - 1) * apart / 2 + place * apart };
     (0..servers as i32).map(server).chain((0..clients as i32).map(client)).collect()
 }

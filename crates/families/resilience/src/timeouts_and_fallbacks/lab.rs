@@ -197,7 +197,7 @@ impl Lab for PagesLab {
         let config = Config { bugs: run.bugs(), ..run.config() };
         // Clients on the left, services on the right with room for their queues, and the server between them with its threads above.
         let layout = [(265, 365), (440, 215), (440, 365), (440, 515), (85, 245), (85, 365), (85, 485)];
-        let layout = layout.map(|(x, y)| layout::Point { x, y }).into();
+        let layout = layout.map(|(x, y)| layout::Position { x, y }).into();
         Setup {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, CALM_US),
             planned_ops: vec![MODE_CHANGES],

@@ -210,7 +210,7 @@ impl Lab for FilesLab {
 }
 
 /// Places the name nodes and the client on the left, and each rack in a column.
-fn positions(config: &Config) -> Vec<layout::Point> {
+fn positions(config: &Config) -> Vec<layout::Position> {
     let in_rack = |node: NodeId| {
         let number = rack_number(node, config);
         let members = rack(number, config);
@@ -218,5 +218,5 @@ fn positions(config: &Config) -> Vec<layout::Point> {
         (270 + 150 * number as i32, 370 + 45 * (2 * row + 1 - members.len() as i32))
     };
     let points = [(100, 370), (100, 510)].into_iter().chain(config.all_data_nodes().iter().map(in_rack));
-    points.chain([(100, 230)]).map(|(x, y)| layout::Point { x, y }).collect()
+    points.chain([(100, 230)]).map(|(x, y)| layout::Position { x, y }).collect()
 }

@@ -161,7 +161,7 @@ impl Lab for SequencerLab {
             4 => &[(310, 135), (480, 240), (480, 400), (310, 495)],
             _ => &[(260, 125), (430, 175), (510, 320), (430, 460), (260, 500)],
         };
-        let layout = places.iter().chain(&[(130, 320)]).map(|&(x, y)| layout::Point { x, y }).collect();
+        let layout = places.iter().chain(&[(130, 320)]).map(|&(x, y)| layout::Position { x, y }).collect();
         let bound_us = delivery_us(run.range_us(&LATENCY).1, run.range_us(&DISK_SYNC).1, config.retry_us);
         let oracle = OrderOracle::new(names.clone(), config.sequencer());
         Setup {

@@ -196,7 +196,7 @@ impl Lab for CacheLab {
         let config: Config = Config { bugs: run.bugs(), ..run.config() };
         let oracle = CacheOracle::new(names.clone(), &config);
         // Clients on the left, the cache above the database, and room for their queues on the right.
-        let layout = [(300, 235), (300, 465), (75, 225), (75, 350), (75, 475)].map(|(x, y)| layout::Point { x, y });
+        let layout = [(300, 235), (300, 465), (75, 225), (75, 350), (75, 475)].map(|(x, y)| layout::Position { x, y });
         Setup {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, 3_000_000),
             planned_ops: vec![WRITES],

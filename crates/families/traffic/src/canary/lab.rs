@@ -154,7 +154,7 @@ impl Lab for CanaryLab {
         let names = check::Names::servers_and_clients(SERVERS as u32 + 1, CLIENTS);
         // Clients on the left, servers on the right, and the router between them.
         let layout = [(290, 360), (530, 195), (530, 305), (530, 415), (530, 525), (95, 240), (95, 360), (95, 480)];
-        let layout = layout.map(|(x, y)| layout::Point { x, y }).into();
+        let layout = layout.map(|(x, y)| layout::Position { x, y }).into();
         Setup {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, 4_000_000),
             planned_ops: vec![CHANGES],

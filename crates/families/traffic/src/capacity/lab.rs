@@ -124,7 +124,7 @@ impl Lab for CapacityLab {
         let names = check::Names::servers_and_clients(1, CLIENTS);
         let oracle = CapacityOracle::new(names.clone(), config.servers);
         // Clients on the left, and room for a queue on the right.
-        let layout = [(300, 345), (90, 225), (90, 345), (90, 465)].map(|(x, y)| layout::Point { x, y });
+        let layout = [(300, 345), (90, 225), (90, 345), (90, 465)].map(|(x, y)| layout::Position { x, y });
         Setup {
             fault_model: FaultModel::of(&FaultKind::NO_DISKS, CHAOS_US, 2_000_000),
             planned_ops: vec![BURSTS],

@@ -163,7 +163,7 @@ impl Lab for GatewayLab {
                 names.clone(),
                 config,
                 GatewayOracle::new(names),
-                layout.map(|(x, y)| layout::Point { x, y }).into(),
+                layout.map(|(x, y)| layout::Position { x, y }).into(),
             )
         }
     }

@@ -157,8 +157,8 @@ const CHANGES: PlannedOps<Op> = PlannedOps {
 pub(super) const ROOMY: u32 = 20;
 
 /// Places the clients on the left, the balancer beside them, and the servers on the right.
-fn layout(servers: u32) -> Vec<layout::Point> {
-    let point = |x: u32, y: u32| layout::Point { x: x as i32, y: y as i32 };
+fn layout(servers: u32) -> Vec<layout::Position> {
+    let point = |x: u32, y: u32| layout::Position { x: x as i32, y: y as i32 };
     let columns = servers.div_ceil(10);
     let rows = servers.div_ceil(columns);
     let (apart, far) = ((430 / (rows - 1).max(1)).min(76), 280 / (columns - 1).max(1));

@@ -146,7 +146,7 @@ impl Lab for RpcLab {
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(1, CLIENTS);
         let config = Config { bugs: run.bugs(), ..run.config() };
-        let layout = [(430, 345), (170, 205), (170, 345), (170, 485)].map(|(x, y)| layout::Point { x, y }).into();
+        let layout = [(430, 345), (170, 205), (170, 345), (170, 485)].map(|(x, y)| layout::Position { x, y }).into();
         let mut setup = Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![PLANNED],

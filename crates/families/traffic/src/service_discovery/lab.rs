@@ -129,8 +129,8 @@ const STOPS: PlannedOps<Op> = PlannedOps {
 };
 
 /// Clients on the left, the registry above, and instances on the right: in columns of ten.
-fn layout(instances: u32) -> Vec<layout::Point> {
-    let point = |x: u32, y: u32| layout::Point { x: x as i32, y: y as i32 };
+fn layout(instances: u32) -> Vec<layout::Position> {
+    let point = |x: u32, y: u32| layout::Position { x: x as i32, y: y as i32 };
     let columns = instances.div_ceil(10);
     let rows = instances.div_ceil(columns);
     let apart = (360 / (rows - 1).max(1)).min(90);

@@ -161,7 +161,7 @@ impl Lab for LockLab {
             Topology::Elected => &[(150, 195), (320, 230), (490, 195), (320, 100)],
         };
         let places = [(150, 350), (490, 350), (320, 470)].iter().chain(stores);
-        let layout: Vec<_> = places.map(|&(x, y)| layout::Point { x, y }).collect();
+        let layout: Vec<_> = places.map(|&(x, y)| layout::Position { x, y }).collect();
         let names = check::Names::new(
             ["c1", "c2", "db", "n1", "n2", "n3", "reg"].into_iter().take(layout.len()).map(String::from),
         );

@@ -150,7 +150,7 @@ impl Lab for IdempotencyLab {
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers_and_clients(1, CLIENTS);
         let config = Config { bugs: run.bugs(), ..run.config() };
-        let layout = [(440, 340), (160, 235), (160, 445)].map(|(x, y)| layout::Point { x, y }).into();
+        let layout = [(440, 340), (160, 235), (160, 445)].map(|(x, y)| layout::Position { x, y }).into();
         let mut setup = Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),
             planned_ops: vec![PLANNED],

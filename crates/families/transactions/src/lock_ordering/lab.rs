@@ -125,7 +125,7 @@ impl Lab for BankLab {
             3 => &[(320, 210), (130, 350), (320, 440), (510, 350)],
             _ => &[(320, 200), (115, 280), (210, 430), (430, 430), (525, 280)],
         };
-        let layout = places.iter().map(|&(x, y)| layout::Point { x, y }).collect();
+        let layout = places.iter().map(|&(x, y)| layout::Position { x, y }).collect();
         let names = check::Names::servers_and_clients(1, config.clients);
         let (oracle, calm_us) = (
             BankOracle::new(names.clone(), config.clients as usize),

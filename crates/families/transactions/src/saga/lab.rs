@@ -130,7 +130,7 @@ impl Lab for SagaLab {
         let config = Config { bugs: run.bugs(), ..run.config() };
         let names = check::Names::servers_and_clients(config.nodes(), 0);
         let places = [(110, 325), (400, 170), (490, 325), (400, 480), (290, 325)];
-        let layout = places[..config.nodes() as usize].iter().map(|&(x, y)| layout::Point { x, y }).collect();
+        let layout = places[..config.nodes() as usize].iter().map(|&(x, y)| layout::Position { x, y }).collect();
         let oracle = SagaOracle::new(names.clone(), config.route);
         Setup {
             fault_model: FaultModel::of(&FaultKind::ALL, CHAOS_US, CALM_US),

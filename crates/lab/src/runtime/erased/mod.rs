@@ -31,7 +31,7 @@ use sim::timeline::Facts as EngineStats;
 use sim::world::RunningTimer;
 use sim::{BranchId, Command, Flight, MessageId, Net, NodeId, ParamKey, Presence, Stamped};
 use view::MessageShape;
-use view::layout::Point;
+use view::layout::Position;
 use view::pane::{Pane, PaneQuery};
 use view::scene::{Identity, MessageLabel};
 use view::stage::Stage;
@@ -59,14 +59,14 @@ pub struct Opened {
     /// The names of the initial machines.
     pub names: Names,
     /// Their default positions.
-    pub layout: Vec<Point>,
+    pub layout: Vec<Position>,
     /// The time at which the lab opens, in µs.
     pub opening_us: u64,
 }
 
 /// The current position in a run's branches.
 #[derive(Clone, Copy, Debug)]
-pub struct Position {
+pub struct TimelinePosition {
     pub branch: BranchId,
     /// The furthest simulated time on this branch, in µs.
     pub explored_us: u64,
@@ -117,7 +117,7 @@ pub trait Core {
     /// Returns the protocol-independent state.
     fn net(&self) -> &Net;
     fn digest(&self) -> u64;
-    fn position(&self) -> Position;
+    fn position(&self) -> TimelinePosition;
     /// Returns all branches, each with its parent and fork time in µs.
     fn branches(&self) -> Vec<(BranchId, Option<BranchId>, u64)>;
     /// Returns a branch's applied and scheduled commands, and its furthest simulated time in µs.

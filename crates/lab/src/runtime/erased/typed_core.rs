@@ -24,7 +24,7 @@ use super::node_facts::{self, FixedRoles};
 use super::observers::{Observers, Vocabulary};
 use super::operations::{draw_planned, read_ops, write_ops};
 use super::scene_cache::SceneCache;
-use super::{Core, InFlightMessage, NodeSnapshot, Opened, Position, records};
+use super::{Core, InFlightMessage, NodeSnapshot, Opened, TimelinePosition, records};
 use crate::clients::requests::LatestRequests;
 use crate::clients::{CLIENTS_SERVED, Faults, ServiceReport};
 use crate::commands::builders::Reaction;
@@ -161,8 +161,8 @@ impl<L: Lab> Core for TypedCore<L> {
         self.timeline.world().digest()
     }
 
-    fn position(&self) -> Position {
-        Position {
+    fn position(&self) -> TimelinePosition {
+        TimelinePosition {
             branch: self.timeline.branch(),
             explored_us: self.timeline.explored_us(),
             explored_step: self.timeline.explored_step(),
@@ -376,9 +376,8 @@ impl<L: Lab> Core for TypedCore<L> {
         let indices: Vec<usize> = ids.iter().map(|id| id.index()).collect();
 
         let mut scene = self.scenes.take(&|| self.build_scene(names));
-        if let Some(finding) = self.timeline.observer().model.callout(context) {
-            scene.callout = finding.into_callout();
-        }
+        debug_assert!(scene.callout.is_none(), "return the callout from `SceneModel::callout`, not in the scene");
+        scene.callout = self.timeline.observer().model.callout(context).and_then(|finding| finding.into_callout());
         stage.set_scene(scene, &indices);
         link::retain_used(stage, &ids, &|link| L::uses_link(context.world, link));
     }

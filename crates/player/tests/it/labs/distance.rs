@@ -307,7 +307,7 @@ fn a_drag_of_a_follower_starts_no_election() {
         let ids = session.processes();
         let stretches: Vec<_> = ids.iter().map(|id| (&**id, Stretch::MAX)).collect();
         let follower = if before == Some(0) { "n2" } else { "n1" };
-        session.drag(follower, Some(view::layout::Point { x: -500, y: 1 }), &stretches).unwrap();
+        session.drag(follower, Some(view::layout::Position { x: -500, y: 1 }), &stretches).unwrap();
         let step = session.step_count();
         session.seek(3_000_000);
         (step..=session.step_count())
@@ -333,7 +333,7 @@ fn distance_causes_no_violation_and_is_named_when_clients_suffer() {
 
             for (stretch, x) in [(Stretch::MAX, Some(-500)), (Stretch::MIN, Some(1)), (Stretch::NONE, None)] {
                 let stretches: Vec<_> = ids.iter().map(|id| (&**id, stretch)).collect();
-                session.drag(node, x.map(|x| view::layout::Point { x, y: 1 }), &stretches).unwrap();
+                session.drag(node, x.map(|x| view::layout::Position { x, y: 1 }), &stretches).unwrap();
                 session.advance(session.time_us() + length_us, 20_000);
 
                 let place = format!("{} with {node} at {stretch:?}", entry.info.id);

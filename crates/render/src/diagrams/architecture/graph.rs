@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use view::Stage;
-use view::layout::Point;
+use view::layout::Position;
 use view::scene::architecture::{Architecture, Protection};
 
 use crate::layout::diagram::card_title;
@@ -99,7 +99,7 @@ impl Graph {
     }
 
     /// The cards that the user has moved, with their positions in the run.
-    pub fn moved_cards(&self, stage: &Stage) -> Vec<(usize, Point)> {
+    pub fn moved_cards(&self, stage: &Stage) -> Vec<(usize, Position)> {
         let nodes = self.cards.iter().map(|card| &stage.nodes[card.node]).enumerate();
         nodes.filter(|(_, node)| node.moved).map(|(card, node)| (card, node.position)).collect()
     }

@@ -18,6 +18,7 @@ use std::rc::Rc;
 
 use view::Stage;
 use view::geometry::{Size, evenly_spaced, stroke_length};
+use view::layout::Position;
 use view::placement::Placement;
 use view::scene::architecture::LayoutHandle;
 use view::sides::Sides;
@@ -48,7 +49,7 @@ struct Cache {
 #[derive(PartialEq)]
 struct Input {
     /// The moved cards, with their positions in the run.
-    moved: Vec<(usize, view::layout::Point)>,
+    moved: Vec<(usize, Position)>,
     held: Option<usize>,
     sides: Sides,
     partly_cut: Vec<(usize, usize)>,

@@ -33,14 +33,14 @@ fn tier(system: &System, component: &Component) -> usize {
 }
 
 /// The machines' positions in the run, by id. `getState()` reports them, and the picture ignores them.
-pub(super) fn layout(system: &System) -> Vec<layout::Point> {
+pub(super) fn layout(system: &System) -> Vec<layout::Position> {
     let tiers: Vec<usize> =
         system.machines.iter().map(|&index| tier(system, &system.components[usize::from(index)])).collect();
     let columns = tiers.iter().max().map_or(1, |last| last + 1);
     let spread = |index: usize, count: usize, length: i32| (2 * index as i32 + 1) * length / (2 * count as i32);
     let point = |(node, &tier): (usize, &usize)| {
         let peers = |nodes: &[usize]| nodes.iter().filter(|&&other| other == tier).count();
-        layout::Point {
+        layout::Position {
             x: spread(tier, columns, layout::WIDTH),
             y: spread(peers(&tiers[..node]), peers(&tiers), layout::HEIGHT),
         }

@@ -376,7 +376,7 @@ impl Lab for HashRingLab {
 }
 
 /// Places the servers on a circle, the clients in the corners, and the administrator on the right.
-fn positions(servers: usize, clients: usize) -> Vec<layout::Point> {
+fn positions(servers: usize, clients: usize) -> Vec<layout::Position> {
     let corners = layout::corners(4);
     let crowded = layout::crowd_radius(servers).is_some();
     let mut positions = if crowded { layout::crowd(servers) } else { layout::circle(servers) };
@@ -384,7 +384,7 @@ fn positions(servers: usize, clients: usize) -> Vec<layout::Point> {
     // Only sites have more clients, and their layout has no use for these positions.
     positions.resize(servers + clients, corners[3]);
     // A crowd of servers takes more room.
-    positions.push(layout::Point { y: corners[3].y + if crowded { 70 } else { 100 }, ..corners[3] });
+    positions.push(layout::Position { y: corners[3].y + if crowded { 70 } else { 100 }, ..corners[3] });
     positions
 }
 

@@ -8,7 +8,7 @@ use render::output::audit;
 use render::{Arranger, Color, Figure, Layout, Viewport, draw};
 use session::{Session, picture};
 use sim::random::{Domain, Stream};
-use view::layout::{HEIGHT, Point, WIDTH};
+use view::layout::{HEIGHT, Position, WIDTH};
 use view::scene::architecture::Call;
 use view::{Stage, Theme};
 
@@ -139,7 +139,7 @@ fn random_stage(seed: u64) -> Stage {
     }
     let mut session = system(&file).session_at_ms(0);
     for _ in 0..seed % 4 {
-        let at = Point { x: below(WIDTH as usize) as i32, y: below(HEIGHT as usize) as i32 };
+        let at = Position { x: below(WIDTH as usize) as i32, y: below(HEIGHT as usize) as i32 };
         session.place(&format!("n{}", 1 + below(count - 1)), at).unwrap();
     }
     let mut stage = session.stage();
