@@ -67,7 +67,7 @@ impl PlacementScheme {
 /// The result for one scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Row {
-    pub way: PlacementScheme,
+    pub scheme: PlacementScheme,
     /// The highest ratio of a server's load to its weighted fair share after the change, in parts
     /// per million.
     pub max_ppm: u32,
@@ -205,7 +205,7 @@ impl Placements {
         for (count, &(_, weight)) in counts.iter().zip(servers) {
             max_ppm = max_ppm.max(count * 1_000_000 * total / (KEYS as u64 * u64::from(weight.max(1))));
         }
-        Row { way: scheme, max_ppm: max_ppm.min(u64::from(u32::MAX)) as u32, moved }
+        Row { scheme, max_ppm: max_ppm.min(u64::from(u32::MAX)) as u32, moved }
     }
 }
 
@@ -220,55 +220,58 @@ thread_local! {
 
 /// Returns the consistent hashing ring of a membership.
 #[must_use]
-pub fn circle(of: Membership) -> Arc<Circle> {
-    CIRCLES.with_borrow_mut(|circles| circles.of(of, |of| Arc::new(make_circle(of.clone()))).clone())
+pub fn circle(membership: Membership) -> Arc<Circle> {
+    CIRCLES.with_borrow_mut(|circles| {
+        circles.of(membership, |membership| Arc::new(make_circle(membership.clone()))).clone()
+    })
 }
 
 /// Returns the ring with one virtual node moved, or `None` if there is no such node. The result is
 /// cached, because both the stage and the pane ask for it during a drag.
 #[must_use]
 pub fn moved(circle: &Circle, member: usize, index: u32, position: u32) -> Option<Arc<Circle>> {
-    let of = (circle.membership.clone(), member, index, position);
+    let key = (circle.membership.clone(), member, index, position);
     let make = |_: &MovedToken| circle.with_token(member, index, position).map(Arc::new);
-    MOVED.with_borrow_mut(|moved| moved.of(of, make).clone())
+    MOVED.with_borrow_mut(|moved| moved.of(key, make).clone())
 }
 
-fn make_circle(of: Membership) -> Circle {
-    let hash = hash_of(&of);
+fn make_circle(membership: Membership) -> Circle {
+    let hash = hash_of(&membership);
     let mut tokens = Vec::new();
-    for (member, (id, weight)) in of.servers.iter().enumerate() {
-        let name = of.hashed_name(id);
-        for index in 0..weight.saturating_mul(of.vnodes) {
-            let moved = of.moved.iter().find(|(place, number, _)| (*place, *number) == (member, index));
+    for (member, (id, weight)) in membership.servers.iter().enumerate() {
+        let name = membership.hashed_name(id);
+        for index in 0..weight.saturating_mul(membership.vnodes) {
+            let moved = membership.moved.iter().find(|(place, number, _)| (*place, *number) == (member, index));
             let position = moved.map_or_else(|| hash.of(format!("{name}#{index}").as_bytes()), |(.., token)| *token);
             tokens.push(Token { position, member, index });
         }
     }
-    Circle::new(of, tokens)
+    Circle::new(membership, tokens)
 }
 
-fn hash_of(of: &Membership) -> HashKind {
-    HashKind::ALL.into_iter().find(|kind| kind.name() == of.hash).unwrap_or(HashKind::Sha1)
+fn hash_of(membership: &Membership) -> HashKind {
+    HashKind::ALL.into_iter().find(|kind| kind.name() == membership.hash).unwrap_or(HashKind::Sha1)
 }
 
-fn table(scheme: PlacementScheme, of: &Membership) -> Table {
-    let hash = hash_of(of);
-    let nodes = || of.servers.iter().map(|(id, weight)| Node::new(of.hashed_name(id), *weight)).collect();
-    let weighted = of.servers.iter().any(|(_, weight)| *weight != 1);
+fn table(scheme: PlacementScheme, membership: &Membership) -> Table {
+    let hash = hash_of(membership);
+    let nodes =
+        || membership.servers.iter().map(|(id, weight)| Node::new(membership.hashed_name(id), *weight)).collect();
+    let weighted = membership.servers.iter().any(|(_, weight)| *weight != 1);
     let spot = |&(place, index, token): &(usize, u32, u32)| {
-        of.servers.get(place).map(|(id, _)| Spot { name: of.hashed_name(id).to_owned(), index, token })
+        membership.servers.get(place).map(|(id, _)| Spot { name: membership.hashed_name(id).to_owned(), index, token })
     };
 
     match scheme {
         PlacementScheme::Ring => {
-            let spots: Vec<Spot> = of.moved.iter().filter_map(spot).collect();
-            Table::Keyed(Box::new(Ring::with_spots(nodes(), hash, of.vnodes, &spots)))
+            let spots: Vec<Spot> = membership.moved.iter().filter_map(spot).collect();
+            Table::Keyed(Box::new(Ring::with_spots(nodes(), hash, membership.vnodes, &spots)))
         }
         // With equal weights both forms agree, and the unweighted one needs no logarithms.
         PlacementScheme::Rendezvous if !weighted => Table::Keyed(Box::new(Rendezvous::new(nodes(), hash))),
         PlacementScheme::Rendezvous => Table::Keyed(Box::new(Rendezvous::weighted(nodes(), hash))),
-        PlacementScheme::Jump => Table::Jump(of.servers.len() as u32),
-        PlacementScheme::Bounded => Table::Bounded(Bounded::new(nodes(), hash, of.vnodes, Bounded::PERCENT)),
+        PlacementScheme::Jump => Table::Jump(membership.servers.len() as u32),
+        PlacementScheme::Bounded => Table::Bounded(Bounded::new(nodes(), hash, membership.vnodes, Bounded::PERCENT)),
         PlacementScheme::Maglev => Table::Keyed(Box::new(Maglev::new(nodes(), hash))),
         PlacementScheme::Ketama => Table::Keyed(Box::new(Ketama::new(nodes()))),
         PlacementScheme::Modulo => Table::Keyed(Box::new(Modulo::new(nodes(), hash))),
@@ -298,14 +301,14 @@ mod tests {
         let ideal_moved = ideal(&before, &after);
         assert_eq!(ideal_moved, 909);
         for row in compare(&before, &after) {
-            match row.way {
+            match row.scheme {
                 PlacementScheme::Modulo => assert!((8_800..=9_300).contains(&row.moved), "{row:?}"),
                 PlacementScheme::Bounded | PlacementScheme::Maglev => {
                     assert!(row.moved >= ideal_moved / 2 && row.moved <= 4 * ideal_moved, "{row:?}")
                 }
                 _ => assert!(row.moved.abs_diff(ideal_moved) * 10 <= ideal_moved * 3, "{row:?}, due {ideal_moved}"),
             }
-            let most = if row.way == PlacementScheme::Bounded { 1_251_000 } else { 1_450_000 };
+            let most = if row.scheme == PlacementScheme::Bounded { 1_251_000 } else { 1_450_000 };
             assert!((1_000_000..=most).contains(&row.max_ppm), "{row:?}");
         }
     }

@@ -1,4 +1,4 @@
-//! Tracks whether the reader follows the guide. Its steps are true only while they do.
+//! Tracks whether the reader follows the guide, whose hints may be false after a command that it did not ask for.
 
 use check::verdict::At;
 use sim::{Command, ParamKey};
@@ -16,6 +16,7 @@ struct Step {
     /// The number of steps before it.
     index: usize,
     actions: &'static [Action],
+    /// The names of other commands that do not count as a departure.
     allows: &'static [&'static str],
     cast: Cast,
     /// The number of machines before its commands.
@@ -52,12 +53,12 @@ pub(crate) struct Situation<'a> {
     pub would_change: &'a dyn Fn(&Command<ErasedOp>) -> bool,
 }
 
-/// The part of a button that the reader has given, with the latest command.
+/// A button stands for a list of commands. This is how much of that list has been issued, including the latest command.
 #[derive(Clone, Copy)]
 enum Press {
     None,
     Partial,
-    Whole(&'static Action),
+    Complete(&'static Action),
 }
 
 /// Compares the reader's commands with the guide.
@@ -65,12 +66,13 @@ enum Press {
 pub(crate) struct Adherence {
     /// The step that asked for the latest command, and the time of that command in µs.
     latest: Option<(Step, u64)>,
-    /// The commands of that step's buttons that have been given.
-    given: Vec<Command<ErasedOp>>,
+    /// The commands of that step's buttons that have been issued so far.
+    issued: Vec<Command<ErasedOp>>,
 }
 
 impl Adherence {
-    /// Compares a command with the current step, before it can trigger a hint.
+    /// Records a departure from the guide, unless the current step asks for the command or allows it.
+    /// Call it before the command can trigger a hint.
     pub(crate) fn compare(&mut self, progress: &mut Progress, command: &Command<ErasedOp>, now: Situation<'_>) {
         let Situation { at, cast, info, names, .. } = now;
         if let Some(departure) = &mut progress.departure {
@@ -78,6 +80,7 @@ impl Adherence {
             return;
         }
 
+        // Step 0 is the opening prompt. Each hint that has been triggered has added a cast.
         let index = progress.casts.len();
         let machines = names.len() - usize::from(matches!(command, Command::AddNode(_)));
         let current = match progress.hints.iter().zip(&progress.casts).next_back() {
@@ -92,7 +95,7 @@ impl Adherence {
             if !matches!(press, Press::None) || step.allows(command) {
                 progress.is_press_partial = matches!(press, Press::Partial);
                 progress.pressed = match press {
-                    Press::Whole(button) if step.index == index => Some(button),
+                    Press::Complete(button) if step.index == index => Some(button),
                     _ => None,
                 };
                 self.latest = Some((step, at.time_us));
@@ -105,7 +108,7 @@ impl Adherence {
     /// Counts a command toward a step's buttons.
     fn record_press(&mut self, step: &Step, command: &Command<ErasedOp>, now: Situation<'_>) -> Press {
         if self.latest.is_none_or(|(latest, _)| latest.index != step.index) {
-            self.given.clear();
+            self.issued.clear();
         }
         let mut buttons = step.buttons(now.info, now.names);
         buttons.retain(|(_, commands)| commands.contains(command));
@@ -113,26 +116,26 @@ impl Adherence {
             return Press::None;
         }
 
-        if buttons.iter().any(|(_, commands)| self.lacks(command, commands)) {
-            self.given.push(command.clone());
+        if buttons.iter().any(|(_, commands)| self.is_outstanding(command, commands)) {
+            self.issued.push(command.clone());
         }
-        let whole = buttons.iter().find(|(_, commands)| self.is_whole(commands, now));
-        whole.map_or(Press::Partial, |(button, _)| Press::Whole(button))
+        let complete = buttons.iter().find(|(_, commands)| self.is_complete(commands, now));
+        complete.map_or(Press::Partial, |(button, _)| Press::Complete(button))
     }
 
-    /// Whether all that a button still lacks would change nothing. A setting that the button sets again later does not matter.
-    fn is_whole(&self, button: &[Command<ErasedOp>], now: Situation<'_>) -> bool {
+    /// Whether each of a button's commands has been issued, would change nothing, or is overwritten by a later one.
+    fn is_complete(&self, button: &[Command<ErasedOp>], now: Situation<'_>) -> bool {
         button.iter().enumerate().all(|(index, command)| {
             let is_overwritten = button[index + 1..].iter().any(|later| {
                 matches!((command, later), (Command::Set { key, .. }, Command::Set { key: again, .. }) if key == again)
             });
-            is_overwritten || !self.lacks(command, button) || !(now.would_change)(command)
+            is_overwritten || !self.is_outstanding(command, button) || !(now.would_change)(command)
         })
     }
 
-    /// Whether a button has a command more often than it has been given.
-    fn lacks(&self, command: &Command<ErasedOp>, button: &[Command<ErasedOp>]) -> bool {
+    /// Whether a command has been issued fewer times than the button lists it.
+    fn is_outstanding(&self, command: &Command<ErasedOp>, button: &[Command<ErasedOp>]) -> bool {
         let count = |commands: &[Command<ErasedOp>]| commands.iter().filter(|it| *it == command).count();
-        count(&self.given) < count(button)
+        count(&self.issued) < count(button)
     }
 }

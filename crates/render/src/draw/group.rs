@@ -16,7 +16,7 @@ pub fn draw(out: &mut Drawing, scene: &Scene, layout: &Layout) {
         let hue = scene.groups[seat.group].hue;
         let style = fill(hue.map_or(Color::None, Color::Wash)).stroke(hue.map_or(Color::Cut, Color::Hue), 1.5);
         for outline in &seat.outlines {
-            out.rect(*outline, 13.0, style.dashed_if(seat.second));
+            out.rect(*outline, 13.0, style.dashed_if(seat.is_second_on_tier));
         }
     }
     for seat in &seats {

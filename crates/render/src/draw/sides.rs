@@ -42,10 +42,11 @@ pub fn draw(out: &mut Drawing, stage: &Stage, layout: &Layout) {
     }
 }
 
-/// Among peers with roles, hues stand for leaders, so a side takes that of its own.
+/// Among peers with roles, hues stand for leaders, so a side takes the hue of its leader.
 fn leader_hue(stage: &Stage, side: usize) -> Option<u32> {
     let mut nodes = stage.nodes.iter().enumerate();
-    nodes.find(|&(index, node)| node.in_charge && stage.sides.of(index) == Some(side))?.1.hue
+    let (_, leader) = nodes.find(|&(index, node)| node.in_charge && stage.sides.of(index) == Some(side))?;
+    leader.hue
 }
 
 fn zigzag(line: &[Point]) -> Vec<Point> {

@@ -10,8 +10,7 @@ use crate::shapes::text::Font;
 pub struct GroupSeat {
     /// Its index in the scene.
     pub group: usize,
-    /// Whether it is the second group on its tier.
-    pub second: bool,
+    pub is_second_on_tier: bool,
     /// One outline per run of neighboring members.
     pub outlines: Vec<Rect>,
     pub label: Rect,
@@ -23,8 +22,8 @@ pub struct GroupSeat {
 pub fn place(plan: &Plan, scene: &Scene) -> Vec<GroupSeat> {
     let seats = place_labeled(plan, scene, str::len);
     let collides = |(index, seat): (usize, &GroupSeat)| {
-        let others = seats[..index].iter().map(|it| it.label).chain(plan.seats.iter().map(|it| it.body));
-        others.into_iter().any(|other| other.intersects(&seat.label))
+        let mut others = seats[..index].iter().map(|it| it.label).chain(plan.seats.iter().map(|it| it.body));
+        others.any(|other| other.intersects(&seat.label))
     };
     if seats.iter().enumerate().any(collides) {
         return place_labeled(plan, scene, |label| label.find(':').unwrap_or(label.len()));
@@ -32,30 +31,36 @@ pub fn place(plan: &Plan, scene: &Scene) -> Vec<GroupSeat> {
     seats
 }
 
-fn place_labeled(plan: &Plan, scene: &Scene, shown_bytes: fn(&str) -> usize) -> Vec<GroupSeat> {
+fn place_labeled(plan: &Plan, scene: &Scene, label_length: fn(&str) -> usize) -> Vec<GroupSeat> {
     let mut seats = Vec::new();
     for (index, group) in scene.groups.iter().enumerate() {
-        let second = scene.groups[..index].iter().any(|earlier| earlier.tier == group.tier);
-        let below = GROUP_LABEL_HEIGHT * if second { 2.0 } else { 1.0 } + 4.0;
-        let (aside, above) = if second { (plan.group_padding - 2.0, -2.0) } else { (plan.group_padding, 3.0) };
-        let outline =
-            |run: &Rect| Rect::new(run.x - aside, run.y - above, run.width + 2.0 * aside, run.height + above + below);
-        let outlines: Vec<Rect> = member_runs(plan, scene, group).iter().map(outline).collect();
+        let is_second_on_tier = scene.groups[..index].iter().any(|earlier| earlier.tier == group.tier);
+        let runs = member_runs(plan, scene, group);
+        let outlines: Vec<Rect> = runs.iter().map(|run| outline(plan, run, is_second_on_tier)).collect();
         let Some(widest) = outlines.iter().reduce(|widest, it| if it.width > widest.width { it } else { widest })
         else {
             continue;
         };
 
-        let label_bytes = shown_bytes(&group.label);
+        let label_bytes = label_length(&group.label);
         let width = Font::SMALL_BOLD.width(&group.label[..label_bytes]).min(plan.bounds.width - 8.0);
-        let x = if second { widest.right() - 10.0 - width } else { widest.x + 10.0 };
-        let label = Rect::new(x, widest.bottom() - GROUP_LABEL_HEIGHT - 2.0, width, GROUP_LABEL_HEIGHT);
-        let side = plan.seats.iter().find_map(|seat| seat.area.filter(|area| area.contains(widest.center())));
-        let label = side.map_or(label, |area| Rect { y: label.y, ..label.within(&area) });
-        let label = label.within(&plan.bounds.grown(-4.0));
-        seats.push(GroupSeat { group: index, second, outlines, label, label_bytes });
+        let x = if is_second_on_tier { widest.right() - 10.0 - width } else { widest.x + 10.0 };
+        let mut label = Rect::new(x, widest.bottom() - GROUP_LABEL_HEIGHT - 2.0, width, GROUP_LABEL_HEIGHT);
+        if let Some(area) = plan.seats.iter().filter_map(|seat| seat.area).find(|area| area.contains(widest.center())) {
+            label = Rect { y: label.y, ..label.within(&area) };
+        }
+        label = label.within(&plan.bounds.grown(-4.0));
+        seats.push(GroupSeat { group: index, is_second_on_tier, outlines, label, label_bytes });
     }
     seats
+}
+
+/// Pads a run of members. A tier's second outline lies inside the first, but reaches one row lower for its own label.
+fn outline(plan: &Plan, run: &Rect, is_second_on_tier: bool) -> Rect {
+    let label_rows = if is_second_on_tier { 2.0 } else { 1.0 };
+    let below = GROUP_LABEL_HEIGHT * label_rows + 4.0;
+    let (beside, above) = if is_second_on_tier { (plan.group_padding - 2.0, -2.0) } else { (plan.group_padding, 3.0) };
+    Rect::new(run.x - beside, run.y - above, run.width + 2.0 * beside, run.height + above + below)
 }
 
 /// The rectangle around each run of neighboring members. None covers another node or crosses a partition.

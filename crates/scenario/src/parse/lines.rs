@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use tours::TourError;
 
-use super::hash_names::{Hash, HashNames};
+use super::hash_names::{HashNames, HashSign};
 use crate::story::event::Event;
 use crate::story::{Keyword, Phrasing};
 use crate::words::{after, after_any, is_invisible, plain, skip, splits};
@@ -79,7 +79,7 @@ impl Line {
     }
 
     /// The same line, with each `#` before a number as part of its statement.
-    pub fn with_numbers(&self) -> Option<Self> {
+    pub fn with_numbered_names(&self) -> Option<Self> {
         split(self.number, &self.source, &|hash| hash.is_number())
     }
 
@@ -115,6 +115,7 @@ pub fn empty_error() -> TourError {
     TourError::whole(format!("is empty. {HOW_TO_BEGIN}"))
 }
 
+/// Splits a text twice: first to find the declared names that contain a `#`, then to treat any other `#` as a comment.
 pub fn read(text: &str) -> Result<Vec<Line>, TourError> {
     within_limits(text, |text| {
         let mut candidates = split_all(text, &|hash| !hash.tag.is_empty());
@@ -129,7 +130,7 @@ pub fn read(text: &str) -> Result<Vec<Line>, TourError> {
 }
 
 /// Decides whether a `#` is part of a name.
-type IsName<'a> = &'a dyn Fn(Hash<'_>) -> bool;
+type IsName<'a> = &'a dyn Fn(HashSign<'_>) -> bool;
 
 fn split_all(text: &str, is_name: IsName<'_>) -> Vec<Line> {
     (1..).zip(text.lines()).filter_map(|(number, line)| split(number, line, is_name)).collect()
@@ -175,30 +176,12 @@ fn is_list_marker(word: &str) -> bool {
 
 fn split(number: u32, source: &str, is_name: IsName<'_>) -> Option<Line> {
     let line = without_marker(source);
-    let begins_with_name = line.starts_with('#') && is_name(Hash::at(line, 0));
-    if !begins_with_name {
-        content(source)?;
+    let begins_with_name = line.starts_with('#') && is_name(HashSign::at(line, 0));
+    if !begins_with_name && content(source).is_none() {
+        return None;
     }
 
-    let (mut statement, mut caption, mut is_quoted) = (line, "", false);
-    for (at, character) in line.char_indices() {
-        let (before, after) = (&line[..at], &line[at + character.len_utf8()..]);
-        match character {
-            '"' | '“' | '”' | '„' => is_quoted = !is_quoted,
-            _ if is_quoted => {}
-            '#' if before.ends_with(char::is_whitespace) && !is_name(Hash::at(line, at)) => {
-                statement = before;
-                break;
-            }
-            ':' if after.starts_with(|it: char| !it.is_whitespace()) => {}
-            ':' | '：' => {
-                (statement, caption) = (before, without_comment(after));
-                break;
-            }
-            _ => {}
-        }
-    }
-
+    let (statement, caption) = statement_and_caption(line, is_name);
     let start = source.trim_end_matches(|it: char| it.is_whitespace() || is_invisible(it)).len() - line.len();
     let length = statement.trim_end().trim_end_matches(['.', ';']).len();
     let statement = plain(statement);
@@ -211,6 +194,23 @@ fn split(number: u32, source: &str, is_name: IsName<'_>) -> Option<Line> {
         span: start..start + length,
         diagram: None,
     })
+}
+
+/// Splits a line at the colon before its caption, and drops its comment.
+fn statement_and_caption<'a>(line: &'a str, is_name: IsName<'_>) -> (&'a str, &'a str) {
+    let mut is_quoted = false;
+    for (at, character) in line.char_indices() {
+        let (before, after) = (&line[..at], &line[at + character.len_utf8()..]);
+        match character {
+            '"' | '“' | '”' | '„' => is_quoted = !is_quoted,
+            _ if is_quoted => {}
+            '#' if before.ends_with(char::is_whitespace) && !is_name(HashSign::at(line, at)) => return (before, ""),
+            ':' if after.starts_with(|it: char| !it.is_whitespace()) => {}
+            ':' | '：' => return (before, without_comment(after)),
+            _ => {}
+        }
+    }
+    (line, "")
 }
 
 fn phrasing(statement: &str) -> Phrasing {

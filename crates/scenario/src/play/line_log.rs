@@ -32,7 +32,7 @@ impl LineLog {
         self.0.iter().rfind(|end| end.states.get(node).is_some_and(has_state)).map(|end| end.number)
     }
 
-    /// The line during which the note with an index was emitted.
+    /// The line during which the note at `index` was emitted.
     pub fn line_of_note(&self, index: usize) -> Option<u32> {
         self.0.iter().find(|end| index < end.notes).map(|end| end.number)
     }
@@ -46,8 +46,8 @@ impl Playhead {
         self.lines.0.push(LineEnd { number, notes: self.history.notes.len(), states });
     }
 
-    /// The lab's narration since the note with an index: its turning points, or without any its other events. Of many, it
-    /// gives the first and the last.
+    /// The lab's narration from `note_index` on: its milestones, or its other events if there are none. A long one is
+    /// shortened in the middle.
     pub fn narration_since(&self, note_index: usize) -> Vec<String> {
         let notes: &[Note] = self.history.notes.get(note_index..).unwrap_or_default();
         let mut steps: Vec<u64> = notes.iter().map(|note| note.step).collect();
@@ -71,7 +71,7 @@ impl Playhead {
     }
 }
 
-/// Keeps so many items at each end of a list, and returns whether it has dropped any.
+/// Keeps `count` items at each end of a list, and returns whether it has dropped any.
 fn keep_ends<T>(items: &mut Vec<T>, count: usize) -> bool {
     let is_long = items.len() > 2 * count;
     if is_long {

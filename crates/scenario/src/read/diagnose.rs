@@ -21,7 +21,7 @@ pub fn suspicious(line: &Line, problem: Problem) -> Diagnostic {
     diagnose(line, DiagnosticKind::Suspicious, problem)
 }
 
-/// The warning for a released phrase, whose fix is the canonical line. `caution` ends the message.
+/// The warning for a phrase outside the grammar. Its fix is the canonical line. `caution` ends the message.
 pub fn outside_grammar(line: &Line, canonical: &str, caution: &str) -> Diagnostic {
     let problem = Problem::new(format!("this line is outside the grammar, and is read as `{canonical}`{caution}"));
     diagnose(line, DiagnosticKind::OutsideGrammar, problem.at(line.span.clone()).replaced_by(canonical))

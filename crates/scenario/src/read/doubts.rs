@@ -1,7 +1,7 @@
 //! Warnings about text that is read, but may not do what its author expects.
 
 use super::diagnose::{replace, suspicious};
-use crate::parse::hash_names::Hash;
+use crate::parse::hash_names::HashSign;
 use crate::parse::lines::Line;
 use crate::problem::Problem;
 use crate::report::{Diagnostic, Fix};
@@ -12,7 +12,7 @@ use crate::words::after;
 /// Warns if a line's comment may have been meant as the end of a name, as in `crash server #2`.
 pub fn comment(line: &Line, cast: &Cast) -> Option<Diagnostic> {
     let offset = line.comment_offset()?;
-    let hash = Hash::at(&line.source, offset);
+    let hash = HashSign::at(&line.source, offset);
     if !hash.stem.starts_with(char::is_alphabetic) || hash.stem.contains('=') || ends_with_name(line.action(), cast) {
         return None;
     }
@@ -40,7 +40,7 @@ pub fn comment_in_header(header: &Line) -> Option<Diagnostic> {
         return None;
     }
     let offset = header.source.find(&header.caption)? + header.caption.find(" #")? + 1;
-    let hash = Hash::at(&header.source, offset);
+    let hash = HashSign::at(&header.source, offset);
     if hash.is_number() || hash.tag.is_empty() {
         return None;
     }

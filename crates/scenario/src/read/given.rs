@@ -87,8 +87,9 @@ fn read_channels(
 
         for (from, to) in [(from, to), (to, from)].into_iter().take(if link.is_one_way { 1 } else { 2 }) {
             let mut receivers = state.get(from, field).to_vec();
-            if !receivers.contains(&(u64::from(to.0) + 1)) {
-                receivers.push(u64::from(to.0) + 1);
+            let node_number = u64::from(to.0) + 1;
+            if !receivers.contains(&node_number) {
+                receivers.push(node_number);
             }
             state.set(from, field, receivers);
         }

@@ -1,4 +1,4 @@
-//! Decides whether the grammar or `frozen` reads a line.
+//! Reads a line by the grammar, and falls back on `frozen`, the lenient reader that keeps released scenarios working.
 
 use lab::info::LabInfo;
 
@@ -14,15 +14,15 @@ use crate::{frozen, parse, resolve};
 /// The reader that has given a line its meaning.
 pub enum Origin {
     Grammar,
-    /// `frozen`, after the grammar has raised this objection.
-    Released(Problem),
+    /// The `frozen` reader. The grammar rejected the line with this error.
+    Frozen(Problem),
     /// The grammar's lines about messages, outside `by hand`.
     MessageLine,
 }
 
-/// Gives a line of the story its meaning. `loose` is its statement for `frozen`, with the names of jobs replaced.
+/// Gives a line of the story its meaning. `frozen_text` is its statement for `frozen`, with the names of jobs replaced.
 ///
-/// A released reading wins in three cases:
+/// The `frozen` reader wins in three cases:
 ///
 /// 1. The line does not parse: `say hello`.
 /// 2. It parses, but the lab has no meaning for its words: `enqueue send-email`, where jobs are only counted.
@@ -30,20 +30,20 @@ pub enum Origin {
 ///    that delivery, and does not make it.
 ///
 /// In every other case the grammar wins. If no reader takes the line, the error is never `frozen`'s.
-pub fn interpret(scope: &Scope, line: &Line, loose: &str) -> Result<(Statement, Origin), Problem> {
+pub fn interpret(scope: &Scope, line: &Line, frozen_text: &str) -> Result<(Statement, Origin), Problem> {
     let (text, offset) = line.written();
-    let strict = match &line.diagram {
+    let grammar_result = match &line.diagram {
         Some(DiagramPart::Event(event)) => Ok(Statement::Act(Action::Event(event.clone()))),
         Some(DiagramPart::Remark(text)) => Ok(Statement::Remark(text.clone())),
         _ => by_grammar(scope, text, offset, &line.caption),
     };
-    let objection = match strict {
+    let objection = match grammar_result {
         Ok(statement) => return Ok((statement, Origin::Grammar)),
         Err(problem) => problem,
     };
 
-    if let Ok(statement) = frozen::statement(scope, loose, &line.caption) {
-        return Ok((statement, Origin::Released(objection)));
+    if let Ok(statement) = frozen::statement(scope, frozen_text, &line.caption) {
+        return Ok((statement, Origin::Frozen(objection)));
     }
     match message_line(scope, text, offset) {
         Some(action) => Ok((Statement::Act(action?), Origin::MessageLine)),

@@ -40,20 +40,20 @@ fn claim(scope: &Scope, text: &str) -> Result<Claim, Problem> {
     resolve::claim::claim(scope, &parse::claim(&tokenize(text, 0)?)?)
 }
 
-/// Reads a line, and may warn about it. `loose` is its statement for the frozen reader.
+/// Reads a line, and may warn about it. `frozen_text` is its statement for the frozen reader.
 pub fn read(
     scope: &Scope,
     source: &Line,
-    loose: &str,
+    frozen_text: &str,
     earlier: &mut [StoryLine],
 ) -> Result<(StoryLine, Option<Diagnostic>), Problem> {
-    let (mut statement, origin) = interpret(scope, source, loose)?;
+    let (mut statement, origin) = interpret(scope, source, frozen_text)?;
     if let Statement::Act(Action::Event(Event::Receive(receipt))) = &mut statement {
         resolve::exercise::pair(receipt, earlier, &scope.cast)?;
     }
 
     let warning = match origin {
-        Origin::Released(objection) => Some(released_phrase(scope, source, &statement, objection)),
+        Origin::Frozen(objection) => Some(frozen_phrase_warning(scope, source, &statement, objection)),
         Origin::Grammar | Origin::MessageLine => claim_as_value(scope, source, &statement),
     };
     let sentence = is_sentence(scope, source, &statement).then(|| source.action().to_owned());
@@ -62,7 +62,7 @@ pub fn read(
 }
 
 /// The warning for a line that only the frozen reader reads. It shows the canonical line, if there is one.
-fn released_phrase(scope: &Scope, source: &Line, statement: &Statement, objection: Problem) -> Diagnostic {
+fn frozen_phrase_warning(scope: &Scope, source: &Line, statement: &Statement, objection: Problem) -> Diagnostic {
     let mut canonical = print::statement(statement, &scope.cast);
     if let Statement::Act(Action::Say(text)) = statement
         && !text.is_empty()

@@ -1,4 +1,4 @@
-//! Reads a text into a [`Story`]: each line by the grammar, or else as a released scenario's.
+//! Reads a text into a [`Story`]: each line by the grammar, or else by the `frozen` reader.
 
 pub mod diagnose;
 mod doubts;
@@ -29,7 +29,7 @@ use diagnose::{invalid, suspicious};
 pub use interpret::{by_grammar, settings_of};
 pub use line::scope_of;
 
-/// The line that a receipt implies.
+/// The line that starts delivery by hand. A line such as `B receives m1` implies it.
 pub const BY_HAND: &str = "by hand";
 
 /// A story, and what reading it has found.
@@ -63,7 +63,7 @@ fn read(catalog: &Catalog, lines: &[Line], diagnostics: &mut Vec<Diagnostic>) ->
     // The lines decide some settings, and those may change the nodes that the lines can name.
     let before = builder.setup.run.settings.clone();
     let mut body = read_body(&builder.setup.run, &sources).map_err(in_header)?;
-    let implies_by_hand = orders_receipts(&body.lines);
+    let implies_by_hand = needs_by_hand(&body.lines);
     if implies_by_hand {
         sources.insert(0, Line::generated(header.number, BY_HAND, String::new()));
         body = read_body(&builder.setup.run, &sources).map_err(in_header)?;
@@ -111,8 +111,8 @@ struct Body {
 
 fn read_body(run: &Run, sources: &[Line]) -> Result<Body, Problem> {
     let mut scope = scope_of(run)?;
-    let mut loose: Vec<String> = sources.iter().map(|source| source.action().to_owned()).collect();
-    frozen::job_names::replace(scope.info, &mut loose);
+    let mut frozen_texts: Vec<String> = sources.iter().map(|source| source.action().to_owned()).collect();
+    frozen::job_names::replace(scope.info, &mut frozen_texts);
 
     let mut body = Body {
         cast: scope.cast.clone(),
@@ -121,8 +121,8 @@ fn read_body(run: &Run, sources: &[Line]) -> Result<Body, Problem> {
         first_unread: None,
         canonical: Vec::new(),
     };
-    for (source, loose) in sources.iter().zip(&loose) {
-        match line::read(&scope, source, loose, &mut body.lines) {
+    for (source, frozen_text) in sources.iter().zip(&frozen_texts) {
+        match line::read(&scope, source, frozen_text, &mut body.lines) {
             Ok((line, warning)) => {
                 if warning.as_ref().is_none_or(|warning| !matches!(warning.kind, DiagnosticKind::Guess { .. })) {
                     body.canonical.push((line.number, print::statement(&line.statement, &scope.cast)));
@@ -145,9 +145,9 @@ fn read_body(run: &Run, sources: &[Line]) -> Result<Body, Problem> {
     Ok(Body { cast: scope.cast, ..body })
 }
 
-/// The error of a line that cannot be read. In `crash Nod #2`, it is about the whole name, although `#2` completes none.
+/// The error of a line that cannot be read. In `crash Nod #2`, it covers `Nod #2`, although `#2` was read as a comment.
 fn error_of(scope: &Scope, source: &Line, problem: Problem) -> Diagnostic {
-    if let Some(whole) = source.with_numbers().filter(|whole| whole.span != source.span)
+    if let Some(whole) = source.with_numbered_names().filter(|whole| whole.span != source.span)
         && let (text, offset) = whole.written()
         && let Err(problem) = by_grammar(scope, text, offset, &whole.caption)
         && problem.replacement.as_ref().is_some_and(|name| name.contains('#'))
@@ -165,7 +165,7 @@ pub fn changed_settings(run: &Run, before: &params::Settings) -> Settings {
 }
 
 /// Whether a story has a line such as `B receives m1`, and nothing else that makes the message wait for it.
-fn orders_receipts(lines: &[StoryLine]) -> bool {
+fn needs_by_hand(lines: &[StoryLine]) -> bool {
     let is_receipt = |line: &StoryLine| line.phrasing.is_receipt && matches!(line.action(), Some(Action::Hand(_)));
     let holds =
         |line: &StoryLine| matches!(line.action(), Some(Action::Hand(Hand::Start | Hand::Act(MessageAct::Hold, _))));

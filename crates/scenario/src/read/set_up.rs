@@ -324,6 +324,6 @@ impl Reader<'_> {
             return false;
         }
         let Ok(scope) = scope_of(&builder.setup.run) else { return false };
-        matches!(interpret(&scope, line, line.action()), Ok((_, Origin::Grammar | Origin::Released(_))))
+        matches!(interpret(&scope, line, line.action()), Ok((_, Origin::Grammar | Origin::Frozen(_))))
     }
 }

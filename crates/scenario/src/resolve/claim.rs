@@ -44,34 +44,35 @@ fn term(scope: &Scope, term: &Term<'_>) -> Result<Claim, Problem> {
     if let Some(claim) = keyword(scope, words) {
         return claim;
     }
+
     // Without a number, `job is done` could mean any job, or the last one.
-    let has_copula = words.iter().any(|token| token.is(&["is", "are"]));
+    let has_is_or_are = words.iter().any(|token| token.is(&["is", "are"]));
     let is_about_request = term.forms.iter().any(|form| matches!(form, Form::Request { .. }));
-    let is_declared = scope.info.scenario.events.iter().any(|(list, _)| is_listed(list, &text(words)));
-    if (is_declared || !has_copula && !is_about_request)
-        && let Some(event) = counter::declared_event(scope, words)
-    {
+    let is_exact_event = scope.info.scenario.events.iter().any(|(list, _)| is_listed(list, &text(words)));
+    let may_be_event = is_exact_event || (!has_is_or_are && !is_about_request);
+    if may_be_event && let Some(event) = counter::declared_event(scope, words) {
         return Ok(Claim::Event(event, Bound::SOME));
     }
 
     // In `decision at Proposer 2`, the number belongs to the name, and is no count.
-    let is_name = |at: usize| words[at].is(&["at"]) && scope.cast.named(&text(&words[at + 1..])).is_some();
-    if (1..words.len()).any(is_name)
+    let is_at_node = |at: usize| words[at].is(&["at"]) && scope.cast.named(&text(&words[at + 1..])).is_some();
+    if (1..words.len()).any(is_at_node)
         && let Some(claim) = counter::event_at_nodes(scope, words, Bound::SOME)
     {
         return Ok(claim);
     }
 
-    let plain = || match counter::note(scope, words) {
-        Some(note) if !has_copula => Some(Ok(Claim::Event(note, Bound::SOME))),
+    let as_event = || match counter::note(scope, words) {
+        Some(note) if !has_is_or_are => Some(Ok(Claim::Event(note, Bound::SOME))),
         _ => counter::event_at_nodes(scope, words, Bound::SOME).map(Ok),
     };
-    let forms = term.forms.iter().filter_map(|it| form(scope, it, words));
-    let readings = forms.chain(node_claim::with_lab_verb(scope, words)).chain(ring::moves(scope, None, words).map(Ok));
+    // The readings in order of precedence. The first valid one wins.
     hand::claim(scope, words)
         .into_iter()
-        .chain(readings)
-        .chain(plain())
+        .chain(term.forms.iter().filter_map(|it| form(scope, it, words)))
+        .chain(node_claim::with_lab_verb(scope, words))
+        .chain(ring::moves(scope, None, words).map(Ok))
+        .chain(as_event())
         .reduce(first_valid)
         .unwrap_or_else(|| Err(unknown(scope, words)))
 }
@@ -108,7 +109,7 @@ fn keyword(scope: &Scope, words: Words<'_>) -> Option<Result<Claim, Problem>> {
     }))
 }
 
-/// The claim that a property has broken, or without a name any.
+/// The claim that the named property is violated. An empty name means any property.
 pub fn violated(scope: &Scope, name: &str) -> Result<Claim, Problem> {
     let property = scope.properties.iter().copied().find(|id| *id == kebab(name));
     if name.is_empty() || property.is_some() {
@@ -131,7 +132,7 @@ fn form(scope: &Scope, form: &Form<'_>, words: Words<'_>) -> Option<Result<Claim
                 let node = node.map(|words| scope.node(words)).transpose()?;
                 let claim = Claim::Request(RequestClaim { kind: *kind, selection: *selection, node, test });
                 Ok(match counter::declared_event(scope, words) {
-                    // Where the lab has its own event for a rejection, another error is none.
+                    // If the lab has its own event for a rejection, other errors do not count as one.
                     Some(event) if *selection == Selection::Last => {
                         let parts = vec![Claim::SoFar(Box::new(claim)), Claim::Event(event, Bound::SOME)];
                         Claim::Named("request is rejected", Box::new(Claim::All(parts)))
@@ -198,7 +199,7 @@ fn agreement_without_data(
     Ok(if agrees { claim } else { claim.negated() })
 }
 
-/// `3 retries`. With `no`, it denies any claim that is a noun.
+/// Resolves a count: `3 retries`. A count of zero can also negate a fixed phrase: `no split brain`.
 fn count(scope: &Scope, bound: Bound, words: Words<'_>) -> Result<Claim, Problem> {
     if let Some(claim) = ring::moves(scope, Some(bound), words) {
         return Ok(claim);
@@ -217,15 +218,20 @@ fn unknown(scope: &Scope, words: Words<'_>) -> Problem {
         return locate(problem.replaced_by(format!("{written} over 0")), words);
     }
 
+    let known = suggestions(scope, words);
+    locate(Problem::unknown("claim", &written, &known.iter().map(String::as_str).collect::<Vec<_>>()), words)
+}
+
+/// The claims to suggest in place of `words`. Those about a node use the one that `words` begin with, or the first server.
+fn suggestions(scope: &Scope, words: Words<'_>) -> Vec<String> {
+    let name = match scope.leading_node(words) {
+        Some((_, rest)) if !rest.is_empty() => text(&words[..words.len() - rest.len()]),
+        _ => scope.cast.servers().next().map_or("A", |node| &scope.cast[node].name).to_owned(),
+    };
+
     let scenario = &scope.info.scenario;
     let mut known: Vec<String> =
         scenario.claims.iter().chain(scenario.events).map(|(list, _)| words::first(list).to_owned()).collect();
-    let name = scope
-        .leading_node(words)
-        .filter(|(_, rest)| !rest.is_empty())
-        .map(|(_, rest)| text(&words[..words.len() - rest.len()]));
-    let name =
-        name.unwrap_or_else(|| scope.cast.servers().next().map_or("A", |node| &scope.cast[node].name).to_owned());
     known.extend(scenario.states.iter().map(|(list, _)| format!("{name} is {}", words::first(list))));
     if scope.is_role("leader") {
         known.extend(["leader".to_owned(), "new leader".to_owned(), format!("{name} is leader")]);
@@ -236,5 +242,5 @@ fn unknown(scope: &Scope, words: Words<'_>) -> Problem {
     known.extend(["request succeeds", "request fails", "safe", "violated"].map(str::to_owned));
     let notes: Vec<_> = scope.notes.iter().map(|&note| note.to_owned()).filter(|note| !known.contains(note)).collect();
     known.extend(notes);
-    locate(Problem::unknown("claim", &written, &known.iter().map(String::as_str).collect::<Vec<_>>()), words)
+    known
 }

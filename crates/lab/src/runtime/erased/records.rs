@@ -24,24 +24,24 @@ pub(super) fn plain<L: Lab>(record: &Record<L::Protocol>, names: &Names, info: &
     };
     let outcomes: Vec<PlainOutcome> = record.outcomes.iter().map(outcome).collect();
 
-    let acted = match &record.event {
+    let has_node_acted = match &record.event {
         Event::Boot(_) | Event::Deliver { .. } | Event::Timer { .. } => true,
         Event::Command(command) => matches!(command, Command::Request { .. } | Command::Restart(_)),
         Event::Vanish { .. } | Event::Synced(_) => false,
     };
-    let own = if acted { L::narrate(record, names) } else { routine("") };
+    let from_lab = if has_node_acted { L::narrate(record, names) } else { routine("") };
     let narration = match commands::common(&event, &outcomes, names, info) {
         // A restart reads the same everywhere, but keeps the lab's topic, label and clocks.
-        Some(common) if acted => Narration {
-            topic: own.topic,
-            label: own.label,
-            stamp: own.stamp,
-            annotation: own.annotation,
-            parts: own.parts,
+        Some(common) if has_node_acted => Narration {
+            topic: from_lab.topic,
+            label: from_lab.label,
+            stamp: from_lab.stamp,
+            annotation: from_lab.annotation,
+            parts: from_lab.parts,
             ..common
         },
         Some(common) => commands::with_stopped_clock(common, &event, record.time_us, info),
-        None => own,
+        None => from_lab,
     };
     let narration = narration.with_actor(actor(record, names));
 

@@ -31,7 +31,7 @@ impl<'a> Plot<'a> {
         self.diagram.messages.iter().filter_map(|message| Some((message, self.route(viewport, message)?))).collect()
     }
 
-    /// The arrow of a message; none where nothing of it can be seen.
+    /// The arrow of a message, or `None` if it is out of view.
     pub(super) fn route(&self, viewport: &Viewport, message: &Message) -> Option<Route> {
         let sent = self.moment(message.from?);
         let (until, expected) = match (message.to, message.lost) {

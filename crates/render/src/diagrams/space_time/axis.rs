@@ -139,7 +139,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_are_as_exact_as_their_distance() {
+    fn tick_precision_follows_tick_spacing() {
         assert_eq!(time_text(1_500_000.0, 500_000.0), "1.5 s");
         assert_eq!(time_text(2_000_000.0, 1_000_000.0), "2 s");
         assert_eq!(time_text(12_340.0, 20.0), "12340 µs");

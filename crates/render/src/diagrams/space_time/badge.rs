@@ -2,15 +2,13 @@
 
 use super::viewport::LANE_MIN;
 
-/// The smallest badge is a circle of this size, in pixels.
-const CIRCLE: f64 = 38.0;
-/// The widest one.
+/// The smallest badge is a circle of this diameter, in pixels.
+const DIAMETER: f64 = 38.0;
 const WIDTH_MAX: f64 = 168.0;
-/// The width of a letter, in pixels, and how many fit into the circle.
-const LETTER: f64 = 7.4;
-const LETTERS: usize = 4;
-/// Names that begin with so many equal letters are told apart by the rest.
-const COMMON_MIN: usize = 4;
+const CHAR_WIDTH: f64 = 7.4;
+const CHARS_IN_CIRCLE: usize = 4;
+/// The shortest common prefix that is dropped from a name that does not fit.
+const PREFIX_CHARS_MIN: usize = 4;
 
 /// The size and style that a diagram's badges share.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -19,15 +17,15 @@ pub struct Badge {
     pub width: f64,
     /// In pixels.
     pub height: f64,
-    /// How many letters all names begin with.
-    common: usize,
+    /// The length of the prefix that all names share.
+    prefix_chars: usize,
     /// Whether it is a card with room for a clock.
     pub(super) is_card: bool,
 }
 
 impl Default for Badge {
     fn default() -> Self {
-        Self { width: CIRCLE, height: CIRCLE, common: 0, is_card: false }
+        Self { width: DIAMETER, height: DIAMETER, prefix_chars: 0, is_card: false }
     }
 }
 
@@ -35,45 +33,47 @@ impl Badge {
     /// The card of a person, in a diagram of this width whose lines are `gap` apart.
     pub(super) fn card(width: f64, gap: f64) -> Self {
         let (width, height_max) = if width < 560.0 { (92.0, 42.0) } else { (140.0, 54.0) };
-        Self { width, height: (gap - 3.0).clamp(LANE_MIN - 4.0, height_max), common: 0, is_card: true }
+        Self { width, height: (gap - 3.0).clamp(LANE_MIN - 4.0, height_max), prefix_chars: 0, is_card: true }
     }
 
-    /// Room for these names, in a box that reaches so far across: short names stand in a circle, upright they have no more room
-    /// than there is between two processes, and many processes have flat ones.
+    /// The badge that fits the longest name, in a diagram that measures `across` pixels across its lines.
+    /// The gap between the lines limits its width in an upright diagram, and its height otherwise.
     #[must_use]
     pub fn of(names: &[String], upright: bool, across: f64) -> Self {
         let longest = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
         let gap = across / names.len().max(1) as f64;
         let width_max = if upright { gap - 8.0 } else { WIDTH_MAX };
-        let height = if upright { CIRCLE } else { (gap - 4.0).clamp(LANE_MIN - 4.0, CIRCLE) };
-        let width = (CIRCLE + LETTER * longest.saturating_sub(LETTERS) as f64).min(width_max).max(CIRCLE);
-        let common = match names {
-            [first, rest @ ..] if !rest.is_empty() => {
-                let equal = |name: &String| first.chars().zip(name.chars()).take_while(|(a, b)| a == b).count();
-                rest.iter().map(equal).min().unwrap_or(0)
-            }
-            _ => 0,
-        };
-        Self { width, height, common, is_card: false }
+        let height = if upright { DIAMETER } else { (gap - 4.0).clamp(LANE_MIN - 4.0, DIAMETER) };
+        let width =
+            (DIAMETER + CHAR_WIDTH * longest.saturating_sub(CHARS_IN_CIRCLE) as f64).min(width_max).max(DIAMETER);
+        Self { width, height, prefix_chars: common_prefix_chars(names), is_card: false }
     }
 
-    /// A name as far as it fits: what all begin with goes first, and then the middle, as beginnings and ends tell names apart.
+    /// Shortens a name to fit. It drops the common prefix if that is long enough, and otherwise the middle.
     #[must_use]
     pub fn name(&self, name: &str) -> String {
-        let fits = LETTERS + ((self.width - CIRCLE) / LETTER).round() as usize;
+        let chars_max = CHARS_IN_CIRCLE + ((self.width - DIAMETER) / CHAR_WIDTH).round() as usize;
         let length = name.chars().count();
-        if length <= fits {
+        if length <= chars_max {
             return name.to_owned();
         }
-        if self.common >= COMMON_MIN {
-            let own = || name.chars().skip(self.common);
-            let (kept, end) = if own().count() < fits { (fits, "") } else { (fits - 2, "…") };
-            return ['…'].into_iter().chain(own().take(kept)).collect::<String>() + end;
+        if self.prefix_chars >= PREFIX_CHARS_MIN {
+            let suffix = || name.chars().skip(self.prefix_chars);
+            let (kept, ellipsis) = if suffix().count() < chars_max { (chars_max, "") } else { (chars_max - 2, "…") };
+            return ['…'].into_iter().chain(suffix().take(kept)).collect::<String>() + ellipsis;
         }
-        let end = fits / 3;
-        let begin = fits.saturating_sub(end + 1).max(1);
-        name.chars().take(begin).chain(['…']).chain(name.chars().skip(length - end)).collect()
+
+        let tail = chars_max / 3;
+        let head = chars_max.saturating_sub(tail + 1).max(1);
+        name.chars().take(head).chain(['…']).chain(name.chars().skip(length - tail)).collect()
     }
+}
+
+/// The length of the prefix that all names share, or 0 for fewer than two names.
+fn common_prefix_chars(names: &[String]) -> usize {
+    let [first, rest @ ..] = names else { return 0 };
+    let shared_with_first = |name: &String| first.chars().zip(name.chars()).take_while(|(a, b)| a == b).count();
+    rest.iter().map(shared_with_first).min().unwrap_or(0)
 }
 
 #[cfg(test)]
@@ -86,13 +86,13 @@ mod tests {
 
     #[test]
     fn names_have_the_room_they_need() {
-        assert_eq!((badge(&["n1", "n2"], false).width, badge(&[], false).width), (CIRCLE, CIRCLE));
+        assert_eq!((badge(&["n1", "n2"], false).width, badge(&[], false).width), (DIAMETER, DIAMETER));
         let wide = badge(&["n1", "front-end", "kv-node-30"], false);
         assert_eq!(wide.name("kv-node-30"), "kv-node-30");
-        // Upright all have to stand side by side; many lines are close to each other.
-        assert_eq!(badge(&["kv-node-30"; 10], true).width, CIRCLE);
+        // The gap between the lines limits the size.
+        assert_eq!(badge(&["kv-node-30"; 10], true).width, DIAMETER);
         assert!(badge(&["kv-node-30"; 3], true).width > 80.0);
-        assert_eq!((badge(&["n1"; 40], false).height, badge(&["n1"; 3], false).height), (LANE_MIN - 4.0, CIRCLE));
+        assert_eq!((badge(&["n1"; 40], false).height, badge(&["n1"; 3], false).height), (LANE_MIN - 4.0, DIAMETER));
     }
 
     #[test]

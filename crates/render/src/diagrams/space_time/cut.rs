@@ -35,7 +35,7 @@ impl Plot<'_> {
         handles.collect::<Option<_>>().unwrap_or_default()
     }
 
-    /// The cut with one handle, or all of them, moved by so many pixels.
+    /// The cut with one handle, or all of them, moved by a distance in pixels.
     #[must_use]
     pub fn dragged_cut(&self, viewport: &Viewport, process: Option<usize>, pixels: f64) -> Option<Cut> {
         let mut cut = Cut { recorded: None, ..self.cut?.clone() };

@@ -52,7 +52,7 @@ impl Plot<'_> {
         })
     }
 
-    /// The message whose arrow comes nearest to a spot, at most `reach` pixels away, by number.
+    /// The index of the message whose arrow is nearest to a point, at most `reach` pixels away.
     #[must_use]
     pub fn message_at(&self, viewport: &Viewport, spot: Point, reach: f64) -> Option<u32> {
         let mut best: Option<(f64, u32)> = None;

@@ -38,13 +38,13 @@ pub enum Class {
     Past,
     /// In its future: hollow.
     Future,
-    /// Not yet, or not any more: after the present moment.
+    /// After the present moment.
     ToCome,
     /// The process begins.
     Up,
     /// The process stops: a cross.
     Down,
-    /// A ring around what was searched for.
+    /// A ring around a search result.
     Found,
     /// The event in focus.
     Focus,
@@ -53,7 +53,7 @@ pub enum Class {
 }
 
 impl Class {
-    /// All of them, from below.
+    /// All classes, in drawing order.
     pub const ALL: [Self; 22] = [
         Self::Quiet,
         Self::Dim,

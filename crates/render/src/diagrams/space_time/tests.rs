@@ -7,7 +7,7 @@ use view::lens::space_time::{Message, Outage, Stamp};
 use view::narration::Weight;
 
 /// A1 sends to B; B2 receives; A3; C4; C5 receives from B2.
-fn five() -> SpaceTime {
+fn five_events() -> SpaceTime {
     let event = |process: u32, step: u64, weight: Weight| Event {
         process,
         step,
@@ -59,7 +59,7 @@ fn wide() -> Viewport {
 }
 
 #[test]
-fn a_place_is_a_moment_and_back() {
+fn moments_round_trip_through_pixels_and_follow_zoom_and_pan() {
     for upright in [false, true] {
         let viewport = Viewport { upright, ..wide() };
         for moment in [-5.0, 0.0, 17.0, 60.0, 90.0] {
@@ -78,7 +78,7 @@ fn a_place_is_a_moment_and_back() {
 #[test]
 fn a_lost_message_ends_on_its_cut_and_not_in_the_future() {
     let end = |now_us: f64, until_us| {
-        let mut diagram = five();
+        let mut diagram = five_events();
         (diagram.messages[1].to, diagram.messages[1].lost) = (None, true);
         diagram.outages.push(Outage { from_us: 0, until_us, links: vec![(1, 2)] });
         let index = diagram.index();
@@ -104,7 +104,7 @@ fn lanes_follow_each_other_and_those_put_aside_come_last() {
 
 #[test]
 fn an_overview_has_every_process_and_no_more_strokes_than_pixels() {
-    let diagram = five();
+    let diagram = five_events();
     let index = diagram.index();
     let (lanes, aside) = (wide().lanes(&[false; 3]), [false; 3]);
     let plot = plot(&diagram, &index, &lanes, &aside);
@@ -114,8 +114,8 @@ fn an_overview_has_every_process_and_no_more_strokes_than_pixels() {
 }
 
 #[test]
-fn what_is_pointed_at_is_found() {
-    let diagram = five();
+fn hit_testing_finds_events_and_messages() {
+    let diagram = five_events();
     let (index, viewport) = (diagram.index(), wide());
     let aside = [false; 3];
     let lanes = viewport.lanes(&aside);
@@ -125,17 +125,17 @@ fn what_is_pointed_at_is_found() {
         assert_eq!(plot.nearest(&viewport, Point::new(x + 3.0, y - 4.0), 10.0), Some(event));
         assert_eq!(plot.nearest(&viewport, Point::new(x, y + 40.0), 10.0), None);
     }
-    // A1 sends to B2: the middle of the arrow is of no event.
+    // A1 sends to B2: the middle of the arrow hits the message.
     let (from, to) = (plot.spot(&viewport, 0), plot.spot(&viewport, 1));
     assert_eq!(plot.message_at(&viewport, from.midpoint(to).moved(2.0, 0.0), 6.0), Some(0));
     assert_eq!(plot.message_at(&viewport, from.moved(0.0, 100.0), 2.0), None);
-    // One line on, and back.
+    // The nearest event on the next line, and on the previous one.
     assert_eq!((plot.beside(0, true), plot.beside(1, false), plot.beside(0, false)), (Some(1), Some(0), None));
 }
 
 #[test]
 fn labels_keep_clear_of_dots_and_of_each_other() {
-    let mut diagram = five();
+    let mut diagram = five_events();
     diagram.events.iter_mut().for_each(|event| event.label = "says so".into());
     let (index, viewport, aside) = (diagram.index(), wide(), [false; 3]);
     let lanes = viewport.lanes(&aside);
@@ -158,7 +158,7 @@ fn panning_and_zooming_keep_the_run_in_view() {
 #[test]
 fn a_pause_takes_the_same_room_however_long_it_is() {
     for pause_us in [100, 1_000_000] {
-        let mut diagram = five();
+        let mut diagram = five_events();
         diagram.events[3..].iter_mut().for_each(|event| event.time_us += pause_us);
         let scale = TimeScale::with_short_pauses(&diagram, 20);
         let moments: Vec<f64> = diagram.events.iter().map(|event| scale.moment(event.time_us as f64)).collect();
@@ -169,8 +169,8 @@ fn a_pause_takes_the_same_room_however_long_it_is() {
 }
 
 #[test]
-fn past_future_and_what_is_beside_look_different() {
-    let diagram = five();
+fn highlighted_and_concurrent_events_get_their_own_classes() {
+    let diagram = five_events();
     let (index, viewport) = (diagram.index(), wide());
     let aside = [false; 3];
     let lanes = viewport.lanes(&aside);
@@ -196,8 +196,8 @@ fn past_future_and_what_is_beside_look_different() {
 }
 
 #[test]
-fn however_many_there_are_what_is_drawn_is_bounded() {
-    let mut diagram = five();
+fn the_drawing_of_a_huge_log_has_a_bounded_size() {
+    let mut diagram = five_events();
     let first = diagram.events[0].clone();
     let kept = diagram.messages[0].clone();
     diagram.messages.clear();
@@ -224,8 +224,8 @@ fn however_many_there_are_what_is_drawn_is_bounded() {
 }
 
 #[test]
-fn no_box_and_no_window_is_too_strange() {
-    let diagram = five();
+fn degenerate_viewports_and_empty_diagrams_do_not_panic() {
+    let diagram = five_events();
     let index = diagram.index();
     let aside = [false; 3];
     let (past, future) = (index.past(2), index.future(2));
@@ -251,7 +251,7 @@ fn no_box_and_no_window_is_too_strange() {
 
 #[test]
 fn simultaneous_events_have_their_own_dots_and_labels() {
-    let mut diagram = five();
+    let mut diagram = five_events();
     (diagram.events[3].label, diagram.events[3].time_us) = ("first".into(), 50);
     diagram.events[4].label = "last".into();
     let (index, aside, viewport) = (diagram.index(), [false; 3], wide());
@@ -270,7 +270,7 @@ fn a_cut_steps_past_bookings_and_finds_money_in_flight_or_from_the_future() {
     use view::global_state::CutPoint;
     use view::lens::annotation::{Annotation, Booking};
 
-    let mut diagram = five();
+    let mut diagram = five_events();
     let Message { from, to, sender, receiver, .. } = diagram.messages[0];
     for (event, change) in [(from, -20), (to, 20)] {
         let booking = Some(Booking { transfer: 1, change, balance: 100 + change });
@@ -301,7 +301,7 @@ fn a_cut_steps_past_bookings_and_finds_money_in_flight_or_from_the_future() {
 #[test]
 fn a_label_and_a_tick_keep_their_ids_while_they_scroll_and_earlier_ones_go() {
     let ids = |dropped: usize, from: f64| {
-        let mut diagram = SpaceTime { messages: Vec::new(), ..five() };
+        let mut diagram = SpaceTime { messages: Vec::new(), ..five_events() };
         diagram.events[0].label = "first".into();
         diagram.events[4].label = "last".into();
         diagram.events.drain(..dropped);

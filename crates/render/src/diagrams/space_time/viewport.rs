@@ -5,17 +5,17 @@ use view::geometry::{Point, Size};
 use super::badge::Badge;
 use crate::shapes::rect::Rect;
 
-/// Room before the first moment beside the names of processes, in pixels; upright there is less to be said.
+/// The margin before the first moment, not counting the badges, in pixels.
 const HEAD: f64 = 26.0;
 const UPRIGHT_HEAD: f64 = 16.0;
-/// Room behind the last moment, in pixels.
+/// The margin after the last moment, in pixels.
 const TAIL: f64 = 26.0;
-/// Room beside the processes, for times, in pixels: below them, or, upright, on their left.
+/// The room for the axis labels, in pixels. It is below the lines, or on their left in an upright diagram.
 const GUTTER: f64 = 24.0;
 pub(super) const UPRIGHT_GUTTER: f64 = 46.0;
-/// Processes are never nearer to each other than this, in pixels.
+/// The minimum distance between two lines, in pixels.
 pub(super) const LANE_MIN: f64 = 30.0;
-/// The shortest piece that can be looked at, in µs or steps.
+/// The shortest window, in µs or steps.
 pub const SPAN_MIN: f64 = 4.0;
 
 /// The unit of the long axis.
@@ -31,9 +31,9 @@ pub enum Axis {
 /// The visible part of a diagram, and the box that it is seen in.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Viewport {
-    /// The box along the axis, in pixels.
+    /// The size along the axis, in pixels.
     pub along: f64,
-    /// The box across it, in pixels.
+    /// The size across the axis, in pixels.
     pub across: f64,
     /// Whether time goes down instead of right.
     pub upright: bool,
@@ -89,7 +89,7 @@ impl Viewport {
         self.from + (place - self.head()) / self.room() * (self.until - self.from)
     }
 
-    /// The same box, with `factor` times as much in it; what is at `place` stays there.
+    /// Scales the window's length by `factor`. The moment at `place` stays there.
     #[must_use]
     pub fn zoomed(&self, factor: f64, place: f64) -> Self {
         let still = self.moment(place);
@@ -99,7 +99,7 @@ impl Viewport {
         Self { from, until: from + span, ..*self }
     }
 
-    /// The same box, moved by so many pixels.
+    /// Pans the window along the axis.
     #[must_use]
     pub fn moved(&self, pixels: f64) -> Self {
         let by = pixels / self.room() * (self.until - self.from);
@@ -114,7 +114,7 @@ impl Viewport {
         Self { from, until: self.until + (from - self.from), ..*self }
     }
 
-    /// A place along and across, as x and y.
+    /// Converts positions along and across the axis to x and y.
     #[must_use]
     pub const fn spot(&self, along: f64, across: f64) -> Point {
         if self.upright { Point::new(across, along) } else { Point::new(along, across) }
@@ -126,25 +126,25 @@ impl Viewport {
         Rect::new(0.0, 0.0, corner.x, corner.y)
     }
 
-    /// x and y, as places along and across.
+    /// Converts x and y to positions along and across the axis.
     #[must_use]
     pub const fn along_across(&self, Point { x, y }: Point) -> (f64, f64) {
         if self.upright { (y, x) } else { (x, y) }
     }
 
-    /// Where the middle of the names of processes is along the axis.
+    /// The center of the badges along the axis.
     #[must_use]
     pub fn names(&self) -> f64 {
         self.head() / 2.0 - 4.0
     }
 
-    /// How far across a box has to reach for so many processes.
+    /// The minimum size across the axis for a number of processes.
     #[must_use]
     pub fn across_min(upright: bool, processes: usize) -> f64 {
         LANE_MIN * processes as f64 + if upright { UPRIGHT_GUTTER } else { GUTTER }
     }
 
-    /// Where each process is across the axis: those that are put aside close together at the end.
+    /// Each process's position across the axis. Those that are put aside come last, close together.
     #[must_use]
     pub fn lanes(&self, aside: &[bool]) -> Vec<f64> {
         let folded = aside.iter().filter(|aside| **aside).count();

@@ -46,7 +46,9 @@ impl Judge<'_> {
             Claim::Agree(Some(nodes)) => joined(ids(nodes).into_iter().map(|node| self.copy(node)), ", "),
             Claim::Agree(None) | Claim::Everywhere(_) => self.copies(),
             Claim::Committed(datum) | Claim::Uncommitted(datum) => self.commitment(datum),
-            Claim::Lost(datum) if self.holders(datum).is_empty() => self.excuse(datum).unwrap_or_else(|| self.copies()),
+            Claim::Lost(datum) if self.holders(datum).is_empty() => {
+                self.why_not_lost(datum).unwrap_or_else(|| self.copies())
+            }
             Claim::Lost(_) => self.copies(),
             Claim::Event(event, _) => self.tally(*event),
             Claim::Numbers(claim) => super::numbers::judge(playhead, claim).evidence,
@@ -210,7 +212,7 @@ impl Judge<'_> {
 
     /// Says where an event has occurred.
     fn tally(&self, event: Word) -> String {
-        let notes = &self.playhead.history.notes[self.since..];
+        let notes = &self.playhead.history.notes[self.first_note..];
         let places = self.playhead.cast.members.iter().enumerate().filter_map(|(node, member)| {
             match notes.iter().filter(|note| note.node == node && is_listed(event.meaning, note.name)).count() {
                 0 => None,

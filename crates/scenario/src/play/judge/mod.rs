@@ -43,19 +43,19 @@ impl Verdict {
 #[derive(Clone, Copy)]
 pub struct Judge<'a> {
     playhead: &'a Playhead,
-    /// The number of notes that do not count.
-    since: usize,
+    /// The index of the first note that counts.
+    first_note: usize,
 }
 
 impl<'a> Judge<'a> {
     /// Events count from the beginning of the story.
     pub const fn for_expect(playhead: &'a Playhead) -> Self {
-        Self { playhead, since: 0 }
+        Self { playhead, first_note: 0 }
     }
 
-    /// Events count from the latest fault or repair.
+    /// Events count from the latest fault, repair or request.
     pub const fn for_wait(playhead: &'a Playhead) -> Self {
-        Self { playhead, since: playhead.history.old_notes }
+        Self { playhead, first_note: playhead.history.old_notes }
     }
 
     /// Fails if a claim is about a request, a key or an event that the story does not have.
@@ -101,7 +101,7 @@ impl<'a> Judge<'a> {
             Claim::Violated(property) => self.violations(*property).next().is_some(),
             Claim::Node(claim) => {
                 let truths =
-                    ids(&claim.nodes).into_iter().map(|node| Some(self.of_node(node, claim)? != claim.is_negated));
+                    ids(&claim.nodes).into_iter().map(|node| Some(self.node_truth(node, claim)? != claim.is_negated));
                 return if claim.quantifier == Quantifier::Any { any(truths) } else { all(truths) };
             }
             Claim::Role { role, is_new } => playhead.cast.present().any(|node| {
@@ -115,7 +115,9 @@ impl<'a> Judge<'a> {
             Claim::Agree(nodes) => {
                 let nodes = nodes.as_ref().map_or_else(|| self.stores(), ids);
                 let copies: Vec<_> = nodes.into_iter().map(|node| present.stored(node)).collect::<Option<_>>()?;
-                copies.iter().find(|copy| !copy.is_empty())?;
+                if copies.iter().all(|copy| copy.is_empty()) {
+                    return None;
+                }
                 copies.iter().all(|copy| *copy == copies[0])
             }
             Claim::Everywhere(datum) => !self.stores().is_empty() && self.holders(datum) == self.stores(),
@@ -123,7 +125,7 @@ impl<'a> Judge<'a> {
             Claim::Uncommitted(datum) => {
                 !has_held(Fact::OnMajority(datum.clone())) && !self.writes_of(datum).any(Attempt::is_served)
             }
-            Claim::Lost(datum) => self.holders(datum).is_empty() && self.excuse(datum).is_none(),
+            Claim::Lost(datum) => self.holders(datum).is_empty() && self.why_not_lost(datum).is_none(),
             Claim::Event(event, count) => count.admits(self.occurrences(*event, None)),
             Claim::Metric { id, factor, bound } => constraint(*bound, *factor)
                 .is_some_and(|constraint| Predicate::Metric { metric: *id, constraint }.holds(&present)),
@@ -131,7 +133,7 @@ impl<'a> Judge<'a> {
                 // A read without an answer has returned nothing wrong.
                 let is_any = claim.selection == Selection::Any;
                 let truth = |it: &Attempt| {
-                    self.of_attempt(it, &claim.test).or((is_any && it.result.is_none()).then_some(false))
+                    self.attempt_truth(it, &claim.test).or((is_any && it.result.is_none()).then_some(false))
                 };
                 let truths = self.attempts(claim).into_iter().map(truth);
                 return if is_any { any(truths) } else { all(truths) };
@@ -157,7 +159,7 @@ impl<'a> Judge<'a> {
         })
     }
 
-    fn of_node(&self, node: MemberId, claim: &NodeClaim) -> Option<bool> {
+    fn node_truth(&self, node: MemberId, claim: &NodeClaim) -> Option<bool> {
         let (playhead, cast) = (self.playhead, &self.playhead.cast);
         Some(match &claim.test {
             NodeTest::Owns(key) => playhead.owner(key).ok()? == node,
@@ -181,7 +183,7 @@ impl<'a> Judge<'a> {
     }
 
     fn occurrences(&self, event: Word, node: Option<MemberId>) -> usize {
-        let notes = self.playhead.history.notes[self.since..].iter();
+        let notes = self.playhead.history.notes[self.first_note..].iter();
         notes.filter(|note| is_listed(event.meaning, note.name) && node.is_none_or(|node| note.concerns(node))).count()
     }
 
@@ -207,9 +209,9 @@ impl<'a> Judge<'a> {
     }
 
     /// The reason why a datum that no running node has is not lost.
-    fn excuse(&self, datum: &Datum) -> Option<String> {
+    fn why_not_lost(&self, datum: &Datum) -> Option<String> {
         let (playhead, cast) = (self.playhead, &self.playhead.cast);
-        let write = Judge { playhead, since: 0 }.writes_of(datum).next_back();
+        let write = Judge { playhead, first_note: 0 }.writes_of(datum).next_back();
         if write.is_some_and(|write| self.is_waiting(write) && cast[write.node].is_running()) {
             return Some("its write is still waiting".to_owned());
         }
@@ -254,7 +256,7 @@ impl<'a> Judge<'a> {
         attempt.end.is_none() && (is_open || !member.is_running())
     }
 
-    fn of_attempt(&self, attempt: &Attempt, test: &RequestTest) -> Option<bool> {
+    fn attempt_truth(&self, attempt: &Attempt, test: &RequestTest) -> Option<bool> {
         let is_unanswered = self.is_waiting(attempt) || attempt.end.is_some_and(|end| end.is_unanswered);
         let is_rejected = attempt
             .end
@@ -285,10 +287,12 @@ fn constraint(bound: Bound, factor: u64) -> Option<Constraint> {
     ))
 }
 
+/// Three-valued AND: one false value decides it, even if others are unknown.
 fn all(truths: impl Iterator<Item = Option<bool>>) -> Option<bool> {
     any(truths.map(|truth| truth.map(|it| !it))).map(|it| !it)
 }
 
+/// Three-valued OR: one true value decides it, even if others are unknown.
 fn any(truths: impl Iterator<Item = Option<bool>>) -> Option<bool> {
     let mut result = Some(false);
     for truth in truths {

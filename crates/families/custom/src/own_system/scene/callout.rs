@@ -16,8 +16,9 @@ const NAME_CHARS: usize = 16;
 
 type Diagnosis = fn(MachineView<'_>, &[MachineView<'_>]) -> Option<Finding>;
 
-/// The most telling first.
-const DIAGNOSES: [Diagnosis; 7] = [no_room, refusal, protection, failing_calls, hanging_calls, full_pool, backlog];
+/// In order of priority: the first one that applies is shown.
+const DIAGNOSES: [Diagnosis; 7] =
+    [exhausted_capacity, refusal, rejected_calls, failing_calls, hanging_calls, full_pool, backlog];
 
 pub(super) fn bottleneck(views: &[MachineView<'_>], world: &World<Node>) -> Option<Finding> {
     let mut deepest_first: Vec<MachineView<'_>> =
@@ -36,7 +37,7 @@ fn total(view: MachineView<'_>, all: &[MachineView<'_>], figure: impl Fn(&Machin
 }
 
 /// A machine at which requests wait: in a connection pool whose callee is healthy, or for a worker.
-fn no_room(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding> {
+fn exhausted_capacity(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding> {
     if view.full_pool().is_some_and(|site| !is_callee_slow(view, site)) {
         return full_pool(view, all);
     }
@@ -65,9 +66,10 @@ fn full_pool(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding> 
 fn is_saturated(view: &MachineView<'_>) -> bool {
     let (Some(pool), Some(workers)) = (&view.machine.pool, view.component.workers) else { return false };
     let oldest = pool.queue().iter().map(|call| call.id).min().and_then(|id| view.machine.jobs.get(&id));
-    oldest.is_some_and(|job| view.now_us.saturating_sub(job.began_us) >= QUEUED_US)
-        || view.activity.refusal(view.now_us) == Some(Refusal::QueueFull)
-            && 2 * pool.running().len() >= workers as usize
+    let has_long_wait = oldest.is_some_and(|job| view.now_us.saturating_sub(job.began_us) >= QUEUED_US);
+    let has_overflowed = view.activity.refusal(view.now_us) == Some(Refusal::QueueFull);
+    let is_half_busy = 2 * pool.running().len() >= workers as usize;
+    has_long_wait || (has_overflowed && is_half_busy)
 }
 
 fn saturation(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding> {
@@ -77,27 +79,36 @@ fn saturation(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding>
     let workers = view.component.workers? as usize;
     let serving = total(view, all, |replica| usize::from(replica.is_serving())).max(1);
     let saturated = total(view, all, |replica| usize::from(is_saturated(replica)));
-    let queued = total(view, all, |replica| replica.queued());
-    let is_retried =
-        all.iter().any(|caller| caller.calls_to(view.component.index) > 0 && caller.activity.is_retrying(view.now_us));
 
-    let is_uneven = saturated < serving && 4 * total(view, all, |it| it.busy_workers()) < 3 * workers * serving;
-    if is_uneven {
+    let is_three_quarters_busy = 4 * total(view, all, |it| it.busy_workers()) >= 3 * workers * serving;
+    if saturated < serving && !is_three_quarters_busy {
         let verb = if saturated == 1 { "is" } else { "are" };
         let text = format!("{saturated} of {serving} replicas {verb} full, while others have free workers.");
         let title = format!("{} is unevenly loaded.", name(view.component));
         return Some(Finding::at(view.node, "uneven-load", title, text).about(view.component.node(0)));
     }
 
-    // Some workers always wait for a healthy callee.
+    let text = saturation_cause(view, all, workers, serving);
+    let title = format!("{} has no free worker.", name(view.component));
+    Some(Finding::at(view.node, "saturated", title, text).about(view.component.node(0)))
+}
+
+/// Explains why no worker is free. Each of the component's `serving` replicas has `workers` workers.
+fn saturation_cause(view: MachineView<'_>, all: &[MachineView<'_>], workers: usize, serving: usize) -> String {
+    let queued = total(view, all, |replica| replica.queued());
+    let is_retried =
+        all.iter().any(|caller| caller.calls_to(view.component.index) > 0 && caller.activity.is_retrying(view.now_us));
+
     let waiting_for = |callee: &Component| total(view, all, |replica| replica.calls_to(callee.index).min(workers));
     let holds_workers = |callee: &Component| {
         let mut sites = (0..).zip(&view.component.calls).filter(|(_, call)| call.callee == callee.index);
-        10 * waiting_for(callee) >= 9 * workers * serving
-            || 2 * view.calls_to(callee.index) >= workers && sites.any(|(site, _)| is_callee_slow(view, site))
+        let holds_nearly_all = 10 * waiting_for(callee) >= 9 * workers * serving;
+        let holds_half_here = 2 * view.calls_to(callee.index) >= workers;
+        // Some workers always wait for a healthy callee, so half of them count only if it is slow.
+        holds_nearly_all || (holds_half_here && sites.any(|(site, _)| is_callee_slow(view, site)))
     };
 
-    let text = match view.most_awaited() {
+    match view.most_awaited() {
         Some((callee, _)) if holds_workers(callee) => {
             let waiting = waiting_for(callee);
             // Components can wait for each other through different routes.
@@ -115,12 +126,10 @@ fn saturation(view: MachineView<'_>, all: &[MachineView<'_>]) -> Option<Finding>
         _ if queued == 0 => "A burst of requests has just overflowed its queue.".to_owned(),
         _ if is_retried => format!("{queued} requests are queued, and its callers add retries."),
         _ => format!("Requests arrive faster than it finishes them: {queued} are queued."),
-    };
-    let title = format!("{} has no free worker.", name(view.component));
-    Some(Finding::at(view.node, "saturated", title, text).about(view.component.node(0)))
+    }
 }
 
-/// The callee that holds up a component's answers, if it is not its own work that does.
+/// The callee that holds up a component's answers, or `None` if the delay is its own work.
 fn blocker<'a>(component: &Component, all: &[MachineView<'a>]) -> Option<&'a Component> {
     all.iter().filter(|view| view.component.index == component.index).find_map(|view| {
         let (callee, count) = view.most_awaited()?;
@@ -167,7 +176,7 @@ fn failing(view: MachineView<'_>, failure: CallFailure) -> Option<(&Component, &
     Some((view.system.callee(call), effect))
 }
 
-fn protection(view: MachineView<'_>, _: &[MachineView<'_>]) -> Option<Finding> {
+fn rejected_calls(view: MachineView<'_>, _: &[MachineView<'_>]) -> Option<Finding> {
     let policies = [
         (CallFailure::BreakerOpen, "breaker-open", "The circuit breaker is open."),
         (CallFailure::NoHealthyReplica, "all-ejected", "Health checks ejected every replica."),

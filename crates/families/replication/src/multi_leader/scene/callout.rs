@@ -90,9 +90,11 @@ pub(super) fn callout(world: &World<Leader>, oracle: &LeadersOracle, notice: Opt
             });
         }
     }
+
     if let Some(Notice::Lost { node, lost, kept }) = notice {
         return Some(loss(world, *node, lost, kept));
     }
+
     // Siblings that some server has replaced are on their way out.
     let is_current = |version: &Version| servers().flat_map(|(_, it)| &it.versions).all(|it| !it.has_seen(version));
     if let Some((node, state)) = servers().find(|(_, it)| it.versions.len() > 1 && it.versions.iter().all(is_current)) {
@@ -110,6 +112,7 @@ pub(super) fn callout(world: &World<Leader>, oracle: &LeadersOracle, notice: Opt
         let text = "Its author had seen them, so this is not a lost update.";
         return Some(Finding::at(*node, "resolved", "A new write replaced the siblings.", text));
     }
+
     if policy != Policy::LastWriteWins {
         return None;
     }

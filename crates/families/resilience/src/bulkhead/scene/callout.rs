@@ -76,20 +76,21 @@ impl Incidents {
             return Some(Finding::at(CALLER, "caller-down", "Checkout is down.", text));
         };
         let is_recent = |latest: LastSeen| latest.is_within(PACE.callout_us, world.time_us());
-        let find = |test: &dyn Fn(&History) -> bool| {
+        let find_kind = |test: &dyn Fn(&History) -> bool| {
             config.kinds().iter().copied().find(|&kind| test(&self.kinds[kind as usize]))
         };
+
         if caller.calls.values().any(|pooled| pooled.abandoned) {
             let text = "Its client has given up, but it still holds a thread or a queue slot.";
             return Some(Finding::at(CALLER, "abandoned-call", "A timed-out call is still in the pool.", text));
         }
-        if let Some(kind) = find(&|history| is_recent(history.starved)) {
+        if let Some(kind) = find_kind(&|history| is_recent(history.starved)) {
             let text = format!("{} calls had to wait, because no thread is reserved for them.", pool_name(kind));
             let title = "The shared pool ran out of threads.";
             return Some(Finding::at(pools::target(kind, config), "pool-starved", title, text));
         }
-        if let Some(kind) = find(&|history| is_recent(history.rejected)) {
-            let text = match find(&|history| is_recent(history.succeeded) && !is_recent(history.failed)) {
+        if let Some(kind) = find_kind(&|history| is_recent(history.rejected)) {
+            let text = match find_kind(&|history| is_recent(history.succeeded) && !is_recent(history.failed)) {
                 Some(other) if !config.is_shared() => {
                     format!("Its extra calls fail fast. {} has its own threads and keeps working.", pool_name(other))
                 }
@@ -103,6 +104,7 @@ impl Incidents {
                     .keyed(kind as u64)
             });
         }
+
         let is_slow = |kind: Kind| matches!(world.node(kind.service()), Some(Node::Service(Service::Slow(1..))));
         let kind = config.kinds().iter().copied().find(|&kind| is_slow(kind) && oracle.account(kind).busy > 0)?;
         let text = "Each call blocks a Checkout thread until it gets a reply or times out.";

@@ -6,9 +6,9 @@ use crate::diagrams::layering::Layers;
 
 /// The height of a node that holds nothing, in pixels.
 pub(super) const NODE_HEIGHT: f64 = 28.0;
-/// Between the middles of two layers, in pixels.
+/// The distance between the centers of two layers, in pixels.
 pub(super) const LAYER_PITCH: f64 = 74.0;
-/// Room between two nodes beside each other, in pixels.
+/// The gap between neighboring nodes, in pixels.
 const NODE_GAP: f64 = 26.0;
 /// The room for an edge that passes through a layer, in pixels.
 const LANE_WIDTH: f64 = 8.0;
@@ -17,7 +17,7 @@ const ROUNDS: usize = 6;
 /// If edges need more bends than this, all are drawn straight.
 const BENDS_MAX: usize = 2_000;
 
-/// Nodes on a circle, the first one at the top; so large that neighbors stand clear of each other.
+/// Places nodes on a circle, starting at the top. The circle is large enough that they do not overlap.
 pub(super) fn circle(widths: &[f64]) -> Vec<Point> {
     let count = widths.len() as f64;
     let widest = widths.iter().copied().fold(0.0, f64::max);
@@ -29,7 +29,7 @@ pub(super) fn circle(widths: &[f64]) -> Vec<Point> {
     (0..widths.len()).map(at).collect()
 }
 
-/// Parents above the middle of their children. A node that several point at hangs below the first.
+/// Centers each parent above its children. A node with several parents goes below the first.
 pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Point> {
     let count = widths.len();
     let mut children: Vec<Vec<usize>> = vec![Vec::new(); count];
@@ -41,29 +41,29 @@ pub(super) fn tree(widths: &[f64], edges: &[(usize, usize)]) -> Vec<Point> {
 
     let mut centers: Vec<Option<Point>> = vec![None; count];
     let mut seen = vec![false; count];
-    let mut right = 0.0;
+    let mut next_leaf_left = 0.0;
     // Roots first; nodes on a cycle have no root and come last.
     let roots = (0..count).filter(|&node| !has_parent[node]).chain(0..count);
     for root in roots {
-        // A node comes up twice: on the way down, and once its children have their places.
-        let mut open = vec![(root, 0u32, false)];
-        while let Some((node, depth, done)) = open.pop() {
-            if done {
+        // Post-order traversal: a node is popped once to push its children, and again to be placed.
+        let mut stack = vec![(root, 0u32, false)];
+        while let Some((node, depth, are_children_placed)) = stack.pop() {
+            if are_children_placed {
                 let y = f64::from(depth) * LAYER_PITCH;
                 let placed = children[node].iter().filter_map(|&child| centers[child]);
                 let below: Vec<f64> = placed.filter(|child| child.y > y).map(|child| child.x).collect();
                 let x = match (below.first(), below.last()) {
                     (Some(first), Some(last)) => (first + last) / 2.0,
                     _ => {
-                        let x = right + widths[node] / 2.0;
-                        right += widths[node] + NODE_GAP;
+                        let x = next_leaf_left + widths[node] / 2.0;
+                        next_leaf_left += widths[node] + NODE_GAP;
                         x
                     }
                 };
                 centers[node] = Some(Point::new(x, y));
             } else if !std::mem::replace(&mut seen[node], true) {
-                open.push((node, depth, true));
-                open.extend(
+                stack.push((node, depth, true));
+                stack.extend(
                     children[node].iter().rev().filter(|&&child| !seen[child]).map(|&child| (child, depth + 1, false)),
                 );
             }
@@ -176,7 +176,7 @@ pub(super) mod tests {
             }
         }
         assert!(turned > 100, "{turned} edges were turned");
-        assert_eq!(acyclic(3, &[(0, 1), (1, 2), (0, 2)]), [(0, 1), (1, 2), (0, 2)], "what has no cycle stays");
+        assert_eq!(acyclic(3, &[(0, 1), (1, 2), (0, 2)]), [(0, 1), (1, 2), (0, 2)], "an acyclic graph is unchanged");
     }
 
     #[test]
@@ -204,7 +204,7 @@ pub(super) mod tests {
         );
         let depth: Vec<f64> = centers.iter().map(|center| center.y / LAYER_PITCH).collect();
         assert_eq!(depth, [0.0, 1.0, 1.0, 2.0, 2.0]);
-        // What is no tree is drawn all the same.
+        // A graph that is not a tree still gets a layout.
         for edges in random_graphs() {
             assert!(tree(&[40.0; 7], &edges).iter().all(|Point { x, y }| x.is_finite() && y.is_finite()));
         }

@@ -62,14 +62,15 @@ fn card(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, i
 
     let room = area.height - 36.0;
     let count = sorting.events.len() as f64;
-    let notes = sorting.events.iter().filter(|it| it.concurrent_with > 0).count() as f64 * NOTE_HEIGHT;
-    let has_notes = notes + count * PITCH_MIN <= room;
-    let pitch = ((room - if has_notes { notes } else { 0.0 }) / count).min(29.0);
+    let notes_height = sorting.events.iter().filter(|it| it.concurrent_with > 0).count() as f64 * NOTE_HEIGHT;
+    let notes_fit = notes_height + count * PITCH_MIN <= room;
+    let pitch = ((room - if notes_fit { notes_height } else { 0.0 }) / count).min(29.0);
+
     let mut y = area.y + 19.0 + pitch / 2.0;
     for (index, it) in sorting.events.iter().enumerate() {
         let out = &mut out.scope(event_key(diagram, it.event));
         let mut x = area.x;
-        if it.concurrent_with > 0 && has_notes {
+        if it.concurrent_with > 0 && notes_fit {
             let note = match it.concurrent_with {
                 2 if index == 2 => "concurrent with both:",
                 3 => "concurrent with all three:",
@@ -103,39 +104,43 @@ fn row(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, pa
     if is_wide || sorting.events.is_empty() {
         out.text(Point::new(area.right() - 10.0, y), sorting.verdict, Font::SMALL_BOLD, Anchor::End, ink);
     }
+    row_events(out, area, diagram, sorting, panel);
+}
 
-    let (mut x, right, gap) = if is_wide {
+/// Draws a row's bubbles from left to right, shrunk to fit. Timestamps go below them in a stacked panel, or else beside them.
+fn row_events(out: &mut Drawing, area: Rect, diagram: &SpaceTime, sorting: &Sorting, panel: &Panel) {
+    let (mut x, right, gap) = if panel.is_wide() {
         (area.x + 100.0, area.right() - VERDICT_WIDTH, 22.0)
     } else {
         (area.x + 80.0, area.right() - 3.0, 10.0)
     };
+    let y = if panel.is_stacked() { area.center().y - 6.5 } else { area.center().y };
+
     let stamp_width = |event: u32| Font::SMALL.width(&timestamp(diagram, event, sorting.clock)) + 5.0;
-    let text_width = |event: u32| {
+    let bubble_width = |event: u32| {
         let bubble = Font::SMALL_BOLD.width(&diagram.events[event as usize].label) + BUBBLE_PADDING;
         if panel.is_stacked() { bubble.max(stamp_width(event)) } else { bubble }
     };
-    let y = if panel.is_stacked() { y - 6.5 } else { y };
     let room = right - x - gap * (sorting.events.len() as f64 - 1.0);
-    let texts: f64 = sorting.events.iter().map(|it| text_width(it.event)).sum();
-    let has_stamps = texts + sorting.events.iter().map(|it| stamp_width(it.event)).sum::<f64>() <= room;
+    let bubbles_width: f64 = sorting.events.iter().map(|it| bubble_width(it.event)).sum();
+    let stamps_fit_beside = bubbles_width + sorting.events.iter().map(|it| stamp_width(it.event)).sum::<f64>() <= room;
 
     for (index, it) in sorting.events.iter().enumerate() {
         let out = &mut out.scope(event_key(diagram, it.event));
-        let between = x - gap / 2.0;
+        let between = Point::new(x - gap / 2.0, y);
         if it.concurrent_with > 0 {
-            parallel_sign(out, Point::new(between, y));
+            parallel_sign(out, between);
         } else if index > 0 {
-            let [tail, tip] = [-0.27, 0.27].map(|share| Point::new(between + gap * share, y));
-            out.line(&[tail, tip, tip.moved(-2.5, -2.5), tip, tip.moved(-2.5, 2.5)], stroke(Color::Mute, 1.2));
+            order_arrow(out, between, gap);
         }
 
-        let width = text_width(it.event) * (room / texts).min(1.0);
+        let width = bubble_width(it.event) * (room / bubbles_width).min(1.0);
         event_bubble(out, diagram, it.event, Rect::new(x, y - 9.5, width, 19.0), Font::SMALL_BOLD);
         x += width;
         if panel.is_stacked() {
             let stamp = shorten(Font::SMALL, &timestamp(diagram, it.event, sorting.clock), width + gap - 2.0);
             out.text(Point::new(x - width / 2.0, y + 16.5), &stamp, Font::SMALL, Anchor::Middle, Color::Ink);
-        } else if has_stamps {
+        } else if stamps_fit_beside {
             let stamp = timestamp(diagram, it.event, sorting.clock);
             out.text(Point::new(x + 5.0, y), &stamp, Font::SMALL, Anchor::Start, Color::Ink);
             x += stamp_width(it.event);
@@ -150,6 +155,12 @@ fn event_bubble(out: &mut Drawing, diagram: &SpaceTime, event: u32, room: Rect, 
     let text = shorten(font, &event.label, room.width - 6.0);
     let width = (font.width(&text) + BUBBLE_PADDING).min(room.width);
     bubble(out, Rect { width, ..room }, &text, font, event.process);
+}
+
+/// Draws → in the gap between two ordered events.
+fn order_arrow(out: &mut Drawing, Point { x, y }: Point, gap: f64) {
+    let [tail, tip] = [-0.27, 0.27].map(|share| Point::new(x + gap * share, y));
+    out.line(&[tail, tip, tip.moved(-2.5, -2.5), tip, tip.moved(-2.5, 2.5)], stroke(Color::Mute, 1.2));
 }
 
 /// Draws ∥, the sign for concurrent events.

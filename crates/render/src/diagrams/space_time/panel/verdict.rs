@@ -68,7 +68,7 @@ pub fn draw(out: &mut Drawing, panel: &Panel, diagram: &SpaceTime, comparison: &
     if panel.is_wide() {
         let x = left.right() + 12.0;
         out.line(&[Point::new(x, area.y), Point::new(x, area.bottom())], stroke(Color::Line, 1.0));
-        clocks(out, Rect { x: x + 14.0, width: area.right() - x - 14.0, ..area }, comparison);
+        clock_rows(out, Rect { x: x + 14.0, width: area.right() - x - 14.0, ..area }, comparison);
     }
 }
 
@@ -77,6 +77,7 @@ fn entries(all: &[Component], count: usize) -> Vec<&Component> {
     let deciding =
         [Ordering::Less, Ordering::Greater].map(|order| all.iter().position(|it| it.first.cmp(&it.second) == order));
     let mut indices: Vec<usize> = (0..all.len()).collect();
+    // Deciding entries sort first, and equal ones last.
     indices.sort_by_key(|&index| (!deciding.contains(&Some(index)), all[index].first == all[index].second));
     indices.truncate(count);
     all.iter().enumerate().filter(|(index, _)| indices.contains(index)).map(|(_, entry)| entry).collect()
@@ -127,29 +128,29 @@ fn vectors(out: &mut Drawing, area: Rect, diagram: &SpaceTime, comparison: &Comp
     }
 }
 
-fn clocks(out: &mut Drawing, area: Rect, comparison: &Comparison) {
+fn clock_rows(out: &mut Drawing, area: Rect, comparison: &Comparison) {
     let pitch = area.height / 4.0;
-    for (index, says) in comparison.clocks.iter().enumerate() {
-        let out = &mut out.scope(clock_name(says.clock));
+    for (index, result) in comparison.clocks.iter().enumerate() {
+        let out = &mut out.scope(clock_name(result.clock));
         let (x, y) = (area.x + 100.0, area.y + (index as f64 + 0.5) * pitch);
-        let (outcome, ink, verdict) = grade(says.accuracy);
+        let (outcome, ink, verdict) = grade(result.accuracy);
         marks::outcome(out, outcome, Point::new(area.x + 8.0, y));
-        out.text(Point::new(area.x + 23.0, y), clock_name(says.clock), Font::BODY_BOLD, Anchor::Start, Color::Ink);
-        let readings = shorten(Font::BODY, &says.readings, area.right() - x - Font::BODY_BOLD.width(verdict) - 8.0);
-        out.text(Point::new(x, y), &readings, Font::BODY, Anchor::Start, Color::Ink);
+        out.text(Point::new(area.x + 23.0, y), clock_name(result.clock), Font::BODY_BOLD, Anchor::Start, Color::Ink);
+        let text = shorten(Font::BODY, &result.readings, area.right() - x - Font::BODY_BOLD.width(verdict) - 8.0);
+        out.text(Point::new(x, y), &text, Font::BODY, Anchor::Start, Color::Ink);
         out.text(Point::new(area.right(), y), verdict, Font::BODY_BOLD, Anchor::End, ink);
     }
 }
 
 /// Draws each clock's name above its verdict.
 fn clock_columns(out: &mut Drawing, area: Rect, comparison: &Comparison) {
-    for (index, says) in comparison.clocks.iter().enumerate() {
-        let out = &mut out.scope(clock_name(says.clock));
+    for (index, result) in comparison.clocks.iter().enumerate() {
+        let out = &mut out.scope(clock_name(result.clock));
         let x = area.x + index as f64 * area.width / 4.0;
-        let (outcome, ink, verdict) = grade(says.accuracy);
+        let (outcome, ink, verdict) = grade(result.accuracy);
         marks::outcome(out, outcome, Point::new(x + 7.0, area.y + 15.0));
         let start = Point::new(x + 18.0, area.y + 15.0);
-        out.text(start, clock_name(says.clock), Font::SMALL_BOLD, Anchor::Start, Color::Ink);
+        out.text(start, clock_name(result.clock), Font::SMALL_BOLD, Anchor::Start, Color::Ink);
         out.text(Point::new(x, area.y + 32.0), verdict, Font::SMALL, Anchor::Start, ink);
     }
 }
