@@ -22,39 +22,54 @@ const REQUESTS_MAX: u64 = 12;
 /// The operations that bring a new machine into a cluster.
 const JOINING_OPS: [&str; 2] = ["add-server", "add-learner"];
 
-/// Draws requests for the fault phase of a seed. As with faults, each operation is left out of half the seeds.
-pub(crate) fn draw(run: &Run, seed: u64) -> Vec<Stamped<Value>> {
-    // Under settings that give up a guarantee, a lab plans only the requests for which its checks still hold.
-    if !(run.entry.is_sound)(run.config()) {
-        return Vec::new();
-    }
+/// The part of the planning that is the same for all seeds of a run. It takes longer to find than a short seed takes to play.
+pub(crate) struct ExtraRequests {
+    run: Run,
+    names: Names,
+    until_us: u64,
+    /// The operations that the lab does not plan itself.
+    ops: Vec<&'static OpInfo>,
+}
 
-    let mut planner = Planner {
-        run,
-        names: (run.entry.names)(run.config()),
-        until_us: (run.entry.fault_model)(run.config()).chaos_us,
-        random: Stream::new(seed, Domain::Workload, STREAM),
-        plan: Vec::new(),
-    };
-
-    let own_samples = (run.entry.planned_ops)(run.config());
-    for op in run.entry.info.ops {
-        let is_planned = own_samples.iter().any(|sample| sample == op.id || sample.get(op.id).is_some());
-        if !is_planned && op.fault == OpFault::Never && planner.random.happens(500_000) {
-            planner.request(op);
+impl ExtraRequests {
+    pub fn of(run: &Run) -> Self {
+        let own_samples = (run.entry.planned_ops)(run.config());
+        let is_planned = |op: &OpInfo| own_samples.iter().any(|sample| sample == op.id || sample.get(op.id).is_some());
+        Self {
+            run: run.clone(),
+            names: (run.entry.names)(run.config()),
+            until_us: (run.entry.fault_model)(run.config()).chaos_us,
+            ops: run.entry.info.ops.iter().filter(|op| !is_planned(op) && op.fault == OpFault::Never).collect(),
         }
     }
 
-    if planner.random.happens(250_000) {
-        planner.add_machine();
+    /// Draws requests for the fault phase of a seed. As with faults, each operation is left out of half the seeds.
+    pub fn draw(&self, seed: u64) -> Vec<Stamped<Value>> {
+        let run = &self.run;
+        // Under settings that give up a guarantee, a lab plans only the requests for which its checks still hold.
+        if !(run.entry.is_sound)(run.config()) {
+            return Vec::new();
+        }
+
+        let random = Stream::new(seed, Domain::Workload, STREAM);
+        let mut planner = Planner { run, names: &self.names, until_us: self.until_us, random, plan: Vec::new() };
+        for op in &self.ops {
+            if planner.random.happens(500_000) {
+                planner.request(op);
+            }
+        }
+
+        if planner.random.happens(250_000) {
+            planner.add_machine();
+        }
+        planner.plan
     }
-    planner.plan
 }
 
 struct Planner<'a> {
     run: &'a Run,
     /// The names of the initial nodes.
-    names: Names,
+    names: &'a Names,
     until_us: u64,
     random: Stream,
     plan: Vec<Stamped<Value>>,

@@ -31,7 +31,7 @@ pub(crate) fn try_own_plan(run: &Run, seed: u64) -> Result<RunOutcome, InputErro
 #[cfg(not(target_family = "wasm"))]
 fn whole_plan(run: &Run, seed: u64) -> (Run, u64) {
     let run = crate::for_search(run);
-    let extra_commands = crate::operations::draw(&run, seed);
+    let extra_commands = crate::operations::ExtraRequests::of(&run).draw(seed);
     plan_with(run, seed, extra_commands)
 }
 

@@ -3,6 +3,8 @@
 pub use crate::Hit;
 use session::run::Run;
 
+use crate::operations::ExtraRequests;
+
 pub use lab::runtime::erased::sweeps::Sweep;
 use lab::runtime::erased::sweeps::{SeedOptions, SweepOutcome};
 
@@ -29,9 +31,25 @@ pub struct SeedResult {
 /// Plays `original` under `seed` and that seed's fault plan.
 #[must_use]
 pub fn sweep_seed(original: &Run, seed: u64, sweep: Sweep) -> SeedResult {
-    let original = &crate::for_search(original);
-    let base = if sweep.random_settings { &crate::with_random_settings(original, seed) } else { original };
-    let extra_commands = &crate::operations::draw(base, seed);
+    sweeper(original, sweep)(seed)
+}
+
+/// Returns [`sweep_seed`] as a function of the seed. It prepares once what all seeds share.
+pub fn sweeper(original: &Run, sweep: Sweep) -> impl Fn(u64) -> SeedResult + use<> {
+    let original = crate::for_search(original);
+    let shared_requests = (!sweep.random_settings).then(|| ExtraRequests::of(&original));
+    move |seed| match &shared_requests {
+        Some(requests) => play(&original, &original, requests, seed, sweep),
+        None => {
+            let base = crate::with_random_settings(&original, seed);
+            play(&original, &base, &ExtraRequests::of(&base), seed, sweep)
+        }
+    }
+}
+
+/// Plays one seed of `base`, which is `original` with the seed's settings.
+fn play(original: &Run, base: &Run, requests: &ExtraRequests, seed: u64, sweep: Sweep) -> SeedResult {
+    let extra_commands = &requests.draw(seed);
     let mut options = SeedOptions { extra_commands, ..SeedOptions::DEFAULT };
     if sweep.random_settings {
         options.steps_max = STEPS_MAX;

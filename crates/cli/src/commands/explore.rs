@@ -177,8 +177,9 @@ impl Totals {
 
 fn search(args: &Args, base: &Run, out: &mut Output) -> Result<u8, Failure> {
     let sweep = Sweep { shrink: args.shrink, random_settings: args.random_settings };
-    let (run, seeds) = (base.clone(), args.seeds.clone());
-    let try_seed = move |index| search::sweep::sweep_seed(&run, seeds.seed(index), sweep);
+    let seeds = args.seeds.clone();
+    let sweep_seed = search::sweep::sweeper(base, sweep);
+    let try_seed = move |index| sweep_seed(seeds.seed(index));
     let (mut totals, progress) = (Totals::default(), Progress::bar(args.seeds.count(), "seeds")?);
     let ending = parallel::for_each_in_order(args.seeds.count(), args.seeds.jobs(), &progress, try_seed, |result| {
         totals.add(&result);

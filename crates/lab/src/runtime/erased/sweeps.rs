@@ -8,7 +8,7 @@ use sim::{Command, Stamped, World};
 
 use super::operations::{draw_planned, read_ops, write_ops};
 use super::records::write_command;
-use crate::commands::ADDED_MAX;
+use crate::commands::{self, ADDED_MAX};
 use crate::definition::{Lab, RunConfig, Setup};
 use crate::input::names::Names;
 use crate::runtime::checks::Checks;
@@ -91,10 +91,11 @@ pub fn seed<L: Lab>(run: RunConfig<'_>, seed: u64, options: SeedOptions<'_>) -> 
     let SeedOptions { observed, steps_max, pending_events_max, extra_commands } = options;
     let setup = Setup::<L>::of(run);
     let detection_us = setup.service_limits().detection_us();
-    let all_names = Names::from(setup.names.clone()).with_added(ADDED_MAX);
+    let initial = Names::from(setup.names.clone());
 
     let mut requests = draw_planned(run, &setup, seed);
-    requests.extend(read_ops::<L>(extra_commands, &all_names, run.info.ops).expect("the extra commands are valid"));
+    let known = initial.with_added(commands::added(extra_commands, initial.len()));
+    requests.extend(read_ops::<L>(extra_commands, &known, run.info.ops).expect("the extra commands are valid"));
     let Setup { config, cluster, oracle, names, fault_model, .. } = setup;
     let SweepPlan { commands: mut plan, horizon_us } =
         fault_model.sweep_plan_with_lasting_faults(seed, &Cluster::of(&names), requests, detection_us);
@@ -112,7 +113,7 @@ pub fn seed<L: Lab>(run: RunConfig<'_>, seed: u64, options: SeedOptions<'_>) -> 
     // Commands after the violation cannot have caused it.
     let commands: Vec<_> = plan.into_iter().filter(|stamped| stamped.at_us <= finding.time_us).collect();
     let end = End { step: finding.step, time_us: finding.time_us, digest: digest_text(finding.digest) };
-    let commands = write_ops::<L>(&commands, &all_names);
+    let commands = write_ops::<L>(&commands, &initial.with_added(ADDED_MAX));
     let hit = Some((finding.verdict.into(), commands, end));
     SweepOutcome { steps: result.steps, is_cut_short, hit, seen: result.seen }
 }
