@@ -150,6 +150,14 @@ impl<L: Lab> Scenario<L> {
         session
     }
 
+    /// Like [`Scenario::session_at_ms`], at the time at which the lab opens.
+    #[must_use]
+    pub fn session_at_opening(&self) -> Session {
+        let mut session = self.session_at_ms(0);
+        session.seek(session.opening_us());
+        session
+    }
+
     /// Boots the cluster, for a test that shows the oracle hand-built steps.
     #[must_use]
     #[track_caller]

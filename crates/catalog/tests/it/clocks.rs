@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 use session::{Run, Session};
+use testkit::scene::{detail, status};
 
 /// Opens a run in which nodes act only on request, and each message takes 10 ms.
 fn quiet(variant: &str, commands: &Value) -> Session {
@@ -16,14 +17,6 @@ fn quiet(variant: &str, commands: &Value) -> Session {
 
 fn request(at_us: u64, node: &str, op: Value) -> Value {
     json!({"at_us": at_us, "do": "request", "node": node, "op": op})
-}
-
-fn detail(session: &Session, node: &str) -> Value {
-    session.state().nodes.into_iter().find(|state| state.id == node).expect("the node is there").detail
-}
-
-fn status(session: &Session, property: &str) -> &'static str {
-    session.verdicts().into_iter().find(|verdict| verdict.property == property).unwrap().status
 }
 
 #[test]

@@ -1,12 +1,10 @@
 //! What was done, as a list that can be changed; and branches that are kept as data.
 
-use serde_json::{Value, json};
+use serde_json::json;
 use session::Edit;
-use session::{Run, Session};
+use session::Session;
 
-fn open(run: Value) -> Session {
-    Run::from_json(catalog::catalog(), &run).unwrap().open().unwrap()
-}
+use crate::systems::open;
 
 /// Two crashes and a restart, at 2 s.
 fn busy() -> Session {

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 use session::{Run, Session};
+use testkit::scene::{detail, status};
 
 /// Runs the lab with `commands` until `until_us`, and asserts that no property is violated.
 fn open(commands: &Value, until_us: u64) -> Session {
@@ -18,14 +19,6 @@ fn open(commands: &Value, until_us: u64) -> Session {
 /// Returns a request to the administrator node.
 fn request(at_us: u64, op: Value) -> Value {
     json!({"at_us": at_us, "do": "request", "node": "a1", "op": op})
-}
-
-fn detail(session: &Session, node: &str) -> Value {
-    session.state().nodes.into_iter().find(|state| state.id == node).expect("the node is there").detail
-}
-
-fn status(session: &Session, property: &str) -> &'static str {
-    session.verdicts().into_iter().find(|verdict| verdict.property == property).unwrap().status
 }
 
 #[test]

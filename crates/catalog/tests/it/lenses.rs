@@ -3,17 +3,14 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use session::{Run, Session};
+use session::Session;
 use view::PaneQuery;
 use view::lens::LensKind;
 use view::pane::{
     Block, Cell, Graph, Grid, Id, Item, ItemButton, Lanes, Mark, Node, Pane, PaneAction, Pattern, Sign, Span, Table,
 };
 
-fn open(run: Value) -> Session {
-    let run = Run::from_json(catalog::catalog(), &run).unwrap();
-    run.open().unwrap()
-}
+use crate::systems::open;
 
 fn file(path: &str) -> Value {
     let folder = crate::systems::folder("raft-log");

@@ -3,6 +3,7 @@
 
 use serde_json::{Value, json};
 use session::{Run, Session};
+use testkit::scene::status;
 use view::PaneQuery;
 use view::pane::{Block, Chart, Facts, Pane, Table};
 
@@ -47,10 +48,6 @@ pub fn reading(session: &Session, node: &str) -> Option<(i64, Option<(i64, i64)>
 /// Like [`reading`], for a node that must be running.
 fn live_reading(session: &Session, node: &str) -> (i64, Option<(i64, i64)>) {
     reading(session, node).expect("it runs")
-}
-
-fn status(session: &Session, property: &str) -> &'static str {
-    session.verdicts().into_iter().find(|verdict| verdict.property == property).unwrap().status
 }
 
 /// Returns a node's label and remark on the stage.

@@ -1,12 +1,9 @@
 //! Checks the Raft labs' claims about their own behavior against real runs.
 
 use serde_json::{Value, json};
-use session::{Run, Session};
+use session::Session;
 
-fn open(run: Value) -> Session {
-    let run = Run::from_json(catalog::catalog(), &run).unwrap();
-    run.open().unwrap()
-}
+use crate::systems::open;
 
 /// A removed server keeps starting elections. The vote guard stops it from deposing the leader, and the
 /// `no-vote-guard` variant shows what happens without the guard.

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use session::answer::{AnswerKind, Experiment};
 use session::{Run, Session};
 use sim::random::{Domain, Stream};
+use testkit::scene::detail;
 
 use crate::selection::entries;
 
@@ -292,10 +293,6 @@ impl Explorer {
 
 fn takers(session: &Session, op: &OpInfo) -> Vec<String> {
     session.processes().into_iter().filter(|node| op.can_be_sent_to(node)).collect()
-}
-
-fn detail(session: &Session, node: &str) -> Value {
-    session.state().nodes.into_iter().find(|it| it.id == node).unwrap().detail
 }
 
 #[test]

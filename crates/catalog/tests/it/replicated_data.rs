@@ -3,7 +3,7 @@
 use lab::runtime::summary::Severity;
 use serde_json::{Value, json};
 use session::{Run, Session};
-use testkit::scene::{callout_id, callout_title, card, headline_values, scene, step_until};
+use testkit::scene::{callout_id, callout_title, card, headline_values, play_ms, scene, step_until};
 use view::scene::{CellState, Content};
 
 use crate::sweeps::base;
@@ -15,10 +15,6 @@ fn opening(lab: &str) -> Session {
 
 fn seeded(lab: &str, seed: u64) -> Session {
     Run { seed, ..base(lab, "correct") }.open().unwrap()
-}
-
-fn play_ms(session: &mut Session, ms: u64) {
-    session.advance(session.time_us() + ms * 1_000, u32::MAX);
 }
 
 fn apply_after_ms(session: &mut Session, ms: u64, command: &Value) {

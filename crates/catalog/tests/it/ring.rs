@@ -4,16 +4,13 @@ use std::sync::Arc;
 
 use lab::definition::placements::circle;
 use serde_json::{Value, json};
-use session::{Run, Session};
+use session::Session;
 use view::PaneQuery;
 use view::lens::Ring;
 use view::lens::ring::{Query, Scheme, percent};
 use view::pane::{Block, Pane, PaneAction, Pattern, Row, Table};
 
-fn open(run: Value) -> Session {
-    let run = Run::from_json(catalog::catalog(), &run).unwrap();
-    run.open().unwrap()
-}
+use crate::systems::open;
 
 fn ring(session: &Session) -> Ring {
     session.ask(&Query::default()).expect("the lab has a ring")

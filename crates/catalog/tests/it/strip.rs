@@ -6,9 +6,7 @@ use serde_json::{Value, json};
 use session::{Run, Session};
 use view::timeline::{BandKind, MarkKind, Strip};
 
-fn open(value: Value) -> Session {
-    reopen(&Run::from_json(catalog::catalog(), &value).unwrap())
-}
+use crate::systems::open;
 
 fn reopen(run: &Run) -> Session {
     run.open().unwrap()

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use lab::{Entry, VariantKind};
 use serde_json::Value;
-use session::Run;
+use session::{Run, Session};
 use view::lens::LensKind;
 
 pub use crate::selection::entries;
@@ -13,6 +13,11 @@ pub use crate::selection::entries;
 /// The entry of a lab.
 pub fn entry(id: &str) -> &'static Entry {
     catalog::catalog().find(id).and_then(|lab| lab.entry()).unwrap()
+}
+
+/// Opens a run that is given as JSON.
+pub fn open(run: Value) -> Session {
+    Run::from_json(catalog::catalog(), &run).unwrap().open().unwrap()
 }
 
 /// A mistake, as the system's folder tells it.

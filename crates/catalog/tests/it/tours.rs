@@ -6,9 +6,10 @@ use std::fs;
 use std::path::PathBuf;
 
 use proptest::prelude::*;
-use serde_json::{Value, json};
+use serde_json::json;
 use session::comparison::compare;
 use session::{Run, Session};
+use testkit::scene::{detail, status};
 use tours::{Player, Scene, StepStatus, Tour, link};
 use view::lens::comparison::{Accuracy, Clock};
 use view::lens::space_time::{Relation, SpaceTime, Window};
@@ -159,14 +160,6 @@ fn a_step_goes_on_where_the_one_before_ended() {
         }
     }
     assert!(seams >= 8, "only {seams} seams were looked at");
-}
-
-fn detail(session: &Session, node: &str) -> Value {
-    session.state().nodes.into_iter().find(|found| found.id == node).expect("the node is there").detail
-}
-
-fn status(session: &Session, property: &str) -> &'static str {
-    session.verdicts().iter().find(|verdict| verdict.property == property).expect("the property is there").status
 }
 
 fn leaders(session: &Session) -> Vec<(String, u64)> {

@@ -3,6 +3,7 @@
 
 use serde_json::{Value, json};
 use session::{Run, Session};
+use testkit::scene::{detail, status};
 use view::lens::space_time::{Relation, SpaceTime, Window};
 
 /// Opens a run in which nodes act only on request, and each message takes 10 ms.
@@ -23,14 +24,6 @@ fn request(at_ms: u64, node: &str, op: Value) -> Value {
 /// Returns a command that sets the latency of one direction of a link.
 fn slow(at_ms: u64, from: &str, to: &str, latency_ms: u64) -> Value {
     json!({"at_us": at_ms * 1_000, "do": "link", "from": from, "to": to, "both": false, "latency_us": latency_ms * 1_000})
-}
-
-fn detail(session: &Session, node: &str) -> Value {
-    session.state().nodes.into_iter().find(|state| state.id == node).expect("the node is there").detail
-}
-
-fn status(session: &Session, property: &str) -> &'static str {
-    session.verdicts().into_iter().find(|verdict| verdict.property == property).unwrap().status
 }
 
 fn sentences(session: &Session) -> Vec<String> {

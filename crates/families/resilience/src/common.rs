@@ -12,4 +12,4 @@ pub use ops::{FAILS, SLOW, WORKS};
 pub use outcomes::RecentOutcomes;
 pub use panes::{CALLS, CallRow, calls_table};
 pub use stage::mode_label;
-pub use words::{MESSAGES, narrate_event, narrate_mode};
+pub use words::{narrate_event, narrate_mode};

@@ -16,6 +16,7 @@ use crate::input::names::Names;
 /// | `message_look` | the message's `#[derive(Message)]` |
 /// | `narrate` | `words::narrate(record, names)`, where `words` is a module in scope |
 /// | `metrics` | the oracle's method `metrics()`, whose result has `#[derive(Metrics)]` |
+/// | `metrics`, listed as `metrics_field` | the oracle's field `metrics`, for an oracle that only counts |
 #[macro_export]
 macro_rules! derived {
     (detail) => {
@@ -41,6 +42,11 @@ macro_rules! derived {
     (metrics) => {
         fn metrics(oracle: &Self::Oracle, _: &$crate::clients::ClientLedger, _: u64) -> Vec<u64> {
             ::sim::Metrics::values(&oracle.metrics())
+        }
+    };
+    (metrics_field) => {
+        fn metrics(oracle: &Self::Oracle, _: &$crate::clients::ClientLedger, _: u64) -> Vec<u64> {
+            ::sim::Metrics::values(&oracle.metrics)
         }
     };
     ($first:ident, $($rest:ident),+) => {

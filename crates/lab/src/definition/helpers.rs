@@ -1,8 +1,11 @@
 //! Helpers for variants, parameters and cards that several labs share.
 
+use std::fmt::Display;
+
 use algorithms::traffic::Histogram;
 use sim::{Flag, Map, NodeId, Protocol, World};
 use view::pane::{self, Item, Limit};
+use view::scene::{Mark, Row};
 use view::shapes;
 
 use crate::info::{VariantInfo, VariantKind};
@@ -90,16 +93,33 @@ pub fn stage_index<P: Protocol>(world: &World<P>, node: NodeId) -> usize {
     world.node_ids().take_while(|&id| id < node).count()
 }
 
+/// Creates a row for a clock or a fast counter, whose changes are not highlighted.
+#[must_use]
+pub fn running_row(label: &'static str, value: impl ToString) -> Row {
+    Row { mark: Mark::Running, ..Row::new(label, value.to_string()) }
+}
+
+/// Formats a number with its noun: "1 key", "1200 keys". Unlike [`count`](view::lens::ring::count), it does not group the digits.
+#[must_use]
+pub fn quantity<N: Display + PartialEq + From<u8>>(number: N, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == N::from(1) { "" } else { "s" })
+}
+
+/// Truncates a text to `chars_max` characters, including the ellipsis.
+#[must_use]
+pub fn clipped(text: &str, chars_max: usize) -> String {
+    if text.chars().count() <= chars_max {
+        return text.to_owned();
+    }
+    text.chars().take(chars_max.saturating_sub(1)).chain(['…']).collect()
+}
+
 /// Truncates a value to twenty characters, so that it fits beside a node.
 #[must_use]
 pub fn shortened(value: &str) -> String {
     const CHARS_MAX: usize = 20;
     let value = value.trim_end();
-    match value.chars().count() {
-        0 => "empty".to_owned(),
-        1..=CHARS_MAX => value.to_owned(),
-        _ => value.chars().take(CHARS_MAX - 1).chain(['…']).collect(),
-    }
+    if value.is_empty() { "empty".to_owned() } else { clipped(value, CHARS_MAX) }
 }
 
 /// Assigns equal hues to equal values and, while hues last, different hues to different values. A value's hue comes

@@ -24,6 +24,9 @@ pub type Topic = (&'static str, &'static str);
 /// The topic of steps that have none of their own.
 pub const OTHER: Topic = ("other step", "other steps");
 
+/// The topic for a lab whose routine steps are mostly deliveries.
+pub const MESSAGES: Topic = ("message", "messages");
+
 /// A lab's description of a step in which its algorithm acted: a boot, a delivery, a timer or a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[must_use]

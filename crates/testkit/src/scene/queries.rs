@@ -1,9 +1,10 @@
-//! Opens a lab's standard runs, and reads parts of their scenes.
+//! Opens a lab's standard runs, plays them, and reads parts of their scenes and states.
 
 use std::path::Path;
 
 use lab::prelude::Entry;
-use session::{Run, Session};
+use serde_json::Value;
+use session::{BoardEffect, Run, Session};
 use view::scene::{Card, Scene};
 
 /// Plays a lab's showcase up to its still frame.
@@ -70,6 +71,39 @@ pub fn message_labels(session: &Session) -> Vec<String> {
     let mut labels: Vec<String> = session.stage().messages.into_iter().filter_map(|it| Some(it.label?.text)).collect();
     labels.sort();
     labels
+}
+
+/// A node's state, as the inspector shows it.
+pub fn detail(session: &Session, node: &str) -> Value {
+    session.state().nodes.into_iter().find(|it| it.id == node).expect("a node of the run").detail
+}
+
+/// The status of the property with this id.
+pub fn status(session: &Session, property: &str) -> &'static str {
+    session.verdicts().iter().find(|verdict| verdict.property == property).expect("a property of the lab").status
+}
+
+/// Executes the commands of the guide's first button, one by one.
+pub fn press_first_button(session: &mut Session) {
+    for command in &session.goal().actions[0].1 {
+        session.execute(command).unwrap();
+    }
+}
+
+/// Executes the commands of a press or a drag on the board. `value` is the position that a drag ends at, and 0 for a press.
+#[track_caller]
+pub fn act_on_board(session: &mut Session, id: u32, value: u64) {
+    let BoardEffect::Commands(commands) = session.board_effect(id, value).unwrap() else {
+        panic!("{id} has no commands")
+    };
+    for command in &commands {
+        session.execute(command).unwrap();
+    }
+}
+
+/// Plays on for a time.
+pub fn play_ms(session: &mut Session, span_ms: u64) {
+    session.advance(session.time_us() + span_ms * 1_000, u32::MAX);
 }
 
 /// Steps until `done` holds, and returns whether it did by `limit_us`.

@@ -132,7 +132,7 @@ impl Lab for CounterLab {
     type Oracle = CounterOracle;
     type Clients = NoClients;
 
-    lab::derived!(detail, message_look);
+    lab::derived!(detail, message_look, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers(2);
@@ -147,9 +147,5 @@ impl Lab for CounterLab {
 
     fn narrate(_: &Record<Counter>, _: &Names) -> Narration {
         routine("acts")
-    }
-
-    fn metrics(oracle: &CounterOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 }

@@ -140,7 +140,7 @@ impl Lab for ElectionLab {
     type Oracle = ElectionOracle;
     type Clients = Followers;
 
-    lab::derived!(detail, message_look, narrate);
+    lab::derived!(detail, message_look, narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = config_of(run);
@@ -179,10 +179,6 @@ impl Lab for ElectionLab {
             Note::SteppedDown | Note::Follows(_) => Some(RoleChange::Ends),
             _ => None,
         }
-    }
-
-    fn metrics(oracle: &ElectionOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

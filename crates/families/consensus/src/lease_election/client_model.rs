@@ -26,7 +26,7 @@ impl ClientModel<ElectionLab> for ElectionClients {
         if record.event.node() != Some(database) {
             return;
         }
-        let applied = oracle.metrics().writes;
+        let applied = oracle.metrics.writes;
         if applied > self.applied || matches!(record.event, Event::Boot(_)) {
             ledger.end(database, applied, Service::Served);
             ledger.begin(database, applied + 1, Self::UNIT);

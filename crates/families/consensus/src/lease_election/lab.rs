@@ -1,7 +1,6 @@
 //! Leader election with leases, as a lab.
 
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::client_model::ElectionClients;
 use super::oracle::{ElectionMetrics, ElectionOracle, VACANT_TTLS};
@@ -132,7 +131,7 @@ impl Lab for ElectionLab {
     type Oracle = ElectionOracle;
     type Clients = ElectionClients;
 
-    lab::derived!(narrate, metrics);
+    lab::derived!(narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -211,7 +210,7 @@ impl Lab for ElectionLab {
 
     /// Opens once there is a leader and its first write has arrived.
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
-        let number = context.oracle.metrics().stale_writes_applied;
+        let number = context.oracle.metrics.stale_writes_applied;
         (number > 0).then(|| count(number as usize, "stale write") + " applied")
     }
 

@@ -52,7 +52,7 @@ pub(super) struct Term {
 pub(super) struct ElectionOracle {
     board: Board,
     backlogs: Backlogs,
-    counts: ElectionMetrics,
+    pub metrics: ElectionMetrics,
     pub terms: Vec<Term>,
     /// When a stale write reached the database, and whether it was applied.
     pub stale_writes: Map<u64, bool>,
@@ -71,7 +71,7 @@ impl ElectionOracle {
         Self {
             board: Board::new(&[FENCED, SAFETY, HOLDER, TWO], names),
             backlogs: Backlogs::default(),
-            counts: ElectionMetrics::default(),
+            metrics: ElectionMetrics::default(),
             terms: Vec::new(),
             stale_writes: Map::new(),
             newest: None,
@@ -81,17 +81,13 @@ impl ElectionOracle {
         }
     }
 
-    pub const fn metrics(&self) -> ElectionMetrics {
-        self.counts
-    }
-
     /// Notes only feed metrics, panes and citations.
     fn note(&mut self, at: At, note: Note) {
         match note {
-            Note::Resigned => self.counts.resigned += 1,
-            Note::Woken => self.counts.wakeups += 1,
+            Note::Resigned => self.metrics.resigned += 1,
+            Note::Woken => self.metrics.wakeups += 1,
             Note::Expired(_, token) => {
-                self.counts.expired += 1;
+                self.metrics.expired += 1;
                 if let Some(term) = self.terms.iter_mut().find(|term| term.token == token && term.until_us.is_none()) {
                     term.expired_us = Some(at.time_us);
                     term.expired_step = Some(at.step);
@@ -124,7 +120,7 @@ impl ElectionOracle {
         if holds && (saved || !rejected) {
             self.applied(at, id, token, record.cause);
         } else if rejected {
-            self.counts.stale_writes_rejected += 1;
+            self.metrics.stale_writes_rejected += 1;
             self.stale_writes.insert(at.time_us, false);
         }
         keep_last(&mut self.stale_writes, KEPT);
@@ -141,7 +137,7 @@ impl ElectionOracle {
     }
 
     fn elected(&mut self, at: At, node: NodeId, token: u64) {
-        self.counts.elections += 1;
+        self.metrics.elections += 1;
         self.newest = self.newest.max(Some((token, node)));
         if let Some(old) = self.terms.iter().find(|term| term.until_us.is_none()) {
             self.board.see(&TWO, at, |names| format!("{} both believe they lead", names.list(&[old.node, node])));
@@ -185,11 +181,11 @@ impl ElectionOracle {
     }
 
     fn applied(&mut self, at: At, write: MessageId, token: u64, sent_step: Option<u64>) {
-        self.counts.writes += 1;
-        self.counts.late_writes_applied += u64::from(self.newest.is_some_and(|(newest, _)| token < newest));
+        self.metrics.writes += 1;
+        self.metrics.late_writes_applied += u64::from(self.newest.is_some_and(|(newest, _)| token < newest));
         let highest = self.highest;
         if token < highest {
-            self.counts.stale_writes_applied += 1;
+            self.metrics.stale_writes_applied += 1;
             self.stale_writes.insert(at.time_us, true);
             self.board.violate_with(&FENCED, at, |names| {
                 let writer = names.of(write.from);
@@ -304,8 +300,8 @@ impl Observer<Node> for ElectionOracle {
 impl Oracle<Node> for ElectionOracle {
     fn basis(&self, property: &Property, _now_us: u64) -> String {
         match *property {
-            FENCED => format!("writes checked: {}", self.counts.writes),
-            SAFETY => format!("elections checked: {}", self.counts.elections),
+            FENCED => format!("writes checked: {}", self.metrics.writes),
+            SAFETY => format!("elections checked: {}", self.metrics.elections),
             _ => String::new(),
         }
     }

@@ -9,7 +9,6 @@ pub(super) mod tests;
 use std::any::Any;
 
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::client_model::PaxosClients;
 use super::oracle::{PaxosMetrics, PaxosOracle, STALL_TIMEOUTS};
@@ -240,9 +239,7 @@ impl Lab for PaxosLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        from_notes(record, words::narrate_note)
-            .unwrap_or_else(|| words::narrate_event(record, names))
-            .counted(("message", "messages"))
+        from_notes(record, words::narrate_note).unwrap_or_else(|| words::narrate_event(record, names)).counted(MESSAGES)
     }
 
     fn outcome(request: &RequestStep<'_, Node>) -> RequestOutcome {

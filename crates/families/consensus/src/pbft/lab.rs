@@ -1,7 +1,6 @@
 //! PBFT, as a lab.
 
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::client::FIRST_PAYMENT_US;
 use super::client_model::{Payments, recovery_us};
@@ -181,7 +180,7 @@ impl Lab for PbftLab {
     type Oracle = PbftOracle;
     type Clients = Payments;
 
-    lab::derived!(narrate);
+    lab::derived!(narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -237,10 +236,6 @@ impl Lab for PbftLab {
             Note::EnteredView(_) => Some(RoleChange::Ends),
             _ => None,
         }
-    }
-
-    fn metrics(oracle: &PbftOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     fn damage(LabContext { oracle, .. }: LabContext<'_, Self>) -> Option<String> {

@@ -24,7 +24,7 @@ pub(super) fn request_hue(digest: Digest) -> Option<u32> {
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(*note, names)).unwrap_or_else(|| match &record.event {
         Event::Deliver { id, msg } => {
-            routine(format!("gets {} from {}", describe(msg), names.of(id.from))).counted(("message", "messages"))
+            routine(format!("gets {} from {}", describe(msg), names.of(id.from))).counted(MESSAGES)
         }
         Event::Timer { timer: Timer::Prepared(_, seq), .. } => routine(format!("has saved the prepares for #{seq}")),
         Event::Timer { timer: Timer::Stalled, .. } => routine("asks its peers for the messages that it has missed"),

@@ -1,6 +1,5 @@
 //! The Raft labs' settings and vocabulary in scenarios.
 
-use lab::info::scenario::{Store, register};
 use lab::prelude::*;
 
 use super::kv::KvRet;

@@ -90,7 +90,6 @@ static INFO: LabInfo = LabInfo {
     metrics: RaftMetrics::IDS,
     speed: raft::SPEED,
     roles: Some(&raft::ROLES),
-    picture: Picture::Network,
     showcase: Showcase {
         commands: || {
             vec![

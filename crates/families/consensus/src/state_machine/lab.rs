@@ -110,7 +110,7 @@ impl Lab for MachineLab {
     type Oracle = MachineOracle;
     type Clients = MachineClients;
 
-    lab::derived!(narrate, metrics);
+    lab::derived!(narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };

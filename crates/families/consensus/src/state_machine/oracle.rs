@@ -57,7 +57,7 @@ enum Awaited {
 pub(super) struct MachineOracle {
     board: Board,
     backlogs: Backlogs,
-    counts: MachineMetrics,
+    pub metrics: MachineMetrics,
     inputs: Map<u64, First<Input>>,
     states: Map<u64, First<Machine>>,
     /// The latest commands that the log appended, each with its step.
@@ -71,7 +71,7 @@ impl MachineOracle {
         Self {
             board: Board::new(&[AGREEMENT, ORDER, PROGRESS, REPLAY, ONCE], names),
             backlogs: Backlogs::default(),
-            counts: MachineMetrics::default(),
+            metrics: MachineMetrics::default(),
             inputs: Map::new(),
             states: Map::new(),
             appended: LastN::new(),
@@ -79,28 +79,24 @@ impl MachineOracle {
         }
     }
 
-    pub const fn metrics(&self) -> MachineMetrics {
-        self.counts
-    }
-
     fn note(&mut self, at: At, node: NodeId, note: Note) {
         match note {
             Note::Appended(index, input) => {
-                self.counts.commands = index;
+                self.metrics.commands = index;
                 self.appended.push((input, at.step));
             }
             Note::Applied { position, input, from, to } => {
-                self.counts.applied += 1;
-                self.counts.ignored += u64::from(from == to);
+                self.metrics.applied += 1;
+                self.metrics.ignored += u64::from(from == to);
                 self.applied(at, node, position, input);
             }
             Note::Reached(index, machine) => {
                 let agrees = self.compare(at, node, index, machine);
-                self.counts.mismatches += u64::from(!agrees);
+                self.metrics.mismatches += u64::from(!agrees);
             }
-            Note::Restored(_) => self.counts.snapshots_restored += 1,
+            Note::Restored(_) => self.metrics.snapshots_restored += 1,
             Note::Replayed(index) => {
-                self.counts.replays += 1;
+                self.metrics.replays += 1;
                 self.board.see(&REPLAY, at, |names| format!("{} replays the log up to entry {index}", names.of(node)));
             }
             _ => {}
@@ -249,7 +245,7 @@ impl Observer<Node> for MachineOracle {
 impl Oracle<Node> for MachineOracle {
     fn basis(&self, property: &Property, _now_us: u64) -> String {
         match *property {
-            AGREEMENT | ORDER | ONCE => format!("commands checked: {}", self.counts.commands),
+            AGREEMENT | ORDER | ONCE => format!("commands checked: {}", self.metrics.commands),
             _ => String::new(),
         }
     }

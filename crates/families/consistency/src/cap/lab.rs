@@ -1,7 +1,6 @@
 //! Defines the CAP lab: its catalog entry, its setup, and how the page shows it.
 
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::client_model::Customers;
 use super::oracle::{ShopMetrics, ShopOracle};

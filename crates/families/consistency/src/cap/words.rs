@@ -5,7 +5,7 @@ use lab::prelude::*;
 use super::{Msg, Note, Ret, Site, Timer};
 
 pub(super) fn narrate(record: &Record<Site>, names: &Names) -> Narration {
-    from_notes(record, narrate_note).unwrap_or_else(|| narrate_event(record, names)).counted(("message", "messages"))
+    from_notes(record, narrate_note).unwrap_or_else(|| narrate_event(record, names)).counted(MESSAGES)
 }
 
 fn narrate_event(record: &Record<Site>, names: &Names) -> Narration {

@@ -1,7 +1,6 @@
 //! The chat's clients in the ledger. The weaker the store, the fewer replicas a request depends on.
 
 use algorithms::clocks::VectorClock;
-use lab::clients::request_queue;
 use lab::prelude::*;
 use sim::cell;
 

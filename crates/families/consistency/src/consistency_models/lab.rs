@@ -1,8 +1,6 @@
 //! Defines the consistency models lab: its catalog entry, its setup, and how the page shows it.
 
-use lab::definition::history_pane::HISTORY;
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::client_model::ChatClients;
 use super::oracle::{TalkMetrics, TalkOracle};

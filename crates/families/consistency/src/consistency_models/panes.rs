@@ -7,7 +7,6 @@ use std::cmp::Ordering;
 use check::Property;
 use check::memory::Access;
 use check::transcript::{Call, Datum};
-use lab::definition::history_pane;
 use lab::prelude::*;
 use view::pane::{Block, Column, Fact, Facts, Group, Item, Mark, PaneAction, Pattern, Row, Table};
 

@@ -27,7 +27,7 @@ pub(super) fn sentence(key: u64) -> &'static str {
 }
 
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-    from_notes(record, narrate_note).unwrap_or_else(|| narrate_event(record, names)).counted(("message", "messages"))
+    from_notes(record, narrate_note).unwrap_or_else(|| narrate_event(record, names)).counted(MESSAGES)
 }
 
 /// The authors of the messages in a thread: `c1 c3`.

@@ -1,6 +1,5 @@
 //! The database's clients in the ledger. A request is a single statement, or a whole transaction with all its retries.
 
-use lab::clients::request_queue;
 use lab::prelude::*;
 use sim::{Map, Presence};
 

@@ -4,7 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::client_model::MvccClients;
 use super::oracle::{MvccMetrics, MvccOracle};
@@ -280,11 +279,11 @@ impl Lab for MvccLab {
     }
 
     fn metrics(oracle: &MvccOracle, ledger: &ClientLedger, _: u64) -> Vec<u64> {
-        MvccMetrics { waiting: ledger.totals().waiting, ..oracle.metrics() }.values()
+        MvccMetrics { waiting: ledger.totals().waiting, ..oracle.metrics }.values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
-        let metrics = context.oracle.metrics();
+        let metrics = context.oracle.metrics;
         // Each with the weakest level that prevents it.
         let anomalies = [
             (metrics.lost_updates, "lost update", Isolation::Snapshot),

@@ -218,7 +218,8 @@ pub(super) struct MvccOracle {
     graph_entries: LastN<GraphEntry, { dependencies::WINDOW }>,
     /// The evidence against serializability.
     pub witness: Option<Witness>,
-    counts: MvccMetrics,
+    /// The metrics, except `waiting`, which comes from the client ledger.
+    pub metrics: MvccMetrics,
 }
 
 impl MvccOracle {
@@ -235,13 +236,8 @@ impl MvccOracle {
             witness: None,
             pending: VecDeque::new(),
             dependencies: Dependencies::default(),
-            counts: MvccMetrics::default(),
+            metrics: MvccMetrics::default(),
         }
-    }
-
-    /// The metrics, except `waiting`, which comes from the client ledger.
-    pub const fn metrics(&self) -> MvccMetrics {
-        self.counts
     }
 
     /// The anomalies that have shown, each with its first evidence.
@@ -304,7 +300,7 @@ impl MvccOracle {
         let others = || seen.iter().filter(|seen| seen.from != tx);
         for Seen { row, value, from, .. } in others() {
             if let Some((writer, step)) = self.open.get(from).map(|writer| (writer.client, writer.write_step(*row))) {
-                self.counts.dirty_reads += 1;
+                self.metrics.dirty_reads += 1;
                 self.judge(&DIRTY_READ, txn.level, Isolation::ReadCommitted, at, |names| {
                     let (reader, author, row) = (names.of(who), names.of(writer), row_name(*row));
                     let text = format!("{reader} reads {value} in {row}, an uncommitted write of {author} in T{from}");
@@ -342,9 +338,9 @@ impl MvccOracle {
                 }
             };
             let (property, count) = if counted {
-                (&PHANTOM, &mut self.counts.phantoms)
+                (&PHANTOM, &mut self.metrics.phantoms)
             } else {
-                (&NONREPEATABLE_READ, &mut self.counts.nonrepeatable_reads)
+                (&NONREPEATABLE_READ, &mut self.metrics.nonrepeatable_reads)
             };
             *count += 1;
             self.judge(property, txn.level, Isolation::Snapshot, at, reason);
@@ -357,7 +353,7 @@ impl MvccOracle {
     }
 
     fn on_commit(&mut self, at: At, tx: u64, place: u64) {
-        self.counts.committed += 1;
+        self.metrics.committed += 1;
         let Some(mut txn) = self.open.remove(&tx) else { return };
         let who = txn.client;
         let lost = txn.writes.iter().find_map(|&(_, row, _)| {
@@ -366,7 +362,7 @@ impl MvccOracle {
             (newest.at > read.seen.at && newest.tx != read.seen.from).then_some((read, newest))
         });
         if let Some((read, overwritten)) = lost {
-            self.counts.lost_updates += 1;
+            self.metrics.lost_updates += 1;
             self.judge(&LOST_UPDATE, txn.level, Isolation::Snapshot, at, |names| {
                 let (who, row, writer) = (names.of(who), row_name(read.seen.row), overwritten.tx);
                 let text = format!(
@@ -390,7 +386,7 @@ impl MvccOracle {
             apart.then(|| (other.clone(), mine, theirs, txn.level.min(other.level)))
         });
         if let Some((other, my_read, their_read, level)) = skews.max_by_key(|(.., level)| *level) {
-            self.counts.write_skews += 1;
+            self.metrics.write_skews += 1;
             self.judge(&WRITE_SKEW, level, Isolation::Serializable, at, |names| {
                 let (first, second, their_tx) = (names.of(who), names.of(other.client), other.tx);
                 let (mine, theirs) = (row_name(my_read.seen.row), row_name(their_read.seen.row));
@@ -464,16 +460,16 @@ impl MvccOracle {
         let mut lost: Vec<TxRecord> = std::mem::take(&mut self.open).into_values().collect();
         lost.extend(std::mem::take(&mut self.pending).into_iter().map(Rc::unwrap_or_clone));
         for txn in lost.into_iter().filter(|txn| txn.tx < reserved) {
-            self.counts.failed += u64::from(txn.ended_us.is_none() || txn.at > commits);
+            self.metrics.failed += u64::from(txn.ended_us.is_none() || txn.at > commits);
             self.add(at, &TxRecord { at: if txn.at <= commits { txn.at } else { 0 }, ..txn });
         }
         self.ended.retain(|txn| txn.at <= commits && txn.tx < reserved);
         self.versions.roll_back(commits);
-        self.counts.committed = commits;
+        self.metrics.committed = commits;
     }
 
     fn on_refusal(&mut self, at: At, txn: &TxRecord) {
-        self.counts.refused += 1;
+        self.metrics.refused += 1;
         if let Some(&(_, row, _)) = txn.writes.iter().find(|(_, row, _)| self.versions.newest(*row).at > txn.began_at) {
             let (tx, first) = (txn.tx, self.versions.newest(row).tx);
             self.board.see(&REFUSED, at, |names| {
@@ -494,7 +490,7 @@ impl MvccOracle {
                     client,
                     began_us: at.time_us,
                     level: self.level,
-                    began_at: self.counts.committed,
+                    began_at: self.metrics.committed,
                     flips: Set::new(),
                     ended_us: None,
                     ended_step: 0,
@@ -515,16 +511,16 @@ impl MvccOracle {
                 let Some(txn) = self.open.remove(&tx) else { return };
                 match why {
                     AbortReason::Overwritten(_) | AbortReason::Dangerous(_) => self.on_refusal(at, &txn),
-                    AbortReason::TooLong | AbortReason::Gone => self.counts.failed += 1,
+                    AbortReason::TooLong | AbortReason::Gone => self.metrics.failed += 1,
                     AbortReason::Deadlock(_) => {
-                        self.counts.deadlocks += 1;
-                        self.counts.failed += 1;
+                        self.metrics.deadlocks += 1;
+                        self.metrics.failed += 1;
                     }
                     AbortReason::Asked => {}
                 }
                 self.on_end(at, txn);
             }
-            Note::LockWait { .. } => self.counts.lock_waits += 1,
+            Note::LockWait { .. } => self.metrics.lock_waits += 1,
             Note::Locked { .. } | Note::NobodyOnCall => {}
         }
     }
@@ -557,7 +553,7 @@ impl Observer<Node> for MvccOracle {
 impl Oracle<Node> for MvccOracle {
     fn basis(&self, property: &Property, _now_us: u64) -> String {
         match *property {
-            SERIALIZABILITY => format!("{} transactions committed", self.counts.committed),
+            SERIALIZABILITY => format!("{} transactions committed", self.metrics.committed),
             _ => String::new(),
         }
     }

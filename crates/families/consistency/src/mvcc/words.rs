@@ -7,7 +7,7 @@ use super::{AbortReason, Msg, Node, Note, Ret, Seen, Timer, row_name};
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
         .unwrap_or_else(|| narrate_event(record, names))
-        .counted(("message", "messages"))
+        .counted(MESSAGES)
 }
 
 fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {

@@ -158,7 +158,7 @@ impl Lab for ScriptLab {
     type Oracle = ScriptOracle;
     type Clients = ScriptClients;
 
-    lab::derived!(narrate);
+    lab::derived!(narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let mut config: Config = run.config();
@@ -218,10 +218,6 @@ impl Lab for ScriptLab {
             Note::Became(Role::Follower) => Some(RoleChange::Ends),
             _ => None,
         }
-    }
-
-    fn metrics(oracle: &ScriptOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

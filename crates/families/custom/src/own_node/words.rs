@@ -37,7 +37,7 @@ fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
             let reaction = sent.map(|kind| format!(" and sends {kind}")).unwrap_or_default();
             let action =
                 format!("receives {} from {}{reaction}", message_summary(msg.kind, &msg.body, 40), names.of(id.from));
-            routine(action).because(clip(&msg.body, 160)).counted(("message", "messages"))
+            routine(action).because(clip(&msg.body, 160)).counted(MESSAGES)
         }
         (Event::Timer { .. }, Some(kind)) => routine(format!("sends {kind} on a timer")).counted(("timer", "timers")),
         (Event::Timer { .. }, None) => routine("timer fires").possessive().counted(("timer", "timers")),

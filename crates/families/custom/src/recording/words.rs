@@ -52,7 +52,7 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
             let reaction = sent.map(|sent| format!(" and sends {}", sent.kind)).unwrap_or_default();
             routine(format!("receives {} from {}{reaction}", message.kind, names.of(message.from)))
                 .because(clip(&message.body, REASON_CHARS_MAX))
-                .counted(("message", "messages"))
+                .counted(MESSAGES)
         }
         (_, Some(sent)) => narrate_send(sent, record.time_us, names),
         (Event::Timer { .. }, None) => routine("ends the test"),

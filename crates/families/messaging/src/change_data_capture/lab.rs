@@ -108,7 +108,6 @@ static INFO: LabInfo = LabInfo {
         speed: 0.8,
     },
     lenses: lab::lenses![LensKind::Pane(&panes::ROWS)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -135,6 +134,8 @@ impl Lab for CaptureLab {
     type Protocol = Node;
     type Oracle = CaptureOracle;
     type Clients = CaptureClients;
+
+    lab::derived!(narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers(3);
@@ -184,10 +185,6 @@ impl Lab for CaptureLab {
         }
     }
 
-    fn narrate(record: &Record<Node>, _: &Names) -> Narration {
-        words::narrate(record)
-    }
-
     fn outcome(request: &RequestStep<'_, Node>) -> RequestOutcome {
         if request.record.notes().any(|note| *note == Note::Refused) {
             return RequestOutcome::Refused("too many changes are waiting for the connector or the disk");
@@ -200,10 +197,6 @@ impl Lab for CaptureLab {
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         describe_damage(&[(context.oracle.missed_rows(context.world), "wrong row")]).map(|rows| rows + " in the copy")
-    }
-
-    fn metrics(oracle: &CaptureOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     /// Opens once the copy has its snapshot, which takes four messages.

@@ -5,12 +5,6 @@ use lab::prelude::*;
 use super::table::{Change, Kind};
 use super::{Msg, Node, Note, Query, Timer};
 
-/// A number with its noun: "1 row", "2 rows".
-pub(super) fn counted(count: impl Into<u64>, noun: &str) -> String {
-    let count = count.into();
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}
-
 /// A time in seconds, with one decimal.
 pub(super) fn seconds(us: u64) -> String {
     format!("{}.{} s", us / 1_000_000, us / 100_000 % 10)
@@ -25,16 +19,16 @@ fn committed(Change { key, kind, value, timestamp_us, .. }: Change) -> Narration
     }
 }
 
-pub(super) fn narrate(record: &Record<Node>) -> Narration {
+pub(super) fn narrate(record: &Record<Node>, _: &Names) -> Narration {
     let narrate_note = |note: &Note| match *note {
         Note::Committed(change) => committed(change),
         Note::Refused => event("refuses a write").because("too many changes are waiting for the connector or the disk"),
         Note::Polled(0) => event("polls and finds no newer row"),
-        Note::Polled(count) => event(format!("polls and finds {}", counted(count, "newer row"))),
+        Note::Polled(count) => event(format!("polls and finds {}", quantity(count, "newer row"))),
         Note::Resumed(offset) => milestone(format!("resumes after change {}", offset.lsn)),
-        Note::Loaded(count) => milestone(format!("loads a snapshot of {}", counted(count, "row"))),
+        Note::Loaded(count) => milestone(format!("loads a snapshot of {}", quantity(count, "row"))),
         Note::Applied(0) => event("ignores a batch").because("it already has those versions"),
-        Note::Applied(count) => event(format!("applies {}", counted(count, "change"))),
+        Note::Applied(count) => event(format!("applies {}", quantity(count, "change"))),
     };
     from_notes(record, narrate_note).unwrap_or_else(|| {
         routine(match &record.event {

@@ -8,11 +8,6 @@ use algorithms::log::Partition;
 /// The applications that subscribe, one per group.
 pub(super) const SUBSCRIBERS: [&str; 4] = ["Billing", "Search", "Email", "Audit"];
 
-/// Formats a count with its noun: "1 order", "3 orders".
-pub(super) fn count(number: u64, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
-}
-
 /// Returns a partition's name on the stage and in the pane.
 pub(super) fn partition_name(partition: Partition, config: &Config) -> String {
     if config.topics == 1 { format!("P{}", partition.index) } else { partition.to_string() }
@@ -36,7 +31,7 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
 }
 
 fn narrate_note(note: Note, names: &Names) -> Narration {
-    let messages = |number: u32| count(number.into(), "message");
+    let messages = |number: u32| quantity(number, "message");
     match note {
         Note::Published { accepted, rejected: 0 } => routine(format!("publishes {}", messages(accepted))),
         Note::Published { rejected, .. } => {
@@ -47,7 +42,7 @@ fn narrate_note(note: Note, names: &Names) -> Narration {
         Note::Processed { delivery, .. } => {
             event(format!("processes offset {} of {}", delivery.offset, partition_words(delivery.partition)))
         }
-        Note::Assigned(number) => event(format!("is assigned {}", count(number.into(), "partition"))),
+        Note::Assigned(number) => event(format!("is assigned {}", quantity(number, "partition"))),
         Note::Left => milestone("leaves its group"),
         Note::Committed(node) => event(format!("stores a commit from {}", names.of(node))),
         Note::Fenced(node) => milestone(format!("fences {}", names.of(node))).because("its generation has ended"),
@@ -66,7 +61,7 @@ fn narrate_note(note: Note, names: &Names) -> Narration {
             })
         }
         Note::Offline => milestone("has no leader to elect").because("no in-sync replica is available"),
-        Note::InSyncChanged(number) => milestone(format!("now counts {}", count(number.into(), "in-sync replica"))),
+        Note::InSyncChanged(number) => milestone(format!("now counts {}", quantity(number, "in-sync replica"))),
         Note::Evicted => milestone("is evicted from its group").because("it did not poll in time"),
         Note::CommitFailed => milestone("cannot commit its batch, and rejoins").because("it was evicted"),
         Note::Ignored(reason) => event("ignores the request").because(reason),

@@ -182,7 +182,7 @@ impl Lab for QueueLab {
     type Oracle = QueueOracle;
     type Clients = QueueClients;
 
-    lab::derived!(narrate);
+    lab::derived!(narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -249,10 +249,6 @@ impl Lab for QueueLab {
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         describe_damage(&[(context.oracle.metrics.duplicates, "repeated job")])
-    }
-
-    fn metrics(oracle: &QueueOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -19,7 +19,7 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
 
 /// Returns "1 job" or "5 jobs".
 pub(super) fn jobs(count: u64) -> String {
-    format!("{count} job{}", if count == 1 { "" } else { "s" })
+    quantity(count, "job")
 }
 
 fn narrate_note(note: Note, names: &Names) -> Narration {

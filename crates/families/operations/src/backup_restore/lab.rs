@@ -10,7 +10,7 @@ use super::log::Change;
 use super::oracle::{RecoveryMetrics, RecoveryOracle};
 use super::panes::{self, BACKUPS};
 use super::scene::{BACKUP_HUE, BackupScene, DATA_HUE};
-use super::words::{self, count};
+use super::words;
 use super::{Bugs, Config, Msg, Node, Note, Op, PRIMARY, Snapshot, Source};
 
 /// The lab's catalog entry.
@@ -214,7 +214,7 @@ impl Lab for BackupLab {
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
         let incident = context.oracle.open_incident()?;
-        Some(format!("a table with {} dropped", count(incident.writes, "order")))
+        Some(format!("a table with {} dropped", quantity(incident.writes, "order")))
     }
 
     fn metrics(oracle: &RecoveryOracle, _: &ClientLedger, now_us: u64) -> Vec<u64> {

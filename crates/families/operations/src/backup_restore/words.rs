@@ -19,11 +19,6 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     })
 }
 
-/// Returns "1 order" or "5 orders".
-pub(super) fn count(number: u64, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
-}
-
 fn narrate_note(note: Note) -> Narration {
     match note {
         Note::Wrote(order) => routine(format!("commits order {order} and its payment")),
@@ -34,14 +29,14 @@ fn narrate_note(note: Note) -> Narration {
         Note::TestFailed(number) => milestone(format!("rejects backup {number}")).because("its test restore failed"),
         Note::Unreadable(number) => milestone(format!("cannot read backup {number}")).because("it is corrupt"),
         Note::Rewound(0) => event("sets the restore point to just before the drop"),
-        Note::Rewound(writes) => event(format!("sets the restore point {} before the drop", count(writes, "write"))),
-        Note::RewindRefused(writes) => milestone(format!("refuses to go back {}", count(writes, "write")))
+        Note::Rewound(writes) => event(format!("sets the restore point {} before the drop", quantity(writes, "write"))),
+        Note::RewindRefused(writes) => milestone(format!("refuses to go back {}", quantity(writes, "write")))
             .because("the table has had fewer since it was created or restored"),
         Note::Restoring(Source::Log) => event("starts a point-in-time recovery"),
         Note::Restoring(Source::Backup) => event("starts a restore from the last backup"),
         Note::Restoring(Source::Replica) => event("starts a restore from the replica"),
         Note::Restored { recovered, .. } => match recovered.table {
-            Some(table) => milestone(format!("restores the table with {}", count(table.orders, "order"))),
+            Some(table) => milestone(format!("restores the table with {}", quantity(table.orders, "order"))),
             None => milestone("cannot restore the table").because("the source has no usable copy"),
         },
         Note::Ignored(Op::DropTable) => event("ignores the request").because("the table is already dropped"),

@@ -20,7 +20,7 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
 
 /// Returns "1 request" or "5 requests".
 fn requests(count: u64) -> String {
-    format!("{count} request{}", if count == 1 { "" } else { "s" })
+    quantity(count, "request")
 }
 
 /// Returns "2 s" or "250 ms".

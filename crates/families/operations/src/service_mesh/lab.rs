@@ -175,7 +175,7 @@ impl Lab for MeshLab {
     type Oracle = MeshOracle;
     type Clients = MeshClients;
 
-    lab::derived!(narrate);
+    lab::derived!(narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let mut config = Config { bugs: run.bugs(), ..run.config() };
@@ -223,10 +223,6 @@ impl Lab for MeshLab {
             detail["connected"] = sidecar.is_connected.into();
         }
         detail
-    }
-
-    fn metrics(oracle: &MeshOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

@@ -9,9 +9,9 @@ use super::oracle::{SpeedupMetrics, SpeedupOracle};
 use super::process::Process;
 use super::scene::AmdahlScene;
 use super::{Bugs, Config, JOB_US, Op};
+use crate::jobs::PROCESS;
 use crate::jobs::client_model::JobClients;
 use crate::jobs::common::{self, RUN, WORKERS};
-use crate::jobs::{PROCESS, Unused};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<AmdahlLab>(&INFO);
@@ -73,7 +73,6 @@ static INFO: LabInfo = LabInfo {
         speed: 1.0,
     },
     lenses: lab::lenses![LensKind::Pane(&WORKERS)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -84,7 +83,7 @@ impl Lab for AmdahlLab {
     type Oracle = SpeedupOracle;
     type Clients = JobClients;
 
-    lab::derived!(metrics);
+    lab::derived!(message_look, metrics);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         common::setup(Config { bugs: run.bugs(), ..run.config() }, JOB_US, SpeedupOracle::new)
@@ -96,10 +95,6 @@ impl Lab for AmdahlLab {
 
     fn detail(process: &Process, _: &Names) -> Value {
         json!({"workers": process.job.workers, "done": process.scheduler.as_ref().is_some_and(|it| it.is_done())})
-    }
-
-    fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
-        match *msg {}
     }
 
     fn narrate(record: &Record<Process>, _: &Names) -> Narration {

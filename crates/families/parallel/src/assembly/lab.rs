@@ -9,9 +9,9 @@ use super::oracle::{AssemblyMetrics, AssemblyOracle};
 use super::process::Process;
 use super::scene::AssemblyScene;
 use super::{Bugs, Config, Op, SAFE_OVERLAP};
+use crate::jobs::PROCESS;
 use crate::jobs::client_model::JobClients;
 use crate::jobs::common::{self, RUN, WORKERS};
-use crate::jobs::{PROCESS, Unused};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<AssemblyLab>(&INFO);
@@ -80,7 +80,6 @@ static INFO: LabInfo = LabInfo {
         speed: 0.2,
     },
     lenses: lab::lenses![LensKind::Pane(&WORKERS)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -94,7 +93,7 @@ impl Lab for AssemblyLab {
     type Oracle = AssemblyOracle;
     type Clients = JobClients;
 
-    lab::derived!(metrics);
+    lab::derived!(message_look, metrics);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         common::setup(Config { bugs: run.bugs(), ..run.config() }, CHAOS_US, AssemblyOracle::new)
@@ -111,10 +110,6 @@ impl Lab for AssemblyLab {
     /// The number of `pieces` that each worker has.
     fn detail(process: &Process, _: &Names) -> Value {
         json!({"pieces": process.pieces.iter().map(Vec::len).collect::<Vec<_>>()})
-    }
-
-    fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
-        match *msg {}
     }
 
     fn narrate(record: &Record<Process>, _: &Names) -> Narration {

@@ -3,10 +3,11 @@
 use lab::prelude::*;
 
 use super::lab::CancellationLab;
-use super::oracle::{CancellationOracle, notes};
+use super::oracle::CancellationOracle;
 use super::process::Process;
 use super::{Cause as Failure, Config, Note, PROCESS};
 use crate::jobs::client_model::limits_for;
+use crate::jobs::oracle::notes;
 
 /// There is one request each time the process starts.
 const REQUEST_ID: u64 = 0;

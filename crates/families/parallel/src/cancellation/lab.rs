@@ -10,7 +10,7 @@ use super::client_model::CancellationClients;
 use super::oracle::{CancellationMetrics, CancellationOracle};
 use super::process::{Process, Task};
 use super::scene::CancellationScene;
-use super::{Bugs, Config, MAX_ITEMS, MAX_WORK_MS, Note, Op, PROCESS, Unused, words};
+use super::{Bugs, Config, MAX_ITEMS, MAX_WORK_MS, Note, Op, PROCESS, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<CancellationLab>(&INFO);
@@ -101,7 +101,6 @@ static INFO: LabInfo = LabInfo {
         speed: SPEED,
     },
     lenses: lab::lenses![LensKind::Pane(&TASKS)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -123,6 +122,8 @@ impl Lab for CancellationLab {
     type Oracle = CancellationOracle;
     type Clients = CancellationClients;
 
+    lab::derived!(message_look, narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let (names, config) = (check::Names::servers(1), Config { bugs: run.bugs(), ..run.config() });
         let mut setup = Setup::new(names.clone(), config, CancellationOracle::new(names), layout::circle(1));
@@ -136,19 +137,11 @@ impl Lab for CancellationLab {
         Box::new(CancellationScene::new())
     }
 
-    fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
-        match *msg {}
-    }
-
     fn detail(process: &Process, _: &Names) -> Value {
         let tasks: Vec<_> = process.tasks.iter().map(|task| words::state(task.outcome)).collect();
         let work_ms: Vec<_> = process.tasks.iter().map(|task| task.work_us / 1_000).collect();
         let response = process.is_answered().then(|| words::response(process.failure()));
         json!({"tasks": tasks, "work_ms": work_ms, "canceled": process.cause.is_some(), "response": response})
-    }
-
-    fn narrate(record: &Record<Process>, _: &Names) -> Narration {
-        words::narrate(record)
     }
 
     fn outcome(request: &RequestStep<'_, Process>) -> RequestOutcome {

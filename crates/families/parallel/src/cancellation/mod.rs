@@ -79,10 +79,6 @@ enum Outcome {
     TooLate,
 }
 
-/// The process sends no messages and writes nothing to its disk.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
-enum Unused {}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
 enum Timer {
     /// The end of a task's work, a check, or the deadline is due.

@@ -7,6 +7,7 @@ use sim::{Metrics, Observer, Record, World};
 
 use super::process::Process;
 use super::{Cause, Note, Outcome, PROCESS};
+use crate::jobs::oracle::notes;
 
 pub(super) const NO_ORPHANS: Property =
     Property::always("no-orphans", "No Orphans", "No task is still running once the request is answered");
@@ -64,11 +65,6 @@ pub(super) struct CancellationOracle {
     board: Board,
     was_up: bool,
     pub request: Request,
-}
-
-/// Returns a step's notes. A machine that is added does work of its own, which is ignored.
-pub(super) fn notes(record: &Record<Process>) -> impl Iterator<Item = Note> {
-    record.notes().copied().filter(|_| record.event.node() == Some(PROCESS))
 }
 
 impl CancellationOracle {

@@ -3,7 +3,8 @@
 use algorithms::channels::{ChannelId, ContextId, GroupId, Runtime, TaskId};
 use sim::{Disk, Fx, NodeId, Protocol, RequestId};
 
-use super::{Cause, Config, MAX_WORK_MS, Note, Op, Outcome, Timer, Unused, Workload};
+use super::{Cause, Config, MAX_WORK_MS, Note, Op, Outcome, Timer, Workload};
+use crate::jobs::Unused;
 
 /// The RNG stream for the tasks' durations.
 const DRAW_WORK: u32 = 0;

@@ -29,7 +29,7 @@ pub(super) fn response(failure: Option<Cause>) -> String {
     }
 }
 
-pub(super) fn narrate(record: &Record<Process>) -> Narration {
+pub(super) fn narrate(record: &Record<Process>, _: &Names) -> Narration {
     let narrate_note = |note: &Note| {
         let narration = match *note {
             Note::Ended(task, Outcome::Succeeded) => event(format!("{} succeeds", name(task))),

@@ -82,7 +82,6 @@ static INFO: LabInfo = LabInfo {
         speed: SPEED,
     },
     lenses: lab::lenses![LensKind::Pane(&THREADS)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -104,6 +103,8 @@ impl Lab for DinnerLab {
     type Protocol = Process;
     type Oracle = DinnerOracle;
     type Clients = ThreadClients;
+
+    lab::derived!(narrate);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let program = Rc::new(program(&settings(run)));
@@ -128,10 +129,6 @@ impl Lab for DinnerLab {
 
     fn detail(process: &Process, _: &Names) -> Value {
         common::detail(process)
-    }
-
-    fn narrate(record: &Record<Process>, _: &Names) -> Narration {
-        words::narrate(record)
     }
 
     fn outcome(request: &RequestStep<'_, Process>) -> RequestOutcome {

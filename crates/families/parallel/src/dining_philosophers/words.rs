@@ -31,7 +31,7 @@ fn outcome(step: Step) -> String {
     }
 }
 
-pub(super) fn narrate(record: &Record<Process>) -> Narration {
+pub(super) fn narrate(record: &Record<Process>, _: &Names) -> Narration {
     let narrate_note = |note: &Note| {
         let narration = match *note {
             Note::Ran { last, count: 1 } => event(format!("{} {}", NAMES[last.thread], outcome(last))),

@@ -4,10 +4,11 @@ use algorithms::traffic;
 use lab::prelude::*;
 
 use super::lab::FanLab;
-use super::oracle::{FanOracle, LONGEST_DRAW, notes};
+use super::oracle::{FanOracle, LONGEST_DRAW};
 use super::process::Process;
 use super::{Config, Note, PROCESS};
 use crate::jobs::client_model::{JOB, JOB_ID, limits_for, start_over};
+use crate::jobs::oracle::notes;
 
 #[derive(Clone, Default)]
 pub(super) struct FanClients;

@@ -10,7 +10,7 @@ use super::client_model::FanClients;
 use super::oracle::{FanMetrics, FanOracle};
 use super::process::Process;
 use super::scene::FanScene;
-use super::{Bugs, Config, Merge, Op, PROCESS, Unused, words};
+use super::{Bugs, Config, Merge, Op, PROCESS, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<FanLab>(&INFO);
@@ -95,7 +95,6 @@ static INFO: LabInfo = LabInfo {
         speed: SPEED,
     },
     lenses: lab::lenses![LensKind::Pane(&WORKERS)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -116,6 +115,8 @@ impl Lab for FanLab {
     type Oracle = FanOracle;
     type Clients = FanClients;
 
+    lab::derived!(message_look, narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let (names, config) = (check::Names::servers(1), Config { bugs: run.bugs(), ..run.config() });
         let mut setup = Setup::new(names.clone(), config, FanOracle::new(names), layout::circle(1));
@@ -129,16 +130,8 @@ impl Lab for FanLab {
         Box::new(FanScene::new())
     }
 
-    fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
-        match *msg {}
-    }
-
     fn detail(Process { job }: &Process, _: &Names) -> Value {
         json!({"started": job.started, "output": job.output, "sum": job.sum, "error": job.error})
-    }
-
-    fn narrate(record: &Record<Process>, _: &Names) -> Narration {
-        words::narrate(record)
     }
 
     fn metrics(oracle: &FanOracle, _: &ClientLedger, _: u64) -> Vec<u64> {

@@ -75,10 +75,6 @@ struct Item {
     value: u64,
 }
 
-/// The process sends no messages and writes nothing to its disk.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
-enum Unused {}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
 enum Timer {
     /// The job starts from the first item.

@@ -10,6 +10,7 @@ use sim::{Metrics, Observer, Record, World};
 use super::job::Job;
 use super::process::Process;
 use super::{Merge, Note, PROCESS};
+use crate::jobs::oracle::notes;
 
 pub(super) const MATCHES_SEQUENTIAL: Property = Property::always(
     "matches-sequential",
@@ -62,11 +63,6 @@ pub(super) struct FanOracle {
     board: Board,
     is_ordered: bool,
     pub facts: Facts,
-}
-
-/// Returns a step's notes. A machine that is added does work of its own, which is ignored.
-pub(super) fn notes(record: &Record<Process>) -> impl Iterator<Item = Note> {
-    record.notes().copied().filter(|_| record.event.node() == Some(PROCESS))
 }
 
 impl FanOracle {

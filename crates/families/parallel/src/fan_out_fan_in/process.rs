@@ -3,7 +3,8 @@
 use sim::{Disk, Fx, NodeId, Protocol, RequestId};
 
 use super::job::Job;
-use super::{Config, Note, Op, Timer, Unused};
+use super::{Config, Note, Op, Timer};
+use crate::jobs::Unused;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Process {

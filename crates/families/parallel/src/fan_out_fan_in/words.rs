@@ -10,7 +10,7 @@ pub(super) fn name(worker: usize) -> String {
     format!("Worker {}", char::from(b'A' + worker as u8))
 }
 
-pub(super) fn narrate(record: &Record<Process>) -> Narration {
+pub(super) fn narrate(record: &Record<Process>, _: &Names) -> Narration {
     let narrate_note = |note: &Note| {
         let narration = match *note {
             Note::Started => milestone("The job starts"),

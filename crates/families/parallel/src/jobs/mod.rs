@@ -9,7 +9,8 @@ pub mod oracle;
 pub mod testing;
 
 use algorithms::schedule::{Assignment, Event, Scheduler};
-use sim::{Fx, Named, NodeId, Protocol};
+use sim::inspect::MessageKind;
+use sim::{Fx, Message, Named, NodeId, Protocol};
 
 pub const PROCESS: NodeId = NodeId(0);
 
@@ -19,6 +20,16 @@ const DRAW_VICTIM: u32 = 1;
 /// The process sends no messages and writes nothing to its disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
 pub enum Unused {}
+
+impl Message for Unused {
+    fn kind(&self) -> MessageKind {
+        match *self {}
+    }
+
+    fn hue(&self) -> Option<u64> {
+        match *self {}
+    }
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
 pub enum Timer {

@@ -35,6 +35,11 @@ pub trait RunsJob: Protocol<Timer = Timer, Note = Note> {
     }
 }
 
+/// Returns a step's notes. A machine that is added does work of its own, which is ignored.
+pub fn notes<P: Protocol<Note: Copy>>(record: &Record<P>) -> impl Iterator<Item = P::Note> {
+    record.notes().copied().filter(|_| record.event.node() == Some(PROCESS))
+}
+
 /// The changes to the job in one step.
 #[derive(Debug, Default)]
 pub struct JobStep {

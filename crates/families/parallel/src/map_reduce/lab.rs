@@ -152,7 +152,6 @@ static INFO: LabInfo = LabInfo {
         speed: 0.5,
     },
     lenses: lab::lenses![LensKind::Pane(&panes::RESULT)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 

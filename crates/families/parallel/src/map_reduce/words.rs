@@ -33,14 +33,6 @@ pub(super) fn short_key_text(key: &Key) -> String {
     }
 }
 
-/// Cuts a text to a number of characters, of which the last is then an ellipsis.
-pub(super) fn abridged(text: &str, chars_max: usize) -> String {
-    if text.chars().count() <= chars_max {
-        return text.to_owned();
-    }
-    text.chars().take(chars_max.saturating_sub(1)).chain(['…']).collect()
-}
-
 /// A number below a million, with a thousands separator.
 pub(super) fn grouped(number: u64) -> String {
     if number < 1_000 { number.to_string() } else { format!("{},{:03}", number / 1_000, number % 1_000) }

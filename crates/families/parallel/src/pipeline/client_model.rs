@@ -3,10 +3,11 @@
 use lab::prelude::*;
 
 use super::lab::PipelineLab;
-use super::oracle::{PipelineOracle, longest_service_us, notes};
+use super::oracle::{PipelineOracle, longest_service_us};
 use super::process::Process;
 use super::{Config, Note, PROCESS, STAGES};
 use crate::jobs::client_model::limits_for;
+use crate::jobs::oracle::notes;
 
 const ITEM: &str = "item";
 

@@ -10,7 +10,7 @@ use super::client_model::PipelineClients;
 use super::oracle::{PipelineMetrics, PipelineOracle};
 use super::process::{Activity, MAX_STALL_MS, Process};
 use super::scene::PipelineScene;
-use super::{Bugs, Config, Op, PROCESS, STAGES, Unused, Worker, words};
+use super::{Bugs, Config, Op, PROCESS, STAGES, Worker, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<PipelineLab>(&INFO);
@@ -110,7 +110,6 @@ pub(super) static INFO: LabInfo = LabInfo {
         speed: SPEED,
     },
     lenses: lab::lenses![LensKind::Pane(&WORKERS)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -133,6 +132,8 @@ impl Lab for PipelineLab {
     type Oracle = PipelineOracle;
     type Clients = PipelineClients;
 
+    lab::derived!(message_look, narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let (names, config) = (check::Names::servers(1), Config { bugs: run.bugs(), ..run.config() });
         let oracle = PipelineOracle::new(names.clone(), !config.bugs.unbounded);
@@ -147,16 +148,8 @@ impl Lab for PipelineLab {
         Box::new(PipelineScene::new())
     }
 
-    fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
-        match *msg {}
-    }
-
     fn detail(process: &Process, _: &Names) -> Value {
         json!({"read": process.inputs_read, "queued": process.queued(), "results": process.results, "means": process.means})
-    }
-
-    fn narrate(record: &Record<Process>, _: &Names) -> Narration {
-        words::narrate(record)
     }
 
     fn metrics(oracle: &PipelineOracle, _: &ClientLedger, _: u64) -> Vec<u64> {

@@ -115,10 +115,6 @@ impl Worker {
     }
 }
 
-/// The process sends no messages and writes nothing to its disk.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
-enum Unused {}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
 enum Timer {
     /// A worker's work on its item ends.

@@ -8,6 +8,7 @@ use sim::{Metrics, Observer, Record, World};
 use super::math::{mean, transform};
 use super::process::Process;
 use super::{Config, FIRST_INPUT, MEAN_EVERY, Note, PROCESS, STAGES, Worker};
+use crate::jobs::oracle::notes;
 
 pub(super) const MATCHES_SEQUENTIAL: Property =
     Property::always("matches-sequential", "Matches Sequential", "The means are those of a plain loop over the input");
@@ -83,11 +84,6 @@ pub(super) struct PipelineOracle {
     /// Whether the variant promises that channels are bounded.
     claims_bound: bool,
     pub job: Job,
-}
-
-/// Returns a step's notes. A machine that is added runs a job of its own, which is ignored.
-pub(super) fn notes(record: &Record<Process>) -> impl Iterator<Item = Note> {
-    record.notes().copied().filter(|_| record.event.node() == Some(PROCESS))
 }
 
 /// Returns the longest that an item can take in one stage, without a stall.

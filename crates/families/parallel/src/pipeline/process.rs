@@ -3,7 +3,8 @@
 use algorithms::channels::{Case, ChannelId, GroupId, Runtime, Wake};
 use sim::{Disk, Fx, NodeId, Protocol, RequestId, bug};
 
-use super::{Config, Item, MAX_WORKERS, Note, Op, STAGES, Timer, Unused, Worker};
+use super::{Config, Item, MAX_WORKERS, Note, Op, STAGES, Timer, Worker};
+use crate::jobs::Unused;
 
 /// The longest stall.
 pub const MAX_STALL_MS: u64 = 60_000;

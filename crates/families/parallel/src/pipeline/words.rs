@@ -42,7 +42,7 @@ pub(super) fn work(item: Item, stage: usize) -> String {
     }
 }
 
-pub(super) fn narrate(record: &Record<Process>) -> Narration {
+pub(super) fn narrate(record: &Record<Process>, _: &Names) -> Narration {
     let narrate_note = |note: &Note| {
         let narration = match *note {
             Note::Started => event("The job starts from its first item"),

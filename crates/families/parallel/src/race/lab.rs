@@ -94,7 +94,6 @@ static INFO: LabInfo = LabInfo {
         speed: SPEED,
     },
     lenses: lab::lenses![LensKind::Pane(&THREADS)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -117,6 +116,8 @@ impl Lab for RaceLab {
     type Oracle = RaceOracle;
     type Clients = ThreadClients;
 
+    lab::derived!(narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let program = Rc::new(program(&settings(run)));
         common::setup(run, Rc::clone(&program), |names| RaceOracle::new(names, program))
@@ -136,10 +137,6 @@ impl Lab for RaceLab {
 
     fn detail(process: &Process, _: &Names) -> Value {
         common::detail(process)
-    }
-
-    fn narrate(record: &Record<Process>, _: &Names) -> Narration {
-        words::narrate(record)
     }
 
     fn outcome(request: &RequestStep<'_, Process>) -> RequestOutcome {

@@ -41,7 +41,7 @@ fn action(Step { instruction, value, .. }: Step) -> String {
     }
 }
 
-pub(super) fn narrate(record: &Record<Process>) -> Narration {
+pub(super) fn narrate(record: &Record<Process>, _: &Names) -> Narration {
     let narrate_note = |note: &Note| {
         let narration = match *note {
             Note::Ran { last, count: 1 } => event(format!("Thread {} {}", last.thread + 1, action(last))),

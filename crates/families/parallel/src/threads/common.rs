@@ -8,7 +8,6 @@ use lab::cmd::TimedCommand;
 use lab::definition::memo::Memo;
 use lab::prelude::*;
 use view::pane::{Block, Column, Item, Row, Table};
-use view::scene::{BoardPart, Content};
 
 use super::oracle::PROGRESS_US;
 use super::{Config, INSTRUCTION_US, Op, PROCESS, Process, Scheduler};

@@ -9,9 +9,9 @@ use super::oracle::{StealingMetrics, StealingOracle};
 use super::process::Process;
 use super::scene::StealingScene;
 use super::{Bugs, Config, Op};
+use crate::jobs::PROCESS;
 use crate::jobs::client_model::JobClients;
 use crate::jobs::common::{self, RUN, WORKERS};
-use crate::jobs::{PROCESS, Unused};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<StealingLab>(&INFO);
@@ -80,7 +80,6 @@ static INFO: LabInfo = LabInfo {
         speed: 0.5,
     },
     lenses: lab::lenses![LensKind::Pane(&WORKERS)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -103,7 +102,7 @@ impl Lab for StealingLab {
     type Oracle = StealingOracle;
     type Clients = JobClients;
 
-    lab::derived!(metrics);
+    lab::derived!(message_look, metrics);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -116,10 +115,6 @@ impl Lab for StealingLab {
 
     fn detail(process: &Process, _: &Names) -> Value {
         json!({"tasks": process.tasks.len(), "stopped": process.is_stopped})
-    }
-
-    fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
-        match *msg {}
     }
 
     fn narrate(record: &Record<Process>, _: &Names) -> Narration {

@@ -4,10 +4,11 @@
 use lab::prelude::*;
 
 use super::lab::PoolLab;
-use super::oracle::{PoolOracle, notes};
+use super::oracle::PoolOracle;
 use super::pool::Pool;
 use super::{Config, Note, PAGE_US, PROCESS};
 use crate::jobs::client_model::{JOB, limits_for};
+use crate::jobs::oracle::notes;
 
 #[derive(Clone, Default)]
 pub(super) struct PoolClients;

@@ -10,7 +10,7 @@ use super::client_model::PoolClients;
 use super::oracle::{PoolMetrics, PoolOracle};
 use super::pool::{Pool, task_of};
 use super::scene::PoolScene;
-use super::{Bugs, Config, Op, PROCESS, Unused, Workload, words};
+use super::{Bugs, Config, Op, PROCESS, Workload, words};
 
 /// The lab's entry in the catalog.
 pub static ENTRY: Entry = Entry::of::<PoolLab>(&INFO);
@@ -93,7 +93,6 @@ static INFO: LabInfo = LabInfo {
         speed: 1.0,
     },
     lenses: lab::lenses![LensKind::Pane(&WORKERS)],
-    opening_lenses: &[LensKind::Checks],
     ..LabInfo::BASE
 };
 
@@ -112,6 +111,8 @@ impl Lab for PoolLab {
     type Oracle = PoolOracle;
     type Clients = PoolClients;
 
+    lab::derived!(message_look, narrate);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let (names, config) = (check::Names::servers(1), Config { bugs: run.bugs(), ..run.config() });
         let oracle = PoolOracle::new(names.clone(), &config);
@@ -127,19 +128,11 @@ impl Lab for PoolLab {
         Box::new(PoolScene::new())
     }
 
-    fn message_look(msg: &Unused) -> (MessageShape, Option<u32>) {
-        match *msg {}
-    }
-
     /// The pool size, the jobs in the `queue`, and the numbers of pages `seen` and `held` by the coordinator.
     fn detail(pool: &Pool, _: &Names) -> Value {
         let queue: Vec<_> = pool.runtime.buffer(pool.queue).iter().copied().collect();
         let (seen, held) = (pool.coordinator.seen.len(), pool.coordinator.held.len());
         json!({"workers": pool.size, "queue": queue, "seen": seen, "held": held, "finished": pool.is_finished()})
-    }
-
-    fn narrate(record: &Record<Pool>, _: &Names) -> Narration {
-        words::narrate(record)
     }
 
     fn outcome(request: &RequestStep<'_, Pool>) -> RequestOutcome {

@@ -77,10 +77,6 @@ struct Bugs {
     blocks_on_frontier: bool,
 }
 
-/// The process sends no messages and writes nothing to its disk.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Named)]
-enum Unused {}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Named)]
 enum Timer {
     /// A fetch or a write to the store ends.

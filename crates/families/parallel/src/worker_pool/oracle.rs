@@ -6,6 +6,7 @@ use sim::{Metrics, Observer, Record, World};
 
 use super::pool::Pool;
 use super::{Config, Job, MAX_WORKERS, Note, PAGE_US, PROCESS};
+use crate::jobs::oracle::notes;
 
 pub(super) const FETCHED_ONCE: Property = Property::always("fetched-once", "Fetched Once", "No page is fetched twice");
 pub(super) const BOUNDED_FRONTIER: Property =
@@ -75,11 +76,6 @@ impl Tally {
         metrics.in_progress = metrics.in_progress.saturating_sub(1);
         metrics.mean_job_ms = (self.total_us / metrics.jobs + 500) / 1_000;
     }
-}
-
-/// Returns a step's notes. A machine that is added does work of its own, which is ignored.
-pub(super) fn notes(record: &Record<Pool>) -> impl Iterator<Item = Note> {
-    record.notes().copied().filter(|_| record.event.node() == Some(PROCESS))
 }
 
 impl PoolOracle {

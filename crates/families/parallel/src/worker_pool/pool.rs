@@ -5,7 +5,8 @@ use sim::{Disk, Fx, NodeId, Protocol, RequestId};
 
 use super::coordinator::Coordinator;
 use super::worker::Worker;
-use super::{Config, Job, Note, Op, Timer, Unused};
+use super::{Config, Job, Note, Op, Timer};
+use crate::jobs::Unused;
 
 pub(super) const COORDINATOR: TaskId = 0;
 

@@ -16,7 +16,7 @@ pub(super) fn activity(worker: Worker) -> String {
     }
 }
 
-pub(super) fn narrate(record: &Record<Pool>) -> Narration {
+pub(super) fn narrate(record: &Record<Pool>, _: &Names) -> Narration {
     let narrate_note = |note: &Note| {
         let narration = match *note {
             Note::Started => event("The pool starts"),

@@ -10,11 +10,6 @@ pub(super) fn shard_name(shard: Shard) -> String {
     format!("S{}", shard + 1)
 }
 
-/// Writes a count with its noun: "1 key", "2 keys".
-pub(super) fn quantity(count: u64, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}
-
 pub(super) const fn step_name(step: Step) -> &'static str {
     match step {
         Step::Copy => "copy",
@@ -52,13 +47,13 @@ fn narrate_note(note: Note, names: &Names) -> Narration {
         Note::TookOver(from) => event(format!("takes over keys from {}", names.of(from))),
         Note::Switched { epoch, .. } => milestone(format!("switches to the map of epoch {epoch}")),
         Note::Deleted(0) => routine("has nothing to delete"),
-        Note::Deleted(rows) => event(format!("deletes {} that moved", quantity(rows.into(), "key"))),
+        Note::Deleted(rows) => event(format!("deletes {} that moved", quantity(rows, "key"))),
         Note::Moved(epoch) => event(format!("completes the move to epoch {epoch}")),
         Note::HotShard(shard) => milestone(format!("sends {HOT_STREAK} writes in a row to {}", shard_name(shard))),
         Note::TimedOut(key) => event(format!("gives up on {}", key.name())).because("no owner has answered"),
         Note::Flushed => routine("flushes its memtable to a new table"),
         Note::Compacted => routine("compacts its tables into one"),
-        Note::Merged(rows) => routine(format!("merges the replies into {}", quantity(rows.into(), "row"))),
+        Note::Merged(rows) => routine(format!("merges the replies into {}", quantity(rows, "row"))),
         Note::Refused(refusal) => milestone("refuses the operation").because(refusal_text(refusal)),
     }
 }
@@ -69,11 +64,11 @@ fn narrate_message(msg: &Msg, from: &str, names: &Names) -> Narration {
         Msg::Request { key, .. } => routine(format!("gets a write to {}", key.name())),
         Msg::Response { .. } => routine(format!("gets a response from {from}")),
         Msg::Redirect { owner, .. } => event(format!("is redirected from {from} to {}", names.of(*owner))),
-        Msg::Scan { shards, .. } => routine(format!("scans {}", quantity(shards.len() as u64, "shard"))),
+        Msg::Scan { shards, .. } => routine(format!("scans {}", quantity(shards.len(), "shard"))),
         Msg::Scanned { .. } => routine(format!("gets scan results from {from}")),
         Msg::Step { step, .. } => routine(format!("is told to {}", step_name(*step))),
         Msg::StepDone { .. } => routine(format!("hears that {from} has finished a step")),
-        Msg::Rows { rows, .. } => event(format!("receives {} from {from}", quantity(rows.len() as u64, "key"))),
+        Msg::Rows { rows, .. } => event(format!("receives {} from {from}", quantity(rows.len(), "key"))),
         Msg::RowsStored { .. } => routine(format!("hears that {from} has stored its keys")),
     }
 }

@@ -1,6 +1,5 @@
 //! Finds the faults that keep two nodes from completing a round trip, and describes them for a caption.
 
-use lab::clients::reach::{severed, stopped};
 use lab::prelude::*;
 use sim::Net;
 

@@ -1,7 +1,6 @@
 //! The chain's clients in the ledger. The config service has to route around any server that stops.
 
 use algorithms::bounded::LastN;
-use lab::clients::request_queue;
 use lab::prelude::*;
 use sim::cell;
 

@@ -3,7 +3,6 @@
 #[cfg(test)]
 mod tests;
 
-use lab::definition::history_pane::{self, HISTORY};
 use lab::prelude::*;
 
 use super::client_model::ChainClients;

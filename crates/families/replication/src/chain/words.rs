@@ -7,7 +7,7 @@ use super::{Msg, Node, Note, Op, Timer, View};
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, actor(record, names), names))
         .unwrap_or_else(|| narrate_event(record, names))
-        .counted(("message", "messages"))
+        .counted(MESSAGES)
 }
 
 fn narrate_note(note: &Note, me: &str, names: &Names) -> Narration {

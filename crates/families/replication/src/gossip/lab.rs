@@ -1,7 +1,6 @@
 //! Defines the gossip lab: its catalog entry, its setup and its hints.
 
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::oracle::{GossipMetrics, GossipOracle};
 use super::scene::{GossipScene, RUMOR_SETTLED};

@@ -1,6 +1,5 @@
 //! The lab's setup and vocabulary in scenarios.
 
-use lab::info::scenario::{Store, register};
 use lab::prelude::*;
 
 use super::{Node, Note, Version};

@@ -23,7 +23,7 @@ pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         Event::Timer { .. } => routine("runs its failure detector"),
         _ => routine("contacts a peer"),
     });
-    narration.counted(("message", "messages"))
+    narration.counted(MESSAGES)
 }
 
 fn narrate_note(note: &Note, from: &str, names: &Names) -> Narration {

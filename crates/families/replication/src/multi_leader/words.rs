@@ -30,7 +30,7 @@ pub(super) fn narrate(record: &Record<Leader>, names: &Names) -> Narration {
         Event::Timer { timer: Timer::Check, .. } => routine("checks whether a neighbor is behind"),
         _ => routine("changes nothing"),
     });
-    narration.counted(("message", "messages"))
+    narration.counted(MESSAGES)
 }
 
 fn narrate_note(note: &Note, from: &str, names: &Names) -> Narration {

@@ -1,6 +1,5 @@
 //! Log replication by a primary, as a lab.
 
-use lab::definition::history_pane::HISTORY;
 use lab::prelude::*;
 
 use crate::single_leader::lab::{COMMITS_ON_APPEND, POST, READ, ROLES, ReplicationLab};

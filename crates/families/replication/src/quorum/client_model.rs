@@ -1,6 +1,5 @@
 //! The client model. It records each request in the ledger. A client must be served while it can reach a quorum.
 
-use lab::clients::request_queue;
 use lab::prelude::*;
 
 use super::lab::QuorumLab;

@@ -1,9 +1,7 @@
 //! The lab's description, settings and operations.
 
-use lab::definition::history_pane::{self, HISTORY};
 use lab::input::sites::KeyQuorum;
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::client_model::QuorumClients;
 use super::oracle::{QuorumMetrics, QuorumOracle};
@@ -293,7 +291,7 @@ impl Lab for QuorumLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names).counted(("message", "messages"))
+        words::narrate(record, names).counted(MESSAGES)
     }
 
     fn outcome(request: &RequestStep<'_, Node>) -> RequestOutcome {

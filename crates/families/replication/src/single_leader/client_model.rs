@@ -1,6 +1,5 @@
 //! Posts and reads in the ledger. The monitor has to replace a silent primary, and is needed for nothing else.
 
-use lab::clients::request_queue;
 use lab::prelude::*;
 use sim::cell;
 

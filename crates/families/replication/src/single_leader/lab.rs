@@ -3,9 +3,7 @@
 #[cfg(test)]
 mod tests;
 
-use lab::definition::history_pane::{self, HISTORY};
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::client_model::FeedClients;
 use super::oracle::{ReplicationMetrics, ReplicationOracle};
@@ -254,7 +252,7 @@ impl Lab for ReplicationLab {
     }
 
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-        words::narrate(record, names).counted(("message", "messages"))
+        words::narrate(record, names).counted(MESSAGES)
     }
 
     fn outcome(request: &RequestStep<'_, Node>) -> RequestOutcome {

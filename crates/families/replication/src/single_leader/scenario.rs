@@ -1,6 +1,5 @@
 //! The lab's set-up and words in scenarios.
 
-use lab::info::scenario::Store;
 use lab::prelude::*;
 
 use super::log::Entry;

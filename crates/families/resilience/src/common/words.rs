@@ -5,9 +5,6 @@ use sim::Protocol;
 
 use crate::services::Service;
 
-/// The topic under which the story counts routine steps.
-pub const MESSAGES: Topic = ("message", "messages");
-
 /// Narrates a change of a service's failure mode.
 pub fn narrate_mode(mode: Service) -> Narration {
     match mode {

@@ -12,7 +12,7 @@ pub(super) const PLACES: [&str; REGIONS.len()] = ["US East", "US West", "Europe"
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
         .unwrap_or_else(|| common::narrate_event(record, names, timer_action))
-        .counted(common::MESSAGES)
+        .counted(MESSAGES)
 }
 
 fn narrate_note(note: &Note, names: &Names) -> Narration {

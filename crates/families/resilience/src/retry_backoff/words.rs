@@ -9,7 +9,7 @@ use crate::common;
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, narrate_note)
         .unwrap_or_else(|| common::narrate_event(record, names, timer_action))
-        .counted(common::MESSAGES)
+        .counted(MESSAGES)
 }
 
 fn narrate_note(note: &Note) -> Narration {

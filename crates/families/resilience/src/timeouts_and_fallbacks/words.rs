@@ -23,7 +23,7 @@ pub(super) const fn answer_text(answer: Answer) -> &'static str {
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
         .unwrap_or_else(|| common::narrate_event(record, names, timer_action))
-        .counted(common::MESSAGES)
+        .counted(MESSAGES)
 }
 
 fn narrate_note(note: &Note, names: &Names) -> Option<Narration> {

@@ -201,6 +201,8 @@ impl Lab for LsmLab {
     type Oracle = LsmOracle;
     type Clients = LsmClients;
 
+    lab::derived!(narrate, metrics_field);
+
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let names = check::Names::servers(1);
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -235,19 +237,11 @@ impl Lab for LsmLab {
         })
     }
 
-    fn narrate(record: &Record<Store>, _: &Names) -> Narration {
-        words::narrate(record)
-    }
-
     fn outcome(request: &RequestStep<'_, Store>) -> RequestOutcome {
         match request.reply {
             Some(Reply::Busy) => RequestOutcome::Refused(requests::QUEUE_FULL),
             _ => request.accepted(),
         }
-    }
-
-    fn metrics(oracle: &LsmOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     fn opening_us(_: &World<Store>) -> u64 {

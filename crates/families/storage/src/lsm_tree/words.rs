@@ -13,7 +13,7 @@ pub(super) fn count(number: u64, noun: &str) -> String {
     }
 }
 
-pub(super) fn narrate(record: &Record<Store>) -> Narration {
+pub(super) fn narrate(record: &Record<Store>, _: &Names) -> Narration {
     from_notes(record, narrate_note).unwrap_or_else(|| {
         let writes = record.outcomes.iter().any(|outcome| matches!(outcome, Outcome::Wrote { .. }));
         match record.event {

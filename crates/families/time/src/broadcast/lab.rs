@@ -129,7 +129,7 @@ impl Lab for BroadcastLab {
     type Oracle = BroadcastOracle;
     type Clients = BroadcastClients;
 
-    lab::derived!(detail, message_look, narrate);
+    lab::derived!(detail, message_look, narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), retry_us: retry_us(run, 500_000), ..run.config() };
@@ -145,10 +145,6 @@ impl Lab for BroadcastLab {
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(BroadcastScene::new(People::new(run, &NODES)))
-    }
-
-    fn metrics(oracle: &BroadcastOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

@@ -105,7 +105,6 @@ pub(super) static INFO: LabInfo = LabInfo {
     ],
     metrics: ClocksMetrics::IDS,
     speed: 0.05,
-    roles: None,
     picture: Picture::SpaceTime,
     showcase: Showcase {
         commands: Vec::new,
@@ -153,7 +152,7 @@ impl Lab for ClocksLab {
     type Oracle = ClocksOracle;
     type Clients = NoClients;
 
-    lab::derived!(narrate, metrics);
+    lab::derived!(narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let nodes = run.count(&NODES);

@@ -108,7 +108,7 @@ pub struct ClocksOracle {
     events: Map<EventId, Rc<TrueEvent>>,
     /// The latest event of each process.
     latest: Map<NodeId, Rc<TrueEvent>>,
-    counts: ClocksMetrics,
+    pub metrics: ClocksMetrics,
     /// The number of checks that were skipped because an event had been forgotten.
     unchecked: u64,
     /// Whether a wall clock has been further off than the hybrid clock assumes.
@@ -145,15 +145,10 @@ impl ClocksOracle {
             offset_max_us: config.offset_max_us,
             events: Map::new(),
             latest: Map::new(),
-            counts: ClocksMetrics::default(),
+            metrics: ClocksMetrics::default(),
             unchecked: 0,
             offset_exceeded: false,
         }
-    }
-
-    /// Returns the metrics so far.
-    pub const fn metrics(&self) -> ClocksMetrics {
-        self.counts
     }
 
     /// Returns the true causal order of two events, if both are still known.
@@ -163,14 +158,14 @@ impl ClocksOracle {
 
     /// Computes an event's true causal history, and checks the event's timestamps against it.
     fn on_event(&mut self, at: At, stamp: &Stamp, kind: EventKind) {
-        self.counts.events += 1;
+        self.metrics.events += 1;
         let process = stamp.event.process;
 
         // An event has at most two direct causes: the previous event of its process, and the send that it receives.
         let previous = self.latest.get(&process).cloned();
         let send = match kind {
             EventKind::Received(sent) => {
-                self.counts.messages_received += 1;
+                self.metrics.messages_received += 1;
                 self.events.get(&sent).cloned()
             }
             EventKind::Local | EventKind::Sent(_) => None,
@@ -196,7 +191,7 @@ impl ClocksOracle {
         }
         self.check_hybrid(at, stamp, wall_max_us);
 
-        let serial = self.counts.events;
+        let serial = self.metrics.events;
         let event = Rc::new(TrueEvent { serial, step: at.step, stamp: stamp.clone(), history, wall_max_us });
         self.latest.insert(process, Rc::clone(&event));
         self.events.insert(stamp.event, event);
@@ -230,7 +225,7 @@ impl ClocksOracle {
         }
 
         if cause.wall_us > effect.wall_us {
-            self.counts.wall_clock_reversals += 1;
+            self.metrics.wall_clock_reversals += 1;
             self.board.see(&WALL_REVERSED, at, |_| {
                 let early = span(cause.wall_us - effect.wall_us);
                 format!("{} follows {}, and its wall clock shows {early} less", event_name(second), event_name(first))
@@ -316,7 +311,7 @@ impl ClocksOracle {
         reported: Order,
         by: ComparedBy,
     ) {
-        self.counts.verdicts += 1;
+        self.metrics.verdicts += 1;
         let (Some(a), Some(b)) = (self.events.get(&first), self.events.get(&second)) else {
             self.unchecked += 1;
             return;
@@ -328,7 +323,7 @@ impl ClocksOracle {
         };
 
         if order == Order::Concurrent {
-            self.counts.concurrent_verdicts += 1;
+            self.metrics.concurrent_verdicts += 1;
             self.board.see(&CONCURRENT_SEEN, at, |_| format!("{} and {}", event_name(first), event_name(second)));
         }
 
@@ -376,7 +371,7 @@ impl ClocksOracle {
             needed.extend(world.node(node).and_then(|process| process.newest.as_ref()).map(|stamp| stamp.event));
         }
 
-        let cutoff = self.counts.events.saturating_sub(KEPT_MAX as u64);
+        let cutoff = self.metrics.events.saturating_sub(KEPT_MAX as u64);
         self.events.retain(|id, event| event.serial > cutoff || needed.contains(id));
     }
 }
@@ -409,10 +404,10 @@ impl Observer<Process> for ClocksOracle {
 
 impl Oracle<Process> for ClocksOracle {
     fn basis(&self, property: &Property, _now_us: u64) -> String {
-        let events = || format!("{} events checked", self.counts.events);
+        let events = || format!("{} events checked", self.metrics.events);
         let compared = || match self.unchecked {
-            0 => format!("{} verdicts checked", self.counts.verdicts),
-            unchecked => format!("{} verdicts checked, {unchecked} not known any more", self.counts.verdicts),
+            0 => format!("{} verdicts checked", self.metrics.verdicts),
+            unchecked => format!("{} verdicts checked, {unchecked} not known any more", self.metrics.verdicts),
         };
 
         match *property {

@@ -6,7 +6,7 @@ use session::diagram_sheet::on_stage;
 use session::retime::retime;
 use session::sorting::sortings;
 use session::{BoardEffect, Run, Session};
-use testkit::scene::{callout_title, scene};
+use testkit::scene::{callout_title, press_first_button, scene};
 use view::lens::comparison::Clock;
 use view::lens::sorting::CLOCKS;
 
@@ -99,9 +99,7 @@ fn shifting_a_clock_restamps_the_chat_as_previewed_and_can_be_undone() {
 fn synchronizing_bobs_clock_makes_the_wall_clock_right() {
     let mut session = chat();
     session.apply(&serde_json::json!({"do": "set", "key": "synchronized", "value": "on"})).unwrap();
-    for command in &session.goal().actions[0].1 {
-        session.execute(command).unwrap();
-    }
+    press_first_button(&mut session);
     session.seek(600_000);
 
     assert_eq!(callout_title(&session), "Bob’s reply sorts after the question.");

@@ -82,7 +82,6 @@ static INFO: LabInfo = LabInfo {
     )],
     metrics: PhysicalMetrics::IDS,
     speed: 0.15,
-    roles: None,
     showcase: Showcase {
         commands: || {
             vec![
@@ -108,7 +107,6 @@ static INFO: LabInfo = LabInfo {
         LensKind::Story,
     ],
     opening_lenses: &[LensKind::Checks, LensKind::Pane(&panes::CLOCK_ERROR), LensKind::Story],
-    picture: Picture::Network,
     revision: 2,
     wall_at_start_us: super::WALL_AT_START_US,
     ..LabInfo::BASE

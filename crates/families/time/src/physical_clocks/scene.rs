@@ -277,7 +277,7 @@ fn server_card(world: &World<Node>) -> Card {
 fn client_card(node: NodeId, reading: Option<&Reading>) -> Card {
     let estimate = reading.and_then(|reading| reading.estimate);
     let text = estimate.map(|estimate| short_ms(estimate.error_us)).unwrap_or_default();
-    let rows = vec![Row { mark: Mark::Running, ..Row::new("est. error", text) }];
+    let rows = vec![running_row("est. error", text)];
     let status = match reading {
         Some(reading) if reading.is_wrong_and_unaware() => Some(Status::new(StatusKind::Trouble, "Wrong but unaware")),
         Some(reading) if reading.is_slewing() => Some(Status::new(StatusKind::Blocked, "Slewing")),

@@ -12,7 +12,7 @@ pub use format::{plain_ms, short_ms, signed_ms, time_of_day};
 pub fn topic(record: &Record<Node>) -> Topic {
     match &record.event {
         Event::Boot(_) => ("boot", "boots"),
-        Event::Deliver { .. } => ("message", "messages"),
+        Event::Deliver { .. } => MESSAGES,
         Event::Timer { timer: Timer::Serve(_) | Timer::Transmit(_), .. } => ("message sent", "messages sent"),
         Event::Timer { timer: Timer::Poll, .. } => ("poll", "polls"),
         Event::Command(_) | Event::Synced(_) | Event::Vanish { .. } => ("event", "events"),

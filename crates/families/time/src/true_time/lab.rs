@@ -156,7 +156,7 @@ impl Lab for TrueTimeLab {
     type Oracle = TrueTimeOracle;
     type Clients = TrueTimeClients;
 
-    lab::derived!(detail, message_look, narrate);
+    lab::derived!(detail, message_look, narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let own_uncertainties_us = run.given().iter().map(|(region, _, ms)| (region, ms[0] * 1_000)).collect();
@@ -173,10 +173,6 @@ impl Lab for TrueTimeLab {
 
     fn scene_model(run: RunConfig<'_>) -> Box<dyn SceneModel<Self>> {
         Box::new(TrueTimeScene::new(People::new(run, &NODES)))
-    }
-
-    fn metrics(oracle: &TrueTimeOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     fn opening_us(world: &World<Region>) -> u64 {

@@ -145,7 +145,6 @@ static INFO: LabInfo = LabInfo {
     ops: &[POST, REPLY, TELL, WRITE, GET, PUT, LOCAL],
     metrics: FeedMetrics::IDS,
     speed: 0.1,
-    roles: None,
     picture: Picture::SpaceTime,
     showcase: Showcase {
         commands: || {

@@ -6,7 +6,7 @@ use super::{Node, Note, Op, SERVERS, Timer};
 use crate::serving::lab::narrate_delivery;
 
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-    from_notes(record, narrate_note).unwrap_or_else(|| narrate_event(record, names)).counted(("message", "messages"))
+    from_notes(record, narrate_note).unwrap_or_else(|| narrate_event(record, names)).counted(MESSAGES)
 }
 
 fn narrate_note(note: &Note) -> Narration {

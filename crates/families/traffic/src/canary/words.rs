@@ -13,7 +13,7 @@ pub(super) const fn version(new: bool) -> &'static str {
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
         .unwrap_or_else(|| narrate_event(record, names))
-        .counted(("message", "messages"))
+        .counted(MESSAGES)
 }
 
 /// Narrates a step that has no note.

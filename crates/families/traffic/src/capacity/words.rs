@@ -5,7 +5,7 @@ use lab::prelude::*;
 use super::{Msg, Node, Note, Timer};
 
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-    from_notes(record, narrate_note).unwrap_or_else(|| narrate_event(record, names)).counted(("message", "messages"))
+    from_notes(record, narrate_note).unwrap_or_else(|| narrate_event(record, names)).counted(MESSAGES)
 }
 
 /// Narrates a step that has no note.

@@ -17,13 +17,8 @@ pub(super) fn percent(ppm: u64) -> String {
     format!("{}.{} %", ppm / 10_000, ppm / 1_000 % 10)
 }
 
-/// Formats a count with its noun: "1 call", "2 calls".
-pub(super) fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
-}
-
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
-    from_notes(record, narrate_note).unwrap_or_else(|| narrate_event(record, names)).counted(("message", "messages"))
+    from_notes(record, narrate_note).unwrap_or_else(|| narrate_event(record, names)).counted(MESSAGES)
 }
 
 /// Narrates a step that has no note.
@@ -42,17 +37,17 @@ fn narrate_event(record: &Record<Node>, names: &Names) -> Narration {
 
 fn narrate_note(note: &Note) -> Narration {
     match note {
-        Note::Split { parts, .. } => routine(format!("fans a request out into {}", counted(*parts as usize, "call"))),
+        Note::Split { parts, .. } => routine(format!("fans a request out into {}", quantity(*parts, "call"))),
         Note::Answered { outcome: Outcome::Complete, .. } => routine("sends a complete page"),
         Note::Answered { outcome: Outcome::Partial, missing, .. } => {
-            event(format!("times out and sends a page with {} missing", counted(missing.len(), "part")))
+            event(format!("times out and sends a page with {} missing", quantity(missing.len(), "part")))
         }
         Note::Answered { missing, .. } => {
-            event(format!("times out and discards a page with {} missing", counted(missing.len(), "part")))
+            event(format!("times out and discards a page with {} missing", quantity(missing.len(), "part")))
         }
         Note::Is { slow: true } => event("slows down").plural("slow down"),
         Note::Is { .. } => event("returns to normal speed").plural("return to normal speed"),
-        Note::Hedged { calls, .. } => event(format!("hedges {}", counted(*calls as usize, "late call"))),
+        Note::Hedged { calls, .. } => event(format!("hedges {}", quantity(*calls, "late call"))),
         Note::Stalled => event("stalls on one call").plural("stall on one call each"),
     }
 }

@@ -9,7 +9,7 @@ use crate::serving::lab as serving;
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
         .unwrap_or_else(|| narrate_event(record, names))
-        .counted(("message", "messages"))
+        .counted(MESSAGES)
 }
 
 /// Narrates a step that has no note.

@@ -14,7 +14,7 @@ pub(super) fn failure(outcome: Outcome) -> String {
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
         .unwrap_or_else(|| narrate_event(record, names))
-        .counted(("message", "messages"))
+        .counted(MESSAGES)
 }
 
 /// Narrates a step that has no note.

@@ -186,7 +186,7 @@ impl Lab for DiscoveryLab {
     fn narrate(record: &Record<Node>, names: &Names) -> Narration {
         from_notes(record, |note| narrate_note(note, names))
             .unwrap_or_else(|| narrate_event(record, names))
-            .counted(("message", "messages"))
+            .counted(MESSAGES)
     }
 
     fn outcome(request: &RequestStep<'_, Node>) -> RequestOutcome {

@@ -3,7 +3,6 @@
 use lab::prelude::*;
 use sim::Protocol;
 use view::pane::{Block, Chart, Fact, Group, Item, Scale, Series};
-use view::scene::Pool;
 
 use super::{Station, Times, quantiles};
 

@@ -9,7 +9,6 @@ use std::marker::PhantomData;
 
 use check::Oracle;
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::client_model::TransferClients;
 use super::oracle::{CommitMetrics, CommitOracle};

@@ -19,7 +19,7 @@ impl ClientModel<LockLab> for Workers {
     fn observe(&mut self, record: &Record<Node>, world: &World<Node>, oracle: &LockOracle, ledger: &mut ClientLedger) {
         if world.node_ids().all(|node| is_idle(world, node)) {
             ledger.cancel(DATABASE, self.applied + 1);
-            self.applied = oracle.metrics().writes;
+            self.applied = oracle.metrics.writes;
             return;
         }
         if !world.config().automatic {
@@ -28,7 +28,7 @@ impl ClientModel<LockLab> for Workers {
         if record.event.node() != Some(DATABASE) {
             return;
         }
-        let applied = oracle.metrics().writes;
+        let applied = oracle.metrics.writes;
         if applied > self.applied || matches!(record.event, Event::Boot(_)) {
             ledger.end(DATABASE, applied, Service::Served);
             ledger.begin(DATABASE, applied + 1, Self::UNIT);

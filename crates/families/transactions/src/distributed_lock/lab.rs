@@ -1,7 +1,6 @@
 //! Distributed locks, as a lab.
 
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::client::{Read, START_US};
 use super::client_model::Workers;
@@ -150,7 +149,7 @@ impl Lab for LockLab {
     type Oracle = LockOracle;
     type Clients = Workers;
 
-    lab::derived!(narrate, metrics);
+    lab::derived!(narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -242,7 +241,7 @@ impl Lab for LockLab {
 
     /// Opens once there is a holder to pause. A majority of stores needs two round trips to grant the lock.
     fn damage(context: LabContext<'_, Self>) -> Option<String> {
-        let number = context.oracle.metrics().stale_writes_applied;
+        let number = context.oracle.metrics.stale_writes_applied;
         (number > 0).then(|| count(number as usize, "stale write") + " applied")
     }
 

@@ -76,7 +76,7 @@ pub(super) struct LockOracle {
     backlogs: Backlogs,
     pub holds: Vec<Hold>,
     pub stale_writes: LastN<StaleWrite, KEPT>,
-    counts: LockMetrics,
+    pub metrics: LockMetrics,
     outages: Outages,
     /// The highest token applied.
     pub highest: u64,
@@ -111,7 +111,7 @@ impl LockOracle {
             backlogs: Backlogs::default(),
             holds: Vec::new(),
             stale_writes: LastN::new(),
-            counts: LockMetrics::default(),
+            metrics: LockMetrics::default(),
             outages: Outages::default(),
             highest: 0,
             highest_step: None,
@@ -121,10 +121,6 @@ impl LockOracle {
             drifted: Map::new(),
             vacant_us: None,
         }
-    }
-
-    pub const fn metrics(&self) -> LockMetrics {
-        self.counts
     }
 
     fn open(&self) -> impl DoubleEndedIterator<Item = Hold> {
@@ -185,7 +181,7 @@ impl LockOracle {
     }
 
     fn acquires(&mut self, at: At, client: NodeId, token: u64, config: &Config) {
-        self.counts.acquired += 1;
+        self.metrics.acquired += 1;
         let believer = self.open().next_back();
         if let Some(other) = believer {
             self.board.see(&TWO, at, |names| {
@@ -220,10 +216,10 @@ impl LockOracle {
     }
 
     fn applies(&mut self, at: At, client: NodeId, token: u64) {
-        self.counts.writes += 1;
+        self.metrics.writes += 1;
         let highest = self.highest;
         if token < highest {
-            self.counts.stale_writes_applied += 1;
+            self.metrics.stale_writes_applied += 1;
             self.stale_writes.push(StaleWrite { client, token, at_us: at.time_us, applied: true });
             self.board.violate_with(&FENCED, at, |names| {
                 let hold_with = |token| self.holds.iter().rfind(|hold| hold.token == token);
@@ -238,7 +234,7 @@ impl LockOracle {
                     .cites(self.highest_step)
             });
         } else if self.holds.last().is_some_and(|latest| latest.token > token) {
-            self.counts.late_writes_applied += 1;
+            self.metrics.late_writes_applied += 1;
         }
         if token > highest {
             self.highest = token;
@@ -281,7 +277,7 @@ impl LockOracle {
                 if writes_to_disk(record) {
                     self.applies(at, id.from, token);
                 } else {
-                    self.counts.stale_writes_rejected += 1;
+                    self.metrics.stale_writes_rejected += 1;
                     self.stale_writes.push(StaleWrite { client: id.from, token, at_us: at.time_us, applied: false });
                 }
             }
@@ -394,16 +390,16 @@ impl Observer<Node> for LockOracle {
                     }
                 }
                 Note::Renewed => {
-                    self.counts.renewals += 1;
+                    self.metrics.renewals += 1;
                     if let Some(hold) = self.holds.iter_mut().rfind(|hold| hold.client == node) {
                         hold.renewed_step = Some(at.step);
                     }
                 }
-                Note::Released => self.counts.released += 1,
-                Note::TimedOut => self.counts.timed_out += 1,
+                Note::Released => self.metrics.released += 1,
+                Note::TimedOut => self.metrics.timed_out += 1,
                 Note::Expired(owner) if self.latest == Some(owner) => {
                     self.latest = None;
-                    self.counts.expired += 1;
+                    self.metrics.expired += 1;
                 }
                 _ => {}
             }
@@ -431,8 +427,8 @@ impl Observer<Node> for LockOracle {
 impl Oracle<Node> for LockOracle {
     fn basis(&self, property: &Property, _now_us: u64) -> String {
         match *property {
-            FENCED => format!("writes checked: {}", self.counts.writes),
-            EXCLUSION | MONOTONIC | ON_EVERY_MEMBER => format!("grants checked: {}", self.counts.acquired),
+            FENCED => format!("writes checked: {}", self.metrics.writes),
+            EXCLUSION | MONOTONIC | ON_EVERY_MEMBER => format!("grants checked: {}", self.metrics.acquired),
             HOLDER if self.vacant_us.is_some() => "waiting for the next holder".into(),
             _ => String::new(),
         }

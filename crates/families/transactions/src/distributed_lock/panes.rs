@@ -49,7 +49,7 @@ pub(super) fn leases(LabContext { world, oracle, names, .. }: LabContext<'_, Loc
     };
     let shown = world.node_ids().filter(|&id| id == DATABASE || config.is_client(id));
     let lanes = Lanes::recent("Leases, and stale writes that reach db", now_us, window_us, shown.map(lane).collect());
-    let metrics = oracle.metrics();
+    let metrics = oracle.metrics;
     let damage = if metrics.stale_writes_applied > 0 { Pattern::Fault } else { Pattern::Plain };
     let facts = vec![
         Fact::new("Highest token at db", Item::new(oracle.highest.to_string()).hue(hue(oracle.highest))),

@@ -7,7 +7,7 @@ use super::{Answer, Msg, Node, Note, Timer};
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
         .unwrap_or_else(|| narrate_event(record, names))
-        .counted(("message", "messages"))
+        .counted(MESSAGES)
 }
 
 fn narrate_note(note: &Note, names: &Names) -> Narration {

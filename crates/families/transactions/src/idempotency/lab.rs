@@ -4,7 +4,6 @@
 mod tests;
 
 use lab::prelude::*;
-use view::lens::ring::count;
 use view::pane::Block;
 
 use super::client::RETRY_FOR_US;

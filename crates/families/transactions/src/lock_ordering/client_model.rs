@@ -73,7 +73,7 @@ impl ClientModel<BankLab> for BankClients {
     }
 
     fn lost_writes(&self, world: &World<Node>, oracle: &BankOracle) -> u64 {
-        if world.presence(DATABASE) == Presence::Removed { oracle.metrics().finished } else { 0 }
+        if world.presence(DATABASE) == Presence::Removed { oracle.metrics.finished } else { 0 }
     }
 }
 

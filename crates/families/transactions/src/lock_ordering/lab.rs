@@ -186,7 +186,7 @@ impl Lab for BankLab {
     }
 
     fn metrics(oracle: &BankOracle, ledger: &ClientLedger, _: u64) -> Vec<u64> {
-        BankMetrics { pending: ledger.totals().waiting, ..oracle.metrics() }.values()
+        BankMetrics { pending: ledger.totals().waiting, ..oracle.metrics }.values()
     }
 
     fn opening_us(world: &World<Node>) -> u64 {

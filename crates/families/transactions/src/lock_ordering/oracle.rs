@@ -83,7 +83,8 @@ pub(super) struct BankOracle {
     running_us: Option<u64>,
     progress: Deadlines<()>,
     written: u64,
-    counts: BankMetrics,
+    /// The metrics, except `pending`, which comes from the client ledger.
+    pub metrics: BankMetrics,
 }
 
 /// The longest that a cycle may last.
@@ -131,25 +132,20 @@ impl BankOracle {
             running_us: None,
             progress: Deadlines::new(PROGRESS, "transfers have been pending", "none has finished"),
             written: 0,
-            counts: BankMetrics::default(),
+            metrics: BankMetrics::default(),
         }
-    }
-
-    /// The metrics, except `pending`, which comes from the client ledger.
-    pub const fn metrics(&self) -> BankMetrics {
-        self.counts
     }
 
     /// Follows the clients' requests and the answers that they get. Returns whether a transfer has finished.
     fn follow_clients(&mut self, record: &Record<Node>, world: &World<Node>) -> bool {
         let transfers = |id| world.node(id).and_then(Node::client).map_or(&[][..], |client| &client.transfers);
         let is_refusal = |it: &&Outcome<Node>| matches!(it, Outcome::Refused(_) | Outcome::Replied { ret: false, .. });
-        self.counts.refused += record.outcomes.iter().filter(is_refusal).count() as u64;
+        self.metrics.refused += record.outcomes.iter().filter(is_refusal).count() as u64;
         let mut finished = false;
         match record.event {
             Event::Deliver { id, msg: Msg::Committed { tx } } if self.awaited.get(&id.to) == Some(&tx) => {
                 self.awaited.remove(&id.to);
-                self.counts.finished += 1;
+                self.metrics.finished += 1;
                 finished = true;
             }
             Event::Command(Command::Crash(client) | Command::RemoveNode(client)) => drop(self.awaited.remove(&client)),
@@ -299,12 +295,12 @@ impl Observer<Node> for BankOracle {
         for note in record.notes() {
             match *note {
                 Note::Waits(client, account) | Note::Deadlocked(client, account) => {
-                    self.counts.waits += 1;
-                    self.counts.deadlocks += u64::from(matches!(note, Note::Deadlocked(..)));
+                    self.metrics.waits += 1;
+                    self.metrics.deadlocks += u64::from(matches!(note, Note::Deadlocked(..)));
                     self.board
                         .see(&CONTENTION, at, |names| format!("{} waits for {}", names.of(client), name(account)));
                 }
-                Note::Victim(..) => self.counts.victims += 1,
+                Note::Victim(..) => self.metrics.victims += 1,
                 Note::Locked(..) | Note::Abandoned(_) | Note::Finished(_) => {}
             }
         }

@@ -55,7 +55,7 @@ pub(super) fn wait_for(LabContext { world, oracle, names, .. }: LabContext<'_, B
     } else {
         Item::new(format!("Deadlock: {}.", chain(&cycle, &|id| names.of(id)))).pattern(Pattern::Fault)
     };
-    let BankMetrics { finished, deadlocks, victims, .. } = oracle.metrics();
+    let BankMetrics { finished, deadlocks, victims, .. } = oracle.metrics;
     let counts = format!("Finished: {finished}. Deadlocks: {deadlocks}. Victims: {victims}.");
     Pane::of([Block::Graph(graph), Block::text([verdict, Item::new(counts)])])
 }

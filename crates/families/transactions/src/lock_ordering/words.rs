@@ -7,7 +7,7 @@ use super::{Msg, Node, Note, Strategy, Timer, name};
 pub(super) fn narrate(record: &Record<Node>, names: &Names) -> Narration {
     from_notes(record, |note| narrate_note(note, names))
         .unwrap_or_else(|| narrate_event(record, names))
-        .counted(("message", "messages"))
+        .counted(MESSAGES)
 }
 
 /// All notes come from the database, but most are told with the client as their subject.

@@ -124,7 +124,7 @@ impl Lab for SagaLab {
     type Oracle = SagaOracle;
     type Clients = Shoppers;
 
-    lab::derived!(metrics);
+    lab::derived!(narrate, metrics);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = Config { bugs: run.bugs(), ..run.config() };
@@ -166,10 +166,6 @@ impl Lab for SagaLab {
     fn detail(Node { db, .. }: &Node, _: &Names) -> Value {
         let phase = db.log.last_key_value().map(|(_, saga)| saga.phase.name());
         json!({"phase": phase, "net": db.net, "outbox": db.outbox.len()})
-    }
-
-    fn narrate(record: &Record<Node>, _: &Names) -> Narration {
-        words::narrate(record)
     }
 
     fn outcome(request: &RequestStep<'_, Node>) -> RequestOutcome {

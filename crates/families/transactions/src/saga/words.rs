@@ -18,7 +18,7 @@ pub(super) const STEP_WORDS: [StepWords; STEPS as usize] = [
     StepWords { object: "shipment", done: "booked", undone: "canceled" },
 ];
 
-pub(super) fn narrate(record: &Record<Node>) -> Narration {
+pub(super) fn narrate(record: &Record<Node>, _: &Names) -> Narration {
     let step = record.event.node().map_or(1, |node| node.0.clamp(1, STEPS));
     let words = STEP_WORDS[step as usize - 1];
     from_notes(record, |note| narrate_note(note, words)).unwrap_or_else(|| narrate_event(&record.event))

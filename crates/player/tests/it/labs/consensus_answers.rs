@@ -4,29 +4,14 @@ use lab::runtime::summary::Severity;
 use netsplit_player::{Event, Selection};
 use serde_json::{Value, json};
 
-use super::entry;
+use super::{make, open, request, status};
 use crate::page::Page;
 
 /// The viewing time within which an answer must show, in ms.
 const LIMIT_MS: f64 = 40_000.0;
 
-fn open(lab: &str) -> Page {
-    let mut page = Page::of_lab(entry(lab));
-    page.frame_ms = 100.0;
-    page.wait(5_000);
-    page
-}
-
-fn make(page: &mut Page, command: Value) {
-    page.send(Event::ExecuteJson(command));
-}
-
 fn crash(page: &mut Page, node: &str) {
     make(page, json!({"do": "crash", "node": node}));
-}
-
-fn request(page: &mut Page, node: &str, op: Value) {
-    make(page, json!({"do": "request", "node": node, "op": op}));
 }
 
 /// Gives the commands of a drag: a move, and the same latency on each of the node's links.
@@ -44,10 +29,6 @@ fn expect(page: &mut Page, title: &str, reason: &str) {
     page.watch(LIMIT_MS, |it| it.caption().title == title);
     assert_eq!(page.caption().title, title);
     assert!(page.caption().text.contains(reason), "{:?}", page.caption());
-}
-
-fn status(page: &Page) -> String {
-    page.run().status().unwrap().brief
 }
 
 #[test]

@@ -20,6 +20,7 @@ mod twin;
 use lab::Entry;
 use netsplit_player::{Caption, Event, RunView, Side};
 use render::Viewport;
+use serde_json::{Value, json};
 
 use crate::page::Page;
 
@@ -40,6 +41,27 @@ fn entries() -> Vec<&'static Entry> {
     let with_scripts = std::env::var_os("NETSPLIT_TEST_SCRIPTS").is_some();
     let all = catalog::catalog().iter().map(|lab| lab.entry().unwrap());
     all.filter(|entry| with_scripts || !entry.info.takes_script()).collect()
+}
+
+/// Opens a lab and watches it for five seconds, in which a Raft cluster elects its first leader.
+fn open(lab: &str) -> Page {
+    let mut page = Page::of_lab(entry(lab));
+    page.frame_ms = 100.0;
+    page.wait(5_000);
+    page
+}
+
+/// Makes a move.
+fn make(page: &mut Page, command: Value) {
+    page.send(Event::ExecuteJson(command));
+}
+
+fn request(page: &mut Page, node: &str, op: Value) {
+    make(page, json!({"do": "request", "node": node, "op": op}));
+}
+
+fn status(page: &Page) -> String {
+    page.run().status().unwrap().brief
 }
 
 impl Page {

@@ -1,26 +1,11 @@
 //! The most important answers of `quorum`, `cap` and `clocks`.
 
 use netsplit_player::{CaptionSource, Event, Selection};
-use serde_json::{Value, json};
+use serde_json::json;
 use testkit::scene::{headline_values, scene};
 
-use super::entry;
+use super::{make, open, request};
 use crate::page::Page;
-
-fn open(lab: &str) -> Page {
-    let mut page = Page::of_lab(entry(lab));
-    page.frame_ms = 100.0;
-    page.wait(5_000);
-    page
-}
-
-fn make(page: &mut Page, command: Value) {
-    page.send(Event::ExecuteJson(command));
-}
-
-fn request(page: &mut Page, node: &str, op: Value) {
-    make(page, json!({"do": "request", "node": node, "op": op}));
-}
 
 /// Sets the one-way latency of a node's links, as a drag does.
 fn stretch(page: &mut Page, node: &str, latencies_ms: &[(&str, u64)]) {

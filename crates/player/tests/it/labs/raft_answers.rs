@@ -1,39 +1,23 @@
 //! The answers of the Raft labs. Tokyo (n3) is the first leader.
 
 use netsplit_player::{Event, Selection};
-use serde_json::{Value, json};
+use serde_json::json;
 use testkit::scene::card;
 
-use super::entry;
+use super::{entry, make, open, request, status};
 use crate::page::Page;
-
-/// Opens a lab, and waits for its first leader.
-fn open(lab: &str) -> Page {
-    let mut page = Page::of_lab(entry(lab));
-    page.frame_ms = 100.0;
-    page.wait(5_000);
-    page
-}
-
-fn apply(page: &mut Page, command: Value) {
-    page.send(Event::ExecuteJson(command));
-}
 
 fn on_nodes(page: &mut Page, command: &str, nodes: &[&str]) {
     for node in nodes {
-        apply(page, json!({"do": command, "node": node}));
+        make(page, json!({"do": command, "node": node}));
     }
-}
-
-fn request(page: &mut Page, node: &str, op: Value) {
-    apply(page, json!({"do": "request", "node": node, "op": op}));
 }
 
 /// Gives the commands of a drag, which set the one-way latency of a server's links.
 fn drag(page: &mut Page, node: &str, latency_ms: u64) {
-    apply(page, json!({"do": "move", "node": node, "x": 990, "y": 300}));
+    make(page, json!({"do": "move", "node": node, "x": 990, "y": 300}));
     for peer in ["n1", "n2", "n3", "n4", "n5", "c1", "c2"].into_iter().filter(|&peer| peer != node) {
-        apply(page, json!({"do": "link", "from": node, "to": peer, "latency_us": latency_ms * 1_000}));
+        make(page, json!({"do": "link", "from": node, "to": peer, "latency_us": latency_ms * 1_000}));
     }
 }
 
@@ -59,7 +43,7 @@ fn expect(page: &mut Page, title: &str, text: &str) {
 /// Cuts off Tokyo and Paris, and waits until Lima leads the others.
 fn with_two_leaders() -> Page {
     let mut page = open("raft-election");
-    apply(&mut page, json!({"do": "partition", "groups": [["n1", "n3"], ["n2", "n4", "n5", "c1", "c2"]]}));
+    make(&mut page, json!({"do": "partition", "groups": [["n1", "n3"], ["n2", "n4", "n5", "c1", "c2"]]}));
     expect(&mut page, "Two leaders.", "Lima leads term 2");
     page.wait(2_000);
     page
@@ -76,10 +60,6 @@ fn ask(page: &mut Page, node: &str) -> String {
     format!("{} {}", page.caption().title, page.caption().text)
 }
 
-fn status(page: &Page) -> String {
-    page.run().status().unwrap().brief
-}
-
 fn card_status(page: &Page, node: &str) -> Option<String> {
     card(page.session(), node).status.map(|status| status.text)
 }
@@ -87,7 +67,7 @@ fn card_status(page: &Page, node: &str) -> Option<String> {
 #[test]
 fn a_follower_without_heartbeats_forces_an_election_unless_it_needs_a_pre_vote() {
     let mut page = open("raft-election");
-    apply(&mut page, json!({"do": "cut", "from": "n3", "to": "n4"}));
+    make(&mut page, json!({"do": "cut", "from": "n3", "to": "n4"}));
     expect(&mut page, "Oslo heard no heartbeats, so it forced an election.", "Without that, Tokyo would still lead.");
 
     take_next_step(&mut page, "Replay with pre-vote");
@@ -103,7 +83,7 @@ fn a_fault_between_followers_matters_only_to_an_election() {
         json!({"do": "link", "from": "n1", "to": "n2", "loss_ppm": 500_000}),
     ] {
         let mut page = open("raft-election");
-        apply(&mut page, command);
+        make(&mut page, command);
         expect(&mut page, "Tokyo stays the leader.", "but a candidate would.");
         assert_eq!(status(&page), "Progress is not guaranteed", "the link could spoil the next election");
     }
@@ -112,7 +92,7 @@ fn a_fault_between_followers_matters_only_to_an_election() {
 #[test]
 fn a_lossy_link_to_the_leader_is_answered_before_it_causes_an_election() {
     let mut page = open("raft-log");
-    apply(&mut page, json!({"do": "link", "from": "n2", "to": "n3", "loss_ppm": 500_000}));
+    make(&mut page, json!({"do": "link", "from": "n2", "to": "n3", "loss_ppm": 500_000}));
     expect(&mut page, "Lima can miss some of Tokyo's heartbeats.", "Raft repeats what is lost");
     assert_eq!(status(&page), "Progress is not guaranteed");
 }
@@ -137,12 +117,12 @@ fn a_far_follower_costs_nothing_and_a_far_leader_slows_every_write() {
 #[test]
 fn caption_and_status_agree_after_a_node_changes_sides() {
     let mut page = open("raft-election");
-    apply(&mut page, json!({"do": "partition", "groups": [["n2", "n3", "c2"], ["n1", "n4", "n5", "c1"]]}));
+    make(&mut page, json!({"do": "partition", "groups": [["n2", "n3", "c2"], ["n1", "n4", "n5", "c1"]]}));
     expect(&mut page, "Two leaders.", "Rome");
 
-    apply(&mut page, json!({"do": "partition", "groups": [["n1"], ["n4", "n5", "c1"]]}));
+    make(&mut page, json!({"do": "partition", "groups": [["n1"], ["n4", "n5", "c1"]]}));
     for peer in ["n2", "n3", "c2"] {
-        apply(&mut page, json!({"do": "heal", "from": "n1", "to": peer}));
+        make(&mut page, json!({"do": "heal", "from": "n1", "to": peer}));
     }
     expect(&mut page, "Rome still thinks it is the leader.", "With 2 of 5 members");
     assert_eq!(status(&page), "Rome: Isolated: 2 of 5");
@@ -172,14 +152,14 @@ fn a_change_at_an_old_leader_is_lost_only_once_that_steps_down() {
     request(&mut page, "n3", json!({"add-server": "n6"}));
     expect(&mut page, "The change is stuck at an old leader.", "Tokyo does not know that Lima leads term 2.");
 
-    apply(&mut page, json!({"do": "heal-all"}));
+    make(&mut page, json!({"do": "heal-all"}));
     expect(&mut page, "The change was lost.", "Lima leads now, and its log does not have the change.");
 }
 
 #[test]
 fn an_old_leader_that_reaches_everybody_lacks_no_members() {
     let mut page = with_two_leaders();
-    apply(&mut page, json!({"do": "heal-all"}));
+    make(&mut page, json!({"do": "heal-all"}));
     let answer = ask(&mut page, "n3");
     assert!(answer.contains("Tokyo steps down once it hears of that."), "{answer}");
 }
@@ -194,7 +174,7 @@ fn a_joint_configuration_does_not_wait_for_a_removal() {
 #[test]
 fn a_server_that_has_only_voted_is_not_said_to_ask_for_votes() {
     let mut page = open("raft-election");
-    apply(&mut page, json!({"do": "partition", "groups": [["n1", "n2"], ["n3", "n4", "n5", "c1", "c2"]]}));
+    make(&mut page, json!({"do": "partition", "groups": [["n1", "n2"], ["n3", "n4", "n5", "c1", "c2"]]}));
 
     let has_one_voter = (0..60).any(|_| {
         page.wait(500);
@@ -207,7 +187,7 @@ fn a_server_that_has_only_voted_is_not_said_to_ask_for_votes() {
 #[test]
 fn a_candidate_with_a_full_disk_forces_no_election() {
     let mut page = open("raft-log");
-    apply(&mut page, json!({"do": "disk", "node": "n2", "mode": "full"}));
+    make(&mut page, json!({"do": "disk", "node": "n2", "mode": "full"}));
     request(page.wait(3_000), "n2", json!("time-out"));
     expect(&mut page, "Lima cannot ask for votes.", "the disk is full");
 }
@@ -216,7 +196,7 @@ fn a_candidate_with_a_full_disk_forces_no_election() {
 fn a_leader_with_a_bare_majority_speaks_only_for_itself() {
     let mut page = open("raft-log");
     for peer in ["n4", "n5"] {
-        apply(&mut page, json!({"do": "cut", "from": "n3", "to": peer}));
+        make(&mut page, json!({"do": "cut", "from": "n3", "to": peer}));
     }
     let answer = ask(&mut page, "n3");
     assert!(answer.contains("the leader has no member to spare"), "{answer}");
@@ -225,14 +205,14 @@ fn a_leader_with_a_bare_majority_speaks_only_for_itself() {
 #[test]
 fn a_lossy_link_between_a_client_and_the_leader_affects_that_client() {
     let mut page = open("raft-log");
-    apply(&mut page, json!({"do": "link", "from": "n3", "to": "c1", "loss_ppm": 500_000}));
+    make(&mut page, json!({"do": "link", "from": "n3", "to": "c1", "loss_ppm": 500_000}));
     expect(&mut page, "Only Alice's own requests feel that.", "must be sent again");
 }
 
 #[test]
 fn a_client_that_only_misses_the_replies_still_reaches_the_leader() {
     let mut page = open("raft-log");
-    apply(&mut page, json!({"do": "cut", "from": "n3", "to": "c2", "both": false}));
+    make(&mut page, json!({"do": "cut", "from": "n3", "to": "c2", "both": false}));
     expect(&mut page, "Bob gets no replies from the leader.", "A write can still commit");
     let answer = ask(&mut page, "c2");
     assert!(answer.contains("could reach the leader, Tokyo, but would get no answer"), "{answer}");
@@ -244,7 +224,7 @@ fn a_client_that_only_misses_the_replies_still_reaches_the_leader() {
 #[test]
 fn a_client_whose_requests_are_cut_cannot_reach_the_leader() {
     let mut page = open("raft-log");
-    apply(&mut page, json!({"do": "cut", "from": "c2", "to": "n3", "both": false}));
+    make(&mut page, json!({"do": "cut", "from": "c2", "to": "n3", "both": false}));
     expect(&mut page, "Bob cannot reach the leader.", "a write would wait");
 }
 
@@ -270,7 +250,7 @@ fn a_lease_changes_the_answers_about_reads_and_drift() {
     request(page.wait(5_000), "c2", json!({"get": "x"}));
     expect(&mut page, "The read found no value for x.", "A leader that holds a lease reads without asking a majority.");
 
-    apply(&mut page, json!({"do": "clock", "node": "n1", "offset_us": 0, "drift_ppm": 10_000}));
+    make(&mut page, json!({"do": "clock", "node": "n1", "offset_us": 0, "drift_ppm": 10_000}));
     let is_shown = |page: &Page| page.caption().text.contains("only while the drift stays small");
     page.watch(30_000.0, is_shown);
     assert!(is_shown(&page), "{:?}", page.caption());
@@ -346,7 +326,7 @@ fn a_side_with_a_client_and_servers_is_not_called_cut_off() {
         (json!([["n1", "c1"], ["n2", "n3", "n4", "n5", "c2"]]), "You separated Paris and Alice from the rest."),
     ] {
         let mut page = open("raft-election");
-        apply(&mut page, json!({"do": "partition", "groups": groups}));
+        make(&mut page, json!({"do": "partition", "groups": groups}));
         assert_eq!(page.caption().title, named);
     }
 }
@@ -355,7 +335,7 @@ fn a_side_with_a_client_and_servers_is_not_called_cut_off() {
 fn the_link_to_the_server_that_a_client_asks_first_matters() {
     let answer_to_cut = |server: &str| {
         let mut page = open("raft-log");
-        apply(&mut page, json!({"do": "cut", "from": server, "to": "c1"}));
+        make(&mut page, json!({"do": "cut", "from": server, "to": "c1"}));
         page.wait(5_000);
         page.caption().clone()
     };

@@ -1,6 +1,5 @@
 //! Given promises and accepted values, with which a run of single-decree Paxos can start, and the numbers that an exercise asks for.
 
-use lab::info::scenario::NumbersOf;
 use lab::prelude::*;
 
 use super::PaxosLab;

@@ -1,6 +1,5 @@
 //! The acceptors from which a proposer can get an answer before its phase times out.
 
-use lab::clients::reach::{is_lossy_either_way, is_running, severed_either_way, shortest_way_us, stalled, stopped};
 use lab::prelude::*;
 use sim::DiskMode;
 use sim::disk::SLOW_FACTOR;

@@ -1,6 +1,5 @@
 //! The stage at the key moments, and its layout under every kind of run.
 
-use lab::cmd;
 use testkit::scene::{
     bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, still, values,
 };

@@ -1,7 +1,6 @@
 //! The nodes and links of the mesh.
 
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::{Context, faulty};
 use crate::pbft::bank::Digest;

@@ -1,6 +1,5 @@
 //! Counts the faulty replicas against f.
 
-use lab::clients::reach::stalled;
 use lab::prelude::*;
 
 use super::Context;

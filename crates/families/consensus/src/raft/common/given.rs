@@ -1,6 +1,5 @@
 //! Given logs and terms, with which a run can start, and the logs that an exercise asks for.
 
-use lab::info::scenario::NumbersOf;
 use lab::prelude::*;
 
 use super::RaftLab;

@@ -4,7 +4,9 @@ use lab::cmd;
 use lab::prelude::{CellState, Mark};
 use session::Session;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, card, check, headline_values, save, scene, still, values};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, card, check, headline_values, press_first_button, save, scene, still, values,
+};
 
 use super::super::{Config, ENTRY};
 use super::{MachineLab, Op};
@@ -62,9 +64,7 @@ fn the_hints_lead_from_the_clock_read_to_a_replay() {
     for seed in 1..=6 {
         let mut session = Scenario::<MachineLab>::new(&ENTRY).seed(seed).session_at_ms(300);
         for done in 1..=2 {
-            for command in &session.goal().actions[0].1 {
-                session.execute(command).unwrap();
-            }
+            press_first_button(&mut session);
             // The first hint waits until the headline shows a diverged replica.
             session.seek(session.time_us() + 3_000_000);
             assert_eq!(session.goal().done.len(), done, "seed {seed}: {:?}", headline_values(&session));

@@ -1,6 +1,5 @@
 //! The sites' names and cards.
 
-use lab::clients::reach::{is_running, passes};
 use lab::prelude::*;
 
 use super::customers::Customers;

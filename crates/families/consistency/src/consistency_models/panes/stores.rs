@@ -3,7 +3,6 @@
 use std::cell::OnceCell;
 
 use check::judge::{GUARANTEES, Ruling, judge};
-use lab::definition::history_pane;
 use lab::prelude::*;
 use view::pane::{Block, Cell, Column, Fact, Grid, Item, Line, Mark, PaneAction, Pattern, Row, RunAt, Table};
 

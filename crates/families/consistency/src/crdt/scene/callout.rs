@@ -4,7 +4,7 @@ use lab::prelude::*;
 
 use super::super::words::person;
 use super::super::{Replica, Type};
-use super::clipped;
+use super::first_chars;
 
 /// The longest value that a callout quotes.
 const QUOTE_CHARS: usize = 20;
@@ -57,7 +57,7 @@ impl Problem {
             Self::NotRemoved(item) => (
                 "not-removed",
                 "A removed item is in the set.",
-                format!("“{}” was removed, but merging by union can only add.", clipped(item, QUOTE_CHARS)),
+                format!("“{}” was removed, but merging by union can only add.", first_chars(item, QUOTE_CHARS)),
             ),
             Self::LostWrite { author, value } => (
                 "write-dropped",
@@ -65,7 +65,7 @@ impl Problem {
                 format!(
                     "{}’s “{}” lost to a concurrent write, with no error.",
                     person(*author),
-                    clipped(value, QUOTE_CHARS)
+                    first_chars(value, QUOTE_CHARS)
                 ),
             ),
         };

@@ -7,7 +7,7 @@ use super::super::state::State;
 use super::super::words::author_hue;
 use super::super::{Replica, Type};
 use super::callout::Problem;
-use super::{clipped, letter_id};
+use super::{first_chars, letter_id};
 
 const CELL_CHARS: usize = 4;
 const TEXT_LABEL: &str = "Words, colored by author";
@@ -30,7 +30,7 @@ pub(super) fn short_number(number: i64) -> String {
 }
 
 fn authored(text: &str, author: NodeId) -> Cell {
-    Cell::new(clipped(text, CELL_CHARS), author_hue(author))
+    Cell::new(first_chars(text, CELL_CHARS), author_hue(author))
 }
 
 pub(super) fn contents(node: NodeId, replica: &Replica, world: &World<Replica>, oracle: &CrdtOracle) -> Contents {
@@ -126,7 +126,7 @@ fn untagged_items(state: &State, oracle: &CrdtOracle) -> Contents {
     let mut contents = Contents { label: "Items, without tags", cells: Vec::new(), problem: None };
     let expected = oracle.expected(&state.seen);
     for item in state.items() {
-        let mut cell = Cell::new(clipped(item, CELL_CHARS), None);
+        let mut cell = Cell::new(first_chars(item, CELL_CHARS), None);
         if expected.as_ref().is_some_and(|values| values.items.iter().all(|(known, _)| **known != **item)) {
             cell.state = CellState::AtRisk;
             contents.problem = Some(Problem::NotRemoved(item.clone()));

@@ -55,12 +55,8 @@ fn all_updates(replicas: &[Replica], of: Type) -> VectorClock {
     all
 }
 
-fn clipped(text: &str, chars: usize) -> String {
+fn first_chars(text: &str, chars: usize) -> String {
     text.trim().chars().take(chars).collect()
-}
-
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 /// A value for a card or a message. One that is too long is summarized.
@@ -68,16 +64,16 @@ fn summary(replica: &Replica, of: Type) -> String {
     let value = replica.value(of);
     match of {
         _ if value.trim().chars().count() <= VALUE_CHARS => value.trim().to_owned(),
-        Type::Text => counted(value.split(' ').filter(|word| !word.is_empty()).count(), "word"),
-        Type::Set => counted(replica.state.items().count(), "item"),
+        Type::Text => quantity(value.split(' ').filter(|word| !word.is_empty()).count(), "word"),
+        Type::Set => quantity(replica.state.items().count(), "item"),
         Type::Counter => short_number(replica.state.count()),
-        Type::Register => clipped(&value, VALUE_CHARS - 3) + "...",
+        Type::Register => first_chars(&value, VALUE_CHARS - 3) + "...",
     }
 }
 
 /// A letter's ID: its Lamport time and its author's initial.
 fn letter_id(time: u64, author: NodeId) -> String {
-    format!("{time}{}", clipped(&person(author), 1))
+    format!("{time}{}", first_chars(&person(author), 1))
 }
 
 /// A replica's value as wide cells below its card.
@@ -95,11 +91,11 @@ fn large_value(node: NodeId, of: Type, cells: Vec<Cell>) -> BoardPart {
 
 fn describe(op: &Op) -> String {
     match op {
-        Op::Insert(_, word) | Op::AddItem(word) => format!("+ {}", clipped(word, 8)),
-        Op::RemoveItem(item) => format!("− {}", clipped(item, 8)),
+        Op::Insert(_, word) | Op::AddItem(word) => format!("+ {}", first_chars(word, 8)),
+        Op::RemoveItem(item) => format!("− {}", first_chars(item, 8)),
         Op::Delete(_, count) => format!("delete {count}"),
         Op::Add(amount) => short_number(*amount),
-        Op::Write(value) => format!("= {}", clipped(value, 8)),
+        Op::Write(value) => format!("= {}", first_chars(value, 8)),
     }
 }
 
@@ -174,7 +170,7 @@ impl CrdtScene {
                 last_update.hue(author_hue(node)),
             ],
             status: (is_running && behind > 0)
-                .then(|| Status::new(StatusKind::Blocked, format!("Missing {}", counted(behind as usize, "edit")))),
+                .then(|| Status::new(StatusKind::Blocked, format!("Missing {}", quantity(behind, "edit")))),
             ..Card::new(node.index(), usize::from(node.index() >= world.machine_count() / 2))
                 .role("replica")
                 .label((held > 0 && of == Type::Text).then(|| format!("{held} held")))
@@ -283,23 +279,23 @@ impl SceneModel<CrdtLab> for CrdtScene {
         let text = match msg {
             Msg::State { state, .. } if self.shown != Type::Text && !state.seen.at_most(&self.everywhere) => {
                 match self.shown {
-                    Type::Set => counted(state.items().count(), "item"),
+                    Type::Set => quantity(state.items().count(), "item"),
                     Type::Counter => format!("count {}", state.count()),
-                    _ => format!("= {}", clipped(&state.register.value, 8)),
+                    _ => format!("= {}", first_chars(&state.register.value, 8)),
                 }
             }
             Msg::Edits(edits) if self.shown == Type::Text => match &edits[..] {
                 _ if edits.iter().all(|edit| edit.clock.at_most(&self.everywhere)) => return None,
                 [edit] => match &edit.body {
-                    Edit::Insert { text, .. } => format!("+ {}", clipped(text, 8)),
+                    Edit::Insert { text, .. } => format!("+ {}", first_chars(text, 8)),
                     Edit::Delete(letters) => format!("delete {}", letters.len()),
                 },
-                _ => counted(edits.len(), "edit"),
+                _ => quantity(edits.len(), "edit"),
             },
             Msg::Text(_) if self.shown == Type::Text => "whole text".to_owned(),
             _ => return None,
         };
-        Some(MessageLabel::new(clipped(&text, 18)).leaves(Slot::Row(0)).lands(Slot::Row(0)))
+        Some(MessageLabel::new(first_chars(&text, 18)).leaves(Slot::Row(0)).lands(Slot::Row(0)))
     }
 
     fn stored(&self, node: NodeId, context: LabContext<'_, CrdtLab>) -> Option<Values> {

@@ -84,8 +84,7 @@ fn a_plain_opening_draws_each_list_once_below_its_owner() {
 
 #[test]
 fn a_run_with_generated_edits_opens_with_a_word_on_its_way() {
-    let mut session = idle("update-every-ms=800").session_at_ms(0);
-    session.seek(session.opening_us());
+    let mut session = idle("update-every-ms=800").session_at_opening();
     save(&session, "opening");
     assert!(message_labels(&session).len() >= 2);
     check(&mut session, 4_000_000);

@@ -21,7 +21,7 @@ impl MvccOracle {
         let stale = txn.foreign().find(|read| read.locked && self.versions.newest(read.seen.row).tx != read.seen.from);
         let Some(read) = stale else { return };
         let newest = self.versions.newest(read.seen.row);
-        self.counts.stale_locked_reads += 1;
+        self.metrics.stale_locked_reads += 1;
         self.board.violate_with(&STALE_LOCKED_READ, at, |names| {
             let (client, row, tx, writer) = (names.of(txn.client), row_name(read.seen.row), txn.tx, newest.tx);
             let text =

@@ -27,7 +27,7 @@ pub(super) struct MvccScene(History);
 
 impl SceneModel<MvccLab> for MvccScene {
     fn observe(&mut self, record: &Record<Node>, LabContext { world, oracle, .. }: LabContext<'_, MvccLab>) {
-        self.0.observe(record, world, oracle.metrics());
+        self.0.observe(record, world, oracle.metrics);
     }
 
     fn identity(&self, node: NodeId, _: &Names) -> Identity {

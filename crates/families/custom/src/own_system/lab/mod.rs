@@ -175,7 +175,7 @@ impl Lab for SystemLab {
     type Oracle = SystemOracle;
     type Clients = SystemClients;
 
-    lab::derived!(narrate);
+    lab::derived!(narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         setup::setup(run)
@@ -218,10 +218,6 @@ impl Lab for SystemLab {
             "backlog": machine.backlog,
             "standby": machine.failover.as_ref().is_some_and(|failover| !failover.is_primary()),
         })
-    }
-
-    fn metrics(oracle: &SystemOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     fn outcome(request: &RequestStep<'_, Node>) -> RequestOutcome {

@@ -1,7 +1,6 @@
 //! The system and its results as data, for the editor, the command line and the search for single faults.
 
 use lab::prelude::*;
-use view::lens::ring::count;
 use view::lens::system;
 
 use crate::own_system::oracle::{Monitor, SystemOracle};

@@ -2,8 +2,6 @@
 
 use algorithms::traffic::breaker::State;
 use lab::prelude::*;
-use view::scene::{CallOutcome, Card, Mark, Row, Status, StatusKind};
-use view::scene::{Pool, architecture};
 
 use super::MachineView;
 use super::recent::HANGING_US;
@@ -193,7 +191,7 @@ fn row(figure: Figure, views: &[MachineView<'_>], world: &World<Node>) -> Row {
     let sum = |value: &dyn Fn(&MachineView<'_>) -> u64| views.iter().map(value).sum::<u64>();
     let serving = sum(&|view| u64::from(view.is_serving())).max(1);
     let (workers, queued) = (component.workers.unwrap_or(0), sum(&|view| view.queued() as u64));
-    let running = |value: String| Row { mark: Mark::Running, ..Row::new(label(figure), value) };
+    let running = |value: String| running_row(label(figure), value);
     match figure {
         Figure::Sends => {
             if let Some(users) = machine.conditions.users(component, world.config().traffic_percent) {

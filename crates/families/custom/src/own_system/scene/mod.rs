@@ -10,7 +10,6 @@ use std::rc::Rc;
 use lab::clients::Completion;
 use lab::prelude::*;
 use view::scene::architecture::Architecture;
-use view::scene::{Control, Headline, Identity, NodeKind, Scene, Wire};
 
 use super::caller::OpenCall;
 use super::lab::SystemLab;

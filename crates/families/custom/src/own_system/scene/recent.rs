@@ -5,7 +5,6 @@ use std::collections::VecDeque;
 use algorithms::bounded::LastN;
 use algorithms::traffic::Histogram;
 use lab::prelude::*;
-use view::scene::CallOutcome;
 
 use crate::own_system::lab::PACE;
 use crate::own_system::system::CallId;

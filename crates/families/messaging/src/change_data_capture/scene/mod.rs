@@ -12,7 +12,7 @@ use super::database::BACKLOG_MAX;
 use super::lab::{CaptureLab, PACE};
 use super::oracle::{CaptureOracle, Commit};
 use super::table::{Change, Kind};
-use super::words::{counted, seconds};
+use super::words::seconds;
 use super::{CONNECTOR, Capture, DATABASE, Msg, Node, Query, SINK};
 
 type Context<'a> = LabContext<'a, CaptureLab>;
@@ -147,7 +147,7 @@ impl SceneModel<CaptureLab> for CaptureScene {
                 (_, Some(_)) => "snapshot".to_owned(),
                 ([change], _) if change.kind == Kind::Delete => format!("delete {}", change.key),
                 (changes @ ([_] | [_, _]), _) => changes.iter().map(change_text).collect::<Vec<_>>().join(", "),
-                (changes, _) => counted(changes.len() as u64, "row"),
+                (changes, _) => quantity(changes.len(), "row"),
             },
         };
         Some(MessageLabel::new(text))

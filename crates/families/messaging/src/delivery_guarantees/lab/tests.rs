@@ -16,8 +16,3 @@ fn burst(count: u32, settings: &str) -> Scenario<DeliveryLab> {
     let scenario = Scenario::new(&ENTRY).set("send-every-ms=0 latency-ms=0..0").set(settings);
     scenario.at_ms(1_000, cmd::request("c1", Op::Send(count)))
 }
-
-#[test]
-fn recorded_runs_replay_and_buttons_are_valid() {
-    testkit::check_family(&[&ENTRY]);
-}

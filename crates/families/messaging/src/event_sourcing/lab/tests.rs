@@ -166,11 +166,6 @@ fn the_scene_fits() {
 }
 
 #[test]
-fn recorded_runs_replay_and_buttons_are_valid() {
-    testkit::check_family(&[&ENTRY]);
-}
-
-#[test]
 fn the_deadline_waits_for_writes_that_a_slow_disk_has_queued() {
     let slow =
         sim::Command::<Op>::Disk { node: STORE, mode: sim::DiskMode::Slow, sync_us: Some((3_000_000, 3_000_000)) };

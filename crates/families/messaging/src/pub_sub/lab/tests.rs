@@ -52,8 +52,3 @@ fn late_subscriber(settings: &str) -> Scenario<PubSubLab> {
         .at_ms(3_000, cmd::request("c2", Op::Join))
         .at_ms(4_000, publish("finn", 10))
 }
-
-#[test]
-fn recorded_runs_replay_and_buttons_are_valid() {
-    testkit::check_family(&[&ENTRY]);
-}

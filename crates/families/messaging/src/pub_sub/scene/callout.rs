@@ -5,7 +5,7 @@ use lab::prelude::*;
 use super::board::ROWS_MAX;
 use super::{Context, Incident, PubSubScene, is_shared};
 use crate::pub_sub::lab::PACE;
-use crate::pub_sub::words::{SUBSCRIBERS, count};
+use crate::pub_sub::words::SUBSCRIBERS;
 use crate::pub_sub::{Acks, Node};
 use algorithms::log::Partition;
 
@@ -45,7 +45,7 @@ pub(super) fn explain(model: &PubSubScene, context: Context<'_>) -> Option<Findi
     }
     if let Some((it, skipped)) = model.skip.filter(|(it, _)| is_recent(it.at_us)) {
         let text = format!("The gap in its work starts at offset {} of {}.", it.offset, model.name(it.partition));
-        return Some(at(it, "orders-skipped", &format!("skipped {}.", count(skipped, "order")), text));
+        return Some(at(it, "orders-skipped", &format!("skipped {}.", quantity(skipped, "order")), text));
     }
     if model.config.is_replicated() {
         return replication(model, world);

@@ -6,7 +6,7 @@ use super::board::strip;
 use super::{Context, PubSubScene, is_shared};
 use crate::pub_sub::messages::Record as Order;
 use crate::pub_sub::oracle::Progress;
-use crate::pub_sub::words::{SUBSCRIBERS, count};
+use crate::pub_sub::words::SUBSCRIBERS;
 use crate::pub_sub::{Config, Msg};
 use algorithms::log::{Log, Partition};
 
@@ -47,7 +47,7 @@ pub(super) fn label(msg: &Msg) -> Option<MessageLabel> {
         (Msg::Leave { .. }, _) => return Some(MessageLabel::new("unsubscribe")),
         (_, []) => return None,
         (_, [order]) => format!("order {}", number(order)),
-        (_, orders) => count(orders.len() as u64, "order"),
+        (_, orders) => quantity(orders.len(), "order"),
     };
     Some(MessageLabel { has_receiver_hue: true, ..MessageLabel::new(text) })
 }
@@ -69,7 +69,7 @@ pub(super) fn add(model: &PubSubScene, LabContext { world, oracle, .. }: Context
             && let Some(card) = scene.cards.iter_mut().find(|card| card.node == node)
         {
             card.status
-                .get_or_insert_with(|| Status::new(StatusKind::Done, format!("Reread {}", count(repeats, "order"))));
+                .get_or_insert_with(|| Status::new(StatusKind::Done, format!("Reread {}", quantity(repeats, "order"))));
         }
 
         scene.wires.push(Wire::new(0, node));
@@ -78,7 +78,7 @@ pub(super) fn add(model: &PubSubScene, LabContext { world, oracle, .. }: Context
             scene.board.push(copies(log, progress, repeat_state).owned_by(node));
         } else if let Some(card) = scene.cards.iter_mut().find(|card| card.node == node) {
             let processed = progress.map_or(0, |it| log.end() - it.processed.missing(0, log.end()));
-            card.rows.push(Row::new("Has", count(processed, "order")));
+            card.rows.push(Row::new("Has", quantity(processed, "order")));
         }
     }
 

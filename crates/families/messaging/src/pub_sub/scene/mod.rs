@@ -10,7 +10,7 @@ use lab::prelude::*;
 use super::lab::{PACE, PubSubLab, publish_order};
 use super::messages::Leadership;
 use super::oracle::PubSubMetrics;
-use super::words::{SUBSCRIBERS, count, partition_name};
+use super::words::{SUBSCRIBERS, partition_name};
 use super::{Config, Msg, Node, Note, Op};
 use algorithms::log::Partition;
 
@@ -229,10 +229,10 @@ impl SceneModel<PubSubLab> for PubSubScene {
             return fan_out::label(msg);
         }
         Some(MessageLabel::new(match msg {
-            Msg::Produce(batch) => count(batch.len() as u64, "order"),
+            Msg::Produce(batch) => quantity(batch.len(), "order"),
             Msg::Records { deliveries, .. } => match deliveries.as_slice() {
                 [one] => format!("{} #{}", self.name(one.partition), one.offset),
-                all => count(all.len() as u64, "order"),
+                all => quantity(all.len(), "order"),
             },
             Msg::Commit(_) => "commit".to_owned(),
             Msg::Join { .. } => "join".to_owned(),

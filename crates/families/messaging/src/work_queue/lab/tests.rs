@@ -28,8 +28,3 @@ fn poison() -> LabCommand {
 fn slow(consumer: &str, times: u64) -> LabCommand {
     cmd::request(consumer, Op::Slow(times))
 }
-
-#[test]
-fn recorded_runs_replay_and_buttons_are_valid() {
-    testkit::check_family(&[&ENTRY]);
-}

@@ -15,7 +15,7 @@ pub(super) fn producer(LabContext { world, oracle, .. }: LabContext<'_, QueueLab
     let label = held.as_ref().map(|count| format!("{count} held"));
     Card {
         chars: 14,
-        rows: vec![counter("Unsent", held.unwrap_or_default()), counter("Rejected", oracle.metrics.rejected)],
+        rows: vec![running_row("Unsent", held.unwrap_or_default()), running_row("Rejected", oracle.metrics.rejected)],
         status: is_blocked.then(|| Status::new(StatusKind::Blocked, "Blocked")),
         ..Card::new(PRODUCER.index(), PRODUCER_TIER).role("producer").label(label)
     }
@@ -29,7 +29,7 @@ pub(super) fn broker(world: &World<Node>) -> Card {
 
 pub(super) fn consumer(node: NodeId, LabContext { world, oracle, .. }: LabContext<'_, QueueLab>) -> Card {
     let consumer = world.node(node).and_then(Node::consumer);
-    let mut job = counter("Done", words::jobs(oracle.done_by.get(&node).copied().unwrap_or(0)));
+    let mut job = running_row("Done", words::jobs(oracle.done_by.get(&node).copied().unwrap_or(0)));
     if let Some(consumer) = consumer
         && let Some(current) = consumer.inbox.front()
     {
@@ -68,9 +68,4 @@ fn percent_done(node: NodeId, world: &World<Node>) -> u64 {
     let Some(work) = world.timers(node).find(|running| running.timer == Timer::Work) else { return 100 };
     let elapsed_us = world.time_us().min(work.due_us).saturating_sub(work.set_us);
     10 * (10 * elapsed_us).checked_div(work.due_us.saturating_sub(work.set_us)).unwrap_or(10)
-}
-
-/// Creates a row for a value that changes too often to be highlighted.
-fn counter(label: &'static str, value: impl ToString) -> Row {
-    Row { mark: Mark::Running, ..Row::new(label, value.to_string()) }
 }

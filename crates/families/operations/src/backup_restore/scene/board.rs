@@ -6,7 +6,6 @@ use super::timeline::{Loss, Outage, Timeline, width};
 use super::{BACKUP_HUE, BackupScene, DATA_HUE, next_plan};
 use crate::backup_restore::lab::BackupLab;
 use crate::backup_restore::oracle::{archive, database, primary};
-use crate::backup_restore::words::count;
 use crate::backup_restore::{Archive, Node, PRIMARY, Plan, REPLICA, Snapshot, Source};
 
 /// The ids of the buttons and of the restore point.
@@ -94,7 +93,7 @@ struct Axis<'a> {
 impl Axis<'_> {
     /// Returns the spans of a database server. Once its table is dropped, its past holds no data.
     fn server(&self, db: Snapshot, losses: Losses) -> Vec<Span> {
-        let mut spans = self.data(0, db.lsn, count(db.writes(), "order"), losses);
+        let mut spans = self.data(0, db.lsn, quantity(db.writes(), "order"), losses);
         if db.table.is_none() {
             for span in spans.iter_mut().filter(|span| span.state == SpanState::Working) {
                 (span.state, span.hue) = (SpanState::Next, None);
@@ -180,7 +179,7 @@ impl Axis<'_> {
                 push(backup.lsn, SpanState::Idle, &|is_wide| if is_wide { "untested" } else { "?" }.into());
             } else {
                 push(backup.lsn, SpanState::Working, &|is_wide| {
-                    if is_wide { count(orders, "order") } else { orders.to_string() }
+                    if is_wide { quantity(orders, "order") } else { orders.to_string() }
                 });
             }
         }

@@ -5,7 +5,6 @@ use lab::prelude::*;
 use super::{BackupScene, Restore, next_plan};
 use crate::backup_restore::lab::PACE;
 use crate::backup_restore::oracle::{archive, database, primary};
-use crate::backup_restore::words::count;
 use crate::backup_restore::{Node, PRIMARY, REPLICA, STORE, Source};
 
 pub(super) fn explain(scene: &BackupScene, world: &World<Node>) -> Option<Finding> {
@@ -69,7 +68,7 @@ fn explain_restore(Restore { plan, recovered, lost, met_corruption, .. }: Restor
     let (id, title) = if lost == 0 {
         ("restored", "Restored, with no write lost.".into())
     } else {
-        ("restored-with-loss", format!("Restored, but {} lost.", count(lost, "write")))
+        ("restored-with-loss", format!("Restored, but {} lost.", quantity(lost, "write")))
     };
     let text = match plan.source {
         _ if met_corruption => "The last backup was corrupt, so the restore fell back to an older one.",

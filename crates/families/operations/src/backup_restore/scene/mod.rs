@@ -9,7 +9,6 @@ use lab::prelude::*;
 use super::lab::{BackupLab, PACE};
 use super::log::Change;
 use super::oracle::{RecoveryOracle, archive, database, primary};
-use super::words::count;
 use super::{Config, Msg, Node, Note, Op, PRIMARY, Plan, REPLICA, STORE, Snapshot, Source};
 use timeline::{Loss, Timeline};
 
@@ -165,7 +164,7 @@ impl SceneModel<BackupLab> for BackupScene {
             Msg::Upload(backup) => format!("backup {}", backup.number),
             Msg::Receipt { is_kept: false, .. } => "test failed".into(),
             Msg::Fetch(_) => "restore".into(),
-            Msg::Recovered(_, db) => db.table.map_or("no table".into(), |table| count(table.orders, "order")),
+            Msg::Recovered(_, db) => db.table.map_or("no table".into(), |table| quantity(table.orders, "order")),
             Msg::Ack(_) | Msg::Receipt { .. } => return None,
         }))
     }
@@ -215,7 +214,7 @@ fn database_card(node: NodeId, world: &World<Node>) -> Card {
         }
     };
     let role = if node == PRIMARY { "primary" } else { "replica" };
-    let label = table.map_or("no table".into(), |table| count(table.orders, "order"));
+    let label = table.map_or("no table".into(), |table| quantity(table.orders, "order"));
     Card { chars: 14, rows: rows.into(), status, role, label, ..Card::new(node.index(), usize::from(node == PRIMARY)) }
 }
 
@@ -228,9 +227,7 @@ fn store_card(world: &World<Node>) -> Card {
         Some(newest) if newest.is_tested.0 => "test passed",
         Some(_) => "untested",
     };
-    let rows = vec![
-        Row::new("Holds", count(backups as u64, "backup")),
-        Row::new("Last", test).mark_if(is_failing, Mark::Wrong),
-    ];
-    Card { chars: 15, rows, label: count(backups as u64, "backup"), ..Card::new(STORE.index(), 2).role("store") }
+    let rows =
+        vec![Row::new("Holds", quantity(backups, "backup")), Row::new("Last", test).mark_if(is_failing, Mark::Wrong)];
+    Card { chars: 15, rows, label: quantity(backups, "backup"), ..Card::new(STORE.index(), 2).role("store") }
 }

@@ -158,7 +158,7 @@ impl SceneModel<LimitLab> for LimitScene {
         let remaining = limiter(STORE, world, held_us).map(|limiter| limiter.remaining());
         let store = Card {
             chars: 12,
-            rows: vec![counter("Quota", remaining.map(|it| it.to_string()).unwrap_or_default())],
+            rows: vec![running_row("Quota", remaining.map(|it| it.to_string()).unwrap_or_default())],
             status: is_unused.then(|| Status::new(StatusKind::Idle, "Unused")),
             label: format!("{} left", remaining.unwrap_or(0)),
             ..Card::new(STORE.index(), STORE_TIER).role("store")
@@ -180,7 +180,7 @@ impl SceneModel<LimitLab> for LimitScene {
         for gateway in world.node_ids().filter(|&node| node >= FIRST_GATEWAY) {
             let admitted = context.oracle.admitted_by.get(&gateway).unwrap_or(&0)
                 - self.admitted_before.get(&gateway).unwrap_or(&0);
-            let rows = vec![counter("Admitted", admitted.to_string())];
+            let rows = vec![running_row("Admitted", admitted)];
             let label = world.node(gateway).and_then(Node::gateway).map(|it| format!("{} waiting", it.pending.len()));
             scene.cards.push(Card {
                 chars: 13,
@@ -218,9 +218,4 @@ impl SceneModel<LimitLab> for LimitScene {
             _ => Vec::new(),
         })
     }
-}
-
-/// Creates a row for a value that changes too often to be highlighted.
-fn counter(label: &'static str, value: String) -> Row {
-    Row { mark: Mark::Running, ..Row::new(label, value) }
 }

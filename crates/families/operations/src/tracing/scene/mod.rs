@@ -153,7 +153,7 @@ fn client_card(LabContext { world, oracle, .. }: LabContext<'_, TracingLab>) -> 
 
 /// Shows the trace id of the oldest call in progress.
 fn service_card(node: NodeId, LabContext { world, oracle, .. }: LabContext<'_, TracingLab>) -> Card {
-    let mut row = Row { mark: Mark::Running, ..Row::new("Trace", "") };
+    let mut row = running_row("Trace", "");
     if let Some((&request, call)) = world.node(node).and_then(Node::service).and_then(|it| it.open.first_key_value()) {
         row.value = short(call.span.context.trace_id);
         row.hue = oracle.requests.get(&request).and_then(|truth| waterfall::trace_hue(truth, position(node)));
@@ -164,7 +164,7 @@ fn service_card(node: NodeId, LabContext { world, oracle, .. }: LabContext<'_, T
 
 fn collector_card(LabContext { world, oracle, .. }: LabContext<'_, TracingLab>) -> Card {
     let p99_us = collector(world).map(|collector| collector.p99_us).filter(|&p99_us| p99_us > 0);
-    let p99 = Row { mark: Mark::Running, ..Row::new("p99", p99_us.map(duration).unwrap_or_default()) };
+    let p99 = running_row("p99", p99_us.map(duration).unwrap_or_default());
     let rows = vec![p99.mark_if(oracle.percentiles.is_wrong, Mark::Wrong)];
     let label = collector(world).map(|it| format!("{} traces", it.kept.len()));
     Card { chars: 14, rows, ..Card::new(COLLECTOR.index(), COLLECTOR_TIER).role("collector").label(label) }

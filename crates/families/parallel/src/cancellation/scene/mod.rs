@@ -9,10 +9,11 @@ use algorithms::channels::{Case, TaskId};
 use lab::prelude::*;
 
 use super::lab::{CancellationLab, PACE};
-use super::oracle::{Request, notes};
+use super::oracle::Request;
 use super::process::{Process, Task};
 use super::{Config, Note, Op, Outcome, PROCESS, words};
 use crate::gantt::common::Gantt;
+use crate::jobs::oracle::notes;
 use board::{CANCEL, DEADLINE, HUE};
 
 /// The time that the cancellation takes to glide down the tree. Playback slows meanwhile.

@@ -2,7 +2,9 @@
 
 use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, callout_title, check, headline_values, save, scene, still};
+use testkit::scene::{
+    bug_run, callout_id, callout_title, check, headline_values, press_first_button, save, scene, still,
+};
 
 use super::*;
 use crate::cancellation::ENTRY;
@@ -82,9 +84,7 @@ fn each_bug_has_its_callout() {
 fn the_prompt_reruns_the_request_with_an_error() {
     assert_eq!(opening().session_at_ms(0).goal().actions.len(), 1);
     let mut session = opening().session_at_ms(5_000);
-    for command in &session.goal().actions[0].1 {
-        session.execute(command).unwrap();
-    }
+    press_first_button(&mut session);
     session.seek(5_200_000);
     assert_eq!(session.goal().title, "The first error also cancels the group.");
     assert_eq!(callout_id(&session), "task-failed");

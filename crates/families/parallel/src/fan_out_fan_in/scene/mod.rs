@@ -10,10 +10,10 @@ use lab::prelude::*;
 
 use super::job::Job;
 use super::lab::{FanLab, PACE};
-use super::oracle::notes;
 use super::process::Process;
 use super::{Note, Op, PROCESS};
 use crate::gantt::common::Gantt;
+use crate::jobs::oracle::notes;
 use board::{HUE, INPUT, LANES, OUTPUT};
 
 /// The time that an item takes to glide to its next place.

@@ -4,7 +4,7 @@ use lab::cmd;
 use serde_json::json;
 use sim::{NodeId, Outcome, Write};
 use testkit::Scenario;
-use testkit::scene::{bug_run, step_until};
+use testkit::scene::{bug_run, press_first_button, step_until};
 
 use super::super::oracle::{BACKUP_WINS, MATCHES_SEQUENTIAL, ONE_COMMIT_PER_TASK, TERMINATION};
 use super::super::{Cell, Op};
@@ -138,9 +138,7 @@ fn each_hint_follows_its_button_whenever_that_is_pressed() {
         for scenario in [Scenario::<MapReduceLab>::new(&ENTRY), opening(), opening().set("input=text")] {
             let mut session = scenario.seed(seed).session_at_ms(300 + (seed - 1) * 900);
             for done in 1..=5 {
-                for command in &session.goal().actions[0].1 {
-                    session.execute(command).unwrap();
-                }
+                press_first_button(&mut session);
                 let limit_us = session.time_us() + 4_000_000;
                 let is_reached = step_until(&mut session, limit_us, |it| it.goal().done.len() == done);
                 assert!(is_reached, "seed {seed}: {:?}", session.goal());
@@ -163,9 +161,7 @@ fn the_crash_is_among_the_causes_of_a_wrong_result() {
 fn the_hints_advance_if_the_worker_is_slow_already() {
     let mut session = opening().set("straggler=10").session_at_ms(300);
     for done in 1..=5 {
-        for command in &session.goal().actions[0].1 {
-            session.execute(command).unwrap();
-        }
+        press_first_button(&mut session);
         session.seek(session.time_us() + 15_000_000);
         assert_eq!(session.goal().done.len(), done, "{:?}", session.goal());
     }

@@ -6,7 +6,7 @@ use lab::prelude::*;
 
 use super::super::Task;
 use super::super::functions::{Key, Pair, map_text, partition};
-use super::super::words::{abridged, key_text};
+use super::super::words::key_text;
 use super::super::worker::Phase;
 use super::super::workload::split_text;
 use super::{Context, JobScene, coordinator, current, worker_name};
@@ -44,7 +44,7 @@ struct Sample {
 
 /// A word followed by a suffix, such as its count. The word gives way if the two are too long.
 fn with_suffix(key: &Key, suffix: &str, chars_max: usize) -> String {
-    abridged(&key_text(key), chars_max - suffix.len()) + suffix
+    clipped(&key_text(key), chars_max - suffix.len()) + suffix
 }
 
 /// The sum that a reducer works out: "1 + 1", or "9 values".
@@ -109,7 +109,7 @@ impl JobScene {
 
         // The heading quotes the text only if the tiles cannot, because a phone has no room to spare.
         let is_on_tiles = (0..samples.len() as u32).all(|split| self.split(split).chars().count() <= TILE_CHARS);
-        let title = if is_on_tiles { String::new() } else { format!("“{}”", abridged(&self.text, TITLE_CHARS)) };
+        let title = if is_on_tiles { String::new() } else { format!("“{}”", clipped(&self.text, TITLE_CHARS)) };
         let mut board = vec![BoardPart::new(title, Content::Graph(graph))];
         if samples.iter().any(|sample| sample.omitted > 0) {
             board.push(Self::count_table(&hue_of, context));
@@ -176,7 +176,7 @@ impl JobScene {
             graph,
             Tile {
                 at: (SPLITS, first_row + (self.rows_per_split() - 1) / 2),
-                title: abridged(&self.split(split), TILE_CHARS),
+                title: clipped(&self.split(split), TILE_CHARS),
                 text: running.map_or_else(|| committer_name(task, context), |it| worker_name(it.worker, context.names)),
                 state: if running.is_some() { CellState::Active } else { CellState::Plain },
                 ..Tile::default()
@@ -225,7 +225,7 @@ impl JobScene {
             graph,
             Tile {
                 at: (GROUPS, row),
-                title: abridged(&key_text(word), TILE_CHARS),
+                title: clipped(&key_text(word), TILE_CHARS),
                 text: if has_input { sum_text(&values) } else { String::new() },
                 hue,
                 state: if has_input { CellState::Plain } else { CellState::Pending },
@@ -324,7 +324,7 @@ impl JobScene {
             ));
         }
         let reducer = committer_name(Task::Reduce(self.reducer_of(word, context) as u32), context);
-        let title = format!("Every “{}” went to {reducer}.", abridged(&key_text(word), TILE_CHARS));
+        let title = format!("Every “{}” went to {reducer}.", clipped(&key_text(word), TILE_CHARS));
         let text = format!("A hash of the word picks the reducer, which adds up its pairs to {total}.");
         Some(Finding::at(self.coordinator, "word-reduced", title, text).keyed_by_text(&key_text(word)))
     }

@@ -9,10 +9,10 @@ use algorithms::bounded::LastN;
 use lab::prelude::*;
 
 use super::lab::{PACE, PipelineLab};
-use super::oracle::notes;
 use super::process::{Activity, Process};
 use super::{Config, Note, PROCESS, STAGES, Worker, words};
 use crate::gantt::common::Gantt;
+use crate::jobs::oracle::notes;
 use board::{HUE, Located, RUN_AGAIN};
 
 /// Throughput is measured over this many completions, which is whole rounds of one, two or three workers.

@@ -9,10 +9,10 @@ mod tests;
 use lab::prelude::*;
 
 use super::lab::{PACE, PoolLab};
-use super::oracle::notes;
 use super::pool::Pool;
 use super::worker::Worker;
 use super::{Config, Job, Note, Op, PROCESS};
+use crate::jobs::oracle::notes;
 use curves::Measurements;
 
 const SLIDER_MAX: u64 = 32;

@@ -1,7 +1,5 @@
 //! The findings from which the caption answers a move: split rings, the user's lookup, and who owns which keys.
 
-use lab::clients::reach::{is_lossy_either_way, severed_either_way, stopped};
-use lab::facts::REQUEST;
 use lab::prelude::*;
 
 use super::ring_state::RingState;

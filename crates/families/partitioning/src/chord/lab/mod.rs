@@ -11,7 +11,7 @@ mod words;
 
 use std::any::Any;
 
-use lab::info::scenario::{NumbersOf, OwnerOf};
+use lab::info::scenario::OwnerOf;
 use lab::input::identifiers::{IdentifierInfo, Numbering};
 use lab::input::params::Settings;
 use lab::prelude::*;
@@ -180,7 +180,7 @@ impl Lab for ChordLab {
     type Oracle = ChordOracle;
     type Clients = ChordClients;
 
-    lab::derived!(detail, message_look);
+    lab::derived!(detail, message_look, narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let config = config_of(run);
@@ -213,10 +213,6 @@ impl Lab for ChordLab {
         Box::new(scene::ChordScene::new(config_of(run).space))
     }
 
-    fn narrate(record: &Record<Node>, _: &Names) -> Narration {
-        words::narrate(record)
-    }
-
     fn outcome(request: &RequestStep<'_, Node>) -> RequestOutcome {
         match (request.reply, request.op) {
             (Some(None), Op::Rejoin(_)) => RequestOutcome::Refused("the ring has no identifier left for it"),
@@ -225,10 +221,6 @@ impl Lab for ChordLab {
             (Some(None), _) => RequestOutcome::Unknown("the lookup did not reach the key’s owner"),
             _ => request.accepted(),
         }
-    }
-
-    fn metrics(oracle: &ChordOracle, _: &ClientLedger, _: u64) -> Vec<u64> {
-        oracle.metrics.values()
     }
 
     fn damage(context: LabContext<'_, Self>) -> Option<String> {

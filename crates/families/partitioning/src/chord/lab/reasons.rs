@@ -1,6 +1,5 @@
 //! Names the user's requests, and explains a move without a result or a selected node.
 
-use lab::clients::reach::stopped;
 use lab::prelude::*;
 
 use super::answers::{blocked_stabilization, joining, shared_identifier};

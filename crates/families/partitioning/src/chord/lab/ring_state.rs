@@ -1,6 +1,5 @@
 //! The ring as it really is, for the answers: its members, their neighbors and the faults between them.
 
-use lab::clients::reach::{is_lossy_either_way, is_running};
 use lab::prelude::*;
 
 use super::scene::Context;

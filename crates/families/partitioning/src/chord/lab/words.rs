@@ -27,7 +27,7 @@ pub(super) fn key_range(from: Id, to: Id, size: u32) -> String {
     }
 }
 
-pub(super) fn narrate(record: &Record<Node>) -> Narration {
+pub(super) fn narrate(record: &Record<Node>, _: &Names) -> Narration {
     from_notes(record, narrate_note).unwrap_or_else(|| match &record.event {
         Event::Deliver { msg, .. } => narrate_message(msg),
         Event::Timer { timer: Timer::Maintenance, .. } => routine("starts a round of maintenance").counted(MAINTENANCE),

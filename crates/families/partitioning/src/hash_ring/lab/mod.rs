@@ -129,7 +129,6 @@ static INFO: LabInfo = LabInfo {
     ],
     metrics: HashRingMetrics::IDS,
     speed: 0.05,
-    roles: None,
     picture: Picture::Ring,
     showcase: Showcase {
         commands: || {

@@ -21,11 +21,6 @@ pub fn answer(op: &KeyOp, value: Option<i64>) -> String {
     }
 }
 
-/// Formats a number with its noun: `1 key` or `2 keys`.
-pub fn count(number: u32, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
-}
-
 fn keys(count: u32) -> String {
     if count == 1 { "a key".to_owned() } else { format!("{count} keys") }
 }
@@ -93,7 +88,7 @@ fn request_subject(op: &Op, names: &Names) -> String {
         Op::Change(Change::Weight(node, weight)) => format!("Giving {} weight {weight}", names.of(*node)),
         Op::Change(Change::Token(node, ..)) => format!("Moving {}", names.of(*node)),
         Op::Change(Change::HashNames(_)) => "Placing the servers by name".to_owned(),
-        Op::Change(Change::Vnodes(vnodes)) => format!("Switching to {}", count(*vnodes, "virtual node")),
+        Op::Change(Change::Vnodes(vnodes)) => format!("Switching to {}", quantity(*vnodes, "virtual node")),
     }
 }
 

@@ -5,7 +5,7 @@ use lab::prelude::*;
 use super::traffic::Traffic;
 use super::{RouterState, server_hue};
 use crate::sharding::mover::Plan;
-use crate::sharding::words::{quantity, shard_name};
+use crate::sharding::words::shard_name;
 use crate::sharding::{Node, ROUTER};
 use algorithms::shard_map::Shard;
 
@@ -33,10 +33,9 @@ pub(super) fn server(
         [shard] => shard_name(*shard),
         several => several.len().to_string(),
     };
-    let counter = |label, value: String| Row { mark: Mark::Running, ..Row::new(label, value) };
     let rows = vec![
-        counter("Writes", format!("{} %", traffic.share(|shard| config.host(shard) == id, world))),
-        counter("Keys", server.map(|server| server.store.key_count().to_string()).unwrap_or_default()),
+        running_row("Writes", format!("{} %", traffic.share(|shard| config.host(shard) == id, world))),
+        running_row("Keys", server.map(|server| server.store.key_count().to_string()).unwrap_or_default()),
         Row::new(if shards.len() > 1 { "Shards" } else { "Shard" }, hosted).hue(server_hue(id)),
     ];
     let status = match hot {
@@ -49,6 +48,6 @@ pub(super) fn server(
 
 /// A server without rows, which is all that a machine that was added later shows.
 pub(super) fn plain_server(id: NodeId, world: &World<Node>) -> Card {
-    let keys = world.node(id).and_then(Node::server).map(|server| quantity(server.store.key_count() as u64, "key"));
+    let keys = world.node(id).and_then(Node::server).map(|server| quantity(server.store.key_count(), "key"));
     Card::new(id.index(), 1).role("server").label(keys)
 }

@@ -11,7 +11,7 @@ use lab::prelude::*;
 use super::lab::ShardingLab;
 use super::mover::Plan;
 use super::queries::QUERIED_KEYS;
-use super::words::{quantity, step_name};
+use super::words::step_name;
 use super::workload::Workload;
 use super::{Key, Msg, Node, Note, Op, ROUTER, Refusal, Step, Storage};
 use algorithms::shard_map::ShardKey;
@@ -132,9 +132,9 @@ impl SceneModel<ShardingLab> for ShardingScene {
             Msg::Response { value: None, .. } => "not found".to_owned(),
             Msg::Redirect { owner, .. } => format!("moved to {}", names.of(*owner)),
             Msg::Scan { .. } => "scan".to_owned(),
-            Msg::Scanned { page: sim::Aside(Some(page)), .. } => quantity(page.rows.len() as u64, "row"),
+            Msg::Scanned { page: sim::Aside(Some(page)), .. } => quantity(page.rows.len(), "row"),
             Msg::Step { step, .. } => step_name(*step).to_owned(),
-            Msg::Rows { step: Step::Copy, rows, .. } => quantity(rows.len() as u64, "key"),
+            Msg::Rows { step: Step::Copy, rows, .. } => quantity(rows.len(), "key"),
             Msg::Rows { rows, .. } => format!("hand over +{}", rows.len()),
             _ => return None,
         };

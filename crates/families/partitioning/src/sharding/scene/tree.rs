@@ -7,7 +7,6 @@ use sim::{Aside, Set};
 
 use crate::sharding::lab::PACE;
 use crate::sharding::tree::{Entry, Source, TABLES_MAX, Tree};
-use crate::sharding::words::quantity;
 use crate::sharding::{CallId, Key, Msg, Node, Note, ROUTER};
 
 const COLUMNS: usize = 10;
@@ -83,7 +82,7 @@ impl TreeView {
         let shown = self.recent(world)?;
         let ((server, sources), result) = (shown.server.as_ref()?, shown.result.as_ref()?);
         let runs = sources.iter().filter(|source| !source.entries.is_empty()).count() as u64;
-        let title = format!("The scan returned {}.", quantity(result.len() as u64, "row"));
+        let title = format!("The scan returned {}.", quantity(result.len(), "row"));
         let text = match runs {
             0 | 1 => {
                 format!("{} searched its memtable and each table. The router merged the replies.", names.of(*server))

@@ -36,8 +36,7 @@ fn a_version_is_dirty_until_the_ack_comes_back() {
 
 #[test]
 fn the_lab_opens_with_dirty_versions_on_their_way() {
-    let mut session = opening().session_at_ms(0);
-    session.seek(session.opening_us());
+    let mut session = opening().session_at_opening();
     save(&session, "opening");
     assert!(values(&card(&session, "n1"))[0].ends_with("dirty"));
     let limit_us = session.time_us() + ten_seconds_us();

@@ -56,10 +56,6 @@ fn heard(world: &World<Leader>, node: NodeId, author: NodeId) -> u64 {
     state_of(world, node).map_or(0, |state| state.heard.get(author))
 }
 
-fn clipped(text: &str, chars: usize) -> String {
-    if text.chars().count() <= chars { text.to_owned() } else { text.chars().take(chars - 1).chain(['…']).collect() }
-}
-
 fn row(label: &'static str, value: &str) -> Row {
     Row::new(label, clipped(value, ROW_CHARS - label.len()))
 }

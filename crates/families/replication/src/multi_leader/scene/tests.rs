@@ -32,8 +32,7 @@ fn values(session: &Session, node: &str) -> Vec<String> {
 
 #[test]
 fn the_lab_opens_with_a_title_on_its_way() {
-    let mut session = opening().session_at_ms(0);
-    session.seek(session.opening_us());
+    let mut session = opening().session_at_opening();
     save(&session, "opening");
     assert_eq!(message_labels(&session).len(), 2);
     assert_eq!(headline_values(&session), ["1", "0"]);

@@ -1,7 +1,6 @@
 //! The cards of servers and clients.
 
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::{Anomaly, CLIENT_TIER, QuorumScene, SERVER_TIER, VALUE_CHARS, has_timed_out, stored_at, version_hue};
 use crate::quorum::client::Phase;
@@ -35,9 +34,7 @@ impl QuorumScene {
             with_value(card, replica.and_then(|replica| replica.table.get(&1).copied()), world)
         } else {
             let hints = replica.map_or(0, |replica| replica.hints.len());
-            card.role("spare")
-                .small()
-                .label((hints > 0).then(|| format!("{hints} hint{}", if hints == 1 { "" } else { "s" })))
+            card.role("spare").small().label((hints > 0).then(|| quantity(hints, "hint")))
         }
     }
 

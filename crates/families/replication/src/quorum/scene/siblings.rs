@@ -3,7 +3,6 @@
 use algorithms::clocks::VectorClock;
 use lab::prelude::*;
 use sim::Set;
-use view::lens::ring::count;
 
 use super::callout::{NO_QUORUM, NO_QUORUM_TITLE};
 use super::{CLIENT_TIER, QuorumScene, SERVER_TIER, has_timed_out, quorum_sliders, reachable};

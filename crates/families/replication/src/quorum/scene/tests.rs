@@ -44,8 +44,7 @@ fn one_shared_replica_brings_the_reader_the_newest_version() {
 
 #[test]
 fn the_lab_opens_with_both_quorums_on_the_stage() {
-    let mut session = opening().session_at_ms(0);
-    session.seek(session.opening_us());
+    let session = opening().session_at_opening();
     save(&session, "quorum-opening");
     assert_eq!(quorums(&session), [[0, 1, 2], [2, 3, 4]]);
 }

@@ -9,7 +9,6 @@ mod tests;
 
 use algorithms::bounded::LastN;
 use algorithms::client::Origin;
-use lab::clients::reach::is_running;
 use lab::prelude::*;
 use sim::Map;
 

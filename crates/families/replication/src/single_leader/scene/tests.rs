@@ -23,8 +23,7 @@ fn cells(session: &Session, server: usize, state: CellState) -> Vec<String> {
 
 #[test]
 fn the_lab_opens_with_posts_at_risk() {
-    let mut session = opening().session_at_ms(0);
-    session.seek(session.opening_us());
+    let session = opening().session_at_opening();
     save(&session, "single-leader-opening");
     let at_risk = cells(&session, 0, CellState::AtRisk);
     assert!(at_risk.len() >= 2, "{at_risk:?}");

@@ -32,7 +32,7 @@ pub(super) fn gateway(stats: &Stats, world: &World<Node>, names: &Names) -> Card
         Pattern::ThreeOfFive | Pattern::SeventyPercent => format!("{} of {}", metrics.succeeded, metrics.total),
     };
     let rows = vec![
-        counter("Succeeded", succeeded),
+        running_row("Succeeded", succeeded),
         Row::new("Rejected", metrics.rejected.to_string()),
         Row::new("Failed", metrics.failed.to_string()),
     ];
@@ -55,13 +55,13 @@ pub(super) fn service(service: NodeId, received: u64, world: &World<Node>) -> Ca
     let is_hung = |due_us: u64| due_us > world.time_us() + world.config().timeout_us;
     let hung = world.timers(service).filter(|running| is_hung(running.due_us)).count();
     let work = if hung > 0 && mode == Some(&Service::Works) {
-        counter("Hung before", hung)
+        running_row("Hung before", hung)
     } else {
-        counter("In progress", in_progress)
+        running_row("In progress", in_progress)
     };
     Card {
         chars: 14,
-        rows: vec![counter("Received", received), work],
+        rows: vec![running_row("Received", received), work],
         status: trouble.map(|text| Status::new(StatusKind::Trouble, text)),
         hue: mode.and(hue(service.0.into())),
         timer_us: open_until_us.map(|due_us| (due_us.saturating_sub(world.config().open_us), due_us)),
@@ -103,11 +103,6 @@ pub(super) fn lock_queue(world: &World<Node>) -> Option<Shelf> {
         more: waiting.count() as u64,
         ..Shelf::default()
     })
-}
-
-/// Creates a row for a number that changes too often to be highlighted.
-fn counter(label: &'static str, count: impl ToString) -> Row {
-    Row { mark: Mark::Running, ..Row::new(label, count.to_string()) }
 }
 
 /// Returns one queue per circuit, with the calls that wait for its lock.

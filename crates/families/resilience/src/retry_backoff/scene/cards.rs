@@ -46,11 +46,11 @@ fn caller(caller: NodeId, tier: usize, world: &World<Node>) -> Card {
 /// Draws the share of the reserve that is left as bars, followed by the number of retries.
 fn budget_gauge(left: usize, reserve: usize) -> Row {
     if left > COUNTED_MAX {
-        return running("Budget", format!("{COUNTED_MAX}+ left")).hue(hue(3));
+        return running_row("Budget", format!("{COUNTED_MAX}+ left")).hue(hue(3));
     }
     let bars = (left * GAUGE_BARS).div_ceil(reserve.max(1)).min(GAUGE_BARS);
     let gauge = format!("{}{} {left}", "|".repeat(bars), "·".repeat(GAUGE_BARS - bars));
-    running("Budget", gauge).hue(hue(3).filter(|_| left > 0))
+    running_row("Budget", gauge).hue(hue(3).filter(|_| left > 0))
 }
 
 pub(super) fn database(world: &World<Node>) -> Card {
@@ -65,7 +65,7 @@ pub(super) fn database(world: &World<Node>) -> Card {
     let capacity = if config.capacity == 0 { "no limit".into() } else { format!("{}/s", config.capacity) };
     Card {
         chars: CHARS,
-        rows: vec![running("Queue", queued), Row::new("Capacity", capacity)],
+        rows: vec![running_row("Queue", queued), Row::new("Capacity", capacity)],
         status: trouble.map(|text| Status::new(StatusKind::Trouble, text)),
         pools: vec![service_pool(world)],
         ..Card::new(SERVICE.index(), tier(SERVICE, world)).role("service").label(server.map(|it| mode_label(it.mode)))
@@ -95,11 +95,6 @@ pub(super) fn queue(world: &World<Node>) -> Shelf {
 
 pub(super) fn is_awaited(attempt: Attempt, world: &World<Node>) -> bool {
     world.node(attempt.caller).and_then(Node::caller).is_some_and(|caller| caller.awaits(attempt))
-}
-
-/// Creates a row for a value that changes too often to be highlighted.
-pub(super) fn running(label: &'static str, value: impl Into<String>) -> Row {
-    Row { mark: Mark::Running, ..Row::new(label, value) }
 }
 
 /// Counts a caller's calls: attempts in flight as running, and backoffs as waiting.

@@ -3,7 +3,7 @@
 use algorithms::traffic::Jitter;
 use lab::prelude::*;
 
-use super::cards::{crowd_radius, running, service_pool};
+use super::cards::{crowd_radius, service_pool};
 use crate::retry_backoff::oracle::RetryOracle;
 use crate::retry_backoff::writer::Writer;
 use crate::retry_backoff::{Msg, Node, SERVICE};
@@ -56,7 +56,7 @@ fn client(client: NodeId, world: &World<Node>) -> Card {
     let conflicts = writer.map_or_else(String::new, |writer| writer.conflicts.to_string());
     let crowd = crowd_radius(world);
     Card {
-        rows: vec![running("Update", state).hue(color), running("Conflicts", conflicts)],
+        rows: vec![running_row("Update", state).hue(color), running_row("Conflicts", conflicts)],
         status: is_backing_off.then(|| Status::new(StatusKind::Blocked, "Backoff")),
         hue: color,
         crowd,
@@ -68,7 +68,7 @@ fn client(client: NodeId, world: &World<Node>) -> Card {
 
 fn database(world: &World<Node>, oracle: &RetryOracle) -> Card {
     let version = world.node(SERVICE).and_then(Node::server).map_or_else(String::new, |it| format!("v{}", it.version));
-    let rows = vec![running("Row", version.clone()), running("Writes", oracle.counts.calls.to_string())];
+    let rows = vec![running_row("Row", version.clone()), running_row("Writes", oracle.counts.calls.to_string())];
     Card { rows, label: version, pools: vec![service_pool(world)], ..Card::new(SERVICE.index(), 1).role("row") }
 }
 

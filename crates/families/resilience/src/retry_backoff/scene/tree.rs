@@ -68,8 +68,7 @@ fn bar((low, high): (u32, u32), text: String, outcome: Option<Outcome>) -> Bar {
 pub(super) fn part(model: &RetryScene, request: Option<&Fanout>, config: &Config) -> BoardPart {
     let server_row = |server: NodeId| {
         let calls = request.map(|request| request.calls_at(server));
-        let result =
-            calls.map(|calls| (Verdict::Neutral, format!("{calls} call{}", if calls == 1 { "" } else { "s" })));
+        let result = calls.map(|calls| (Verdict::Neutral, quantity(calls, "call")));
         BarRow { label: model.server(server).0.into(), result, ..BarRow::default() }
     };
     let mut rows = vec![BarRow { label: "Client".into(), ..BarRow::default() }];

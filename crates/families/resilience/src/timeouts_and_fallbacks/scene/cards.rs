@@ -78,7 +78,7 @@ pub(super) fn server(requests: &Requests, world: &World<Node>) -> Card {
     let is_exhausted = busy >= threads && requests.is_recent(Answer::NoThread, world.time_us());
     let bottleneck = bottleneck(world);
     let rows = vec![
-        running("Threads", format!("{busy}/{threads} busy")).mark_if(is_exhausted, Mark::Wrong),
+        running_row("Threads", format!("{busy}/{threads} busy")).mark_if(is_exhausted, Mark::Wrong),
         Row::new("Waits for", bottleneck.map_or("", service_name)).hue(bottleneck.and_then(service_hue)),
     ];
     let status = is_exhausted.then(|| Status::new(StatusKind::Trouble, "Exhausted"));
@@ -98,7 +98,7 @@ pub(super) fn service(service: NodeId, world: &World<Node>) -> Card {
     let state = breaker(service, world);
     let no_breaker = if world.config().breaker { "" } else { "off" };
     let rows = vec![
-        running("Calls", format!("{queued} queued")),
+        running_row("Calls", format!("{queued} queued")),
         Row::new("Breaker", state.map_or(no_breaker, |state| state.name()))
             .mark_if(matches!(state, Some(State::Open { .. })), Mark::Wrong),
     ];
@@ -154,9 +154,4 @@ pub(super) fn queue(service: NodeId, world: &World<Node>) -> Shelf {
     });
     let cells = cells.collect();
     Shelf { owner: service.index(), kind: ShelfKind::Queue, cells, more: calls.count() as u64, ..Shelf::default() }
-}
-
-/// Creates a row for a value that changes too often to be highlighted.
-fn running(label: &'static str, value: String) -> Row {
-    Row { mark: Mark::Running, ..Row::new(label, value) }
 }

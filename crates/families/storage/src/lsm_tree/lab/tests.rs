@@ -27,8 +27,3 @@ fn get(key: &str) -> LabCommand {
 fn delete(key: &str) -> LabCommand {
     request(Op::Delete(key.into()))
 }
-
-#[test]
-fn recorded_runs_replay_and_buttons_are_valid() {
-    testkit::check_family(&[&ENTRY]);
-}

@@ -5,7 +5,6 @@ mod tape;
 #[cfg(test)]
 mod tests;
 
-use lab::clients::reach::is_running;
 use lab::prelude::*;
 
 use self::tape::{Tape, Tapes, store_of};

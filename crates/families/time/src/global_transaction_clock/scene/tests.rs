@@ -5,7 +5,8 @@ use lab::prelude::CellState;
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, headline_values, problems, save, scene, step_until, still, values,
+    bug_run, callout_id, callout_title, card, headline_values, press_first_button, problems, save, scene, step_until,
+    still, values,
 };
 
 use crate::global_transaction_clock::lab::SequencerLab;
@@ -28,8 +29,7 @@ fn cells(session: &Session, shelf: usize, state: CellState) -> Vec<String> {
 
 #[test]
 fn the_lab_opens_with_transactions_on_every_tape() {
-    let mut session = opening().session_at_ms(0);
-    session.seek(session.opening_us());
+    let mut session = opening().session_at_opening();
     save(&session, "opening");
     assert!(scene(&session).shelves.iter().all(|shelf| shelf.cells.len() >= 3));
     assert_eq!(callout_id(&session), "");
@@ -111,9 +111,7 @@ fn the_guide_leads_to_a_gap_whenever_its_buttons_are_pressed() {
         let mut session = opening().session_at_ms(1_340);
         for (hint, title) in [(1, "Replica 3 cannot hear the sequencer."), (2, "Replica 3 is blocked by a gap.")] {
             session.seek(session.time_us() + pause_us);
-            for command in &session.goal().actions[0].1 {
-                session.execute(command).unwrap();
-            }
+            press_first_button(&mut session);
             let limit_us = session.time_us() + 1_000_000;
             assert!(step_until(&mut session, limit_us, |it| it.goal().done.len() == hint), "{pause_us} µs");
             assert_eq!(callout_title(&session), title, "{pause_us} µs");

@@ -1,6 +1,5 @@
 //! Given balances and channels, with which a run can start, and the recorded state that an exercise asks for.
 
-use lab::info::scenario::NumbersOf;
 use lab::prelude::*;
 
 use super::super::{Config, OPENING_BALANCE};

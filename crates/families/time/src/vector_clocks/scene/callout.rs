@@ -2,7 +2,7 @@
 
 use lab::prelude::*;
 
-use super::{clipped, lost_versions};
+use super::lost_versions;
 use crate::vector_clocks::lab::PACE;
 use crate::vector_clocks::oracle::{FeedOracle, NO_FALSE_SIBLING, NO_LOST_WRITE, VECTOR_CHARACTERIZES};
 use crate::vector_clocks::{Note, Post, PostId, Process, RegisterUpdate};

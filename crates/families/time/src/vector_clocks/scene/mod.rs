@@ -43,11 +43,6 @@ pub(super) struct FeedScene {
     recently_lost: VecDeque<EventId>,
 }
 
-/// Shortens a text to `chars` characters, with an ellipsis.
-fn clipped(text: &str, chars: usize) -> String {
-    if text.chars().count() <= chars { text.to_owned() } else { text.chars().take(chars - 1).chain(['…']).collect() }
-}
-
 fn processes(world: &World<Process>) -> impl Iterator<Item = &Process> {
     world.node_ids().filter_map(|node| world.node(node))
 }

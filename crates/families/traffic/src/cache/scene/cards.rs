@@ -33,7 +33,7 @@ pub(super) fn client(client: NodeId, reads: &Reads, world: &World<Node>) -> Card
     };
     let last = world.node(client).and_then(Node::client).and_then(|it| it.last);
     Card {
-        rows: vec![running("Read", text).hue(hue).mark_if(is_wrong, Mark::Wrong)],
+        rows: vec![running_row("Read", text).hue(hue).mark_if(is_wrong, Mark::Wrong)],
         outcomes: Some(reads.results(client).map(icon).collect()),
         chars: 14,
         ..with_version(Card::new(client.index(), CLIENT_TIER).role("client").small(), last.map(|it| it.1), world)
@@ -54,7 +54,7 @@ pub(super) fn cache(reads: &Reads, world: &World<Node>) -> Card {
     }
     let cached = entries.iter().filter(|entry| ttl_left_us(entry, world) > 0).count();
     if keys > ROWS as u64 {
-        rows.push(running("Cached", format!("{cached} of {keys}")));
+        rows.push(running_row("Cached", format!("{cached} of {keys}")));
     }
     let status = match waiters(world) {
         0 if cached == 0 && world.is_up(CACHE) => Some(Status::new(StatusKind::Idle, "Cold")),
@@ -87,7 +87,7 @@ fn entry_row(label: &'static str, entry: &CacheEntry, written: u64, world: &Worl
             } else {
                 format!("v{} TTL {}", entry.version, duration(left_us.next_multiple_of(100_000)))
             };
-            running(label, text).hue(hue(entry.version)).mark_if(entry.version < written, Mark::Wrong)
+            running_row(label, text).hue(hue(entry.version)).mark_if(entry.version < written, Mark::Wrong)
         }
     }
 }
@@ -101,10 +101,11 @@ pub(super) fn database(written_key: Option<u64>, world: &World<Node>) -> Card {
         None => Row::new("Can serve", format!("{}/s", u64::from(config.workers) * 1_000_000 / config.service_us)),
     };
     let wait_us = queued(world).next().map_or(0, |task| age_us(task, world));
-    let wait = running("Queue time", duration(wait_us)).mark_if(wait_us + config.service_us > TIMEOUT_US, Mark::Wrong);
+    let wait =
+        running_row("Queue time", duration(wait_us)).mark_if(wait_us + config.service_us > TIMEOUT_US, Mark::Wrong);
     let in_memory = world.node(DATABASE).and_then(Node::database).map(|it| it.table.version(1));
     Card {
-        rows: vec![running("In queue", queued(world).count()), wait, data],
+        rows: vec![running_row("In queue", queued(world).count()), wait, data],
         status: is_overloaded(world).then(|| Status::new(StatusKind::Trouble, "Overloaded")),
         chars: 19,
         remark: Some("database".into()),
@@ -165,11 +166,6 @@ pub(super) fn is_overloaded(world: &World<Node>) -> bool {
 
 fn age_us(task: &Task, world: &World<Node>) -> u64 {
     world.clock(DATABASE).monotonic_us(world.time_us()).saturating_sub(task.arrived_us)
-}
-
-/// Creates a row for a value that changes too often to be highlighted.
-fn running(label: &'static str, value: impl ToString) -> Row {
-    Row { mark: Mark::Running, ..Row::new(label, value.to_string()) }
 }
 
 /// Labels a node with the version that it has, if there is only one key.

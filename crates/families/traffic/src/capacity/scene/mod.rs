@@ -108,7 +108,7 @@ impl SceneModel<CapacityLab> for CapacityScene {
         }
         for id in world.node_ids().filter(|&id| id != SERVER) {
             let sent = world.node(id).and_then(Node::client).map(|client| format!("{} sent", client.sent));
-            let row = Row { mark: Mark::Running, ..Row::new("Requests", sent.unwrap_or_default()) };
+            let row = running_row("Requests", sent.unwrap_or_default());
             scene.cards.push(Card { chars: 20, rows: vec![row], ..Card::new(id.index(), 0).role("client").small() });
             scene.wires.push(Wire::new(id.index(), SERVER.index()));
         }

@@ -3,7 +3,7 @@
 use lab::prelude::*;
 
 use crate::gateway::oracle::{SLOW_US, Trace};
-use crate::gateway::words::{counted, part_name};
+use crate::gateway::words::part_name;
 use crate::gateway::{GATEWAY, Outcome, SERVICES, service_of};
 
 /// Up to this fan-out, tiles are large and have names.
@@ -93,7 +93,7 @@ pub(super) fn tiles(page: Option<&Trace>, parts: u32, now_us: u64) -> BoardPart 
 pub(super) fn explain(page: &Trace, now_us: u64) -> Finding {
     let (parts, arrived) = (page.parts.len(), page.parts.iter().flatten().count());
     let slowest = (0..parts).max_by_key(|&part| page.parts[part].map_or(u64::MAX, |reply| reply.after_us));
-    let (age, extra) = (duration(age_us(page, now_us)), counted(page.hedged.len(), "extra call"));
+    let (age, extra) = (duration(age_us(page, now_us)), quantity(page.hedged.len(), "extra call"));
     let hedge_won = page.parts.iter().flatten().any(|reply| reply.by_hedge);
     let (id, title, text) = match page.ended.map(|(_, outcome)| outcome) {
         None if !page.hedged.is_empty() => (

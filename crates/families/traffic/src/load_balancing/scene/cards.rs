@@ -28,7 +28,7 @@ pub(super) fn server_letters(number: usize) -> String {
 pub(super) fn client(node: NodeId, world: &World<Node>) -> Card {
     let waiting = world.node(node).and_then(Node::client).map(|client| client.sent.saturating_sub(client.answered));
     // A phone shows the value without its label.
-    let row = running("Requests", waiting.map(|count| format!("{count} waiting")).unwrap_or_default());
+    let row = running_row("Requests", waiting.map(|count| format!("{count} waiting")).unwrap_or_default());
     let rows = if queues::is_on_board(world.config()) { Vec::new() } else { vec![row] };
     Card { chars: 20, rows, ..Card::new(node.index(), CLIENT_TIER).role("client").small() }
 }
@@ -64,10 +64,10 @@ pub(super) fn server(number: usize, rate: Option<u64>, oracle: &BalanceOracle, w
     let mut rows = Vec::new();
     // Beside the chart, six cards fit into one column of a laptop only without rows.
     if !queues::is_on_board(config) {
-        rows.push(running("Gets", rate.map(|rate| format!("{rate}/s")).unwrap_or_default()));
+        rows.push(running_row("Gets", rate.map(|rate| format!("{rate}/s")).unwrap_or_default()));
     }
     if config.sessions != Sessions::Off {
-        rows.insert(0, running("Sessions", oracle.servers[number].sessions.to_string()));
+        rows.insert(0, running_row("Sessions", oracle.servers[number].sessions));
     }
     if config.unequal {
         rows.push(Row::new("Speed", format!("{}×", config.speed(number))));
@@ -100,11 +100,6 @@ pub(super) fn queue(number: usize, world: &World<Node>) -> Shelf {
         more: length.saturating_sub(Shelf::CELLS_MAX) as u64,
         ..Shelf::default()
     }
-}
-
-/// Creates a row for a value that changes too often to be highlighted.
-fn running(label: &'static str, value: String) -> Row {
-    Row { mark: Mark::Running, ..Row::new(label, value) }
 }
 
 /// Returns a server's state, unless it is down.

@@ -122,8 +122,7 @@ fn the_lab_opens_with_a_holder_that_keeps_its_lease() {
     for store in ["single", "replicated", "majority"] {
         let scenario = opening().set(&format!("store={store}"));
         assert_eq!(scenario.run_until_ms(20_000).metric("acquired"), 1, "{store}");
-        let mut session = scenario.session_at_ms(0);
-        session.seek(session.opening_us());
+        let session = scenario.session_at_opening();
         assert!(session.stage().nodes[0].in_charge, "{store}");
     }
 }

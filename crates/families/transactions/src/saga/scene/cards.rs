@@ -49,14 +49,14 @@ pub(super) fn order_service(order: Option<OrderView>, outcomes: Vec<CallOutcome>
 
 pub(super) fn broker(world: &World<Node>) -> Card {
     let queued = database(BROKER, world).map_or(0, |db| db.outbox.len());
-    Card { rows: vec![Row::new("Queued", count(queued as i64, "event"))], ..card(BROKER, 1, world) }
+    Card { rows: vec![Row::new("Queued", quantity(queued as i64, "event"))], ..card(BROKER, 1, world) }
 }
 
 /// Shows a service's work on the order in focus, and its net total over all orders.
 pub(super) fn service(step: u32, tier: usize, order: Option<OrderView>, world: &World<Node>) -> Card {
     let (node, index) = (NodeId(step), step as usize - 1);
     let net = database(node, world).map_or(0, |db| db.net);
-    let total = if step == PAYMENT { dollars(net * PRICE) } else { count(net, ["item", "parcel"][index - 1]) };
+    let total = if step == PAYMENT { dollars(net * PRICE) } else { quantity(net, ["item", "parcel"][index - 1]) };
     let mut effect = Row::new(["Card", "Item", "Parcel"][index], "");
     let mut status = None;
     if let Some(order) = order {
@@ -87,10 +87,6 @@ pub(super) fn service(step: u32, tier: usize, order: Option<OrderView>, world: &
 /// Returns whether the payment service has charged the card and withholds its reply.
 pub(super) fn is_payment_hanging(order: &OrderView) -> bool {
     order.is_running() && order.work(PAYMENT).in_effect() && order.saga.is_some_and(|saga| saga.order.hangs)
-}
-
-fn count(number: i64, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
 fn card(node: NodeId, tier: usize, world: &World<Node>) -> Card {

@@ -2,7 +2,7 @@
 
 use lab::prelude::CallOutcome::{Failed, Ok, Waiting};
 use testkit::Scenario;
-use testkit::scene::{bug_run, callout_id, check, headline_values, save, still, title, values};
+use testkit::scene::{bug_run, callout_id, check, headline_values, press_first_button, save, still, title, values};
 
 use super::*;
 use crate::commitment::Transfer;
@@ -114,9 +114,7 @@ fn the_guide_leads_to_the_split_whenever_its_first_button_is_pressed() {
     for pressed_ms in (opening_ms..1_500).step_by(23) {
         let mut session = Banks::opening(&ENTRY).session_at_ms(pressed_ms);
         for hints_done in [2, 3, 4] {
-            for command in &session.goal().actions[0].1 {
-                session.execute(command).unwrap();
-            }
+            press_first_button(&mut session);
             session.advance(session.time_us() + patience_us, u32::MAX);
             assert_eq!(session.goal().done.len(), hints_done, "{pressed_ms} ms");
         }
@@ -129,8 +127,7 @@ fn the_layout_holds_for_any_number_of_banks() {
     for banks in [2, 3, 4, 8] {
         let scenario = Banks::opening(&ENTRY).set(&format!("participants={banks} stall=off"));
         let scenario = scenario.at_ms(300, cmd::set(Config::STALL, true)).at_ms(520, cmd::crash("n1"));
-        let mut session = scenario.at_ms(800, cmd::restart("n1")).session_at_ms(0);
-        session.seek(session.opening_us());
+        let mut session = scenario.at_ms(800, cmd::restart("n1")).session_at_opening();
         save(&session, &format!("opening-{banks}"));
         check(&mut session, 1_000_000);
         save(&session, &format!("banks-{banks}"));

@@ -1,6 +1,5 @@
 //! The statements that are true of a run now, in the order in which they matter.
 
-use lab::clients::reach::{is_lossy, is_running, severed, shortest_way_us, stopped};
 use lab::prelude::*;
 
 use super::Situation;

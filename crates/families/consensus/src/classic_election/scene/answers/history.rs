@@ -1,6 +1,5 @@
 //! Remembers who started the latest election, and who keeps starting them.
 
-use lab::clients::reach::is_running;
 use lab::prelude::*;
 
 use crate::classic_election::oracle::leader_of;

@@ -5,7 +5,6 @@ mod history;
 mod moves;
 mod nodes;
 
-use lab::clients::reach::{is_running, passes};
 use lab::prelude::*;
 
 use super::Context;

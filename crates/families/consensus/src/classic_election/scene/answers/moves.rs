@@ -1,6 +1,5 @@
 //! Names the lab's own move, and says why a move has changed nothing.
 
-use lab::clients::reach::{is_running, passes, stopped};
 use lab::prelude::*;
 
 use super::Situation;

@@ -1,6 +1,5 @@
 //! Says what a selected node waits for.
 
-use lab::clients::reach::{is_running, severed, stopped};
 use lab::prelude::*;
 
 use super::Situation;

@@ -1,6 +1,5 @@
 //! Remembers why the first value won.
 
-use lab::clients::reach::stopped;
 use lab::prelude::*;
 
 use crate::paxos::lab::{ProposerState, Step};

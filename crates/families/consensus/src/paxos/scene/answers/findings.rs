@@ -1,8 +1,6 @@
 //! The statements that are true of a run now, in the order in which they matter.
 
-use lab::clients::reach::{is_running, passes, stopped};
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::{Situation, Source, offer_backoff};
 use crate::paxos::lab::ProposerState;

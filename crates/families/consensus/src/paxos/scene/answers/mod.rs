@@ -6,7 +6,6 @@ mod moves;
 mod nodes;
 mod proposal;
 
-use lab::clients::reach::{stalled, stopped};
 use lab::prelude::*;
 
 use super::{Context, PaxosScene, reach};

@@ -1,6 +1,5 @@
 //! Says what a selected acceptor or proposer waits for.
 
-use lab::clients::reach::{is_running, passes, stalled};
 use lab::prelude::*;
 
 use super::{Situation, offer_backoff};

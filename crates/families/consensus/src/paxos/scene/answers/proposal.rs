@@ -1,6 +1,5 @@
 //! Follows the user's latest proposal from the request to its end.
 
-use lab::clients::reach::{severed, stopped};
 use lab::prelude::*;
 
 use super::{Situation, offer_backoff};

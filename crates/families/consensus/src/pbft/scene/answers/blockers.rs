@@ -1,6 +1,5 @@
 //! The findings that keep payments from going through.
 
-use lab::clients::reach::{is_lossy, is_running, passes, severed, severed_either_way, stalled, stopped};
 use lab::prelude::*;
 
 use super::Situation;

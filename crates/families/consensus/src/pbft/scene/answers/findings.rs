@@ -1,6 +1,5 @@
 //! The statements that are true of a run now, in the order in which they matter.
 
-use lab::clients::reach::{passes, stalled};
 use lab::prelude::*;
 
 use super::{Dismissal, Situation};

@@ -1,6 +1,5 @@
 //! Estimates the time of a payment from the latencies of the links.
 
-use lab::clients::reach::{is_running, passes, shortest_way_us};
 use lab::prelude::*;
 
 use super::Situation;

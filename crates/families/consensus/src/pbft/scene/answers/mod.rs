@@ -7,7 +7,6 @@ mod moves;
 mod nodes;
 mod order;
 
-use lab::clients::reach::{passes, stalled};
 use lab::prelude::*;
 
 use super::{Context, faulty};

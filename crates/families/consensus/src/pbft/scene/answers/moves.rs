@@ -1,6 +1,5 @@
 //! Names the lab's own moves, and says why a move has changed nothing.
 
-use lab::clients::reach::{is_lossy, is_running};
 use lab::prelude::*;
 
 use super::Situation;

@@ -1,6 +1,5 @@
 //! Says what a selected replica or client waits for.
 
-use lab::clients::reach::{is_running, stalled};
 use lab::prelude::*;
 
 use super::Situation;

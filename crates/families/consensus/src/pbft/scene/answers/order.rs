@@ -1,6 +1,5 @@
 //! Follows the user's latest request: a payment, or an order to a traitor.
 
-use lab::clients::reach::is_running;
 use lab::prelude::*;
 
 use super::Situation;

@@ -71,7 +71,7 @@ impl RaftScene {
     /// Returns a follower's row: its vote while the candidate that it voted for is still campaigning, or else its
     /// uncommitted write.
     fn follower_row(&self, node: NodeId, own: &Server, world: &World<Raft>, names: &Names) -> Row {
-        let plain = |text| Row { mark: Mark::Running, ..Row::new("", text) };
+        let plain = |text| running_row("", text);
         let campaigns = |peer| {
             server(world, peer).is_some_and(|other| other.current_term == own.current_term && other.is_candidate())
         };

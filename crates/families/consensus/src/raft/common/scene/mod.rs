@@ -13,7 +13,6 @@ mod writes;
 
 use std::ops::Range;
 
-use lab::clients::reach::{is_running, passes};
 use lab::prelude::*;
 
 use self::answers::{Cluster, History, Recovery};

@@ -20,7 +20,7 @@ impl RaftScene {
             Role::Follower { .. } => return None,
             Role::Candidate { votes } | Role::PreCandidate { votes } => {
                 let votes = members.iter().filter(|member| votes.contains(member)).count();
-                (votes, format!("Has {}, needs {needed}", count(votes, "vote")))
+                (votes, format!("Has {}, needs {needed}", quantity(votes, "vote")))
             }
             Role::Leader(_) => {
                 let own_writes = || writes(server).filter(|(entry, _)| entry.term == server.current_term);
@@ -30,7 +30,7 @@ impl RaftScene {
                 let acks =
                     members.iter().filter(|&&member| server.match_index_of(node, member) >= Some(entry.index)).count();
                 let write = self.writes.name(entry, op);
-                let acked = count(acks, "ack");
+                let acked = quantity(acks, "ack");
                 match pending {
                     Some(_) => (acks, format!("{write} has {acked}, needs {needed}")),
                     None => (acks, format!("{write} committed, {acked}")),
@@ -39,8 +39,4 @@ impl RaftScene {
         };
         Some(Tally { text, count: received, needed, of })
     }
-}
-
-fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

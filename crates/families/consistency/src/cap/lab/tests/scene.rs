@@ -2,8 +2,8 @@
 
 use session::Session;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_to_callout,
-    still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, play_ms, press_first_button,
+    save, scene, step_to_callout, still, values,
 };
 use view::scene::CellState;
 
@@ -16,16 +16,6 @@ fn cut_off() -> Scenario<ShopLab> {
 fn red_seats(session: &Session, site: usize) -> Vec<String> {
     let cells = scene(session).shelves.remove(site).cells.into_iter();
     cells.filter(|cell| cell.state == CellState::AtRisk).map(|cell| cell.text).collect()
-}
-
-fn press(session: &mut Session) {
-    for command in &session.goal().actions[0].1 {
-        session.execute(command).unwrap();
-    }
-}
-
-fn wait_ms(session: &mut Session, ms: u64) {
-    session.advance(session.time_us() + ms * 1_000, u32::MAX);
 }
 
 #[test]
@@ -69,14 +59,14 @@ fn a_double_sale_stays_in_view_after_a_long_partition() {
 fn the_buttons_lead_to_an_apology_whenever_they_are_pressed() {
     for start_ms in (280..1_200).step_by(70) {
         let mut session = Scenario::<ShopLab>::opening(&ENTRY).session_at_ms(start_ms);
-        press(&mut session);
-        wait_ms(&mut session, 700);
+        press_first_button(&mut session);
+        play_ms(&mut session, 700);
         assert_eq!(session.goal().title, "n1 turned a customer away.", "{start_ms}");
-        press(&mut session);
-        wait_ms(&mut session, 1_000);
+        press_first_button(&mut session);
+        play_ms(&mut session, 1_000);
         assert_ne!(headline_values(&session)[1], "0", "{start_ms}");
-        press(&mut session);
-        wait_ms(&mut session, 350);
+        press_first_button(&mut session);
+        play_ms(&mut session, 350);
         assert_eq!(session.goal().title, "The sites discover the double sales.", "{start_ms}");
     }
 }
@@ -84,16 +74,16 @@ fn the_buttons_lead_to_an_apology_whenever_they_are_pressed() {
 #[test]
 fn a_missed_moment_stalls_the_hints() {
     let mut sold_out = Scenario::<ShopLab>::opening(&ENTRY).set("stock=6").session_at_ms(30_000);
-    press(&mut sold_out);
-    wait_ms(&mut sold_out, 3_600);
+    press_first_button(&mut sold_out);
+    play_ms(&mut sold_out, 3_600);
     assert!(sold_out.goal().can_stall(|_| true) && sold_out.time_us() >= sold_out.goal_deadline_us());
 
     let mut hasty = Scenario::<ShopLab>::opening(&ENTRY).set("seating=general").session_at_ms(250);
-    press(&mut hasty);
-    wait_ms(&mut hasty, 1_500);
-    press(&mut hasty);
-    press(&mut hasty);
-    wait_ms(&mut hasty, 3_600);
+    press_first_button(&mut hasty);
+    play_ms(&mut hasty, 1_500);
+    press_first_button(&mut hasty);
+    press_first_button(&mut hasty);
+    play_ms(&mut hasty, 3_600);
     assert_eq!(hasty.goal().actions[0].0, "Heal");
     assert!(hasty.time_us() >= hasty.goal_deadline_us());
 }

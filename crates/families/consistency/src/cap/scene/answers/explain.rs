@@ -1,6 +1,5 @@
 //! Names the user's requests, and explains a selected site and the moves that change nothing.
 
-use lab::clients::reach::is_running;
 use lab::prelude::*;
 use sim::DiskMode;
 

@@ -1,8 +1,6 @@
 //! The findings about the shop: wrong answers, sites that cannot sell, tolerated faults, settings and recovery.
 
-use lab::clients::reach::{is_lossy_either_way, is_running, longest_round_trip_us};
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::Situation;
 use super::history::TimedIncident;

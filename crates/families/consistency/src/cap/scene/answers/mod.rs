@@ -6,7 +6,6 @@ mod history;
 mod reach;
 mod request;
 
-use lab::clients::reach::is_running;
 use lab::prelude::*;
 
 use crate::cap::lab::ShopLab;

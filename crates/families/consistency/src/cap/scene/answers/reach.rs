@@ -1,6 +1,5 @@
 //! Works out which sites can sell, and why the others cannot.
 
-use lab::clients::reach::{longest_round_trip_us, passes, stalled};
 use lab::prelude::*;
 use sim::DiskMode;
 

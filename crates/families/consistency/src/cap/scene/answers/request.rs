@@ -1,9 +1,7 @@
 //! Follows the user's latest purchase or read to its result.
 
-use lab::facts::REQUEST;
 use lab::prelude::*;
 use sim::RequestId;
-use view::lens::ring::count;
 
 use super::Situation;
 use super::reach::{Blocker, blocker};

@@ -1,10 +1,10 @@
 //! The scene at its key moments.
 
 use lab::prelude::{CellState, Content, Mark};
-use session::{BoardEffect, Session};
+use session::Session;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene, step_to_callout,
-    step_until, still, values,
+    act_on_board, bug_run, callout_id, callout_title, card, check, headline_values, message_labels, save, scene,
+    step_to_callout, step_until, still, values,
 };
 
 use super::*;
@@ -124,10 +124,7 @@ fn the_boards_button_alternates_between_leaving_and_coming_back() {
     let mut session = opening().session_at_ms(1);
     for (text, on_call) in [("Both leave", "1"), ("Back on call", "2")] {
         assert_eq!((&*button(&session).text, button(&session).press.enabled), (text, true));
-        let Ok(BoardEffect::Commands(commands)) = session.board_effect(0, 0) else { panic!("no commands") };
-        for command in &commands {
-            session.execute(command).unwrap();
-        }
+        act_on_board(&mut session, 0, 0);
         session.advance(session.time_us() + 10_000, u32::MAX);
         assert!(!button(&session).press.enabled);
         session.advance(session.time_us() + 300_000, u32::MAX);
@@ -145,10 +142,7 @@ fn the_boards_button_updates_the_table_that_is_shown() {
         let read = opening().at_ms(0, cmd::request("c3", Op::Read(row.into())));
         let mut session = read.at_ms(100, cmd::request("c3", Op::Commit)).session_at_ms(200);
         assert_eq!(scene(&session).board[0].buttons[0].text, text);
-        let Ok(BoardEffect::Commands(commands)) = session.board_effect(0, 0) else { panic!("no commands") };
-        for command in &commands {
-            session.execute(command).unwrap();
-        }
+        act_on_board(&mut session, 0, 0);
         session.advance(2_000_000, u32::MAX);
         assert_eq!(table(&session), rows);
     }

@@ -2,9 +2,8 @@
 
 use lab::cmd;
 use lab::prelude::Content;
-use session::BoardEffect;
 use testkit::Scenario;
-use testkit::scene::{callout_title, check, save, scene, step_to_callout};
+use testkit::scene::{act_on_board, callout_title, check, save, scene, step_to_callout};
 
 use super::super::{DeliveryLab, ENTRY, crash_under};
 use super::burst;
@@ -101,10 +100,7 @@ fn dragging_the_crash_into_a_gap_sends_an_event_that_crashes_there() {
     for (id, position, effects, deliveries) in [(send, 0, 1, 1), (crash, 2, 1, 2), (crash, 3, 2, 2), (crash, 5, 1, 1)] {
         let scenario = Scenario::<DeliveryLab>::new(&ENTRY).set("send-every-ms=0 guarantee=at-least-once");
         let mut session = scenario.session_at_ms(1_000);
-        let BoardEffect::Commands(commands) = session.board_effect(id, position).unwrap() else { panic!("a restart") };
-        for command in &commands {
-            session.execute(command).unwrap();
-        }
+        act_on_board(&mut session, id, position);
         session.advance(5_000_000, u32::MAX);
         let metrics = session.metrics();
         assert_eq!([&metrics["effects"], &metrics["deliveries"]], [effects, deliveries], "at {position}");

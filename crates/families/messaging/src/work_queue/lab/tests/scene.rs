@@ -2,9 +2,11 @@
 
 use lab::cmd;
 use lab::prelude::{CellState, Content, Scene, Strip};
-use session::{BoardEffect, Run, Session};
+use session::{Run, Session};
 use testkit::Scenario;
-use testkit::scene::{callout_id, card, check, headline_values, save, scene, step_to_callout, step_until, still};
+use testkit::scene::{
+    act_on_board, callout_id, card, check, headline_values, save, scene, step_to_callout, step_until, still,
+};
 
 use super::{ENTRY, QueueLab, poison, publish, slow};
 
@@ -49,10 +51,7 @@ fn the_buttons_show_a_dead_letter_and_backpressure() {
     assert_eq!(scene(&session).callout, None);
     let press = |session: &mut Session, text| {
         let id = scene(session).board[0].buttons.iter().find(|button| button.text == text).unwrap().press.id;
-        let Ok(BoardEffect::Commands(commands)) = session.board_effect(id, 0) else { panic!("{text} does nothing") };
-        for command in &commands {
-            session.execute(command).unwrap();
-        }
+        act_on_board(session, id, 0);
     };
     press(&mut session, "Poison");
     let buried = step_to_callout(&mut session, "dead-letter", 15_000_000);

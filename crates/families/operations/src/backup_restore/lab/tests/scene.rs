@@ -2,9 +2,11 @@
 
 use lab::cmd;
 use lab::prelude::{Content, Lanes};
-use session::{BoardEffect, Session};
+use session::Session;
 use testkit::Scenario;
-use testkit::scene::{callout_id, callout_title, check, headline_values, save, scene, step_to_callout, still};
+use testkit::scene::{
+    act_on_board, callout_id, callout_title, check, headline_values, save, scene, step_to_callout, still,
+};
 
 use super::{BackupLab, ENTRY, drop_table, restore};
 use crate::backup_restore::scene::board::{DROP, RESTORE, RESTORE_POINT};
@@ -24,13 +26,6 @@ fn texts(session: &Session, lane: usize) -> Vec<String> {
     lanes(session).lanes.remove(lane).spans.into_iter().map(|span| span.text).filter(|text| !text.is_empty()).collect()
 }
 
-fn act(session: &mut Session, id: u32, value: u64) {
-    let Ok(BoardEffect::Commands(commands)) = session.board_effect(id, value) else { panic!("{id} does nothing") };
-    for command in &commands {
-        session.execute(command).unwrap();
-    }
-}
-
 #[test]
 fn the_showcase_ends_with_the_replica_dropping_the_table() {
     let mut session = still(&ENTRY);
@@ -45,7 +40,7 @@ fn the_showcase_ends_with_the_replica_dropping_the_table() {
 fn the_replica_follows_a_drop_at_once_whenever_it_comes() {
     for press_ms in [0, 5_100, 6_500, 9_990] {
         let mut session = opening().session_at_ms(press_ms);
-        act(&mut session, DROP, 0);
+        act_on_board(&mut session, DROP, 0);
         session.seek(press_ms * 1_000 + 100_000);
         save(&session, "drop-in-flight");
         step_to_callout(&mut session, "drop-replicated", (press_ms + 2_100) * 1_000);
@@ -59,11 +54,11 @@ fn a_restore_loses_the_writes_that_were_marked_at_risk() {
     save(&session, "opening");
     assert_eq!((callout_title(&session), lanes(&session).marker), (String::new(), None));
     session.seek(8_100_000);
-    act(&mut session, DROP, 0);
+    act_on_board(&mut session, DROP, 0);
     session.seek(60_000_000);
     assert_eq!(texts(&session, 0), ["to restore", "12 at risk", "no table"]);
     assert_eq!(headline_values(&session), ["32", "12"]);
-    act(&mut session, RESTORE, 0);
+    act_on_board(&mut session, RESTORE, 0);
     let limit_us = session.time_us() + 2_000_000;
     step_to_callout(&mut session, "restored-with-loss", limit_us);
     assert_eq!(callout_title(&session), "Restored, but 12 writes lost.");
@@ -85,11 +80,11 @@ fn dragging_the_restore_point_chooses_a_point_in_time() {
     let marker = lanes(&session).marker.unwrap();
     let drag = marker.drag.unwrap();
     assert_eq!((marker.at, drag.min, drag.max), (10_000_000, 5_000_000, 13_000_000));
-    act(&mut session, RESTORE_POINT, 8_040_000);
+    act_on_board(&mut session, RESTORE_POINT, 8_040_000);
     session.seek(14_100_000);
     save(&session, "dragged");
     assert_eq!((lanes(&session).marker.unwrap().at, texts(&session, 0).remove(1)), (8_000_000, "20 at risk".into()));
-    act(&mut session, RESTORE, 0);
+    act_on_board(&mut session, RESTORE, 0);
     let limit_us = session.time_us() + 2_000_000;
     step_to_callout(&mut session, "restored-with-loss", limit_us);
     assert_eq!(callout_title(&session), "Restored, but 20 writes lost.");

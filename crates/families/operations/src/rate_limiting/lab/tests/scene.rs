@@ -2,9 +2,11 @@
 
 use lab::cmd;
 use lab::prelude::{CellState, Content};
-use session::{BoardEffect, Session};
+use session::Session;
 use testkit::Scenario;
-use testkit::scene::{callout_id, check, headline_values, problems, save, scene, step_until, still};
+use testkit::scene::{
+    act_on_board, callout_id, check, headline_values, press_first_button, problems, save, scene, step_until, still,
+};
 
 use super::{ENTRY, LimitLab, burst};
 
@@ -27,10 +29,7 @@ fn timeline_row(session: &Session, label: &str) -> Vec<String> {
 
 fn press(session: &mut Session, text: &str) {
     let id = scene(session).board[0].buttons.iter().find(|button| button.text == text).unwrap().press.id;
-    let Ok(BoardEffect::Commands(commands)) = session.board_effect(id, 0) else { panic!("{text} does nothing") };
-    for command in &commands {
-        session.execute(command).unwrap();
-    }
+    act_on_board(session, id, 0);
 }
 
 #[track_caller]
@@ -77,9 +76,7 @@ fn two_bursts_beat_the_limit_within_ten_seconds_of_viewing() {
 #[test]
 fn the_hints_advance_only_while_requests_get_through() {
     let follow = |session: &mut Session| {
-        for command in &session.goal().actions[0].1 {
-            session.execute(command).unwrap();
-        }
+        press_first_button(session);
         session.seek(session.time_us() + 3_000_000);
         session.goal().done.len()
     };

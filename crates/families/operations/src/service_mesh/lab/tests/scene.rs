@@ -2,10 +2,11 @@
 
 use lab::cmd;
 use lab::prelude::Content;
-use session::{BoardEffect, Session};
+use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    callout_id, callout_title, card, check, headline_values, save, scene, step_to_callout, step_until, still, values,
+    act_on_board, callout_id, callout_title, card, check, headline_values, press_first_button, save, scene,
+    step_to_callout, step_until, still, values,
 };
 
 use super::{ALL, ENTRY, MeshLab, drain_and_restore, failing};
@@ -52,10 +53,7 @@ fn the_buttons_roll_out_a_route() {
     for (button, version, status) in [(0, "config v2", Some("Drained")), (1, "config v3", None)] {
         let press = scene(&session).board[0].buttons[button].press.clone();
         assert!(press.enabled);
-        let Ok(BoardEffect::Commands(commands)) = session.board_effect(press.id, 0) else { panic!("no commands") };
-        for command in &commands {
-            session.execute(command).unwrap();
-        }
+        act_on_board(&mut session, press.id, 0);
         let limit_us = session.time_us() + 6_000_000;
         step_to_callout(&mut session, "config-spreading", limit_us);
         save_soon(&mut session, "rollout");
@@ -106,16 +104,15 @@ fn the_hints_lead_through_the_opening_run() {
     for press_ms in [240, 730, 1_900] {
         let mut session = opening().session_at_ms(press_ms);
         for done in 1..=ENTRY.info.hints.len() {
-            for command in &session.goal().actions[0].1 {
-                session.execute(command).unwrap();
-            }
+            press_first_button(&mut session);
             let deadline_us = session.time_us() + 3_000_000;
             assert!(step_until(&mut session, deadline_us, |it| it.goal().done.len() == done), "hint {done}");
             session.seek(session.time_us() + 600_000);
         }
         assert!(session.violation().is_none());
         let limit_us = session.time_us() + 6_000_000;
-        assert!(step_until(&mut session, limit_us, |it| callout_title(it).contains("9 calls")));
+        let is_ninefold = |it: &Session| callout_id(it) == "amplified" && callout_title(it).contains(" 9 ");
+        assert!(step_until(&mut session, limit_us, is_ninefold));
     }
 }
 

@@ -37,8 +37,7 @@ fn the_showcase_ends_with_an_error_that_has_no_trace() {
 
 #[test]
 fn the_lab_opens_on_a_trace() {
-    let mut session = opening().session_at_ms(0);
-    session.seek(session.opening_us());
+    let session = opening().session_at_opening();
     save(&session, "opening");
     assert_eq!(callout_id(&session), "first-trace");
 }

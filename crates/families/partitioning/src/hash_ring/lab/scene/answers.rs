@@ -1,6 +1,5 @@
 //! The findings from which the caption answers a move: lost keys, unreachable keys, handoffs and the user's request.
 
-use lab::clients::reach::{is_lossy_either_way, is_running, stopped};
 use lab::facts::Subject;
 use lab::prelude::*;
 
@@ -44,11 +43,11 @@ impl RingScene {
         }
 
         let verb = if lost == 1 { "was" } else { "were" };
-        let title = format!("{lost} of {} {verb} lost.", words::count(rebalance.keys, "key"));
+        let title = format!("{lost} of {} {verb} lost.", quantity(rebalance.keys, "key"));
         // A server that is forced out while it runs may hand over some keys in time.
         let others = match rebalance.moved.saturating_sub(lost as u32) {
             0 => String::new(),
-            moved => format!(" {} moved.", words::count(moved, "other key")),
+            moved => format!(" {} moved.", quantity(moved, "other key")),
         };
         let text = format!("No other server had the latest values, and the ring changed anyway.{others}");
         Some(Finding::new("keys-lost", Rank::Safety, Explanation::new(title, text)).keyed(server.0.into()))
@@ -204,7 +203,7 @@ impl RingScene {
     fn ring_change(&self, rebalance: &Rebalance, context: Context<'_>) -> Option<Finding> {
         let Context { world, oracle, names, .. } = context;
         let Rebalance { moved, keys, donors, receivers, .. } = rebalance;
-        let fraction = format!("{moved} of {}", words::count(*keys, "key"));
+        let fraction = format!("{moved} of {}", quantity(*keys, "key"));
         let route = match (&donors[..], &receivers[..]) {
             ([from], [to]) => format!(" from {} to {}", names.of(*from), names.of(*to)),
             (_, [to]) => format!(" to {}", names.of(*to)),

@@ -5,7 +5,7 @@ use lab::facts::Subject;
 use lab::prelude::*;
 
 use super::answers::stalled_handoff;
-use super::{Context, Rebalance, RingScene, words};
+use super::{Context, Rebalance, RingScene};
 use crate::hash_ring::{ACKNOWLEDGED_WRITES, Change, DISTINCT_REPLICAS, EVERY_KEY_HAS_AN_OWNER};
 
 /// How long the callout about a finished change lasts, in µs.
@@ -104,7 +104,7 @@ impl RingScene {
 
 /// Formats the keys that get a new owner: `5 of 24 keys`.
 fn moved_fraction(rebalance: &Rebalance) -> String {
-    format!("{} of {}", rebalance.moved, words::count(rebalance.keys, "key"))
+    format!("{} of {}", rebalance.moved, quantity(rebalance.keys, "key"))
 }
 
 /// Returns the id and title of the callout about a change that is under way.

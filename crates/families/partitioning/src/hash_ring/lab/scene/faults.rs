@@ -1,6 +1,5 @@
 //! Works out what the present faults do to the keys and to a handoff.
 
-use lab::clients::reach::stopped;
 use lab::prelude::*;
 use sim::DiskMode;
 

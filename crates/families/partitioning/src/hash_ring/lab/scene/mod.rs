@@ -7,7 +7,6 @@ mod reasons;
 #[cfg(test)]
 mod tests;
 
-use lab::clients::reach::stopped;
 use lab::prelude::*;
 use sim::RequestId;
 
@@ -249,13 +248,13 @@ fn card(world: &World<HashRing>, id: NodeId) -> Card {
         Some(HashRing::Server(server)) => {
             let keys = server.state.keys.len() as u32;
             let hints = server.state.hints.len() as u32;
-            card.rows[0].value = words::count(keys, "key");
+            card.rows[0].value = quantity(keys, "key");
 
             if !server.view.all_members().contains(&id) {
                 card.status = Some(Status::new(StatusKind::Idle, "Off the ring"));
                 card.remark = Some("not on the ring".into());
             } else if hints > 0 {
-                card.remark = Some(words::count(hints, "hint"));
+                card.remark = Some(quantity(hints, "hint"));
             }
             Card { role: "server", label: format!("{keys} stored"), ..card }
         }
@@ -334,7 +333,7 @@ impl SceneModel<HashRingLab> for RingScene {
             Msg::Hint { key, .. } => format!("hint {key:.12}"),
             Msg::Batch { keys, .. } => {
                 let names = keys.iter().map(|(key, _)| &**key).collect::<Vec<_>>().join(" ");
-                if names.len() <= LABEL_MAX { names } else { words::count(keys.len() as u32, "key") }
+                if names.len() <= LABEL_MAX { names } else { quantity(keys.len(), "key") }
             }
             _ => return None,
         };

@@ -1,12 +1,11 @@
 //! Names the user's requests, and explains a move without a result or a selected node.
 
-use lab::clients::reach::{is_lossy_either_way, is_running, longest_round_trip_us, stopped};
 use lab::prelude::*;
 use view::lens::ring::position_percent;
 
 use super::answers::{offer_forced_removal, stalled_handoff};
 use super::faults::{self, Access};
-use super::{Context, RingScene, ring, words};
+use super::{Context, RingScene, ring};
 use crate::hash_ring::{Change, HashRing, KeyOp, Op, Rings};
 use crate::words::reachability::{describe, obstacle};
 
@@ -25,7 +24,7 @@ pub(super) fn name_request(op: &Op, names: &Names) -> String {
         Op::Change(Change::Token(server, _, position)) => {
             format!("You moved a virtual node of {} to {}.", names.of(*server), position_percent(*position))
         }
-        Op::Change(Change::Vnodes(count)) => format!("You chose {} each.", words::count(*count, "virtual node")),
+        Op::Change(Change::Vnodes(count)) => format!("You chose {} each.", quantity(*count, "virtual node")),
         Op::Change(Change::HashNames(_)) => "You placed the servers by name.".to_owned(),
     }
 }
@@ -131,7 +130,7 @@ impl RingScene {
         let keys = faults::examined_keys(world, oracle);
         let owned = keys.iter().filter(|key| rings.replicas(key).current.first() == Some(&server)).count();
         let share = if keys.len() < faults::KEYS_EXAMINED_MAX {
-            format!("{owned} of {}", words::count(keys.len() as u32, "key"))
+            format!("{owned} of {}", quantity(keys.len(), "key"))
         } else {
             format!("about {}% of the keys", 100 * owned / keys.len())
         };
@@ -180,7 +179,7 @@ impl RingScene {
             (1, false) => "It retries until it gets a reply.",
             _ => "After a timeout, it tries the key’s next replica.",
         };
-        let servers = words::count(causes.len() as u32, "server");
+        let servers = quantity(causes.len(), "server");
         let title = format!("{name}’s {} to {servers} time out.", blocked_work(&causes));
         Some(Explanation::new(title, format!("{}. {reaction}", describe(&causes, names))))
     }

@@ -2,9 +2,9 @@
 
 use lab::cmd;
 use lab::prelude::{Bar, CellState, Content, Ranges};
-use session::{BoardEffect, Session};
+use session::Session;
 use testkit::Scenario;
-use testkit::scene::{callout_id, callout_title, problems, save, scene, still};
+use testkit::scene::{act_on_board, callout_id, callout_title, play_ms, problems, save, scene, still};
 
 use super::{ENTRY, ShardingLab, ask, sharding};
 use crate::sharding::scene::{FEWER, MORE, SCAN};
@@ -21,17 +21,6 @@ fn ranges(session: &Session) -> Ranges {
 
 fn bars(session: &Session) -> Vec<Bar> {
     ranges(session).rows.remove(0).bars
-}
-
-fn gesture(session: &mut Session, id: u32, value: u64) {
-    let BoardEffect::Commands(commands) = session.board_effect(id, value).unwrap() else { panic!("a restart") };
-    for command in &commands {
-        session.execute(command).unwrap();
-    }
-}
-
-fn play_ms(session: &mut Session, time_ms: u64) {
-    session.advance(session.time_us() + time_ms * 1_000, u32::MAX);
 }
 
 /// Saves the picture, and checks the scene from there on.
@@ -66,7 +55,7 @@ fn dragging_a_boundary_moves_keys_while_writes_continue() {
     let mut session = opening().session_at_ms(2_000);
     let drag = bars(&session).remove(0).drag.unwrap();
     assert_eq!((drag.min, drag.max), (10, 490));
-    gesture(&mut session, drag.id, 450);
+    act_on_board(&mut session, drag.id, 450);
     play_ms(&mut session, 340);
     let moving = bars(&session).remove(1);
     assert_eq!(
@@ -87,11 +76,11 @@ fn dragging_a_boundary_moves_keys_while_writes_continue() {
 fn the_buttons_scan_and_change_the_number_of_shards() {
     let mut session = opening().set("strategy=hash-range").session_at_ms(2_000);
     for (id, shards) in [(MORE, 5), (FEWER, 4)] {
-        gesture(&mut session, id, 0);
+        act_on_board(&mut session, id, 0);
         play_ms(&mut session, 1_600);
         assert_eq!(bars(&session).len(), shards);
     }
-    gesture(&mut session, SCAN, 0);
+    act_on_board(&mut session, SCAN, 0);
     play_ms(&mut session, 40);
     assert_eq!(callout_title(&session), "The scan asked 4 of 4 shards.");
     assert!(bars(&session).iter().all(|bar| bar.state == CellState::Active));

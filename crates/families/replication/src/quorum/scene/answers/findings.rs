@@ -1,8 +1,6 @@
 //! The findings about the cluster: stale reads, missing and moved quorums, tolerated faults, and recovery.
 
-use lab::clients::reach::{is_lossy_either_way, longest_round_trip_us};
 use lab::prelude::*;
-use view::lens::ring::count;
 
 use super::Situation;
 use super::reach::{

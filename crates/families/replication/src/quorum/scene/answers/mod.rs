@@ -6,7 +6,6 @@ mod nodes;
 mod reach;
 mod request;
 
-use lab::clients::reach::is_running;
 use lab::prelude::*;
 use sim::Set;
 

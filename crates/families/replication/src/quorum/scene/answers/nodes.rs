@@ -1,9 +1,7 @@
 //! Explains a selected replica or client.
 
-use lab::clients::reach::is_running;
 use lab::prelude::*;
 use sim::DiskMode;
-use view::lens::ring::count;
 
 use super::reach::{Obstacle, lacks_quorum, obstacle, usable_servers};
 use super::{Situation, assignment};

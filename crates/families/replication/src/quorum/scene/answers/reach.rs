@@ -1,9 +1,7 @@
 //! Works out which servers a client can use, and how far away they are.
 
-use lab::clients::reach::{longest_round_trip_us, loses_everything, stopped};
 use lab::prelude::*;
 use sim::DiskMode;
-use view::lens::ring::count;
 
 use super::Situation;
 use crate::quorum::client::with_jitter_us;

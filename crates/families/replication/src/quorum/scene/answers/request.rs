@@ -1,9 +1,7 @@
 //! Follows the user's latest request: a read to its result, and a write until it is overwritten.
 
-use lab::facts::REQUEST;
 use lab::prelude::*;
 use sim::{RequestId, Set};
-use view::lens::ring::count;
 
 use super::reach::lacks_quorum;
 use super::{Situation, assignment};

@@ -5,7 +5,7 @@ use lab::prelude::CallOutcome::{Failed, Ok, TimedOut, Waiting};
 use lab::prelude::{CallOutcome, Gate, GateState, Scene};
 use session::{Run, Session};
 use testkit::Scenario;
-use testkit::scene::{callout_id, check, save, step_to_callout};
+use testkit::scene::{callout_id, check, save, scene, step_to_callout};
 
 use super::{BreakerLab, ENTRY, breaker, set_n2};
 use crate::services::Service;
@@ -21,10 +21,6 @@ const HANG: Service = Service::Slow(60_000);
 /// Returns the run that the page opens with.
 fn shop() -> Scenario<BreakerLab> {
     Scenario::opening(&ENTRY)
-}
-
-fn scene(session: &Session) -> Scene {
-    session.stage().scene.unwrap()
 }
 
 fn gate(scene: &Scene, service: usize) -> &Gate {

@@ -21,8 +21,7 @@ fn cells(session: &Session, region: usize, state: CellState) -> Vec<String> {
 
 #[test]
 fn the_lab_opens_with_unreplicated_writes() {
-    let mut session = opening().session_at_ms(0);
-    session.seek(session.opening_us());
+    let session = opening().session_at_opening();
     save(&session, "opening");
     let at_risk = cells(&session, 0, CellState::AtRisk).len();
     assert!(at_risk >= 2, "{at_risk}");

@@ -5,7 +5,8 @@ use lab::prelude::{CallOutcome, CellState};
 use session::Session;
 use testkit::Scenario;
 use testkit::scene::{
-    bug_run, callout_id, callout_title, card, check, headline_values, save, scene, step_until, still, values,
+    bug_run, callout_id, callout_title, card, check, headline_values, press_first_button, save, scene, step_until,
+    still, values,
 };
 
 use super::{Config, ENTRY, PagesLab, SLOW_REVIEWS, pages, set_n4};
@@ -93,9 +94,7 @@ fn the_guide_reaches_its_end_for_quick_and_slow_readers() {
         let mut session = Scenario::<PagesLab>::opening(&ENTRY).session_at_ms(300);
         for done in 1..=ENTRY.info.hints.len() {
             session.seek(session.time_us() + pause_us);
-            for command in &session.goal().actions[0].1 {
-                session.execute(command).unwrap();
-            }
+            press_first_button(&mut session);
             let limit_us = session.goal_deadline_us();
             assert!(step_until(&mut session, limit_us, |it| it.goal().done.len() == done), "{pause_us}: hint {done}");
             assert!(session.violation().is_none());

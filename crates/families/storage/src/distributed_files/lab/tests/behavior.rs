@@ -140,8 +140,3 @@ fn background_writes_need_no_repair() {
     let run = Scenario::<FilesLab>::new(&ENTRY).run_until_ms(5_900);
     assert_eq!(run.assert_no_violation().metrics(["files-written", "replicas-stored", "re-replicated"]), [5, 78, 0]);
 }
-
-#[test]
-fn recorded_runs_replay_and_buttons_are_valid() {
-    testkit::check_family(&[&ENTRY]);
-}

@@ -1,7 +1,6 @@
 //! The stage and its buttons.
 
-use session::BoardEffect;
-use testkit::scene::{callout_id, check, problems, save, scene, title};
+use testkit::scene::{act_on_board, callout_id, check, problems, save, scene, title};
 use view::scene::Content;
 
 use super::*;
@@ -83,10 +82,7 @@ fn the_scene_fits_with_extreme_settings_and_each_bug() {
 fn each_button_has_its_effect() {
     let press = |id| {
         let mut session = scenario("puts=30").at_ms(300, get("mango")).session_at_ms(400);
-        let BoardEffect::Commands(commands) = session.board_effect(id, 0).unwrap() else { panic!("a restart") };
-        for command in &commands {
-            session.execute(command).unwrap();
-        }
+        act_on_board(&mut session, id, 0);
         session.advance(500_000, u32::MAX);
         session
     };

@@ -15,8 +15,7 @@ fn opening() -> Scenario<CacheLab> {
 
 #[test]
 fn the_lab_opens_warm_and_stampedes_within_ten_seconds_of_viewing() {
-    let mut session = opening().session_at_ms(0);
-    session.seek(session.opening_us());
+    let mut session = opening().session_at_opening();
     save(&session, "opening");
     assert_eq!(headline_values(&session)[0], "100 %");
     assert!(values(&card(&session, "n1")).iter().all(|value| value.contains("TTL")));

@@ -5,10 +5,9 @@ use std::rc::Rc;
 
 use lab::cmd::{self, LabCommand};
 use lab::prelude::{BarRow, CellState, Content, Place, Scene, Target};
-use session::Session;
 use sim::NodeId;
 use testkit::Scenario;
-use testkit::scene::{callout_id, check, save, still, title};
+use testkit::scene::{callout_id, check, save, scene, still, title};
 
 use super::{BalanceLab, ENTRY, OPENING_US, scenario};
 use crate::load_balancing::{Config, Health, Note, Op, Strategy};
@@ -24,10 +23,6 @@ fn opening() -> Scenario<BalanceLab> {
 
 fn set_server_b(health: Health) -> LabCommand {
     cmd::request("n3", Op::SetHealth(health))
-}
-
-fn scene(session: &Session) -> Scene {
-    session.stage().scene.unwrap()
 }
 
 fn queue_lengths(scene: &Scene) -> Vec<u64> {

@@ -1,6 +1,5 @@
 //! The findings about who leads, who follows, and why nobody does.
 
-use lab::clients::reach::passes;
 use lab::prelude::*;
 
 use super::super::callouts::{ELECTED, OLD_LEADER, SLOW_HEARTBEATS, fill};

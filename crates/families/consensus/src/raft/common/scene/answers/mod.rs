@@ -8,7 +8,6 @@ mod recovery;
 mod requests;
 mod shortage;
 
-use lab::clients::reach::passes;
 use lab::prelude::*;
 
 pub(super) use self::history::History;

@@ -1,6 +1,5 @@
 //! Explains a selected node: what it waits for, why, and what would help.
 
-use lab::clients::reach::passes;
 use lab::prelude::*;
 
 use super::super::membership::{ADD_TO_CLUSTER, MemberState};

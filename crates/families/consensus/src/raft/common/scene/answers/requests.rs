@@ -1,7 +1,5 @@
 //! Follows the user's requests to their end, with the reason for each wait and refusal.
 
-use lab::clients::reach::passes;
-use lab::facts::REQUEST;
 use lab::narration::commands::capital;
 use lab::prelude::*;
 

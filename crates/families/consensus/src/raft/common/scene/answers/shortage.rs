@@ -1,6 +1,5 @@
 //! Explains why a server reaches no majority, and offers the repair.
 
-use lab::clients::reach::stopped;
 use lab::prelude::*;
 use sim::{DiskMode, Presence};
 

@@ -1,6 +1,5 @@
 //! Explains what a fault or a repair means for causality. While nobody talks, it changes no figure.
 
-use lab::clients::reach::{is_running, passes};
 use lab::prelude::*;
 
 use super::Situation;

@@ -3,7 +3,6 @@
 use std::cmp::Ordering;
 
 use algorithms::clocks::Order;
-use lab::facts::REQUEST;
 use lab::prelude::*;
 use sim::{LossReason, MessageId, Presence};
 

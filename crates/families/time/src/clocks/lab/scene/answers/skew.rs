@@ -1,6 +1,5 @@
 //! Compares clock skew with latency. A message seems to arrive before it was sent if the skew is the larger.
 
-use lab::clients::reach::{passes, shortest_way_us};
 use lab::prelude::*;
 
 use super::Situation;
