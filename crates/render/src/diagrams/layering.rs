@@ -1,6 +1,10 @@
 //! The first phases of a Sugiyama layout, for architectures and for graphs in panes: cycle removal and layer assignment.
 
-/// A graph in layers. Its vertices are the nodes, followed by a lane for each layer that a long edge passes.
+/// The sides of a vertex, as indices into its [`Layers::neighbors`].
+pub const PREVIOUS: usize = 0;
+pub const NEXT: usize = 1;
+
+/// A graph in layers. Its vertices are the nodes, followed by a lane (dummy vertex) for each layer that a long edge passes.
 pub struct Layers {
     /// The vertices of each layer, in order.
     pub rows: Vec<Vec<usize>>,
@@ -14,11 +18,11 @@ pub struct Layers {
 impl Layers {
     /// Layers `count` nodes. If the edges need more than `lanes_max` lanes, none gets any.
     pub fn new(count: usize, edges: &[(usize, usize)], lanes_max: usize) -> Self {
-        let down = acyclic(count, edges);
-        let mut layer_of = layers(count, &down);
-        let lanes: usize = down.iter().map(|&(from, to)| layer_of[to].saturating_sub(layer_of[from] + 1)).sum();
+        let dag_edges = acyclic(count, edges);
+        let mut layer_of = layers(count, &dag_edges);
+        let lanes: usize = dag_edges.iter().map(|&(from, to)| layer_of[to].saturating_sub(layer_of[from] + 1)).sum();
         let mut chains: Vec<Vec<usize>> = Vec::new();
-        for (from, to) in down {
+        for (from, to) in dag_edges {
             let first_lane = layer_of.len();
             if lanes <= lanes_max {
                 layer_of.extend(layer_of[from] + 1..layer_of[to]);
@@ -28,8 +32,8 @@ impl Layers {
 
         let mut neighbors = vec![[Vec::new(), Vec::new()]; layer_of.len()];
         for pair in chains.iter().flat_map(|chain| chain.windows(2)).filter(|pair| pair[0] != pair[1]) {
-            neighbors[pair[1]][0].push(pair[0]);
-            neighbors[pair[0]][1].push(pair[1]);
+            neighbors[pair[1]][PREVIOUS].push(pair[0]);
+            neighbors[pair[0]][NEXT].push(pair[1]);
         }
 
         let mut rows = vec![Vec::new(); layer_of.iter().max().map_or(1, |last| last + 1)];
@@ -48,13 +52,13 @@ pub fn acyclic(count: usize, edges: &[(usize, usize)]) -> Vec<(usize, usize)> {
         Open,
         Done,
     }
-    let mut out = vec![Vec::new(); count];
+    let mut out_edges = vec![Vec::new(); count];
     for (edge, &(from, _)) in edges.iter().enumerate() {
-        out[from].push(edge);
+        out_edges[from].push(edge);
     }
 
     let mut state = vec![State::New; count];
-    let mut down = edges.to_vec();
+    let mut dag_edges = edges.to_vec();
     for root in 0..count {
         if state[root] != State::New {
             continue;
@@ -62,7 +66,7 @@ pub fn acyclic(count: usize, edges: &[(usize, usize)]) -> Vec<(usize, usize)> {
         state[root] = State::Open;
         let mut path = vec![(root, 0)];
         while let Some((node, next)) = path.last_mut() {
-            let Some(&edge) = out[*node].get(*next) else {
+            let Some(&edge) = out_edges[*node].get(*next) else {
                 state[*node] = State::Done;
                 path.pop();
                 continue;
@@ -70,7 +74,7 @@ pub fn acyclic(count: usize, edges: &[(usize, usize)]) -> Vec<(usize, usize)> {
             *next += 1;
             let to = edges[edge].1;
             match state[to] {
-                State::Open => down[edge] = (to, edges[edge].0),
+                State::Open => dag_edges[edge] = (to, edges[edge].0),
                 State::New => {
                     state[to] = State::Open;
                     path.push((to, 0));
@@ -79,22 +83,22 @@ pub fn acyclic(count: usize, edges: &[(usize, usize)]) -> Vec<(usize, usize)> {
             }
         }
     }
-    down
+    dag_edges
 }
 
-/// The layer of each node: one below the lowest of those that point at it.
-pub fn layers(count: usize, down: &[(usize, usize)]) -> Vec<usize> {
+/// Longest-path layering: each node is one layer after its deepest predecessor.
+pub fn layers(count: usize, dag_edges: &[(usize, usize)]) -> Vec<usize> {
     let mut layer = vec![0; count];
     let mut in_degree = vec![0u32; count];
-    let mut below = vec![Vec::new(); count];
-    for &(from, to) in down.iter().filter(|(from, to)| from != to) {
-        below[from].push(to);
+    let mut successors = vec![Vec::new(); count];
+    for &(from, to) in dag_edges.iter().filter(|(from, to)| from != to) {
+        successors[from].push(to);
         in_degree[to] += 1;
     }
 
     let mut ready: Vec<usize> = (0..count).filter(|&node| in_degree[node] == 0).collect();
     while let Some(node) = ready.pop() {
-        for &to in &below[node] {
+        for &to in &successors[node] {
             layer[to] = layer[to].max(layer[node] + 1);
             in_degree[to] -= 1;
             if in_degree[to] == 0 {

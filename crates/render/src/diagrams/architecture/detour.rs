@@ -13,13 +13,13 @@ const CURVE_STEPS: u32 = 16;
 const CURVE_GAP_MIN: f64 = 20.0;
 const CORNER_RADIUS: f64 = 18.0;
 
-fn shares() -> impl Iterator<Item = f64> {
+fn curve_parameters() -> impl Iterator<Item = f64> {
     (0..=CURVE_STEPS).map(|step| f64::from(step) / f64::from(CURVE_STEPS))
 }
 
 /// A cubic curve that starts and ends parallel to the first axis.
 pub fn s_curve(from: Point, to: Point) -> impl Iterator<Item = Point> {
-    shares().map(move |t| {
+    curve_parameters().map(move |t| {
         let (ahead, aside) = (1.5 * t * (1.0 - t) + t * t * t, t * t * (3.0 - 2.0 * t));
         Point::new(from.x + (to.x - from.x) * ahead, from.y + (to.y - from.y) * aside)
     })
@@ -42,10 +42,13 @@ pub fn route(plan: &Plan, (from, to): (usize, usize), edge: usize) -> Vec<Point>
     let (start, end) = (plan.seats[from].body, plan.seats[to].body);
     let others = (0..plan.seats.len()).filter(|&card| card != from && card != to);
     let obstacles: Vec<Rect> = others.map(|card| obstacle(&plan.seats[card]).grown(2.0)).collect();
-    let upright = level_curve(flip(start), flip(end))
+    let vertical = horizontal_curve(flip(start), flip(end))
         .map(|points| points.into_iter().map(|point| Point::new(point.y, point.x)).collect());
-    let curves =
-        if plan.flow == Flow::Down { [upright, level_curve(start, end)] } else { [level_curve(start, end), upright] };
+    let curves = if plan.flow == Flow::Down {
+        [vertical, horizontal_curve(start, end)]
+    } else {
+        [horizontal_curve(start, end), vertical]
+    };
     if let Some(curve) = curves.into_iter().flatten().find(|curve| !is_blocked(curve, &obstacles)) {
         return curve;
     }
@@ -61,12 +64,12 @@ pub fn route(plan: &Plan, (from, to): (usize, usize), edge: usize) -> Vec<Point>
 }
 
 /// A curve between two cards that stand side by side. Each end leans toward the other, which keeps a card's edges apart.
-fn level_curve(start: Rect, end: Rect) -> Option<Vec<Point>> {
-    let port = |own: Rect, other: Rect| {
-        let rise = other.center().y - own.center().y;
+fn horizontal_curve(start: Rect, end: Rect) -> Option<Vec<Point>> {
+    let port = |card: Rect, other: Rect| {
+        let rise = other.center().y - card.center().y;
         Point::new(
-            if own.x < other.x { own.right() } else { own.x },
-            own.center().y + 0.45 * own.height * rise / (rise.abs() + 100.0),
+            if card.x < other.x { card.right() } else { card.x },
+            card.center().y + 0.45 * card.height * rise / (rise.abs() + 100.0),
         )
     };
     let (from, to) = (port(start, end), port(end, start));
@@ -109,7 +112,8 @@ fn rounded(path: &[Point], obstacles: &[Rect]) -> Vec<Point> {
     for corner in path.windows(3) {
         let toward = |end: Point| corner[1].lerp(end, (CORNER_RADIUS / end.distance(corner[1])).min(0.5));
         let (entry, exit) = (toward(corner[0]), toward(corner[2]));
-        let arc: Vec<Point> = shares().map(|t| entry.lerp(corner[1], t).lerp(corner[1].lerp(exit, t), t)).collect();
+        let arc: Vec<Point> =
+            curve_parameters().map(|t| entry.lerp(corner[1], t).lerp(corner[1].lerp(exit, t), t)).collect();
         points.extend(if is_blocked(&arc, obstacles) { vec![corner[1]] } else { arc });
     }
     points.extend(path.last());

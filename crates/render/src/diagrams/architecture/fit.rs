@@ -47,7 +47,7 @@ pub fn best(graph: &Graph, viewport: Viewport, may_grow: bool) -> Fitted {
     let choices: Vec<Sizes<'_>> = styles.map(|style| Sizes::new(graph, &layers, style)).collect();
 
     let zoom_to_fit =
-        |sizes: &Sizes<'_>| (window.width / sizes.least().width).min(window.height / sizes.least().height);
+        |sizes: &Sizes<'_>| (window.width / sizes.min_size().width).min(window.height / sizes.min_size().height);
     let has_values = |sizes: &Sizes<'_>| sizes.style.detail != Detail::Compact(0);
     let fitted = |sizes: &Sizes<'_>, size: Size, zoom: f64| {
         let (plan, routes) = sizes.place(size);
@@ -58,28 +58,33 @@ pub fn best(graph: &Graph, viewport: Viewport, may_grow: bool) -> Fitted {
         fitted(sizes, Size::new(width.max(window.width).ceil(), height.max(window.height).ceil()), 1.0)
     };
 
-    // The picture gives up detail, and in a narrow window scrolls, before it turns. So a new label seldom turns it, and the two
-    // sides of a comparison look alike.
+    // Rotating the picture is the last resort, after dropping detail and, in a narrow window, scrolling. So a new label seldom
+    // changes its direction, and the two sides of a comparison look alike.
     let flow = if window.width < NARROW_WIDTH { Flow::Down } else { Flow::Right };
-    let is_turned = |sizes: &Sizes<'_>| sizes.style.flow != flow;
-    let fitting = choices.iter().filter(|it| zoom_to_fit(it) >= 1.0).min_by_key(|it| (!has_values(it), is_turned(it)));
+    let is_rotated = |sizes: &Sizes<'_>| sizes.style.flow != flow;
+    let fitting = choices.iter().filter(|it| zoom_to_fit(it) >= 1.0).min_by_key(|it| (!has_values(it), is_rotated(it)));
     let is_small = graph.cards.len() <= SCROLLED_CARDS_MAX;
-    let scrolled =
-        choices.iter().filter(|it| is_small && viewport.scrolls && has_values(it) && it.least().width <= window.width);
-    if let Some(lowest) = scrolled.min_by_key(|it| (is_turned(it), it.least().height as u32))
-        && fitting.is_none_or(|it| !has_values(it) || flow == Flow::Down && is_turned(it) && !is_turned(lowest))
+    let scrolled = choices
+        .iter()
+        .filter(|it| is_small && viewport.scrolls && has_values(it) && it.min_size().width <= window.width);
+    let prefers_scrolling = |scrolled: &Sizes<'_>, fitting: &Sizes<'_>| {
+        let avoids_rotation = flow == Flow::Down && is_rotated(fitting) && !is_rotated(scrolled);
+        avoids_rotation || !has_values(fitting)
+    };
+    if let Some(shortest) = scrolled.min_by_key(|it| (is_rotated(it), it.min_size().height as u32))
+        && fitting.is_none_or(|it| prefers_scrolling(shortest, it))
     {
-        return grown(lowest, lowest.least());
+        return grown(shortest, shortest.min_size());
     }
     if may_grow && (!is_small || fitting.is_none()) {
-        let Size { width, height } = choices[0].least();
+        let Size { width, height } = choices[0].min_size();
         return grown(&choices[0], Size::new(1.1 * width, height));
     }
 
     let largest = || choices.iter().rev().max_by_key(|sizes| (1e3 * zoom_to_fit(sizes)) as u32);
     let sizes = fitting.or_else(largest).expect("there are levels");
     // Arrows get a share of any spare room before the cards are enlarged.
-    let most = zoom_to_fit(sizes);
-    let zoom = if most < 1.0 { most } else { (0.9 * most).min(viewport.scale_max / unit).max(1.0) };
+    let zoom_max = zoom_to_fit(sizes);
+    let zoom = if zoom_max < 1.0 { zoom_max } else { (0.9 * zoom_max).min(viewport.scale_max / unit).max(1.0) };
     fitted(sizes, Size::new(window.width / zoom, window.height / zoom), zoom)
 }

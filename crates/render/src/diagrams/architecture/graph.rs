@@ -44,7 +44,7 @@ impl Edge {
 }
 
 impl Graph {
-    pub fn of(stage: &Stage, tops: &[usize]) -> Self {
+    pub fn new(stage: &Stage, tops: &[usize]) -> Self {
         let mut graph = Self { card_of: vec![0; tops.len()], ..Self::default() };
         let Some((scene, architecture)) = stage.scene.as_ref().zip(stage.architecture()) else { return graph };
         let drawn = scene.cards.iter().filter(|card| tops[card.node] == card.node);

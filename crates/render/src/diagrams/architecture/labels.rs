@@ -14,7 +14,7 @@ use crate::shapes::text::Font;
 
 /// The distance of two opposite arrows from their common route.
 const OPPOSITE_OFFSET: f64 = 5.0;
-/// The distance that a label goes along its arrow to uncover one point of another arrow.
+/// The penalty for each point of another arrow under a label, as a distance from its preferred place.
 const COVER_COST: f64 = 60.0;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -59,7 +59,7 @@ pub fn arrows(graph: &Graph, plan: &Plan, routes: &[Route], size: LabelSize) -> 
     for (index, (edge, route)) in graph.edges.iter().zip(routes).enumerate() {
         let mut ends = graph.ends(edge);
         let mut points = route.points.clone();
-        let wish = route.label.unwrap_or(points[points.len() / 2]);
+        let preferred = route.label.unwrap_or(points[points.len() / 2]);
         for call in &edge.calls {
             let has_opposite = edge.calls.len() > 1;
             let line = if has_opposite { parallel(&points, OPPOSITE_OFFSET) } else { points.clone() };
@@ -73,7 +73,7 @@ pub fn arrows(graph: &Graph, plan: &Plan, routes: &[Route], size: LabelSize) -> 
             let label = sizes.find_map(|size| {
                 let label = label(call.label.as_ref()?, size);
                 let places = (0..line.len()).map(|step| label.rect.moved(center(step, label.rect))).filter(is_free);
-                Some(Label { rect: clearest(places.collect(), wish, routes, index)?, ..label })
+                Some(Label { rect: clearest(places.collect(), preferred, routes, index)?, ..label })
             });
 
             taken.extend(label.iter().map(|label| label.rect.grown(1.0)));
@@ -92,20 +92,20 @@ fn beyond(origin: Point, point: Point, rect: Rect) -> Point {
     point.moved(away.x * rect.width / length, away.y * rect.height / length)
 }
 
-/// The place that is near `wish` and covers little of the other routes.
-fn clearest(mut places: Vec<Rect>, wish: Point, routes: &[Route], own: usize) -> Option<Rect> {
-    let distance = |rect: &Rect| wish.distance(rect.center());
+/// The place that is near `preferred` and covers little of the routes other than that of `edge`.
+fn clearest(mut places: Vec<Rect>, preferred: Point, routes: &[Route], edge: usize) -> Option<Rect> {
+    let distance = |rect: &Rect| preferred.distance(rect.center());
     places.sort_by_key(|rect| distance(rect) as u32);
 
-    let (mut best, mut least) = (None, f64::INFINITY);
+    let (mut best, mut best_cost) = (None, f64::INFINITY);
     for rect in places {
-        if distance(&rect) >= least {
+        if distance(&rect) >= best_cost {
             break;
         }
-        let others = routes[..own].iter().chain(&routes[own + 1..]).flat_map(|route| &route.points);
+        let others = routes[..edge].iter().chain(&routes[edge + 1..]).flat_map(|route| &route.points);
         let cost = distance(&rect) + COVER_COST * others.filter(|&&point| rect.contains(point)).count() as f64;
-        if cost < least {
-            (best, least) = (Some(rect), cost);
+        if cost < best_cost {
+            (best, best_cost) = (Some(rect), cost);
         }
     }
     best

@@ -1,7 +1,7 @@
 //! Puts an architecture's cards into layers, and orders each for few crossings.
 
 use super::graph::Graph;
-use crate::diagrams::layering::Layers;
+use crate::diagrams::layering::{Layers, NEXT, PREVIOUS};
 
 /// The number of sweeps from one starting order.
 const SWEEPS: usize = 6;
@@ -26,6 +26,7 @@ fn best_order(layers: &Layers) -> Vec<Vec<usize>> {
         let mut order = Order { neighbors: &layers.neighbors, index_of: vec![0; layers.layer_of.len()] };
         let mut rows = layers.rows.clone();
         for row in &mut rows {
+            // A cheap hash shuffles the row. The first start leaves it as it is.
             row.sort_by_key(|vertex| (vertex + 1) * start * 37 % 101);
             order.record(row);
         }
@@ -34,7 +35,7 @@ fn best_order(layers: &Layers) -> Vec<Vec<usize>> {
             let side = sweep % 2;
             let count = rows.len();
             for step in 1..count {
-                order.sort_by_barycenter(&mut rows[if side == 0 { step } else { count - 1 - step }], side);
+                order.sort_by_barycenter(&mut rows[if side == PREVIOUS { step } else { count - 1 - step }], side);
             }
             for row in &mut rows {
                 order.swap_neighbors(row);
@@ -77,7 +78,7 @@ impl Order<'_> {
 
     /// Swaps adjacent vertices wherever that removes crossings.
     fn swap_neighbors(&mut self, row: &mut [usize]) {
-        let crossings = |first, second| self.crossings(first, second, 0) + self.crossings(first, second, 1);
+        let crossings = |first, second| self.crossings(first, second, PREVIOUS) + self.crossings(first, second, NEXT);
         for index in (1..row.len()).chain((1..row.len()).rev()) {
             if crossings(row[index], row[index - 1]) < crossings(row[index - 1], row[index]) {
                 row.swap(index - 1, index);
@@ -95,6 +96,6 @@ impl Order<'_> {
 
     fn crossings_before(&self, row: &[usize]) -> usize {
         let pairs = (0..row.len()).flat_map(|second| (0..second).map(move |first| (row[first], row[second])));
-        pairs.map(|(first, second)| self.crossings(first, second, 0)).sum()
+        pairs.map(|(first, second)| self.crossings(first, second, PREVIOUS)).sum()
     }
 }

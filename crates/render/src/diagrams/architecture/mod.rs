@@ -58,7 +58,7 @@ struct Input {
 impl DiagramArranger for Cache {
     fn arrange(&mut self, stage: &mut Stage, viewport: Viewport, options: Options<'_>) -> Rc<Layout> {
         let tops = fold::stack_cards(stage, options.opened);
-        let graph = Graph::of(stage, &tops);
+        let graph = Graph::new(stage, &tops);
         let input = Input {
             partly_cut: fold::merge_links(stage, &graph, &tops),
             moved: graph.moved_cards(stage),

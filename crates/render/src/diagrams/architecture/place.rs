@@ -46,7 +46,7 @@ pub struct Style {
 
 impl Style {
     /// Converts between (x, y) and (main, cross).
-    fn turn(self, point: Point) -> Point {
+    fn orient(self, point: Point) -> Point {
         if self.flow == Flow::Down { Point::new(point.y, point.x) } else { point }
     }
 
@@ -114,7 +114,7 @@ struct Gap {
     segments: Vec<Segment>,
     /// The length over which all segments are straight, for their labels.
     straight: f64,
-    least: f64,
+    min_length: f64,
 }
 
 /// The sizes of a graph's parts in one style.
@@ -181,7 +181,7 @@ impl<'a> Sizes<'a> {
         for gap in &mut self.gaps {
             let longest = gap.segments.iter().filter_map(|it| it.label).map(|label| label.main).fold(0.0, f64::max);
             let bend = (14.0 + 3.0 * gap.segments.len() as f64).min(90.0);
-            (gap.straight, gap.least) = match self.style.labels {
+            (gap.straight, gap.min_length) = match self.style.labels {
                 LabelSize::Tiny => (0.0, bend.max(longest + 8.0) + TIP),
                 _ => (longest, longest + bend + 2.0 * TIP),
             };
@@ -193,15 +193,15 @@ impl<'a> Sizes<'a> {
     }
 
     /// The least width and height of the picture.
-    pub fn least(&self) -> Size {
-        let main = self.depths.iter().sum::<f64>() + self.gaps.iter().map(|gap| gap.least).sum::<f64>();
+    pub fn min_size(&self) -> Size {
+        let main = self.depths.iter().sum::<f64>() + self.gaps.iter().map(|gap| gap.min_length).sum::<f64>();
         let labeled = self.gaps.iter().filter(|gap| gap.straight > 0.0);
         let gaps = labeled.map(|gap| gap.segments.iter().map(|segment| segment.span().width()).sum());
         let cross = self.layers.rows.iter().map(|row| self.row_width(row)).chain(gaps).fold(0.0, f64::max);
         self.style.size(main + 2.0 * MARGIN, cross + 2.0 * MARGIN)
     }
 
-    /// Fills a picture of this size, which is at least [`Self::least`].
+    /// Fills a picture of this size, which is at least [`Self::min_size`].
     pub fn place(&self, size: Size) -> (Plan, Vec<Route>) {
         let Extent { main, cross } = self.style.extent(size);
         let starts = self.layer_starts(main);
@@ -210,7 +210,7 @@ impl<'a> Sizes<'a> {
             let layer = self.layers.layer_of[card];
             let center = Point::new(starts[layer] + body.main / 2.0, centers[card]);
             let Size { width, height } = self.style.size(body.main, body.cross);
-            Seat::new(layer, self.style.detail, Rect::around(self.style.turn(center), width, height))
+            Seat::new(layer, self.style.detail, Rect::around(self.style.orient(center), width, height))
         };
 
         let mut routes = vec![Route::default(); self.graph.edges.len()];
@@ -223,7 +223,7 @@ impl<'a> Sizes<'a> {
                 route.label = Some(Point::new(starts[layer] + self.depths[layer] / 2.0, centers[lane]));
             }
             for point in route.points.iter_mut().chain(&mut route.label) {
-                *point = self.style.turn(*point);
+                *point = self.style.orient(*point);
             }
             if chain.first() == Some(&edge.to) {
                 route.points.reverse();
@@ -238,13 +238,13 @@ impl<'a> Sizes<'a> {
 
     /// The start of each layer on the main axis. A short gap with many edges gets more of the spare room.
     fn layer_starts(&self, length: f64) -> Vec<f64> {
-        let spare = (length - self.style.extent(self.least()).main).max(0.0);
+        let spare = (length - self.style.extent(self.min_size()).main).max(0.0);
         let slack = (spare - (spare / 3.0).min(24.0)).min(GAP_SLACK_MAX * self.gaps.len() as f64);
-        let weight = |gap: &Gap| gap.segments.len() as f64 / gap.least.sqrt();
+        let weight = |gap: &Gap| gap.segments.len() as f64 / gap.min_length.sqrt();
         let total: f64 = self.gaps.iter().map(weight).sum();
         let mut starts = vec![MARGIN + (spare - slack) / 2.0];
         for (layer, gap) in self.gaps.iter().enumerate() {
-            starts.push(starts[layer] + self.depths[layer] + gap.least + slack * weight(gap) / total);
+            starts.push(starts[layer] + self.depths[layer] + gap.min_length + slack * weight(gap) / total);
         }
         starts
     }
@@ -255,7 +255,7 @@ impl<'a> Sizes<'a> {
         let mut centers = vec![length / 2.0; self.spans.len()];
         for row in (0..ALIGNMENT_SWEEPS).flat_map(|_| rows.iter().rev().chain(rows)) {
             let slack = (0.7 * (length - 2.0 * MARGIN - self.row_width(row)) / row.len() as f64).min(CARD_SLACK_MAX);
-            let wish = |&vertex: &usize| {
+            let target = |&vertex: &usize| {
                 let others = || neighbors[vertex].iter().flatten().map(|&other| centers[other]);
                 let count = others().count();
                 let center = if count == 0 { centers[vertex] } else { others().sum::<f64>() / count as f64 };
@@ -263,13 +263,13 @@ impl<'a> Sizes<'a> {
                 let extra = slack / if vertex < self.bodies.len() { 2.0 } else { 8.0 };
                 (center, Span { before: span.before + extra, after: span.after + extra })
             };
-            let mut wishes: Vec<(f64, Span)> = row.iter().map(wish).collect();
+            let mut targets: Vec<(f64, Span)> = row.iter().map(target).collect();
             // Slack toward the picture's edges would only bend arrows.
             if let Some((&first, &last)) = row.first().zip(row.last()) {
-                wishes[0].1.before = self.spans[first].before;
-                wishes[row.len() - 1].1.after = self.spans[last].after;
+                targets[0].1.before = self.spans[first].before;
+                targets[row.len() - 1].1.after = self.spans[last].after;
             }
-            for (&vertex, center) in row.iter().zip(spread(&wishes, length)) {
+            for (&vertex, center) in row.iter().zip(spread(&targets, length)) {
                 centers[vertex] = center;
             }
         }
@@ -302,6 +302,7 @@ impl<'a> Sizes<'a> {
         segments.sort_by(|a, b| a.1[side].total_cmp(&b.1[side]));
         let lanes = spread(&segments.iter().map(|(it, ports)| (ports[side], it.span())).collect::<Vec<_>>(), length);
 
+        // The bends before and after the straight part share the gap. The one that moves farther sideways gets more.
         let travel = |end: usize| {
             segments.iter().zip(&lanes).map(|(it, lane)| (it.1[end] - lane).abs()).fold(4.0, f64::max).sqrt()
         };
@@ -325,8 +326,8 @@ impl<'a> Sizes<'a> {
     }
 }
 
-/// Places items in order and without overlap, with the least squared distance from their wishes (pool adjacent violators).
-fn spread(wishes: &[(f64, Span)], length: f64) -> Vec<f64> {
+/// Places items in order and without overlap, with the least squared distance from their targets (pool adjacent violators).
+fn spread(targets: &[(f64, Span)], length: f64) -> Vec<f64> {
     /// A run of touching items, with the sum of the shifts that they want from a tight packing.
     struct Block {
         sum: f64,
@@ -337,9 +338,9 @@ fn spread(wishes: &[(f64, Span)], length: f64) -> Vec<f64> {
     let mut blocks = Vec::new();
     let mut packed = Vec::new();
     let mut used = 0.0;
-    for &(wish, span) in wishes {
+    for &(target, span) in targets {
         packed.push(used + span.before);
-        let mut block = Block { sum: wish - used - span.before, count: 1 };
+        let mut block = Block { sum: target - used - span.before, count: 1 };
         used += span.width();
         while let Some(last) = blocks.pop_if(|last| mean(last) > mean(&block)) {
             block = Block { sum: block.sum + last.sum, count: block.count + last.count };

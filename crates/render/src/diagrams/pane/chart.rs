@@ -24,28 +24,30 @@ impl Draw for Chart {
         let mut drawing = BlockDrawing::default();
         let visible = self.visible_pieces();
         let (low, high) = self.range(&visible);
-        let marks = value_ticks(self.scale, low, high, 6);
-        let marks: Vec<(i64, String)> =
-            marks.into_iter().map(|value| (value, format_value(value, self.decimals, low < 0))).collect();
+        let ticks = value_ticks(self.scale, low, high, 6);
+        let ticks: Vec<(i64, String)> =
+            ticks.into_iter().map(|value| (value, format_value(value, self.decimals, low < 0))).collect();
 
         let caption = caption_lines(&self.caption, &self.unit, width);
         // The highest value, and the name of a limit there, reach above the plot.
-        let named = self.limits.iter().any(|limit| !limit.item.text.is_empty());
-        let top = FLAG_HEIGHT * caption.len() as f64 + if named { 28.0 } else { 14.0 };
+        let has_named_limit = self.limits.iter().any(|limit| !limit.item.text.is_empty());
+        let top = FLAG_HEIGHT * caption.len() as f64 + if has_named_limit { 28.0 } else { 14.0 };
         let out = drawing.decoration("caption");
         for (index, line) in caption.iter().enumerate() {
             label(out, Point::new(0.0, LINE_HEIGHT / 2.0 + FLAG_HEIGHT * index as f64), line, Anchor::Start);
         }
 
-        let names = self.series.iter().zip(&visible).filter(|(_, (line, band))| !line.is_empty() || !band.is_empty());
-        let room = names.map(|(series, _)| LEADER + item_width(&series.item) + 5.0).fold(10.0, f64::max);
-        let left = marks.iter().map(|(_, tick_label)| text_width(tick_label)).fold(0.0, f64::max) + 10.0;
-        let right = width.max(left + room + WIDTH_MIN) - room;
+        let visible_series =
+            self.series.iter().zip(&visible).filter(|(_, (line, band))| !line.is_empty() || !band.is_empty());
+        let labels_width =
+            visible_series.map(|(series, _)| LEADER + item_width(&series.item) + 5.0).fold(10.0, f64::max);
+        let left = ticks.iter().map(|(_, tick_label)| text_width(tick_label)).fold(0.0, f64::max) + 10.0;
+        let right = width.max(left + labels_width + WIDTH_MIN) - labels_width;
         let bottom = top + HEIGHT.max(LABEL_PITCH * self.series.len() as f64);
         let plot = Plot { left, top, right, bottom, from: self.from, until: self.until.max(self.from) };
         let y = |value: f64| bottom - axis_fraction(value, low as f64, high as f64, self.scale) * (bottom - top);
 
-        for (value, name) in &marks {
+        for (value, name) in &ticks {
             grid_line(drawing.decoration(&format!("value {name}")), Point::new(left, y(*value as f64)), right, name);
         }
         add_time_axis(&mut drawing, &plot);
@@ -62,7 +64,7 @@ impl Draw for Chart {
         }
         drawing.playhead(self.now, &plot);
         add_points(&mut drawing, self, &plot);
-        drawing.grow_to(right + room, bottom + TIME_AXIS_HEIGHT);
+        drawing.grow_to(right + labels_width, bottom + TIME_AXIS_HEIGHT);
         drawing
     }
 }
@@ -127,16 +129,16 @@ fn spread_labels(ends: &[Option<Point>], plot: &Plot) -> Vec<f64> {
     let mut order: Vec<usize> = (0..ends.len()).filter(|&series| ends[series].is_some()).collect();
     order.sort_by(|&a, &b| ys[a].total_cmp(&ys[b]));
 
-    let mut least = plot.top + LABEL_PITCH / 2.0;
+    let mut y_min = plot.top + LABEL_PITCH / 2.0;
     for &series in &order {
-        ys[series] = ys[series].max(least);
-        least = ys[series] + LABEL_PITCH;
+        ys[series] = ys[series].max(y_min);
+        y_min = ys[series] + LABEL_PITCH;
     }
-    // Those that were pushed out at the bottom push back.
-    let mut most = plot.bottom - LABEL_PITCH / 2.0;
+    // A second pass moves labels back up if they overflow the bottom.
+    let mut y_max = plot.bottom - LABEL_PITCH / 2.0;
     for &series in order.iter().rev() {
-        ys[series] = ys[series].min(most);
-        most = ys[series] - LABEL_PITCH;
+        ys[series] = ys[series].min(y_max);
+        y_max = ys[series] - LABEL_PITCH;
     }
     ys
 }

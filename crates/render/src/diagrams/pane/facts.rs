@@ -15,9 +15,9 @@ impl Draw for Facts {
     fn draw(&self, width: f64) -> BlockDrawing {
         let mut drawing = BlockDrawing::default();
         let facts = || self.groups.iter().flat_map(|group| &group.facts);
-        let names = facts().map(|fact| text_width(&fact.name)).fold(0.0, f64::max) + 16.0;
-        let values = facts().map(|fact| cell_width(&fact.value)).fold(0.0, f64::max);
-        let beside = names + values <= width;
+        let names_width = facts().map(|fact| text_width(&fact.name)).fold(0.0, f64::max) + 16.0;
+        let values_width = facts().map(|fact| cell_width(&fact.value)).fold(0.0, f64::max);
+        let fits_beside = names_width + values_width <= width;
 
         let mut y = 0.0;
         for group in &self.groups {
@@ -30,15 +30,15 @@ impl Draw for Facts {
             for fact in &group.facts {
                 let key = format!("{}/{}", group.title, fact.name);
                 label(drawing.decoration(&key), Point::new(0.0, y + LINE_HEIGHT / 2.0), &fact.name, Anchor::Start);
-                if !beside {
+                if !fits_beside {
                     y += LINE_HEIGHT;
                 }
-                drawing.cell(&key, &fact.value, if beside { names } else { 0.0 }, y + LINE_HEIGHT / 2.0);
+                drawing.cell(&key, &fact.value, if fits_beside { names_width } else { 0.0 }, y + LINE_HEIGHT / 2.0);
                 y += LINE_HEIGHT;
             }
             y += 6.0;
         }
-        drawing.grow_to(if beside { names + values } else { names.max(values) }, y);
+        drawing.grow_to(if fits_beside { names_width + values_width } else { names_width.max(values_width) }, y);
         drawing
     }
 }
@@ -49,8 +49,8 @@ impl Draw for Text {
         let mut y = 0.0;
         for line in &self.lines {
             // Only the first row of a sentence can have a sign or a bar.
-            let lead = item_width(&Item { text: String::new(), ..line.clone() });
-            let rows = wrap_text(&line.text, width - lead);
+            let indent = item_width(&Item { text: String::new(), ..line.clone() });
+            let rows = wrap_text(&line.text, width - indent);
             let (_, style) = text_style(line);
 
             let top = y;
@@ -60,8 +60,8 @@ impl Draw for Text {
             draw_item(&mut out, &first, Point::new(0.0, y + LINE_HEIGHT / 2.0));
             for row in rows.iter().skip(1) {
                 y += 18.0;
-                text(&mut out, Point::new(lead, y + LINE_HEIGHT / 2.0), row, style, Anchor::Start, Color::Ink);
-                right = right.max(lead + text_width(row));
+                text(&mut out, Point::new(indent, y + LINE_HEIGHT / 2.0), row, style, Anchor::Start, Color::Ink);
+                right = right.max(indent + text_width(row));
             }
             y += LINE_HEIGHT;
             *drawing.part(item_key(line), Some(line.clone()), Rect::new(0.0, top, right, y - top)) = out;

@@ -30,12 +30,12 @@ impl Draw for Histogram {
         let bottom = top + PLOT_HEIGHT;
         let width = width.max(WIDTH_MIN);
         let bars = self.bars(((width - 40.0) / MIN_BAR_WIDTH) as usize);
-        let most = bars.counts.iter().copied().fold(1.0, f64::max);
-        let left = text_width(&format!("{most:.0}")) + 10.0;
+        let count_max = bars.counts.iter().copied().fold(1.0, f64::max);
+        let left = text_width(&format!("{count_max:.0}")) + 10.0;
         let right = width - RIGHT_MARGIN;
         let x = |share: f64| left + share * (right - left);
-        for count in ticks(0, most as i64, 3) {
-            let y = bottom - count as f64 / most * PLOT_HEIGHT;
+        for count in ticks(0, count_max as i64, 3) {
+            let y = bottom - count as f64 / count_max * PLOT_HEIGHT;
             let out = drawing.decoration(&format!("count {count}"));
             grid_line(out, Point::new(left, y), right, &count.to_string());
         }
@@ -43,32 +43,32 @@ impl Draw for Histogram {
         let step = (right - left) / bars.counts.len() as f64;
         let bar = |(index, count): (usize, &f64)| {
             let from = left + step * index as f64;
-            let y = bottom - count / most * PLOT_HEIGHT;
+            let y = bottom - count / count_max * PLOT_HEIGHT;
             let until = from + step - (step / 4.0).min(1.0);
             [Point::new(from, bottom), Point::new(from, y), Point::new(until, y), Point::new(until, bottom)]
         };
         let points: Vec<Point> = bars.counts.iter().enumerate().flat_map(bar).collect();
         drawing.decoration("bars").polygons(&[points], fill(Color::Mute));
 
-        let marks = value_ticks(self.scale, bars.low, bars.high, ((right - left) / 44.0).clamp(2.0, 12.0) as u32);
-        let mut free = 0.0;
-        for value in marks {
+        let tick_values = value_ticks(self.scale, bars.low, bars.high, ((right - left) / 44.0).clamp(2.0, 12.0) as u32);
+        let mut next_label_left = 0.0;
+        for value in tick_values {
             let at = x(self.position(value, &bars));
             let content = format_value(value, self.decimals, false);
             let half = text_width(&content) / 2.0;
             let out = drawing.decoration(&format!("value {value}"));
             out.line(&[Point::new(at, bottom), Point::new(at, bottom + 4.0)], stroke(Color::Mute, 1.0));
             // Skip a label that would overlap the previous one.
-            if at - half >= free {
+            if at - half >= next_label_left {
                 label(out, Point::new(at.min(width - half), bottom + 13.0), &content, Anchor::Middle);
-                free = at + half + 5.0;
+                next_label_left = at + half + 5.0;
             }
         }
 
-        let named = |mark: &Limit| {
+        let flag = |mark: &Limit| {
             (x(self.position(mark.value, &bars)), format!("{} {}", mark.item.text, self.value_label(mark.value)))
         };
-        drawing.flags(&self.marks.iter().map(named).collect::<Vec<_>>(), width, top, bottom);
+        drawing.flags(&self.marks.iter().map(flag).collect::<Vec<_>>(), width, top, bottom);
         drawing.grow_to(width, bottom + AXIS_HEIGHT);
         drawing
     }

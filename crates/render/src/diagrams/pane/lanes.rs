@@ -153,9 +153,9 @@ fn draw_span(out: &mut Drawing, span: &Span, area: Rect, gap: f64) {
     }
 
     let (mut color, mut style) = text_style(&span.item);
-    let mark = if span.item.style.mark.is_some() { MARK_ADVANCE } else { 0.0 };
+    let mark_width = if span.item.style.mark.is_some() { MARK_ADVANCE } else { 0.0 };
     let (mut x, mut room) = (left + 8.0, area.width - 16.0);
-    if text_width(&span.item.text) + mark > room && gap - 8.0 > room {
+    if text_width(&span.item.text) + mark_width > room && gap - 8.0 > room {
         (x, room) = (right + 4.0, gap - 8.0);
         // Outside the span, the label lies on the lane's line.
         color = if color == Color::OnHue { Color::Ink } else { color };
@@ -170,11 +170,11 @@ fn draw_span(out: &mut Drawing, span: &Span, area: Rect, gap: f64) {
         }
     }
 
-    let fits = ellipsize(&span.item.text, room.max(0.0));
+    let shortened = ellipsize(&span.item.text, room.max(0.0));
     // A stub such as "re…" says nothing.
-    let is_stub = fits != span.item.text && fits.chars().count() < 6;
+    let is_stub = shortened != span.item.text && shortened.chars().count() < 6;
     if !is_stub {
-        text(out, Point::new(x, y), &fits, style, Anchor::Start, color);
+        text(out, Point::new(x, y), &shortened, style, Anchor::Start, color);
     }
 }
 
@@ -204,7 +204,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn spans_that_overlap_stand_below_each_other() {
+    fn overlapping_spans_get_separate_rows() {
         let span = |from, until| Span { item: Item::default(), from, until };
         assert_eq!(stack_spans(&[]), (vec![], 1));
         assert_eq!(stack_spans(&[span(0, Some(5)), span(5, Some(9)), span(3, Some(4))]), (vec![0, 0, 1], 2));

@@ -29,15 +29,15 @@ pub(super) struct Plot {
 impl Plot {
     /// The position of a time, clamped to the plot.
     pub fn x(&self, at: u64) -> f64 {
-        let since = at.clamp(self.from, self.until) - self.from;
-        self.left + since as f64 / (self.until - self.from).max(1) as f64 * (self.right - self.left)
+        let elapsed = at.clamp(self.from, self.until) - self.from;
+        self.left + elapsed as f64 / (self.until - self.from).max(1) as f64 * (self.right - self.left)
     }
 
     /// Round times that are about `pitch` pixels apart, or more.
     pub fn time_ticks(&self, pitch: f64) -> impl Iterator<Item = u64> {
-        let most = ((self.right - self.left) / pitch).clamp(2.0, 12.0) as u32;
+        let count_max = ((self.right - self.left) / pitch).clamp(2.0, 12.0) as u32;
         let signed = |at: u64| i64::try_from(at).unwrap_or(i64::MAX);
-        ticks(signed(self.from), signed(self.until), most).into_iter().map(i64::unsigned_abs)
+        ticks(signed(self.from), signed(self.until), count_max).into_iter().map(i64::unsigned_abs)
     }
 
     pub const fn horizontal(&self, y: f64) -> [Point; 2] {
@@ -61,16 +61,16 @@ pub(super) fn grid_line(out: &mut Drawing, start: Point, right: f64, value: &str
     label(out, start.moved(-6.0, 0.0), value, Anchor::End);
 }
 
-/// Round values for an axis. Only a linear one is limited to `most`.
-pub(super) fn value_ticks(scale: Scale, low: i64, high: i64, most: u32) -> Vec<i64> {
-    if scale == Scale::Log { log_ticks(low, high) } else { ticks(low, high, most) }
+/// Round values for an axis. Only a linear one is limited to `count_max`.
+pub(super) fn value_ticks(scale: Scale, low: i64, high: i64, count_max: u32) -> Vec<i64> {
+    if scale == Scale::Log { log_ticks(low, high) } else { ticks(low, high, count_max) }
 }
 
 /// Ticks for a log axis: powers of ten, plus their multiples by 2 and 5 if the range is narrow.
 fn log_ticks(low: i64, high: i64) -> Vec<i64> {
     let powers = std::iter::successors(Some(1i64), |power| power.checked_mul(10));
-    let fine = high / low.max(1) < 1_000;
-    let factors = if fine { &[1, 2, 5][..] } else { &[1] };
+    let is_narrow = high / low.max(1) < 1_000;
+    let factors = if is_narrow { &[1, 2, 5][..] } else { &[1] };
     let values = powers.flat_map(|power| factors.iter().filter_map(move |factor| power.checked_mul(*factor)));
     values.filter(|value| (low..=high).contains(value)).collect()
 }

@@ -19,7 +19,7 @@ impl Draw for Table {
     /// A table is as wide as it has to be.
     fn draw(&self, _width: f64) -> BlockDrawing {
         let mut drawing = BlockDrawing::default();
-        let head = |(row, inner): (&Row, bool)| item_width(&row.head) + if inner { INDENT } else { 0.0 };
+        let head = |(row, is_nested): (&Row, bool)| item_width(&row.head) + if is_nested { INDENT } else { 0.0 };
         let mut widths = vec![self.lines().map(head).fold(bold_width(&self.corner), f64::max)];
         for (index, column) in self.columns.iter().enumerate() {
             let cells = self.lines().filter_map(|(row, _)| row.cells.get(index));
@@ -48,9 +48,9 @@ impl Draw for Table {
         y += LINE_HEIGHT;
         heads.line(&[Point::new(0.0, y), Point::new(right, y)], stroke(Color::Mute, 1.0));
 
-        for (row, inner) in self.lines() {
+        for (row, is_nested) in self.lines() {
             let middle = y + 2.0 + LINE_HEIGHT / 2.0;
-            let indent = if inner { INDENT } else { 0.0 };
+            let indent = if is_nested { INDENT } else { 0.0 };
             let key = item_key(&row.head);
             drawing.cell(&format!("{key}/head"), std::slice::from_ref(&row.head), indent, middle);
             for (index, (column, items)) in self.columns.iter().zip(&row.cells).enumerate() {

@@ -16,20 +16,20 @@ use crate::shapes::text::Font;
 /// A smaller card than this has no frame and a small title.
 const FRAMED_SIZE_MIN: f64 = 118.0;
 /// The height of a line of small text.
-const LINE: f64 = 14.0;
+const LINE_HEIGHT: f64 = 14.0;
 /// If the dots of moved keys would be closer than this, a bar replaces them.
 const DOT_PITCH_MIN: f64 = 6.0;
 
 /// Draws a card's frame and the first of its titles that fits. Returns the room for its content.
-fn open(out: &mut Drawing, card: Rect, titles: &[&str]) -> Rect {
+fn draw_frame(out: &mut Drawing, card: Rect, titles: &[&str]) -> Rect {
     let (inner, font, title_height) = if card.height.min(card.width) >= FRAMED_SIZE_MIN {
         out.rect(card, 12.0, fill(Color::Panel).stroke(Color::Line, 1.0));
         (card.grown(if card.height < 170.0 { -10.0 } else { -16.0 }), Font::NAME, 24.0)
     } else {
-        (Rect::around(card.center(), card.width - 8.0, card.height), Font::SMALL_BOLD, LINE)
+        (Rect::around(card.center(), card.width - 8.0, card.height), Font::SMALL_BOLD, LINE_HEIGHT)
     };
     if let Some(title) = titles.iter().find(|title| font.width(title) <= inner.width) {
-        out.text(Point::new(inner.x, inner.y + LINE / 2.0), title, font, Anchor::Start, Color::Ink);
+        out.text(Point::new(inner.x, inner.y + LINE_HEIGHT / 2.0), title, font, Anchor::Start, Color::Ink);
     }
     Rect { y: inner.y + title_height, height: inner.height - title_height, ..inner }
 }
@@ -39,13 +39,14 @@ pub fn loads(model: &Model<'_>) -> Drawing {
     let mut out = Drawing::of("loads");
     let (Some(card), true) = (model.frame.loads, model.reveal.shows(Part::Bars)) else { return out };
     let title = if model.ring.count > 1 { "Keys owned per server" } else { "Keys per server" };
-    let room = open(&mut out, card, &[title, "Keys owned"]);
+    let room = draw_frame(&mut out, card, &[title, "Keys owned"]);
 
     let loads = model.loads();
+    // The number of keys at the end of the axis.
     let most = loads.iter().map(|it| (it.keys.max(it.keys_before) as f64).max(1.5 * it.fair)).fold(1.0, f64::max);
     let mut bars = Drawing::default();
     let mut fair_marks = Drawing::default();
-    if (loads.len() + 1) as f64 * (LINE + 1.0) <= room.height {
+    if (loads.len() + 1) as f64 * (LINE_HEIGHT + 1.0) <= room.height {
         load_rows(&mut bars, &mut fair_marks, model, &loads, most, room);
     } else {
         load_columns(&mut bars, &mut fair_marks, model, &loads, most, room);
@@ -59,7 +60,7 @@ fn name_color(model: &Model<'_>, load: &Load) -> Color {
 }
 
 fn load_rows(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loads: &[Load], most: f64, room: Rect) {
-    let pitch = ((room.height - LINE) / loads.len() as f64).min(44.0);
+    let pitch = ((room.height - LINE_HEIGHT) / loads.len() as f64).min(44.0);
     let font = if pitch >= 22.0 { Font::NAME } else { Font::SMALL_BOLD };
     let name = |load: &Load| font.shorten_name(model.name(load.server), &model.stage.renames, room.width / 2.0);
     let left = room.x + loads.iter().map(|load| font.width(&name(load))).fold(0.0, f64::max) + 9.0;
@@ -82,7 +83,7 @@ fn load_rows(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, loa
             out.rect(lost, 4.0, stroke(Color::Mute, 1.0).dashed_if(true));
             let width = Font::SMALL.width(&text) + 6.0;
             let is_on_mark = (left + unit * load.fair - lost.center().x).abs() < width / 2.0;
-            if lost.height >= LINE && width <= lost.width && !is_on_mark {
+            if lost.height >= LINE_HEIGHT && width <= lost.width && !is_on_mark {
                 out.text(lost.center(), &text, Font::SMALL, Anchor::Middle, Color::Mute);
             }
         }
@@ -102,8 +103,8 @@ fn load_columns(out: &mut Drawing, fair_marks: &mut Drawing, model: &Model<'_>, 
     let pitch = room.width / loads.len() as f64;
     let texts = |load: &Load| [model.name(load.server).to_owned(), grouped(load.keys)];
     let is_labeled = loads.iter().flat_map(texts).all(|text| Font::SMALL_BOLD.width(&text) + 1.0 <= pitch);
-    let floor = room.bottom() - LINE;
-    let unit = (floor - room.y - if is_labeled { LINE } else { 2.0 }) / most;
+    let floor = room.bottom() - LINE_HEIGHT;
+    let unit = (floor - room.y - if is_labeled { LINE_HEIGHT } else { 2.0 }) / most;
 
     for (column, load) in loads.iter().enumerate() {
         let out = &mut out.scope(&model.ring.servers[load.server].name);
@@ -138,7 +139,7 @@ pub fn moves(model: &Model<'_>) -> Drawing {
     let heading = tally.heading(ring).map(|heading| model.stage.renames.text(&heading));
     let short = if heading.is_some() && ring.next.is_none() { "Keys that moved" } else { "Keys that move" };
     let full = heading.as_deref().unwrap_or(short);
-    let room = open(&mut out, card, &[full, &full.replacen("Keys that moved", "Moved", 1), short, "Moved keys"]);
+    let room = draw_frame(&mut out, card, &[full, &full.replacen("Keys that moved", "Moved", 1), short, "Moved keys"]);
 
     let upper = Rect { height: (room.height / 2.0).min(100.0), ..room };
     let names = match ring.scheme {
@@ -150,7 +151,8 @@ pub fn moves(model: &Model<'_>) -> Drawing {
     move_row(&mut out, model, upper, names, heading.is_some().then_some(moved), Color::Ink);
 
     // Only a join or a leave has a counterpart under modulo hashing.
-    if ring.scheme != Scheme::Modulo && (heading.is_none() || tally.by_modulo.is_some()) {
+    let is_comparable = heading.is_none() || tally.by_modulo.is_some();
+    if ring.scheme != Scheme::Modulo && is_comparable {
         let moved = tally.by_modulo.as_ref().map(|keys| keys.iter().map(|it| it.then_some(Color::Fault)).collect());
         move_row(&mut out, model, upper.moved(Point::new(0.0, upper.height)), MODULO, moved, Color::Fault);
     }
@@ -168,22 +170,22 @@ fn move_row(
     ink: Color,
 ) {
     let out = &mut out.scope(names);
-    let (name_font, count_font, line) = if room.height >= 56.0 && room.width >= 170.0 {
+    let (name_font, count_font, line_height) = if room.height >= 56.0 && room.width >= 170.0 {
         (Font { size: 14.0, bold: false }, Font { size: 17.0, bold: true }, 30.0)
     } else {
-        (Font::SMALL, Font::SMALL_BOLD, (0.45 * room.height).clamp(LINE + 1.0, 20.0))
+        (Font::SMALL, Font::SMALL_BOLD, (0.45 * room.height).clamp(LINE_HEIGHT + 1.0, 20.0))
     };
     let total = model.ring.keys.len();
     let count = moved.iter().flatten().flatten().count();
-    let (figure, ink) =
+    let (count_text, ink) =
         if moved.is_some() { (model.tally.fraction(count), ink) } else { ("–".to_owned(), Color::Mute) };
-    let fits = |name: &&str| name_font.width(name) + count_font.width(&figure) + 4.0 <= room.width;
-    let y = room.y + line / 2.0;
+    let fits = |name: &&str| name_font.width(name) + count_font.width(&count_text) + 4.0 <= room.width;
+    let y = room.y + line_height / 2.0;
     let name = names.into_iter().find(fits).unwrap_or_default();
     out.text(Point::new(room.x, y), name, name_font, Anchor::Start, Color::Ink);
-    out.text(Point::new(room.right(), y), &figure, count_font, Anchor::End, ink);
+    out.text(Point::new(room.right(), y), &count_text, count_font, Anchor::End, ink);
 
-    let room = Rect { y: room.y + line, height: room.height - line, ..room };
+    let room = Rect { y: room.y + line_height, height: room.height - line_height, ..room };
     let DotGrid { columns, pitch } = DotGrid::fit(total, room);
     if pitch < DOT_PITCH_MIN {
         let bar = Rect { height: (room.height - 2.0).clamp(2.0, 18.0), ..room };

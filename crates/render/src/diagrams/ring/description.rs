@@ -6,7 +6,7 @@ use super::readout::{self, Line};
 use super::{Model, keys, lookup};
 use crate::layout::reveal::Part;
 
-pub fn of(model: &Model<'_>) -> String {
+pub fn describe(model: &Model<'_>) -> String {
     let Model { stage, ring, circle, tally, reveal, .. } = model;
     let unreachable = ring.keys.iter().filter(|key| keys::is_unreachable(model, key)).count();
     if !reveal.is_partial() {
@@ -37,7 +37,9 @@ pub fn of(model: &Model<'_>) -> String {
             sentences.push(format!("{} out of reach", count(unreachable, "key")));
         }
     }
-    if !loads.is_empty() && (reveal.shows(Part::Bars) || reveal.shows(Part::Keys) && reveal.shows(Part::Owners)) {
+    let shows_key_owners = reveal.shows(Part::Keys) && reveal.shows(Part::Owners);
+    let shows_loads = reveal.shows(Part::Bars) || shows_key_owners;
+    if shows_loads && !loads.is_empty() {
         sentences.push(format!("Keys per server: {}", loads.join(", ")));
     }
 

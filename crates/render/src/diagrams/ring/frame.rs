@@ -85,13 +85,13 @@ impl Frame {
     fn for_explainer(mut self) -> Self {
         let Rect { width, height, .. } = self.bounds;
         if width >= height + 120.0 {
-            let side = (width - height - GAP).min(BARS_MAX);
-            let room = width - side - GAP;
+            let column_width = (width - height - GAP).min(BARS_MAX);
+            let room = width - column_width - GAP;
             let ring_width = room.min(height + 60.0);
             self.area = Rect::new(((width - ring_width) / 2.0).min(room - ring_width), 0.0, ring_width, height);
             self.loads = Some(Rect::around(
-                Point::new(self.area.right() + side / 2.0, height / 2.0),
-                side,
+                Point::new(self.area.right() + column_width / 2.0, height / 2.0),
+                column_width,
                 height.min(BARS_MAX),
             ));
         } else {
@@ -109,18 +109,20 @@ impl Frame {
     /// Puts the cards in a column on the right. A low and wide stage gets a column on each side.
     fn put_cards_beside(&mut self) {
         let Rect { width, height, .. } = self.bounds;
-        let columns = if height < 440.0 && width >= height + 600.0 { 2.0 } else { 1.0 };
-        let side = ((width - height - 110.0) / columns).clamp(230.0, 312.0);
-        let used = (width - 24.0).min(height + 190.0 + columns * side);
+        let is_low_and_wide = height < 440.0 && width >= height + 600.0;
+        let columns = if is_low_and_wide { 2.0 } else { 1.0 };
+        let column_width = ((width - height - 110.0) / columns).clamp(230.0, 312.0);
+        let used = (width - 24.0).min(height + 190.0 + columns * column_width);
         let mut rest = Rect::around(self.bounds.center(), used, height);
-        let column_height = (height - 12.0).min(if columns > 1.0 { 320.0 } else { 580.0 });
-        let column = |x: f64| Rect::around(Point::new(x + side / 2.0, height / 2.0), side, column_height);
+        let column_height = (height - 12.0).min(if is_low_and_wide { 320.0 } else { 580.0 });
+        let column =
+            |x: f64| Rect::around(Point::new(x + column_width / 2.0, height / 2.0), column_width, column_height);
 
-        let mut right = column(rest.right() - side);
-        rest.width -= side + GAP;
-        if columns > 1.0 {
+        let mut right = column(rest.right() - column_width);
+        rest.width -= column_width + GAP;
+        if is_low_and_wide {
             let left = column(rest.x);
-            (rest.x, rest.width) = (rest.x + side + GAP, rest.width - side - GAP);
+            (rest.x, rest.width) = (rest.x + column_width + GAP, rest.width - column_width - GAP);
             self.moves = Some(left);
         } else {
             let moves_height = (0.47 * right.height).floor();

@@ -142,14 +142,15 @@ pub fn draw_names(out: &mut Drawing, model: &Model<'_>, dots: &[Point], taken: &
     };
 
     let asked = ring.looked_up();
-    let own_dot = ring.keys.iter().zip(dots).find(|(key, _)| key.name == asked.name);
+    let asked_dot = ring.keys.iter().zip(dots).find(|(key, _)| key.name == asked.name);
     if model.shows_example() {
-        label(&asked.name, own_dot.map_or(frame.point(asked.position, 0.0), |(_, dot)| *dot), true);
+        label(&asked.name, asked_dot.map_or(frame.point(asked.position, 0.0), |(_, dot)| *dot), true);
     }
 
     let names_all = model.reveal.names_keys && ring.keys.len() <= ALL_NAMED_MAX;
     let named = || ring.keys.iter().zip(dots).zip(&tally.keys).filter(|(_, owner)| names_all || owner.moves());
-    if (names_all || named().count() <= NAMED_MAX) && model.reveal.shows(Part::Keys) {
+    let are_few = names_all || named().count() <= NAMED_MAX;
+    if are_few && model.reveal.shows(Part::Keys) {
         for ((key, dot), _) in named().filter(|((key, _), _)| !model.is_example(key)) {
             label(&key.name, *dot, false);
         }

@@ -12,7 +12,7 @@ use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
-/// The stroke width of the way to a key's owner.
+/// The stroke width of the path to a key's owner.
 const WALK_WIDTH: f64 = 2.4;
 
 /// A line of the answer, in a long and a short form.
@@ -118,7 +118,7 @@ pub fn draw_hub(model: &Model<'_>, taken: &mut Vec<Rect>) -> Drawing {
     out
 }
 
-/// Draws the way from the key to its owner, and on to its other replicas.
+/// Draws the path from the key to its owner, and on to its other replicas.
 pub fn draw_walk(model: &Model<'_>, bodies: &[Rect]) -> Drawing {
     let mut out = Drawing::default();
     let frame = &model.frame;
@@ -129,9 +129,9 @@ pub fn draw_walk(model: &Model<'_>, bodies: &[Rect]) -> Drawing {
     let position = model.ring.looked_up().position;
     let halo = keys::dot_radius(frame) + 3.0;
     if !model.reveal.shows(Part::Lookup) {
-        from_zero(&mut out, frame, position);
+        draw_arc_from_zero(&mut out, frame, position);
     } else if model.ring.scheme == Scheme::Clockwise {
-        clockwise(&mut out, model, position, halo);
+        draw_clockwise_walk(&mut out, model, position, halo);
     } else if let Some(owner) = shown_replicas(model).first().and_then(|&server| model.node_of(server)) {
         let route = seats::route(frame, Rect::around(frame.point(position, 0.0), halo, halo), bodies[owner]);
         out.line(&route, stroke(Color::Accent, WALK_WIDTH));
@@ -142,7 +142,7 @@ pub fn draw_walk(model: &Model<'_>, bodies: &[Rect]) -> Drawing {
 }
 
 /// Draws an arrow inside the band from hash 0 to a position.
-fn from_zero(out: &mut Drawing, frame: &Frame, position: u32) {
+fn draw_arc_from_zero(out: &mut Drawing, frame: &Frame, position: u32) {
     let lane = -frame.band / 2.0 - 12.0;
     let [a, b, c] = clockwise_arcs(frame, 0, position.into(), lane);
     let [mark, start] = [frame.band / 2.0, lane].map(|offset| frame.point(0, offset).to_array());
@@ -152,7 +152,7 @@ fn from_zero(out: &mut Drawing, frame: &Frame, position: u32) {
 }
 
 /// Draws an arc inside the band, with an arrow out to each virtual node that yields a replica.
-fn clockwise(out: &mut Drawing, model: &Model<'_>, start: u32, halo: f64) {
+fn draw_clockwise_walk(out: &mut Drawing, model: &Model<'_>, start: u32, halo: f64) {
     let frame = &model.frame;
     let inside_tiles = -0.65 * seats::tile_size(model);
     let lane = inside_tiles - (0.07 * frame.radius).max(10.0);

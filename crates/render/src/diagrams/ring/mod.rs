@@ -44,7 +44,7 @@ use tally::{Load, Tally};
 
 /// The name of the bottom layer.
 pub const BASE_LAYER: &str = "ring-base";
-/// The name of the layer with the lookup's way to its owner. Its first figure is the line.
+/// The name of the layer with the lookup's path to its owner. Its first figure is the line.
 pub const WALK_LAYER: &str = "ring-walk";
 /// The names of the layers above the base, from the bottom up.
 pub const LAYERS: [&str; 8] =
@@ -108,7 +108,7 @@ impl<'a> Model<'a> {
         let node_of = |name: &str| stage.nodes.iter().position(|node| node.id == name);
         let silent_servers =
             ring.servers.iter().map(|it| node_of(&it.name).is_none_or(|node| silent_nodes[node])).collect();
-        Self { frame, stage, ring, input, reveal, circle, tally, sides: sides::of(stage), silent_servers }
+        Self { frame, stage, ring, input, reveal, circle, tally, sides: sides::ranks_by_size(stage), silent_servers }
     }
 
     fn is_hidden(&self, server: usize) -> bool {
@@ -270,7 +270,7 @@ impl RingArranger {
         layers.extend(LAYERS.into_iter().zip(drawings.map(|drawing| drawing.figures.into())));
         let picture = CustomPicture {
             layers,
-            description: description::of(model),
+            description: description::describe(model),
             sprites: Vec::new(),
             nodes: seats.iter().enumerate().map(|(index, seat)| nodes::draw(model, index, seat).figures).collect(),
             taken,

@@ -30,7 +30,9 @@ pub fn draw(model: &Model<'_>, index: usize, &Seat { body, position }: &Seat) ->
     out.rect(body, corner, style);
 
     let name = model.stage.name(index);
-    if position.is_none() && body.height >= 36.0 && !node.small && !model.reveal.is_partial() {
+    let is_spare = position.is_none() && !node.small;
+    let fits_two_lines = body.height >= 36.0;
+    if is_spare && fits_two_lines && !model.reveal.is_partial() {
         draw_name(&mut out, model, node, name, Rect::around(body.center().moved(0.0, -8.0), body.width, 28.0), ink);
         out.text(body.center().moved(0.0, 8.0), "Spare", Font::SMALL, Anchor::Middle, ink);
     } else {
@@ -94,7 +96,7 @@ pub fn name_virtual_nodes(out: &mut Drawing, model: &Model<'_>, taken: &mut Vec<
     out.figures.extend(tags.figures);
 }
 
-/// Ties each displaced server to its position, and names each node's fault beside it where there is room.
+/// Draws a leader line from each displaced server to its position, and names each node's fault beside it where there is room.
 pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -> Drawing {
     let mut out = Drawing::default();
     for (node, Seat { body, position }) in model.stage.nodes.iter().zip(seats) {
@@ -112,7 +114,7 @@ pub fn draw_captions(model: &Model<'_>, seats: &[Seat], taken: &mut Vec<Rect>) -
     for ((node, Seat { body, position }), side) in model.stage.nodes.iter().zip(seats).zip(&model.sides) {
         let (text, color) = match node.condition {
             _ if node.is_hidden => continue,
-            // An explainer leaves it to the tile's mark.
+            // In an explainer, the tile's crash icon is enough.
             Condition::Crashed if model.reveal.is_partial() => continue,
             Condition::Crashed => ("Crashed".to_owned(), Color::Fault),
             _ if *side > 0 && has_many_sides => (format!("Side {}", side + 1), Color::Fault),

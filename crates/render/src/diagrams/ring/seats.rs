@@ -46,9 +46,9 @@ pub struct Seat {
 
 /// The side of a server's tile.
 pub fn tile_size(Model { frame, circle, reveal, .. }: &Model<'_>) -> f64 {
-    let crowded = (0.45 * TAU * frame.radius / circle.membership.servers.len().max(1) as f64).max(frame.radius / 10.0);
+    let size_max = (0.45 * TAU * frame.radius / circle.membership.servers.len().max(1) as f64).max(frame.radius / 10.0);
     let share = if reveal.is_partial() { 0.24 } else { 0.2 };
-    (share * frame.radius).clamp(24.0, 46.0).min(crowded).round()
+    (share * frame.radius).clamp(24.0, 46.0).min(size_max).round()
 }
 
 /// Places all nodes, in the order of the stage.
@@ -190,7 +190,7 @@ fn control_point(frame: &Frame, from: Point, to: Point) -> Point {
 
 /// The point just outside a node on the way from its center to `goal`.
 fn rim(body: Rect, goal: Point) -> Point {
-    let way = goal - body.center();
-    let reach = (way.x.abs() / (body.width / 2.0 + ROUTE_GAP)).max(way.y.abs() / (body.height / 2.0 + ROUTE_GAP));
+    let offset = goal - body.center();
+    let reach = (offset.x.abs() / (body.width / 2.0 + ROUTE_GAP)).max(offset.y.abs() / (body.height / 2.0 + ROUTE_GAP));
     body.center().lerp(goal, 1.0 / reach.max(1.0))
 }

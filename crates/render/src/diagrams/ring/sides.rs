@@ -4,7 +4,7 @@ use view::scene::NodeKind;
 use view::{Condition, Stage};
 
 /// Numbers each node's side, from the largest to the smallest. A client that reaches several sides counts to the largest.
-pub fn of(stage: &Stage) -> Vec<usize> {
+pub fn ranks_by_size(stage: &Stage) -> Vec<usize> {
     let mut by_size: Vec<usize> = (0..stage.sides.count()).collect();
     by_size.sort_by_key(|&side| stage.nodes.len() - stage.sides.members(side).count());
     let rank = |node| by_size.iter().position(|&side| Some(side) == stage.sides.of(node)).unwrap_or(0);
@@ -21,6 +21,7 @@ pub fn silent_nodes(stage: &Stage) -> Vec<bool> {
         broken_links[link.b] += usize::from(is_client(link.a));
     }
 
+    let is_cut_off = |broken: usize| clients > 0 && broken == clients;
     let nodes = stage.nodes.iter().zip(broken_links);
-    nodes.map(|(node, broken)| node.condition != Condition::Up || clients > 0 && broken == clients).collect()
+    nodes.map(|(node, broken)| node.condition != Condition::Up || is_cut_off(broken)).collect()
 }

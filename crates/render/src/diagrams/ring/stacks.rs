@@ -41,7 +41,7 @@ pub fn lay_out(model: &Model<'_>) -> Layout {
     let picture = CustomPicture {
         layers: layers.into_iter().map(|(name, drawing)| (name, drawing.figures.into())).collect(),
         sprites,
-        description: description::of(model),
+        description: description::describe(model),
         nodes: bodies.iter().enumerate().map(node).collect(),
         taken,
     };

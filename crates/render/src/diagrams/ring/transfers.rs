@@ -36,7 +36,7 @@ pub fn draw(model: &Model<'_>, bodies: &[Rect], taken: &mut Vec<Rect>) -> Drawin
     let transfers = shown_transfers(model);
     let is_under_way = model.ring.next.is_some() && !model.tally.is_preview;
     // An explainer has the total in the middle of the ring.
-    let is_counted = model.reveal.is_partial() && transfers.len() == 1;
+    let readout_has_count = model.reveal.is_partial() && transfers.len() == 1;
 
     let mut out = Drawing::default();
     let mut labels = Drawing::default();
@@ -51,7 +51,7 @@ pub fn draw(model: &Model<'_>, bodies: &[Rect], taken: &mut Vec<Rect>) -> Drawin
         let route = seats::route(&model.frame, bodies[a], bodies[b]);
         out.line(&route, stroke(Color::Frame, 1.3).dashed_if(is_under_way || model.tally.is_preview));
         arrowhead(out, along(&route, 0.95), along(&route, 1.0), Color::Frame);
-        if is_under_way || is_counted {
+        if is_under_way || readout_has_count {
             continue;
         }
 

@@ -22,8 +22,8 @@ const ROW_MIN: f64 = 24.0;
 const ROW_MAX: f64 = 44.0;
 /// The distance between lines in a picture of no given size.
 const LINE_PITCH: f64 = 150.0;
-/// The share of the last gap before its receiver's line that a message covers if it has not arrived.
-const STUB: f64 = 0.6;
+/// An undelivered message stops this far across the last gap before its receiver's line.
+const STUB_SHARE: f64 = 0.6;
 const HEAD_LENGTH: f64 = 9.0;
 
 /// Draws a diagram of this width. It gets taller than the given height if its rows need that. Without a size, it takes the room that it needs.
@@ -97,8 +97,8 @@ impl<'a> Grid<'a> {
     fn route(&self, arrow: &Arrow) -> [Point; 2] {
         let from = arrow.from.map_or_else(|| Point::new(self.x(arrow.sender), self.y(0)), |point| self.spot(point));
         let distance = self.x(arrow.receiver) - from.x;
-        let gap = ((1.0 - STUB) * distance.abs().min(self.pitch())).copysign(distance);
-        let lost_at = Point::new(from.x + distance - gap, from.y + self.row_height * STUB);
+        let gap = ((1.0 - STUB_SHARE) * distance.abs().min(self.pitch())).copysign(distance);
+        let lost_at = Point::new(from.x + distance - gap, from.y + self.row_height * STUB_SHARE);
         [from, arrow.to.map_or(lost_at, |point| self.spot(point))]
     }
 
@@ -136,13 +136,13 @@ impl<'a> Grid<'a> {
 /// messages that arrive with nothing in between share a row.
 fn rows(sequence: &Sequence) -> Vec<u32> {
     let mut received: Vec<Option<&Arrow>> = vec![None; sequence.points.len()];
-    let mut is_silent: Vec<_> = sequence.points.iter().map(|point| point.note.is_empty()).collect();
+    let mut only_receives: Vec<_> = sequence.points.iter().map(|point| point.note.is_empty()).collect();
     for arrow in &sequence.arrows {
         if let Some(to) = arrow.to {
             received[to] = Some(arrow);
         }
         if let Some(from) = arrow.from {
-            is_silent[from] = false;
+            only_receives[from] = false;
         }
     }
 
@@ -150,7 +150,7 @@ fn rows(sequence: &Sequence) -> Vec<u32> {
     let mut last_points = vec![None; sequence.processes.len()];
     for (index, point) in sequence.points.iter().enumerate() {
         let label = |point: usize| received[point].map(|arrow| &arrow.look.text);
-        let shares_row = |last: usize| is_silent[last] && label(last).is_some() && label(last) == label(index);
+        let shares_row = |last: usize| only_receives[last] && label(last).is_some() && label(last) == label(index);
         let last = last_points[point.process as usize].replace(index);
         let after_last = last.map_or(1, |last| rows[last] + u32::from(!shares_row(last)));
         let after_send = received[index].and_then(|arrow| arrow.from).map_or(1, |send| rows[send] + 1);

@@ -10,13 +10,13 @@ use super::strokes::{arrow, cross, fine_arrow, line};
 use super::{Class, Highlight, Plot, Viewport};
 
 /// With more arrows than this in sight, those that nearly coincide are drawn as one.
-const ARROWS_MANY: usize = 1_200;
+const DISTINCT_ARROWS_MAX: usize = 1_200;
 /// With more than this, dim arrows have no heads.
 const DIM_HEADS_MAX: usize = 400;
-/// With more than this they are drawn finely.
-const ARROWS_SOME: usize = 160;
+/// With more than this, arrows are thin and have small heads.
+const BOLD_ARROWS_MAX: usize = 160;
 /// The share of its way that a lost message covers, unless a cut stops it.
-const STUB: f64 = 0.4;
+const STUB_SHARE: f64 = 0.4;
 
 /// The ends of an arrow, and the destination of a message in flight.
 pub(super) struct Route {
@@ -38,7 +38,7 @@ impl<'a> Plot<'a> {
             (Some(to), _) => (self.moment(to), None),
             (None, true) => return self.lost_route(viewport, message),
             (None, false) => match message.due_us {
-                Some(due_us) if self.columns.is_empty() => {
+                Some(due_us) if self.has_time_axis() => {
                     (self.now.moment.max(sent), Some(self.scale.moment(due_us as f64).max(self.now.moment)))
                 }
                 _ => (self.now.moment.max(sent) + (viewport.until - viewport.from) * 0.02, None),
@@ -54,11 +54,11 @@ impl<'a> Plot<'a> {
             message.to.map_or(self.lane(message.receiver), |to| self.across(viewport, to)),
         );
         // A held message stops just short of its receiver, and not on a line in between.
-        let held = || (1.0 - self.gap(viewport) / 2.0 / (target - source).abs()).max(0.5);
+        let held_share = || (1.0 - self.gap(viewport) / 2.0 / (target - source).abs()).max(0.5);
         let share = if message.to.is_some() {
             1.0
         } else {
-            expected.map_or_else(held, |due| (until - sent) / (due - sent).max(1.0))
+            expected.map_or_else(held_share, |due| (until - sent) / (due - sent).max(1.0))
         };
         let end = viewport.spot(viewport.place(until), source + (target - source) * share);
         let goal = expected.map(|due| viewport.spot(viewport.place(due), target));
@@ -75,11 +75,11 @@ impl<'a> Plot<'a> {
             return None;
         }
 
-        let cut = self.blocking_cut(message);
-        let share = cut.map_or(STUB, |(_, across)| (across - source) / (target - source));
+        let blocker = self.blocking_outage(message);
+        let share = blocker.map_or(STUB_SHARE, |(_, across)| (across - source) / (target - source));
         let mut end = begin + length * share;
-        if self.is_conversation && self.columns.is_empty() && begin <= now {
-            let healed_us = cut.and_then(|(outage, _)| outage.until_us);
+        if self.is_conversation && self.has_time_axis() && begin <= now {
+            let healed_us = blocker.and_then(|(outage, _)| outage.until_us);
             end = end.min(healed_us.map_or(now, |us| viewport.place(self.scale.moment(us as f64))));
         }
         let until = viewport.spot(end, source + (target - source) * share);
@@ -93,15 +93,16 @@ impl<'a> Plot<'a> {
         routes: &[(&Message, Route)],
         paths: &mut [String],
     ) {
-        let apart = if routes.len() > ARROWS_MANY { 4.0 } else { 0.8 };
+        let merge_distance = if routes.len() > DISTINCT_ARROWS_MAX { 4.0 } else { 0.8 };
         let mut last_by_link = BTreeMap::new();
         for (message, route) in routes {
             let class = self.arrow_class(message, highlight);
-            if class < Class::PastArrow {
+            let is_highlighted = class >= Class::PastArrow;
+            if !is_highlighted {
                 let (from, _) = viewport.along_across(route.from);
                 let (until, _) = viewport.along_across(route.until);
                 let last = last_by_link.entry((message.sender, message.receiver)).or_insert(f64::MIN..f64::MIN);
-                if (from - last.start).abs() < apart && (until - last.end).abs() < apart {
+                if (from - last.start).abs() < merge_distance && (until - last.end).abs() < merge_distance {
                     continue;
                 }
                 *last = from..until;
@@ -113,14 +114,14 @@ impl<'a> Plot<'a> {
     /// Draws one of `count` arrows. The more there are, the plainer it is.
     fn draw_arrow(&self, message: &Message, route: &Route, class: Class, count: usize, paths: &mut [String]) {
         let &Route { from, until, expected } = route;
-        if class == Class::Arrow && count > ARROWS_SOME {
-            let draw = if count < ARROWS_MANY { fine_arrow } else { line };
+        if class == Class::Arrow && count > BOLD_ARROWS_MAX {
+            let draw = if count < DISTINCT_ARROWS_MAX { fine_arrow } else { line };
             return draw(&mut paths[Class::Quiet as usize], from, until);
         }
 
         let path = &mut paths[class as usize];
         match class {
-            Class::Quiet if self.is_conversation && count <= ARROWS_SOME => {
+            Class::Quiet if self.is_conversation && count <= BOLD_ARROWS_MAX => {
                 let draw = if message.to.is_some() { fine_arrow } else { line };
                 return draw(path, from, until);
             }
@@ -161,10 +162,11 @@ impl<'a> Plot<'a> {
         }
 
         let is_routine = |event: u32| self.folded_mark(event).is_some() || self.event(event).weight == Weight::Routine;
-        let mut ends = message.from.into_iter().chain(message.to);
+        let joins_routine_events =
+            || self.folded.is_some() && message.from.into_iter().chain(message.to).all(is_routine);
         if message.to.or(message.from).is_some_and(|event| self.event(event).step > self.now.step) {
             Class::Dim
-        } else if self.is_faint(message) || self.folded.is_some() && ends.all(is_routine) {
+        } else if self.is_faint(message) || joins_routine_events() {
             Class::Quiet
         } else {
             Class::Arrow

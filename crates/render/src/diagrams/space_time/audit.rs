@@ -13,7 +13,7 @@ impl Plot<'_> {
     #[must_use]
     pub fn missing(&self, viewport: &Viewport) -> Vec<String> {
         let mut labels = self.draw(viewport, &Highlight::default()).labels;
-        let mut take = |wanted: &str| {
+        let mut take_text = |wanted: &str| {
             let found = labels.iter().position(|it| matches!(it, Figure::Text { text, .. } if text == wanted));
             found.map(|index| labels.swap_remove(index)).is_some()
         };
@@ -26,16 +26,18 @@ impl Plot<'_> {
                 }
                 continue;
             }
-            let is_own = |other: &u32| *other != event && self.event(*other).process == self.event(event).process;
+
+            let is_sibling = |other: &u32| *other != event && self.event(*other).process == self.event(event).process;
             let distance = |other: u32| (self.spot(viewport, other).x - self.spot(viewport, event).x).abs();
-            let own = || self.bubbles().filter(is_own);
-            if own().any(|other| other > event) && own().any(|other| distance(other) < BURST_GAP) {
+            let siblings = || self.bubbles().filter(is_sibling);
+            let is_in_burst = siblings().any(|other| distance(other) < BURST_GAP);
+            if is_in_burst && siblings().any(|other| other > event) {
                 continue;
             }
-            if !take(label) {
+            if !take_text(label) {
                 missing.push(format!("the bubble \"{label}\" is missing"));
             }
-            if self.event(event).stamp.lamport.is_some() && !take(&timestamp(self.diagram, event, self.clock)) {
+            if self.event(event).stamp.lamport.is_some() && !take_text(&timestamp(self.diagram, event, self.clock)) {
                 missing.push(format!("the timestamp of \"{label}\" is missing"));
             }
         }

@@ -10,9 +10,9 @@ use crate::shapes::figure::{Drawing, Figure, stroke};
 use crate::shapes::text::Font;
 
 /// The least distance between ticks, in pixels.
-const TICKS_APART: f64 = 84.0;
+const TICK_PITCH: f64 = 84.0;
 /// The same in a conversation, whose events have timestamps of their own.
-const CONVERSATION_TICKS_APART: f64 = 220.0;
+const CONVERSATION_TICK_PITCH: f64 = 220.0;
 const TICKS_MAX: u32 = 64;
 /// The room below a horizontal axis, for its times.
 const AXIS_HEIGHT: f64 = 20.0;
@@ -30,7 +30,7 @@ impl Plot<'_> {
         let mut out = Drawing::default();
         let edge = if viewport.upright { UPRIGHT_GUTTER } else { viewport.across - AXIS_HEIGHT };
         let has_ruler = self.is_conversation && !viewport.upright;
-        let (far, color) = match (has_ruler, viewport.upright) {
+        let (tick_end, color) = match (has_ruler, viewport.upright) {
             (true, _) => (edge + 4.0, Color::Cut),
             (false, true) => (viewport.across, Color::Line),
             (false, false) => (0.0, Color::Line),
@@ -44,7 +44,7 @@ impl Plot<'_> {
 
         for Tick { value, at, text } in self.ticks(viewport, end) {
             let out = &mut out.scope(value);
-            out.line(&[viewport.spot(at, edge), viewport.spot(at, far)], stroke(color, 0.8));
+            out.line(&[viewport.spot(at, edge), viewport.spot(at, tick_end)], stroke(color, 0.8));
             let (spot, anchor) = if viewport.upright {
                 (Point::new(4.0, at), Anchor::Start)
             } else {
@@ -53,7 +53,7 @@ impl Plot<'_> {
             out.text(spot, &text, Font::SMALL, anchor, Color::Mute);
         }
 
-        if !self.columns.is_empty() {
+        if !self.has_time_axis() {
             return out.figures;
         }
         if has_ruler {
@@ -85,16 +85,16 @@ impl Plot<'_> {
 
     /// The ticks up to `end`.
     fn ticks(&self, viewport: &Viewport, end: f64) -> Vec<Tick> {
-        let apart = if self.is_conversation {
-            (viewport.room() / 3.0).clamp(TICKS_APART, CONVERSATION_TICKS_APART)
+        let pitch = if self.is_conversation {
+            (viewport.room() / 3.0).clamp(TICK_PITCH, CONVERSATION_TICK_PITCH)
         } else {
-            TICKS_APART
+            TICK_PITCH
         };
-        let least = (viewport.until - viewport.from) * apart / viewport.room();
+        let step_min = (viewport.until - viewport.from) * pitch / viewport.room();
         let mut step = 1.0;
         // 1, 2, 5, 10 and so on.
         for factor in [2.0, 2.5, 2.0].into_iter().cycle().take(60) {
-            if step >= least {
+            if step >= step_min {
                 break;
             }
             step *= factor;
@@ -111,9 +111,9 @@ impl Plot<'_> {
             match self.scale.end_of_pause(value) {
                 Some(end) => from = end,
                 None => {
-                    let text = if self.columns.is_empty() { time_text(value, step) } else { format!("{value:.0}") };
+                    let text = if self.has_time_axis() { time_text(value, step) } else { format!("{value:.0}") };
                     ticks.push(Tick { value: value as u64, at: viewport.place(moment), text });
-                    from = moment + least * 0.9;
+                    from = moment + step_min * 0.9;
                 }
             }
         }

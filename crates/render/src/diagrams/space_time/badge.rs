@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn names_have_the_room_they_need() {
+    fn a_badge_fits_the_longest_name_up_to_the_gap_between_lines() {
         assert_eq!((badge(&["n1", "n2"], false).width, badge(&[], false).width), (DIAMETER, DIAMETER));
         let wide = badge(&["n1", "front-end", "kv-node-30"], false);
         assert_eq!(wide.name("kv-node-30"), "kv-node-30");

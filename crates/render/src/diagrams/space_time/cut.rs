@@ -11,7 +11,7 @@ use crate::shapes::figure::{Drawing, fill, stroke};
 use crate::shapes::rect::Rect;
 
 /// The side of a handle, in pixels.
-const HANDLE: f64 = 16.0;
+const HANDLE_SIZE: f64 = 16.0;
 
 impl Plot<'_> {
     /// The place where the cut meets each line, which may be out of view.
@@ -31,7 +31,7 @@ impl Plot<'_> {
     /// The handle on each line, once the cut crosses all of them. One that has scrolled out of view waits at the edge.
     #[must_use]
     pub fn cut_handles(&self, viewport: &Viewport) -> Vec<Point> {
-        let handles = self.cut_spots(viewport).into_iter().map(|spot| Some(in_view(viewport, spot?)));
+        let handles = self.cut_spots(viewport).into_iter().map(|spot| Some(clamp_to_view(viewport, spot?)));
         handles.collect::<Option<_>>().unwrap_or_default()
     }
 
@@ -40,10 +40,10 @@ impl Plot<'_> {
     pub fn dragged_cut(&self, viewport: &Viewport, process: Option<usize>, pixels: f64) -> Option<Cut> {
         let mut cut = Cut { recorded: None, ..self.cut?.clone() };
         for (index, spot) in self.cut_spots(viewport).into_iter().enumerate() {
-            let handle = in_view(viewport, spot?);
+            let handle = clamp_to_view(viewport, spot?);
             let is_dragged = process.is_none_or(|process| process == index);
             if is_dragged || Some(handle) != spot {
-                let x = in_view(viewport, if is_dragged { handle.moved(pixels, 0.0) } else { handle }).x;
+                let x = clamp_to_view(viewport, if is_dragged { handle.moved(pixels, 0.0) } else { handle }).x;
                 cut.points[index] =
                     Some(CutPoint::after(self.scale.time_us(viewport.moment(x).min(self.now.moment)) as u64));
             }
@@ -91,9 +91,9 @@ impl Plot<'_> {
         for ((process, spot), balance) in (0..).zip(spots).zip(sum.state.balances) {
             let Some(spot) = spot else { continue };
             let out = &mut out.scope(self.name(process));
-            let handle = in_view(viewport, spot);
+            let handle = clamp_to_view(viewport, spot);
             let ground = if handle == spot { Color::Accent } else { Color::Panel };
-            out.rect(Rect::around(handle, HANDLE, HANDLE), 3.0, fill(ground).stroke(Color::Accent, 2.0));
+            out.rect(Rect::around(handle, HANDLE_SIZE, HANDLE_SIZE), 3.0, fill(ground).stroke(Color::Accent, 2.0));
             if handle == spot
                 && let Some(balance) = balance
             {
@@ -110,15 +110,15 @@ impl Plot<'_> {
                 if crossing.is_from_future { ("from the future", Color::Fault) } else { ("in flight", Color::Ok) };
             let along = |share: f64| from.lerp(*until, share);
             let length = until.distance(*from);
-            if length > 2.0 * HANDLE {
+            if length > 2.0 * HANDLE_SIZE {
                 let out = &mut out.scope(&message.id);
-                out.line(&[along(10.0 / length), along(1.0 - HANDLE / length)], stroke(color, 3.5));
+                out.line(&[along(10.0 / length), along(1.0 - HANDLE_SIZE / length)], stroke(color, 3.5));
                 labeler.note(out.owner, text, color, &[0.35, 0.65, 0.5].map(along));
             }
         }
     }
 }
 
-fn in_view(viewport: &Viewport, Point { x, y }: Point) -> Point {
-    Point::new(x.max(viewport.head()).min(viewport.along - HANDLE), y)
+fn clamp_to_view(viewport: &Viewport, Point { x, y }: Point) -> Point {
+    Point::new(x.max(viewport.head()).min(viewport.along - HANDLE_SIZE), y)
 }

@@ -25,30 +25,30 @@ pub struct CutSum {
 }
 
 impl CutSum {
-    /// Adds up the bookings in a diagram, unless the cut brings its own figures.
+    /// Adds up the bookings in a diagram, unless a snapshot has recorded the state.
     #[must_use]
     pub fn new(diagram: &SpaceTime, cut: &Cut) -> Self {
         // Going backward: each process's balance before its later bookings, and at the cut.
-        let (mut earlier, mut balances) = (vec![None; cut.points.len()], vec![None; cut.points.len()]);
-        let mut receipts = BTreeMap::new();
+        let (mut earlier_balances, mut balances) = (vec![None; cut.points.len()], vec![None; cut.points.len()]);
+        let mut received_before_cut = BTreeMap::new();
         let mut crossings = Vec::new();
         for (index, event) in diagram.events.iter().enumerate().rev() {
             let process = event.process as usize;
             let booking = event.annotation.as_ref().and_then(|it| it.booking);
             let (Some(booking), Some(point)) = (booking, cut.points.get(process)) else { continue };
-            // A crash has undone a booking that the next one does not build on.
-            if earlier[process].is_some_and(|balance| balance != booking.balance) {
+            // Skip a booking that a crash rolled back: it left $80, say, but the next one starts from $100.
+            if earlier_balances[process].is_some_and(|balance| balance != booking.balance) {
                 continue;
             }
-            earlier[process] = Some(booking.balance - booking.change);
+            earlier_balances[process] = Some(booking.balance - booking.change);
 
             let is_before = point.is_none_or(|point| CutPoint { time_us: event.time_us, step: event.step } <= point);
             if is_before {
                 balances[process].get_or_insert(booking.balance);
             }
             if booking.change > 0 {
-                receipts.insert(booking.transfer, is_before);
-            } else if receipts.remove(&booking.transfer).unwrap_or(false) != is_before {
+                received_before_cut.insert(booking.transfer, is_before);
+            } else if received_before_cut.remove(&booking.transfer).unwrap_or(false) != is_before {
                 crossings.push(Crossing { send: index as u32, amount: -booking.change, is_from_future: !is_before });
             }
         }
@@ -59,7 +59,7 @@ impl CutSum {
         let state = cut.recorded.clone().unwrap_or_else(|| RecordedState {
             balances: balances
                 .into_iter()
-                .zip(earlier)
+                .zip(earlier_balances)
                 .zip(&cut.opening_balances)
                 .map(|((at_cut, first), &opening)| at_cut.or(first).or(Some(opening)))
                 .collect(),
@@ -74,7 +74,7 @@ impl CutSum {
         self.state.balances.iter().copied().chain([self.state.in_flight]).sum()
     }
 
-    /// The fault of the state, if it has one.
+    /// Describes the inconsistency, if there is one.
     #[must_use]
     pub fn fault(&self) -> Option<String> {
         let from_future: i64 = self.crossings.iter().filter(|it| it.is_from_future).map(|it| it.amount).sum();

@@ -18,7 +18,7 @@ use crate::shapes::text::Font;
 /// The distance outside the window within which events are still drawn, in pixels.
 pub(super) const OVERSCAN: f64 = 12.0;
 /// Of two equal dots that are closer than this, one is enough.
-const APART_MIN: f64 = 1.6;
+const MERGE_DISTANCE: f64 = 1.6;
 /// The average distance that a line's events need for routine ones to get labels.
 const ROUTINE_LABEL_SPACING: f64 = 90.0;
 /// The length that a fold needs for a label.
@@ -121,7 +121,7 @@ impl DotPainter<'_> {
     fn draw_process(&mut self, process: usize) {
         let Self { plot, viewport, highlight, .. } = *self;
         let [from, until] = [viewport.head() - OVERSCAN, viewport.along + OVERSCAN].map(|at| viewport.moment(at));
-        let mut events = plot.within(process, from, until);
+        let mut events = plot.events_within(process, from, until);
         let spacing = viewport.room() / events.len().max(1) as f64;
         let labels_routine = spacing > ROUTINE_LABEL_SPACING || highlight.all_timestamps;
         let scale = match spacing {
@@ -147,7 +147,9 @@ impl DotPainter<'_> {
                 continue;
             }
             let spot = plot.spot(viewport, event);
-            if class < Class::Found && last.is_some_and(|(at, other)| other == class && spot.distance(at) < APART_MIN) {
+            let is_highlighted = class >= Class::Found;
+            let repeats_last = last.is_some_and(|(at, other)| other == class && spot.distance(at) < MERGE_DISTANCE);
+            if repeats_last && !is_highlighted {
                 continue;
             }
             last = Some((spot, class));
@@ -160,7 +162,8 @@ impl DotPainter<'_> {
             self.draw_dot(event, class, spot, scale);
 
             let rank = plot.label_rank(event, class);
-            if !plot.is_aside(process) && !is_setup && (rank < Rank::Routine || labels_routine) {
+            let rank_gets_label = rank < Rank::Routine || labels_routine;
+            if rank_gets_label && !is_setup && !plot.is_aside(process) {
                 let (at, _) = viewport.along_across(spot);
                 self.requests.push(LabelRequest { rank, event, at, summary: None });
             }
@@ -202,7 +205,7 @@ impl DotPainter<'_> {
     }
 }
 
-/// Draws a dot that has a color or an icon, and returns whether it is one.
+/// Draws a dot that has a color or an icon. For any other style, draws nothing and returns `false`.
 pub(super) fn draw_marked_dot(out: &mut Drawing, style: Dot, spot: Point) -> bool {
     match style {
         Dot::From(process) => out.circle(spot, 8.0, fill(Color::Hue(process)).stroke(Color::Ink, 1.6)),

@@ -41,11 +41,11 @@ pub fn skew_text(skew_ms: i64) -> String {
     if skew_ms == 0 {
         "on time".to_owned()
     } else {
-        format!("{} {}", amount(skew_ms), if skew_ms < 0 { "slow" } else { "fast" })
+        format!("{} {}", skew_magnitude(skew_ms), if skew_ms < 0 { "slow" } else { "fast" })
     }
 }
 
-fn amount(skew_ms: i64) -> String {
+fn skew_magnitude(skew_ms: i64) -> String {
     match skew_ms.unsigned_abs() {
         ms @ 0..1_000 => format!("{ms} ms"),
         ms => format!("{}.{} s", ms / 1_000, ms / 100 % 10),
@@ -134,7 +134,7 @@ impl Header {
             Condition::Crashed => "crashed".to_owned(),
             Condition::Paused => "paused".to_owned(),
             Condition::Up if is_wide || skew_ms == 0 => skew_text(skew_ms),
-            Condition::Up => format!("{}{}", if skew_ms < 0 { '−' } else { '+' }, amount(skew_ms)),
+            Condition::Up => format!("{}{}", if skew_ms < 0 { '−' } else { '+' }, skew_magnitude(skew_ms)),
         };
         let (font, spread) = if text.height >= 38.0 { (Font::NAME, 9.0) } else { (Font::SMALL_BOLD, 6.0) };
         let font = if font.width(&self.name) <= text.width - 3.0 { font } else { Font::SMALL_BOLD };

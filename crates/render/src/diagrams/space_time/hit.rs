@@ -21,7 +21,7 @@ impl Plot<'_> {
             if (lane - across).abs() > reach + self.gap(viewport) / 2.0 || process >= self.index.lines.len() {
                 continue;
             }
-            let near = self.within(process, from, until);
+            let near = self.events_within(process, from, until);
             for (place, &event) in near.iter().enumerate() {
                 if self.is_covered(event, near.get(place + 1)) {
                     continue;
@@ -36,8 +36,7 @@ impl Plot<'_> {
         best.map(|(_, event)| event)
     }
 
-    /// The event of another process that is nearest to this one along the axis; processes are taken in the order in
-    /// which they stand.
+    /// The event nearest to this one along the axis, on the next or previous line that has events and is not put aside.
     #[must_use]
     pub fn beside(&self, event: u32, is_forward: bool) -> Option<u32> {
         let moment = self.moment(event);

@@ -30,7 +30,7 @@ pub enum Class {
     Dot,
     /// A receipt in a conversation: hollow.
     Receipt,
-    /// An event that matters.
+    /// A milestone.
     Major,
     /// Concurrent with the event in focus: a diamond.
     Beside,

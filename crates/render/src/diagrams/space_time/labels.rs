@@ -27,12 +27,16 @@ const SPARSE_MAX: usize = 48;
 /// In a crowded diagram, one event in this many pixels of a line may get a label.
 const CROWDED_PITCH: f64 = 36.0;
 const TEXT_WIDTH_MAX: f64 = 170.0;
+/// A text is left out rather than shortened to less than this.
+const SHORTENED_WIDTH_MIN: f64 = 40.0;
 const TEXT_HEIGHT: f64 = 14.0;
 /// The distance from a line to its labels.
 const CLEARANCE: f64 = 11.0;
 /// The sides of a line, as signs of y.
 const ABOVE: f64 = -1.0;
 const BELOW: f64 = 1.0;
+/// With more processes, a vector names its entries: `[a:1 c:2]` instead of `[1 0 2]`.
+const POSITIONAL_ENTRIES_MAX: usize = 8;
 /// The width that a bubble adds to its text.
 pub(super) const BUBBLE_PADDING: f64 = 16.0;
 
@@ -154,7 +158,7 @@ impl<'a> Labeler<'a> {
         requests.retain(|it| has_room && (self.viewport.head() - OVERSCAN..self.viewport.along).contains(&it.at));
         if highlight.all_timestamps {
             for request in &requests {
-                self.required_timestamp(request);
+                self.draw_required_timestamp(request);
             }
         }
 
@@ -167,7 +171,17 @@ impl<'a> Labeler<'a> {
         }
         requests.sort_by(|a, b| a.rank.cmp(&b.rank).then(a.at.total_cmp(&b.at)));
 
-        // In a conversation, the bubbles and their timestamps get their room before any other text.
+        let labeled = self.draw_by_rank(highlight, &requests);
+        self.label_minor_receipts(labeled);
+        self.layers.map(|layer| layer.figures)
+    }
+
+    /// Draws labels, timestamps and notes, and returns the requests that it kept. Bubbles and their timestamps get their room first.
+    fn draw_by_rank<'r>(
+        &mut self,
+        highlight: &Highlight<'_>,
+        requests: &'r [LabelRequest],
+    ) -> Vec<(&'r LabelRequest, Tone)> {
         let bubbles = requests.iter().take_while(|it| self.has_bubble(it)).count();
         let mut labeled = Vec::new();
         for group in [&requests[..bubbles], &requests[bubbles..]] {
@@ -177,32 +191,38 @@ impl<'a> Labeler<'a> {
                     break;
                 }
                 let tone = self.tone(highlight, request.event);
-                if self.is_minor(request) || self.label(request, tone) || !self.is_crowded {
+                if self.is_minor(request) || self.draw_label(request, tone) || !self.is_crowded {
                     labeled.push((request, tone));
                 }
             }
             if !highlight.all_timestamps {
                 for &(request, tone) in &labeled[first..] {
-                    self.timestamp(request, tone);
+                    self.draw_timestamp(request, tone);
                 }
             }
             self.place_notes();
         }
+        labeled
+    }
 
-        // Of the ordinary receipts with the same label, only the latest shows it.
+    /// Of the ordinary receipts with the same label, only the latest shows it.
+    fn label_minor_receipts(&mut self, labeled: Vec<(&LabelRequest, Tone)>) {
         let plot = self.plot;
         let mut shown = Vec::new();
         for (request, tone) in labeled.into_iter().rev() {
             let text = &plot.event(request.event).label;
-            if self.is_minor(request) && self.gap >= MINOR_GAP && !shown.contains(&text) && self.label(request, tone) {
+            if self.is_minor(request)
+                && self.gap >= MINOR_GAP
+                && !shown.contains(&text)
+                && self.draw_label(request, tone)
+            {
                 shown.push(text);
             }
         }
-        self.layers.map(|layer| layer.figures)
     }
 
     /// Draws a timestamp in the nearest free row beside its event, preferably below the line.
-    fn required_timestamp(&mut self, request: &LabelRequest) {
+    fn draw_required_timestamp(&mut self, request: &LabelRequest) {
         let text = timestamp(self.plot.diagram, request.event, self.plot.clock);
         if text.is_empty() {
             return;
@@ -225,7 +245,7 @@ impl<'a> Labeler<'a> {
         }
     }
 
-    fn timestamp(&mut self, request: &LabelRequest, tone: Tone) {
+    fn draw_timestamp(&mut self, request: &LabelRequest, tone: Tone) {
         if request.summary.is_none() && !self.viewport.upright {
             let text = timestamp(self.plot.diagram, request.event, self.plot.clock);
             let is_bold = self.has_bubble(request) && tone == Tone::Normal;
@@ -241,8 +261,9 @@ impl<'a> Labeler<'a> {
 
     fn tone(&self, highlight: &Highlight<'_>, event: u32) -> Tone {
         let is_unrelated = highlight.focus.is_some_and(|it| !it.is_at_or_after(event) && !it.is_at_or_before(event));
+        let is_out_of_focus = is_unrelated && !highlight.picked.contains(&Some(event));
         let is_to_come = self.plot.event(event).step > self.plot.now.step;
-        if is_unrelated && !highlight.picked.contains(&Some(event)) || is_to_come { Tone::Dim } else { Tone::Normal }
+        if is_out_of_focus || is_to_come { Tone::Dim } else { Tone::Normal }
     }
 
     fn has_bubble(&self, request: &LabelRequest) -> bool {
@@ -250,20 +271,17 @@ impl<'a> Labeler<'a> {
     }
 
     /// Draws an event's label, and returns whether there was room.
-    fn label(&mut self, request: &LabelRequest, tone: Tone) -> bool {
+    fn draw_label(&mut self, request: &LabelRequest, tone: Tone) -> bool {
         let event = self.plot.event(request.event);
         if !self.has_bubble(request) {
-            let is_muted = tone == Tone::Dim || self.plot.is_conversation && request.rank > Rank::Major;
-            let ink = if is_muted { Color::Mute } else { Color::Ink };
+            let is_secondary = self.plot.is_conversation && request.rank > Rank::Major;
+            let ink = if is_secondary || tone == Tone::Dim { Color::Mute } else { Color::Ink };
             let text = request.summary.as_ref().unwrap_or(&event.label);
             return self.text(request, text, (Font::SMALL, ink), ABOVE, tone);
         }
 
-        let (font, height) = if self.gap >= 76.0 && self.viewport.along >= 560.0 {
-            (Font::NAME, 26.0)
-        } else {
-            (Font::SMALL_BOLD, 18.0)
-        };
+        let is_roomy = self.gap >= 76.0 && self.viewport.along >= 560.0;
+        let (font, height) = if is_roomy { (Font::NAME, 26.0) } else { (Font::SMALL_BOLD, 18.0) };
         let text = shorten(font, &event.label, TEXT_WIDTH_MAX);
         let side = if event.annotation.as_ref().is_some_and(|it| it.interval.is_some()) { BELOW } else { ABOVE };
         let Some(rect) = self.place(request, Size::new(font.width(&text) + BUBBLE_PADDING, height), side) else {
@@ -283,7 +301,8 @@ impl<'a> Labeler<'a> {
             (false, Some(_)) => self.viewport.along,
             (false, None) => TEXT_WIDTH_MAX,
         };
-        if text.is_empty() || room < 40.0 && font.width(text) > room {
+        let would_be_stub = room < SHORTENED_WIDTH_MIN && font.width(text) > room;
+        if text.is_empty() || would_be_stub {
             return false;
         }
 
@@ -331,7 +350,8 @@ impl<'a> Labeler<'a> {
             return None;
         };
 
-        if self.is_minor(request) && (self.is_crowded || self.arrows_under(&rect) > 0) {
+        let may_cover_arrow = || self.is_crowded || self.arrows_under(&rect) > 0;
+        if self.is_minor(request) && may_cover_arrow() {
             return None;
         }
         self.taken.push(rect);
@@ -394,7 +414,7 @@ pub(super) fn timestamp(diagram: &SpaceTime, event: u32, clock: Clock) -> String
         Clock::Hybrid => stamp.hybrid.map(|(wall_us, count)| format!("{}+{count}", wall_us.div_euclid(1_000))),
         Clock::Vector => {
             // Entries without a line of their own, such as a restarted process's, follow by name.
-            let names = if names.len() > 8 { &[] } else { &names[..] };
+            let names = if names.len() > POSITIONAL_ENTRIES_MAX { &[] } else { &names[..] };
             let count = |name: &String| stamp.vector.iter().find(|it| it.0 == *name).map_or(0, |it| it.1).to_string();
             let others =
                 stamp.vector.iter().filter(|it| !names.contains(&it.0)).map(|(name, count)| format!("{name}:{count}"));

@@ -1,4 +1,4 @@
-//! Draws the lines of the processes, their downtime, and the cuts between them.
+//! Draws the lines of the processes, their downtime, and the link outages between them.
 
 use view::lens::space_time::{Message, Outage, ProcessChange};
 
@@ -48,7 +48,7 @@ impl Plot<'_> {
     /// Draws each outage as a barrier between the lines that it separates. Logical steps have no place for one.
     pub(super) fn draw_outages(&self, viewport: &Viewport, labeler: &mut Labeler<'_>) -> Vec<Figure> {
         let mut out = Drawing::default();
-        if !self.columns.is_empty() {
+        if !self.has_time_axis() {
             return out.figures;
         }
         let end = viewport.line_end();
@@ -70,7 +70,7 @@ impl Plot<'_> {
                 out.line(&ends, stroke(Color::Fault, 2.0).dashed_if(true));
             }
             if let Some(&across) = barriers.first() {
-                labeler.label_outage(out.owner, &self.describe(outage), from, across);
+                labeler.label_outage(out.owner, &self.describe_outage(outage), from, across);
             }
         }
         out.figures
@@ -92,7 +92,7 @@ impl Plot<'_> {
     }
 
     /// The outage that blocked a lost message, and the position of the first barrier in its way.
-    pub(super) fn blocking_cut(&self, message: &Message) -> Option<(&Outage, f64)> {
+    pub(super) fn blocking_outage(&self, message: &Message) -> Option<(&Outage, f64)> {
         let sent_us = self.event(message.from?).time_us;
         let outages = &self.diagram.outages;
         let outage = outages[..outages.partition_point(|it| it.from_us <= sent_us)].last()?;
@@ -105,13 +105,14 @@ impl Plot<'_> {
         Some((outage, crossed.reduce(if from < to { f64::min } else { f64::max })?))
     }
 
-    fn describe(&self, outage: &Outage) -> String {
+    fn describe_outage(&self, outage: &Outage) -> String {
         let name = |process: u32| self.name(process);
         let count = self.diagram.processes.len();
-        let is_alone = |process: &u32| {
+        // Isolating one process cuts 2 × (count − 1) directed links.
+        let is_isolated = |process: &u32| {
             outage.links.len() + 2 == 2 * count && outage.links.iter().all(|(a, b)| a == process || b == process)
         };
-        match (&outage.links[..], (0..count as u32).find(is_alone)) {
+        match (&outage.links[..], (0..count as u32).find(is_isolated)) {
             (&[(a, b)], _) => format!("{} → {} cut", name(a), name(b)),
             (&[(a, b), back], _) if back == (b, a) => format!("{}–{} cut", name(a), name(b)),
             (_, Some(process)) => format!("{} cut off", name(process)),

@@ -4,6 +4,7 @@
 //! one path, so a log of 100,000 events needs a few elements. A *moment* is a position on the long axis: a time on a
 //! [`TimeScale`], or a logical step.
 //!
+//! A *conversation* is a diagram with colored lines and speech bubbles. An *upright* diagram has time running down.
 //! Simultaneous events of a process have their own dots: side by side in a conversation, and stacked on a linear time axis.
 
 mod arrows;
@@ -136,6 +137,11 @@ impl Plot<'_> {
         }
     }
 
+    /// Whether the axis shows time rather than logical steps.
+    const fn has_time_axis(&self) -> bool {
+        self.columns.is_empty()
+    }
+
     fn event(&self, event: u32) -> &Event {
         &self.diagram.events[event as usize]
     }
@@ -176,14 +182,14 @@ impl Plot<'_> {
     /// scrolls. During a slow message it grows further, to keep the latest bubbles in view. Other diagrams have none.
     #[must_use]
     pub fn conversation_window(&self, viewport: &Viewport) -> Option<(f64, f64)> {
-        if !self.columns.is_empty() {
+        if !self.has_time_axis() {
             return None;
         }
         let pause = self.scale.pause()?;
         let until = (self.now.moment + 0.2 * pause).max(3.0 * pause);
-        let usual = pause * (viewport.room() / 112.0).max(4.4);
+        let usual_span = pause * (viewport.room() / 112.0).max(4.4);
         let oldest = self.bubbles().take(RECENT_BUBBLES).last().map_or(until, |event| self.moment(event));
-        let span = until.min((until - oldest + 0.3 * pause).max(usual).min(2.0 * usual));
+        let span = until.min((until - oldest + 0.3 * pause).max(usual_span).min(2.0 * usual_span));
         Some((until - span, span))
     }
 
@@ -221,7 +227,7 @@ impl Plot<'_> {
     }
 
     /// The events of a process within a piece of the axis.
-    fn within(&self, process: usize, from: f64, until: f64) -> &[u32] {
+    fn events_within(&self, process: usize, from: f64, until: f64) -> &[u32] {
         let line = &self.index.lines[process];
         let begin = line.partition_point(|&event| self.moment(event) < from);
         let end = line.partition_point(|&event| self.moment(event) <= until);
@@ -238,7 +244,7 @@ impl Plot<'_> {
             _ => 1 + u8::from(self.index.is_authored(self.diagram, event)),
         };
         self.is_conversation
-            && self.columns.is_empty()
+            && self.has_time_axis()
             && self.moment(next) <= self.moment(event)
             && second.step <= self.now.step
             && first.process_change == ProcessChange::Same

@@ -42,7 +42,8 @@ fn columns(instant: &[Event]) -> Vec<u64> {
     let mut column = 0;
     let mut occupied = Vec::new();
     for event in instant {
-        if (event.stamp.lamport.is_some() || event.annotation.is_some()) && event.weight != Weight::Routine {
+        let has_details = event.stamp.lamport.is_some() || event.annotation.is_some();
+        if has_details && event.weight != Weight::Routine {
             if occupied.contains(&event.process) {
                 column += 1;
                 occupied.clear();
@@ -54,6 +55,38 @@ fn columns(instant: &[Event]) -> Vec<u64> {
     columns
 }
 
+/// Sorted times, in µs.
+struct KeyTimes {
+    /// Every time at which something is drawn.
+    times: Vec<u64>,
+    /// Those that end a message's flight or a span.
+    arrivals: Vec<u64>,
+}
+
+fn key_times(diagram: &SpaceTime, pause_us: u64) -> KeyTimes {
+    let arrival_us = |to: Option<u32>| to.map(|event| diagram.events[event as usize].time_us);
+    let mut arrivals: Vec<u64> = diagram.messages.iter().filter_map(|it| arrival_us(it.to).or(it.due_us)).collect();
+
+    let mut times: Vec<u64> = diagram.events.iter().map(|event| event.time_us).collect();
+    times.extend(diagram.messages.iter().filter_map(|message| message.due_us));
+    times.extend(diagram.outages.iter().flat_map(|it| [it.from_us, it.until_us.unwrap_or(0)]));
+    for event in &diagram.events {
+        let Some(annotation) = &event.annotation else { continue };
+        // Spans are drawn to scale, like the waits for messages.
+        if let Some(interval) = annotation.interval
+            && interval.from_us.abs_diff(event.time_us) <= FLIGHT_PAUSES * pause_us
+        {
+            times.extend([interval.from_us, interval.until_us]);
+            arrivals.push(interval.until_us);
+            arrivals.extend((interval.from_us < event.time_us).then_some(event.time_us));
+        }
+        arrivals.extend(annotation.ends.map(|_| event.time_us));
+    }
+    arrivals.sort_unstable();
+    times.sort_unstable();
+    KeyTimes { times, arrivals }
+}
+
 impl TimeScale {
     /// The scale that shortens nothing.
     pub const LINEAR: &Self = &Self { breaks: Vec::new(), leads: Vec::new(), pause_us: None, end_us: None };
@@ -61,26 +94,7 @@ impl TimeScale {
     /// Creates a scale on which no pause is longer than `pause_us`.
     #[must_use]
     pub fn with_short_pauses(diagram: &SpaceTime, pause_us: u64) -> Self {
-        let arrival_us = |to: Option<u32>| to.map(|event| diagram.events[event as usize].time_us);
-        let mut arrivals: Vec<u64> = diagram.messages.iter().filter_map(|it| arrival_us(it.to).or(it.due_us)).collect();
-
-        let mut times: Vec<u64> = diagram.events.iter().map(|event| event.time_us).collect();
-        times.extend(diagram.messages.iter().filter_map(|message| message.due_us));
-        times.extend(diagram.outages.iter().flat_map(|it| [it.from_us, it.until_us.unwrap_or(0)]));
-        for event in &diagram.events {
-            let Some(annotation) = &event.annotation else { continue };
-            // Spans are drawn to scale, like the waits for messages.
-            if let Some(interval) = annotation.interval
-                && interval.from_us.abs_diff(event.time_us) <= FLIGHT_PAUSES * pause_us
-            {
-                times.extend([interval.from_us, interval.until_us]);
-                arrivals.push(interval.until_us);
-                arrivals.extend((interval.from_us < event.time_us).then_some(event.time_us));
-            }
-            arrivals.extend(annotation.ends.map(|_| event.time_us));
-        }
-        arrivals.sort_unstable();
-        times.sort_unstable();
+        let KeyTimes { times, arrivals } = key_times(diagram, pause_us);
 
         let mut leads = Vec::new();
         let mut widths = BTreeMap::new();
@@ -100,8 +114,8 @@ impl TimeScale {
         for time_us in times {
             let mut length = time_us - previous_us;
             if length > pause_us {
-                length =
-                    length.min(pause_us * if arrivals.binary_search(&time_us).is_ok() { FLIGHT_PAUSES } else { 1 });
+                let pauses_max = if arrivals.binary_search(&time_us).is_ok() { FLIGHT_PAUSES } else { 1 };
+                length = length.min(pause_us * pauses_max);
             }
             if length < time_us - previous_us {
                 breaks.push(Break {

@@ -14,7 +14,7 @@ use crate::shapes::text::Font;
 /// The most events before the window that are searched for a wait that reaches into it.
 const LOOK_BACK: usize = 256;
 /// The height of a bar, in pixels.
-pub(super) const BAR: f64 = 18.0;
+pub(super) const BAR_HEIGHT: f64 = 18.0;
 
 impl Plot<'_> {
     /// Returns the waits, which lie below the lines. Intervals go into `top`, above the arrows.
@@ -57,7 +57,7 @@ impl Plot<'_> {
 
     /// Whether spans and cuts are drawn. They need a horizontal time axis.
     pub(super) fn is_annotated(&self, viewport: &Viewport) -> bool {
-        self.is_conversation && self.columns.is_empty() && !viewport.upright
+        self.is_conversation && self.has_time_axis() && !viewport.upright
     }
 
     /// The distance from a line up to the middle of its intervals, in pixels.
@@ -84,20 +84,20 @@ impl Plot<'_> {
         }
 
         let y = dot.y - self.interval_rise(viewport);
-        let bar = Rect::new(from, y - BAR / 2.0, until - from, BAR);
-        let is_true = (interval.from_us..=interval.until_us).contains(&self.event(event).time_us);
+        let bar = Rect::new(from, y - BAR_HEIGHT / 2.0, until - from, BAR_HEIGHT);
+        let is_accurate = (interval.from_us..=interval.until_us).contains(&self.event(event).time_us);
         let (ground, edge) =
-            if is_true { (Color::Tint(process), Color::Frame) } else { (Color::FaultGround, Color::Fault) };
-        let stem = [dot.moved(0.0, -BAR / 2.0), Point::new(dot.x.clamp(from, until), bar.bottom())];
+            if is_accurate { (Color::Tint(process), Color::Frame) } else { (Color::FaultGround, Color::Fault) };
+        let stem = [dot.moved(0.0, -BAR_HEIGHT / 2.0), Point::new(dot.x.clamp(from, until), bar.bottom())];
         out.line(&stem, stroke(edge, 1.2).dashed_if(true));
-        out.rect(bar, BAR.min(bar.width) / 2.0, fill(Color::Panel));
-        out.rect(bar, BAR.min(bar.width) / 2.0, fill(ground).stroke(edge, 1.0));
+        out.rect(bar, BAR_HEIGHT.min(bar.width) / 2.0, fill(Color::Panel));
+        out.rect(bar, BAR_HEIGHT.min(bar.width) / 2.0, fill(ground).stroke(edge, 1.0));
 
         if labeler.reserve(bar) && Font::SMALL.width(interval.label) + 6.0 <= bar.width {
             out.text(bar.center(), interval.label, Font::SMALL, Anchor::Middle, Color::Ink);
         } else {
-            let places = [0.0, BAR].map(|dx| Point::new(bar.center().x + dx, y - BAR));
-            labeler.note(out.owner, interval.label, if is_true { Color::Mute } else { Color::Fault }, &places);
+            let places = [0.0, BAR_HEIGHT].map(|dx| Point::new(bar.center().x + dx, y - BAR_HEIGHT));
+            labeler.note(out.owner, interval.label, if is_accurate { Color::Mute } else { Color::Fault }, &places);
         }
         out.figures
     }
@@ -126,8 +126,8 @@ impl Plot<'_> {
             );
             0.75 * sag
         } else {
-            out.hatch(Rect::new(from, lane - BAR / 2.0, until - from, BAR));
-            BAR / 2.0 + 3.0
+            out.hatch(Rect::new(from, lane - BAR_HEIGHT / 2.0, until - from, BAR_HEIGHT));
+            BAR_HEIGHT / 2.0 + 3.0
         };
 
         let from = from.max(viewport.head());

@@ -17,11 +17,11 @@ pub(super) struct Stacked {
 
 impl Plot<'_> {
     pub(super) fn stacked(&self, viewport: &Viewport, event: u32) -> Stacked {
-        if self.is_conversation || !self.columns.is_empty() || self.folded_mark(event).is_some() {
+        if self.is_conversation || !self.has_time_axis() || self.folded_mark(event).is_some() {
             return Stacked::default();
         }
         let moment = self.moment(event);
-        let instant = self.within(self.event(event).process as usize, moment, moment);
+        let instant = self.events_within(self.event(event).process as usize, moment, moment);
         if instant.len() < 2 {
             return Stacked::default();
         }

@@ -24,7 +24,7 @@ pub enum Axis {
     /// Simulated time, in µs.
     #[default]
     Time,
-    /// Logical steps: as far apart as need be for every message to go forward.
+    /// Logical steps, in which every message is received after it is sent.
     Steps,
 }
 
@@ -92,10 +92,10 @@ impl Viewport {
     /// Scales the window's length by `factor`. The moment at `place` stays there.
     #[must_use]
     pub fn zoomed(&self, factor: f64, place: f64) -> Self {
-        let still = self.moment(place);
+        let pivot = self.moment(place);
         let span = ((self.until - self.from) * factor).max(SPAN_MIN);
         let factor = span / (self.until - self.from).max(f64::MIN_POSITIVE);
-        let from = still - (still - self.from) * factor;
+        let from = pivot - (pivot - self.from) * factor;
         Self { from, until: from + span, ..*self }
     }
 
@@ -147,16 +147,16 @@ impl Viewport {
     /// Each process's position across the axis. Those that are put aside come last, close together.
     #[must_use]
     pub fn lanes(&self, aside: &[bool]) -> Vec<f64> {
-        let folded = aside.iter().filter(|aside| **aside).count();
-        let shown = aside.len() - folded;
+        let aside_count = aside.iter().filter(|aside| **aside).count();
+        let shown = aside.len() - aside_count;
         let begin = if self.upright { UPRIGHT_GUTTER } else { 6.0 };
         let end = if self.upright { self.across - 6.0 } else { self.across - GUTTER };
-        let thin = LANE_MIN * 0.7;
-        let gap = (end - begin - thin * folded as f64) / shown.max(1) as f64;
+        let aside_gap = LANE_MIN * 0.7;
+        let gap = (end - begin - aside_gap * aside_count as f64) / shown.max(1) as f64;
 
         let (mut next, mut next_aside) = (begin, begin + gap * shown as f64);
         let place = |aside: &bool| {
-            let (at, step) = if *aside { (&mut next_aside, thin) } else { (&mut next, gap) };
+            let (at, step) = if *aside { (&mut next_aside, aside_gap) } else { (&mut next, gap) };
             let middle = *at + step / 2.0;
             *at += step;
             middle

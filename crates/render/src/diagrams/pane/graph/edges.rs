@@ -11,7 +11,7 @@ pub(super) const LABEL_LINE_HEIGHT: f64 = 14.0;
 /// The wrap widths to try for an edge label, in pixels.
 const LABEL_WIDTHS: [f64; 3] = [150.0, 92.0, 69.0];
 /// With more edges than this, labels are only tried at the midpoint.
-const LINES_MAX: usize = 60;
+const SEARCHED_EDGES_MAX: usize = 60;
 /// The preferred clearance around a label, in pixels.
 const LABEL_CLEARANCE: f64 = 8.0;
 /// How far a loop rises above its node, in pixels.
@@ -74,8 +74,8 @@ impl LabelPlacer<'_> {
             return best;
         }
 
-        let shares: &[f64] = if self.routes.len() > LINES_MAX { &[0.5] } else { &[0.5, 0.4, 0.6, 0.3, 0.7] };
-        let mut least = f64::MAX;
+        let shares: &[f64] = if self.routes.len() > SEARCHED_EDGES_MAX { &[0.5] } else { &[0.5, 0.4, 0.6, 0.3, 0.7] };
+        let mut best_cost = f64::MAX;
         for room in LABEL_WIDTHS {
             let lines = wrap_text(text, room);
             let widest = lines.iter().map(|line| text_width(line)).fold(0.0, f64::max);
@@ -89,8 +89,8 @@ impl LabelPlacer<'_> {
                     let center = Point::new(x.clamp(half.width, (self.width - half.width).max(half.width)), y);
                     let area = Area { center, half };
                     let cost = self.overlap_cost(area) + gap + (share - 0.5).abs() * 100.0 + half.height;
-                    if cost < least {
-                        (best, least) = (Label { lines: lines.clone(), area }, cost);
+                    if cost < best_cost {
+                        (best, best_cost) = (Label { lines: lines.clone(), area }, cost);
                     }
                 }
             }
@@ -129,7 +129,7 @@ pub(super) fn route(
     }
 
     if bends.is_empty() && has_opposite(edge, edges) {
-        // Each keeps to its own right.
+        // Opposite edges each shift to their right, so that they do not overlap.
         let (dx, dy) = (to.x - from.x, to.y - from.y);
         let length = dx.hypot(dy).max(1.0);
         let aside = Point::new(-dy / length * 7.0, dx / length * 7.0);

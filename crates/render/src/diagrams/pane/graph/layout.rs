@@ -2,7 +2,7 @@
 
 use view::geometry::Point;
 
-use crate::diagrams::layering::Layers;
+use crate::diagrams::layering::{Layers, NEXT, PREVIOUS};
 
 /// The height of a node that holds nothing, in pixels.
 pub(super) const NODE_HEIGHT: f64 = 28.0;
@@ -89,8 +89,8 @@ pub(super) fn layered(widths: &[f64], edges: &[(usize, usize)]) -> (Vec<Point>, 
 
 /// Visits the layers downward and upward in turn. Each comes with the side in [`Layers::neighbors`] that was visited before it.
 fn sweeps(count: usize) -> impl Iterator<Item = (usize, usize)> {
-    let down = (0..count).map(|layer| (layer, 0));
-    let up = (0..count).rev().map(|layer| (layer, 1));
+    let down = (0..count).map(|layer| (layer, PREVIOUS));
+    let up = (0..count).rev().map(|layer| (layer, NEXT));
     down.chain(up).cycle().take(ROUNDS * count)
 }
 
@@ -164,7 +164,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn turning_edges_round_leaves_no_cycle_and_layers_point_down() {
+    fn after_back_edges_are_reversed_every_edge_points_to_a_later_layer() {
         let mut turned = 0;
         for edges in random_graphs() {
             let down = acyclic(7, &edges);
@@ -196,7 +196,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_parent_stands_above_the_middle_of_its_children() {
+    fn a_parent_is_centered_above_its_children() {
         let centers = tree(&[40.0; 5], &[(0, 1), (0, 2), (1, 3), (1, 4)]);
         assert_eq!(
             (centers[1].x, centers[0].x),

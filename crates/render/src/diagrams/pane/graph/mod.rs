@@ -54,34 +54,16 @@ impl Draw for Graph {
         // Shift everything below the caption.
         let highest = placer.taken.iter().map(|it| it.center.y - it.half.height).fold(f64::MAX, f64::min);
         let lowest = placer.taken.iter().map(|it| it.center.y + it.half.height).fold(0.0, f64::max);
-        let down = top + MARGIN.height - highest;
+        let shift_y = top + MARGIN.height - highest;
 
         // Labels and counts are drawn above all edges and nodes.
         let mut overlay = Drawing::default();
         for (((edge, points), count), label) in edges().zip(counts).zip(labels) {
-            let (color, thickness) = edge_style(self, edge);
-            let area = label.area.lowered(down);
-            let target = Rect::around(area.center(), area.width.max(TARGET_SIZE), area.height.max(TARGET_SIZE));
-            let key = format!("{}-{}/{}", edge.from, edge.to, item_key(&edge.item));
-            let out = drawing.part(key, Some(edge_item(self, edge)), target);
-            let points: Vec<Point> = points.iter().map(|point| point.moved(0.0, down)).collect();
-            arrow(out, &points, color, thickness, edge.item.style.pattern);
-
-            for (index, line) in label.lines.iter().enumerate() {
-                let y = area.y + (index as f64 + 0.5) * LABEL_LINE_HEIGHT;
-                text(&mut overlay, Point::new(area.center().x, y), line, TextStyle::Halo, Anchor::Middle, color);
-            }
-            if let Some(pill) = count.map(|area| area.lowered(down))
-                && edge.count != Some(0)
-            {
-                overlay.rect(pill, PILL_RADIUS, fill(color));
-                text(&mut overlay, pill.center(), &count_text(edge), TextStyle::Bold, Anchor::Middle, Color::Panel);
-            }
+            add_edge(&mut drawing, &mut overlay, self, PlacedEdge { edge, points, count, label }, shift_y);
         }
-
         for (index, node) in nodes.iter().enumerate() {
             let Size { width, height } = sizes[index];
-            let area = Rect::around(centers[index], width, height).moved(Point::new(0.0, down));
+            let area = Rect::around(centers[index], width, height).moved(Point::new(0.0, shift_y));
             let out = drawing.part(item_key(&node.item), Some(node.item.clone()), area);
             if self.cycle.contains(&index) {
                 out.rect(area.grown(3.0), PILL_RADIUS, fill(Color::Fault));
@@ -91,7 +73,7 @@ impl Draw for Graph {
         }
         *drawing.decoration("words") = overlay;
 
-        let mut bottom = lowest + down + MARGIN.height;
+        let mut bottom = lowest + shift_y + MARGIN.height;
         let more = self.nodes.len() - nodes.len();
         if more > 0 {
             let at = Point::new(width / 2.0, bottom + LINE_HEIGHT / 2.0);
@@ -118,7 +100,7 @@ fn place(graph: &Graph, sizes: &[Size], ends: &[(usize, usize)], width: f64) -> 
         Layout::Layered => layered(&widths, ends),
         Layout::Tree => (tree(&widths, ends), straight),
         Layout::Circle => (circle(&widths), straight),
-        Layout::Given => (given(visible_nodes(graph), &widths, width), straight),
+        Layout::Given => (given_centers(visible_nodes(graph), &widths, width), straight),
     };
 
     // Layers are as far apart as tall nodes need.
@@ -136,7 +118,7 @@ fn place(graph: &Graph, sizes: &[Size], ends: &[(usize, usize)], width: f64) -> 
 }
 
 /// The nodes' own positions, stretched to the full width.
-fn given(nodes: &[Node], widths: &[f64], width: f64) -> Vec<Point> {
+fn given_centers(nodes: &[Node], widths: &[f64], width: f64) -> Vec<Point> {
     let positions = nodes.iter().map(|node| node.at.unwrap_or_default());
     let centers: Vec<Point> = positions.map(|(x, y)| Point::new(f64::from(x), f64::from(y))).collect();
     let (left, right) = x_range(&centers, widths);
@@ -150,6 +132,36 @@ fn given(nodes: &[Node], widths: &[f64], width: f64) -> Vec<Point> {
 fn x_range(centers: &[Point], widths: &[f64]) -> (f64, f64) {
     let edges = centers.iter().zip(widths).map(|(center, width)| (center.x - width / 2.0, center.x + width / 2.0));
     edges.fold((f64::MAX, f64::MIN), |(least, most), (left, right)| (least.min(left), most.max(right)))
+}
+
+struct PlacedEdge<'a> {
+    edge: &'a Edge,
+    points: &'a [Point],
+    count: Option<Area>,
+    label: Label,
+}
+
+/// Adds an edge's arrow to `drawing`, and its label and count to `overlay`.
+fn add_edge(drawing: &mut BlockDrawing, overlay: &mut Drawing, graph: &Graph, placed: PlacedEdge<'_>, shift_y: f64) {
+    let PlacedEdge { edge, points, count, label } = placed;
+    let (color, thickness) = edge_style(graph, edge);
+    let area = label.area.lowered(shift_y);
+    let target = Rect::around(area.center(), area.width.max(TARGET_SIZE), area.height.max(TARGET_SIZE));
+    let key = format!("{}-{}/{}", edge.from, edge.to, item_key(&edge.item));
+    let out = drawing.part(key, Some(edge_item(graph, edge)), target);
+    let points: Vec<Point> = points.iter().map(|point| point.moved(0.0, shift_y)).collect();
+    arrow(out, &points, color, thickness, edge.item.style.pattern);
+
+    for (index, line) in label.lines.iter().enumerate() {
+        let y = area.y + (index as f64 + 0.5) * LABEL_LINE_HEIGHT;
+        text(overlay, Point::new(area.center().x, y), line, TextStyle::Halo, Anchor::Middle, color);
+    }
+    if let Some(pill) = count.map(|area| area.lowered(shift_y))
+        && edge.count != Some(0)
+    {
+        overlay.rect(pill, PILL_RADIUS, fill(color));
+        text(overlay, pill.center(), &count_text(edge), TextStyle::Bold, Anchor::Middle, Color::Panel);
+    }
 }
 
 fn count_text(edge: &Edge) -> String {
@@ -251,7 +263,7 @@ fn chip_width(item: &Item) -> f64 {
 }
 
 /// The width of a row of chips.
-fn held_width(items: &[Item]) -> f64 {
+fn chip_row_width(items: &[Item]) -> f64 {
     items.iter().map(chip_width).sum::<f64>() + CHIP_GAP * items.len().saturating_sub(1) as f64
 }
 
@@ -259,7 +271,7 @@ fn held_width(items: &[Item]) -> f64 {
 fn add_chips(drawing: &mut BlockDrawing, items: &[Item], node: Rect, columns: usize) {
     for (row, items) in items.chunks(columns).enumerate() {
         let top = node.y + TITLE_HEIGHT + row as f64 * LINE_HEIGHT - 3.0;
-        let mut left = node.center().x - held_width(items) / 2.0;
+        let mut left = node.center().x - chip_row_width(items) / 2.0;
         for item in items {
             let area = Rect::new(left, top, chip_width(item), LINE_HEIGHT);
             let out = drawing.part(item_key(item), Some(item.clone()), area);

@@ -133,7 +133,7 @@ pub fn divide(viewport: Viewport) -> (Frame, Rect) {
     (Frame { bounds, scale, area, center: area.center(), radius, band: 2.0, ..Frame::default() }, table)
 }
 
-/// Moves seats apart until neighbors are at least `gap` turns from each other. A cluster opens to both sides.
+/// Moves seats apart until neighbors are at least `gap` turns from each other. A cluster spreads to both sides.
 fn spread(seats: &mut [Seat], gap: f64) {
     let wanted: Vec<f64> = seats.iter().map(|seat| seat.turn).collect();
     let count = wanted.len();
@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cluster_opens_across_the_top_and_other_seats_stay() {
+    fn close_seats_spread_across_zero_and_distant_ones_stay() {
         let mut seats = [0.01, 0.5, 0.99].map(|turn| Seat { position: 0, turn });
         spread(&mut seats, 0.1);
         assert_eq!(seats.map(|seat| (100.0 * seat.turn).round() as i32), [5, 50, 95]);

@@ -140,7 +140,7 @@ impl Model {
         (from != to && !self.nodes[from].is_hidden && !self.nodes[to].is_hidden).then(|| circle.line(from, to))
     }
 
-    /// The band consists of the real pointers, so a gap or a second ring shows.
+    /// Draws each node's actual successor pointer, so that a broken or split ring is visible.
     fn draw_successors(&self, out: &mut Drawing, circle: &Circle) {
         out.circle(circle.frame.center, circle.frame.radius, stroke(Color::Line, 1.5));
         for peer in &self.overlay.peers {
@@ -209,7 +209,8 @@ impl Model {
         let matters = is_end
             || route.is_some_and(|(route, at)| route.path.contains(&at))
             || self.overlay.focused(self.selected).is_some_and(|peer| peer.node == node);
-        if style.is_renamed || font.is_none() && matters {
+        let needs_number_beside = font.is_none() && matters;
+        if style.is_renamed || needs_number_beside {
             let text = if style.is_renamed { &style.name } else { &number };
             draw_label(&mut out, circle, center, text, Color::Ink, taken);
         }

@@ -37,7 +37,7 @@ struct Transfer {
 #[derive(PartialEq, Eq)]
 pub struct Preview {
     size: u32,
-    former: u32,
+    old_position: u32,
     position: u32,
     transfers: Vec<Transfer>,
 }
@@ -48,26 +48,28 @@ impl Preview {
     pub fn new(overlay: &Overlay, HeldPeer { node, position }: HeldPeer) -> Option<Self> {
         let size = overlay.size;
         let peer = overlay.peers.iter().find(|peer| peer.node == node)?;
-        let former = peer.position;
-        let mut preview = Self { size, former, position, transfers: Vec::new() };
+        let old_position = peer.position;
+        let mut preview = Self { size, old_position, position, transfers: Vec::new() };
 
         let others =
             || overlay.peers.iter().filter(|it| it.node != node && it.successor.is_some()).map(|it| it.position);
         let distance = |from: u32, to: u32| (to + size - from) % size;
         let neighbors =
             |id| others().min_by_key(|&it| distance(it, id)).zip(others().min_by_key(|&it| distance(id, it)));
-        let Some(((old_before, old_after), (before, after))) = neighbors(former).zip(neighbors(position)) else {
+        let Some(((old_predecessor, old_successor), (predecessor, successor))) =
+            neighbors(old_position).zip(neighbors(position))
+        else {
             return Some(preview);
         };
 
-        let gain = Transfer { from: before, to: position, other: after, is_gain: true };
-        let loss = Transfer { from: old_before, to: former, other: old_after, is_gain: false };
+        let gain = Transfer { from: predecessor, to: position, other: successor, is_gain: true };
+        let loss = Transfer { from: old_predecessor, to: old_position, other: old_successor, is_gain: false };
         preview.transfers = if peer.successor.is_none() {
             vec![gain]
-        } else if old_after != after {
+        } else if old_successor != successor {
             vec![gain, loss]
-        } else if distance(before, position) > distance(before, former) {
-            vec![Transfer { from: former, ..gain }]
+        } else if distance(predecessor, position) > distance(predecessor, old_position) {
+            vec![Transfer { from: old_position, ..gain }]
         } else {
             vec![Transfer { from: position, ..loss }]
         };
@@ -82,7 +84,7 @@ impl Preview {
             let keys = if first == to { format!("key {to}") } else { format!("keys {first}–{to}") };
             if is_gain { format!("Takes {keys} from {other}") } else { format!("Leaves {keys} to {other}") }
         };
-        let title = format!("{} moves to {}", self.former, self.position);
+        let title = format!("{} moves to {}", self.old_position, self.position);
         [title].into_iter().chain(self.transfers.iter().map(describe)).collect()
     }
 

@@ -18,7 +18,7 @@ const PADDING: f64 = 8.0;
 struct Entry {
     offset: u32,
     target: String,
-    /// Whether the lookup left the node by it.
+    /// Whether the lookup followed this entry.
     is_used: bool,
 }
 
@@ -35,15 +35,15 @@ pub fn draw(out: &mut Drawing, overlay: &Overlay, peer: &Peer, name: &str, room:
 
     if room.height > STRIP_HEIGHT {
         let fitting = ((room.height - TITLE_HEIGHT - PADDING) / 17.0) as usize;
-        draw_card(out, &title, peer.position, longest(&entries, fitting), room);
+        draw_card(out, &title, peer.position, farthest_entries(&entries, fitting), room);
     } else {
         let fitting = (room.width / (Font::BODY_BOLD.width(&format!("+{}", overlay.size)) + PADDING)) as usize;
-        draw_strip(out, &title, longest(&entries, fitting), room);
+        draw_strip(out, &title, farthest_entries(&entries, fitting), room);
     }
 }
 
-/// Drops the shortest entries, which mostly repeat the successor.
-fn longest(entries: &[Entry], count: usize) -> &[Entry] {
+/// Drops the entries with the smallest offsets, which mostly repeat the successor.
+fn farthest_entries(entries: &[Entry], count: usize) -> &[Entry] {
     &entries[entries.len().saturating_sub(count.max(1))..]
 }
 

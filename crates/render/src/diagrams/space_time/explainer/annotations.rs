@@ -45,7 +45,7 @@ impl<'a> Painter<'a> {
         Some((first.max(last - span), span))
     }
 
-    /// The cut that a snapshot has recorded. It would give a hidden node away.
+    /// The cut that a snapshot has recorded. It is left out while a node is hidden, because it would reveal that node.
     fn shown_cut(&self) -> Option<&'a Cut> {
         let is_shown = self.reveal.shows(Part::Values) && self.headers.iter().all(|header| !header.is_hidden);
         self.plot.cut.filter(|cut| is_shown && cut.recorded.is_some())

@@ -10,7 +10,7 @@ use super::Painter;
 use super::marks::HEIGHT_EM;
 use crate::diagrams::space_time::dots::draw_marked_dot;
 use crate::diagrams::space_time::labels::Note;
-use crate::diagrams::space_time::spans::BAR;
+use crate::diagrams::space_time::spans::BAR_HEIGHT;
 use crate::diagrams::space_time::strokes::{arrow, cross, line};
 use crate::diagrams::space_time::{Class, Route, event_key};
 use crate::layout::reveal::Part;
@@ -144,7 +144,8 @@ impl<'a> Painter<'a> {
         let goes_up = self.plot.diagram.messages.iter().any(|it| it.from == Some(event) && it.receiver < it.sender);
         let offset = BUBBLE_OFFSET_EM * if goes_up { self.em } else { -self.em };
         let rect = Rect::around(self.plot.spot(&self.viewport, event), self.bubble_width(event), HEIGHT_EM * self.em);
-        let above = self.interval(event).map(|_| -(self.plot.interval_rise(&self.viewport) + BAR / 2.0 + self.em));
+        let above =
+            self.interval(event).map(|_| -(self.plot.interval_rise(&self.viewport) + BAR_HEIGHT / 2.0 + self.em));
         let mut offsets = above.into_iter().chain([offset, -offset]);
         match offsets.find_map(|offset| self.reserve(rect.moved(Point::new(0.0, offset)))) {
             Some(rect) => self.draw_bubble(event, rect),

@@ -55,7 +55,7 @@ impl Painter<'_> {
         columns
     }
 
-    pub(super) fn count(&self, event: u32, column: &Column) -> u64 {
+    pub(super) fn vector_entry(&self, event: u32, column: &Column) -> u64 {
         self.plot.event(event).stamp.vector.iter().filter(|it| it.0 == column.name).map(|it| it.1).sum()
     }
 
@@ -67,7 +67,7 @@ impl Painter<'_> {
             Some(Clock::Wall) if !self.is_authored(event) => Vec::new(),
             Some(Clock::Vector) => {
                 let cell = |column: &Column| {
-                    let text = self.count(event, column).to_string();
+                    let text = self.vector_entry(event, column).to_string();
                     Cell { width: (0.45 + 0.65 * text.len() as f64) * self.em, text, ground: column.ground }
                 };
                 self.columns(&[event]).iter().map(cell).collect()

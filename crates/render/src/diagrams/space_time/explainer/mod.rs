@@ -2,6 +2,7 @@
 //!
 //! The layout depends on the size and the number of processes, and not on what is shown. So nothing moves between steps.
 //!
+//! A *pause* is the length to which the time axis shortens an idle period.
 //! The window starts at the first event, holds about five pauses and then scrolls. A hidden node has no events,
 //! messages or vector entries. The lab's callouts are left out, because they quote clocks that may be hidden.
 

@@ -128,7 +128,7 @@ impl Painter<'_> {
         let pitch = (area.width - (BUBBLES_EM + 1.0) * em) / columns.len() as f64;
         for (index, column) in columns.iter().enumerate() {
             let x = area.x + BUBBLES_EM * em + (index as f64 + 0.5) * pitch;
-            let counts = events.map(|event| self.count(event, column));
+            let counts = events.map(|event| self.vector_entry(event, column));
             let out = &mut self.out.scope(&column.name);
             out.text(Point::new(x, y), &shorten(small, &column.name, pitch), small, Anchor::Middle, Color::Mute);
             for ((event, count), row) in events.into_iter().zip(counts).zip(rows) {

@@ -18,6 +18,7 @@ const CARDS_HEIGHT: f64 = 190.0;
 /// The height of a clock's row, and of one with the timestamps below the events.
 const ROW_HEIGHT: f64 = 27.5;
 const STACKED_ROW_HEIGHT: f64 = 38.0;
+const WIDTH_MIN: f64 = 300.0;
 /// The least width for four cards, or for verdicts beside the rows.
 const WIDE: f64 = 780.0;
 /// The height that each line of the diagram keeps before the panel gets cards or stacked rows.
@@ -75,7 +76,7 @@ impl Panel {
     pub fn within(Size { width, height }: Size, processes: usize, clocks: usize) -> Option<Self> {
         let rows = |row_height: f64| row_height * clocks as f64 + 2.0;
         let has_room_for_cards = width >= WIDE && height - CARDS_HEIGHT >= LINE_HEIGHT * processes.max(4) as f64;
-        let own_height = if clocks == 0 {
+        let panel_height = if clocks == 0 {
             SUM_HEIGHT
         } else if has_room_for_cards && clocks == CLOCKS.len() {
             CARDS_HEIGHT
@@ -84,8 +85,9 @@ impl Panel {
         } else {
             rows(ROW_HEIGHT)
         };
-        let bounds = Rect::new(0.0, 0.0, width, own_height);
-        (width >= 300.0 && height - own_height >= Viewport::across_min(false, 3)).then_some(Self { bounds, clocks })
+        let bounds = Rect::new(0.0, 0.0, width, panel_height);
+        (width >= WIDTH_MIN && height - panel_height >= Viewport::across_min(false, 3))
+            .then_some(Self { bounds, clocks })
     }
 
     /// The number of events that a sorting has room for.

@@ -39,7 +39,8 @@ impl Painter<'_> {
         let mut ranks: Vec<Vec<u32>> = Vec::new();
         for (index, event) in (0u32..).zip(&self.plot.diagram.events) {
             let is_crash_or_restart = event.process_change != ProcessChange::Same && event.time_us > 0;
-            if !self.is_shown(event.process) || event.stamp.lamport.is_none() && !is_crash_or_restart {
+            let has_card = event.stamp.lamport.is_some() || is_crash_or_restart;
+            if !has_card || !self.is_shown(event.process) {
                 continue;
             }
             let precedes = |other: &u32| {
@@ -73,7 +74,7 @@ impl Painter<'_> {
     }
 
     /// Lets time run to the right below `top`, if everything fits.
-    pub(super) fn level_grid(&self, size: Size, top: f64) -> Option<Grid> {
+    pub(super) fn horizontal_grid(&self, size: Size, top: f64) -> Option<Grid> {
         let ranks = self.ranks();
         let processes = self.shown_processes();
         let card_room = CARD_MAX_EM * self.em;

@@ -23,7 +23,7 @@ use card::LINE_EM;
 use grid::{Grid, MARGIN};
 
 /// The font sizes to try, in pixels.
-const LEVEL_SIZES: [f64; 5] = [20.0, 17.0, 15.0, 13.0, 12.0];
+const HORIZONTAL_SIZES: [f64; 5] = [20.0, 17.0, 15.0, 13.0, 12.0];
 const UPRIGHT_SIZE: f64 = 13.0;
 /// The distance by which [`arrow`] stops short of its goal, less a small gap.
 const TIP: f64 = 5.0;
@@ -41,16 +41,16 @@ pub(super) fn draw(
     worksheet: &Worksheet,
     size: Size,
 ) -> ExplainerDiagram {
-    // Once the reader takes over, the run leaves the story.
+    // Lay out the complete run, so that cards do not move as it plays, unless the reader has made the run diverge from it.
     let complete =
         if worksheet.complete.events.starts_with(&plot.diagram.events) { &worksheet.complete } else { plot.diagram };
     let index = complete.index();
     let remark = Font::SMALL.wrap(&worksheet.remark, size.width - 2.0 * MARGIN);
     let line_height = LINE_EM * Font::SMALL.size;
     let top = 2.0 * MARGIN + remark.len() as f64 * line_height;
-    let ruler = |em| Painter::new(Plot { diagram: complete, index: &index, ..*plot }, headers, reveal, size, em);
-    let level = LEVEL_SIZES.into_iter().find_map(|em| ruler(em).level_grid(size, top));
-    let grid = level.unwrap_or_else(|| ruler(UPRIGHT_SIZE).upright_grid(size, top));
+    let measurer = |em| Painter::new(Plot { diagram: complete, index: &index, ..*plot }, headers, reveal, size, em);
+    let horizontal = HORIZONTAL_SIZES.into_iter().find_map(|em| measurer(em).horizontal_grid(size, top));
+    let grid = horizontal.unwrap_or_else(|| measurer(UPRIGHT_SIZE).upright_grid(size, top));
 
     let mut painter = Painter::new(*plot, headers, reveal, size, grid.em);
     for (row, line) in remark.iter().enumerate() {
@@ -58,6 +58,7 @@ pub(super) fn draw(
         painter.out.text(start, line, Font::SMALL, Anchor::Start, Color::Mute);
     }
     let lanes: Vec<Lane> = grid.badges.keys().map(|&process| painter.draw_lane(process, &grid)).collect();
+
     let bounds = Rect::new(0.0, 0.0, grid.size.width, grid.size.height);
     let mut pinned = Drawing::default();
     pinned.rect(bounds, 0.0, fill(Color::Ground));
@@ -109,7 +110,7 @@ fn free_goal(source: Rect, lane: Point, grid: &Grid) -> Point {
         if grid.is_upright { Point::new(lane.x, y + slant) } else { Point::new(x + slant, lane.y) }
     };
 
-    // Later cards count too, so that the arrow stays in place as the story goes on.
+    // Later cards count too, so that the arrow stays in place as the run goes on.
     let others = grid.spots.values().filter(|&&spot| !source.contains(spot));
     let cards: Vec<Rect> = others.map(|&spot| Rect::around(spot, source.width, source.height)).collect();
     let bounds = Rect::new(0.0, 0.0, grid.size.width, grid.size.height);
