@@ -22,7 +22,6 @@ pub struct Hotspot {
     pub label: String,
     /// The area, in stage units.
     pub rect: Rect,
-    /// The input that it takes.
     pub kind: HotspotKind,
 }
 
@@ -41,11 +40,8 @@ pub enum HotspotKind {
 /// The positions that a handle can be dragged to.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Track {
-    /// The current position.
     pub value: u64,
-    /// The lowest position.
     pub min: u64,
-    /// The highest position.
     pub max: u64,
     /// The distance between positions.
     pub step: u64,
@@ -92,7 +88,6 @@ fn button_width(button: &Button) -> f64 {
     (Font::SMALL_BOLD.width(&button.text) + 14.0).max(TARGET_MIN)
 }
 
-/// The width of a row of buttons.
 pub fn buttons_width(buttons: &[Button]) -> f64 {
     (buttons.iter().map(|button| button_width(button) + BUTTON_GAP).sum::<f64>() - BUTTON_GAP).max(0.0)
 }

@@ -64,24 +64,24 @@ impl Picture for CurvePicture<'_> {
             let out = &mut out.scope(series.label);
             let color = series.hue.map_or(Color::Mute, Color::Hue);
             let width = Font::SMALL.width(series.label) + 18.0;
-            let is_explained = !series.label.is_empty() && x + width <= self.body.right();
+            let is_in_legend = !series.label.is_empty() && x + width <= self.body.right();
             if series.measured {
                 let style = fill(color).stroke(Color::Frame, 1.0);
                 for &point @ (input, _) in &series.points {
                     out.scope(input).circle(self.point(point), 3.5, style);
                 }
-                if is_explained {
+                if is_in_legend {
                     out.circle(Point::new(x + 7.0, y), 3.5, style);
                 }
             } else {
                 let style = stroke(color, 2.0).dashed_if(series.hue.is_none());
                 let points: Vec<Point> = series.points.iter().map(|point| self.point(*point)).collect();
                 out.line(&points, style);
-                if is_explained {
+                if is_in_legend {
                     out.line(&[Point::new(x + 1.0, y), Point::new(x + 13.0, y)], style);
                 }
             }
-            if is_explained {
+            if is_in_legend {
                 out.text(Point::new(x + 18.0, y), series.label, Font::SMALL, Anchor::Start, Color::Mute);
                 x += width + 10.0;
             }

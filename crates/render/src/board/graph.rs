@@ -14,16 +14,18 @@ use crate::shapes::text::Font;
 
 const TILE_HEIGHT: f64 = 44.0;
 const TILE_HEIGHT_MIN: f64 = 38.0;
-/// The size of a small tile.
-const ITEM: Size = Size::new(34.0, 24.0);
-/// The most that a dot's diameter gets.
-const DOT: f64 = 13.0;
+const SMALL_TILE: Size = Size::new(34.0, 24.0);
+const DOT_DIAMETER_MAX: f64 = 13.0;
 /// The room for a tile in a dense grid, and the least.
 const DENSE_PITCH: Size = Size::new(32.0, 28.0);
 const DENSE_PITCH_MIN: Size = Size::new(20.0, 20.0);
 /// A dense grid of up to this many columns gives up some padding to fit the width of a phone.
 const PHONE_COLUMNS_MAX: f64 = 20.0;
 const PHONE_WIDTH: f64 = 368.0;
+
+fn has_dots(graph: &Graph) -> bool {
+    graph.chars == 0
+}
 
 /// Whether a graph reserves too few characters for any large tile, so that its small ones can be packed.
 fn is_dense(graph: &Graph) -> bool {
@@ -35,7 +37,7 @@ pub fn size(graph: &Graph) -> SizeRange {
         return SizeRange { width: 480.0, width_min: 350.0, height: 350.0, height_min: 260.0 };
     };
     let (columns, rows) = (f64::from(columns), f64::from(rows));
-    if graph.chars == 0 {
+    if has_dots(graph) {
         let (width, width_min) = ((columns * 16.0).min(720.0), (columns * 8.0).min(330.0));
         return SizeRange { width, width_min, height: rows * 32.0, height_min: rows * 20.0 };
     }
@@ -97,7 +99,7 @@ impl<'a> GraphPicture<'a> {
         };
         let direction = Direction::between(start, end);
         let back = |by: f64, aside: f64| direction.step(end, -by, aside);
-        let has_head = arrow.state != CellState::Hollow && self.graph.chars > 0 && end.distance(start) > 9.0;
+        let has_head = arrow.state != CellState::Hollow && !has_dots(self.graph) && end.distance(start) > 9.0;
         let head = if has_head { 5.0 + 2.0 * weight } else { 0.0 };
 
         let out = &mut out.scope([self.tile_key(arrow.from), self.tile_key(arrow.to)]);
@@ -119,8 +121,8 @@ impl<'a> GraphPicture<'a> {
         // It only keeps its place in the grid.
         let is_placeholder =
             tile.state == CellState::Hollow && tile.title.is_empty() && tile.text.is_empty() && tile.press.is_none();
-        if self.graph.chars == 0 {
-            cell::ground(out, rect, DOT, tile.hue, tile.state);
+        if has_dots(self.graph) {
+            cell::ground(out, rect, DOT_DIAMETER_MAX, tile.hue, tile.state);
         } else if tile.small {
             // Opaque grounds would double the size of a dense grid's picture.
             let covers_nothing = is_dense(self.graph) && self.graph.arrows.is_empty() && tile.held_by.is_none();
@@ -168,8 +170,8 @@ impl<'a> GraphPicture<'a> {
 fn home(graph: &Graph, index: usize, body: Rect) -> Rect {
     let tile = &graph.tiles[index];
     let wanted = match (graph.chars, tile.small) {
-        (0, _) => Size::new(DOT, DOT),
-        (_, true) => ITEM,
+        (0, _) => Size::new(DOT_DIAMETER_MAX, DOT_DIAMETER_MAX),
+        (_, true) => SMALL_TILE,
         (chars, false) => Size::new(column_width(chars) + 10.0, TILE_HEIGHT),
     };
     match graph.arrangement {
@@ -186,8 +188,8 @@ fn home(graph: &Graph, index: usize, body: Rect) -> Rect {
             let center = Point::new(x, body.y + (f64::from(row) + 0.5) * pitch.height);
 
             let gap = if is_dense(graph) { 2.0 } else { 4.0 };
-            let width = wanted.width.min(span - if graph.chars == 0 { 0.5 } else { f64::min(gap, 3.0) });
-            Rect::around(center, width, if graph.chars == 0 { width } else { wanted.height.min(pitch.height - gap) })
+            let width = wanted.width.min(span - if has_dots(graph) { 0.5 } else { f64::min(gap, 3.0) });
+            Rect::around(center, width, if has_dots(graph) { width } else { wanted.height.min(pitch.height - gap) })
         }
     }
 }

@@ -65,8 +65,8 @@ impl Picture for HistogramPicture<'_> {
 
             let x = bar.center().x;
             let count = count_text(column.count, self.pitch - 2.0);
-            // A neutral column without a height has not been measured.
-            if Font::SMALL.width(&count) < self.pitch && (column.count > 0 || column.verdict != Verdict::Neutral) {
+            let is_measured = column.count > 0 || column.verdict != Verdict::Neutral;
+            if is_measured && Font::SMALL.width(&count) < self.pitch {
                 out.text(Point::new(x, bar.y - 9.0), &count, Font::SMALL, Anchor::Middle, Color::Ink);
             }
 

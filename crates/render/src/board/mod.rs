@@ -24,7 +24,6 @@ use crate::shapes::figure::{Drawing, Style, fill, stroke};
 use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
-/// The height of a part's heading.
 const HEADING_HEIGHT: f64 = 26.0;
 /// The width to reserve for a character of small text.
 const CHAR_WIDTH: f64 = 7.0;
@@ -51,7 +50,7 @@ pub(crate) struct Surroundings {
     pub cut_links: Vec<(usize, usize)>,
 }
 
-/// The point at which a line to a node starts, and the way that it leads.
+/// The point at which a line to a node starts, and its direction.
 enum TieStart {
     Down(Point),
     Right(Point),

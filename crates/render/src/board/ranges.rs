@@ -15,8 +15,8 @@ const ROW_HEIGHT_MIN: f64 = 23.0;
 /// The height of the line for the lookup's label.
 const PROBE_HEIGHT: f64 = 26.0;
 const HEAT_HEIGHT: f64 = 26.0;
-/// The most that a result keeps in a picture that is narrower than [`WIDE`].
-const RESULT_WIDTH_MIN: f64 = 72.0;
+/// The width limit of a result in a picture that is narrower than [`WIDE`].
+const NARROW_RESULT_WIDTH: f64 = 72.0;
 const WIDE: f64 = 520.0;
 /// The load from which a slice is drawn as hot, in thousandths.
 const HOT_LOAD: u32 = 700;
@@ -43,7 +43,7 @@ pub struct RangesPicture<'a> {
 impl<'a> RangesPicture<'a> {
     pub fn new(ranges: &'a Ranges, body: Rect) -> Self {
         let results = if ranges.result_chars == 0 { 0.0 } else { column_width(ranges.result_chars) + 18.0 };
-        let results = if body.width < WIDE { results.min(RESULT_WIDTH_MIN) } else { results };
+        let results = if body.width < WIDE { results.min(NARROW_RESULT_WIDTH) } else { results };
         let labels = column_width(ranges.label_chars);
         let head = head_height(ranges);
         let area = Rect::new(body.x + labels, body.y + head, body.width - labels - results, body.height - head);
@@ -91,10 +91,10 @@ impl<'a> RangesPicture<'a> {
             let out = &mut out.scope((index, position));
             let tick = self.span(index, *position, *position).grown(-0.5);
             let rect = self.key_rect(index, key, *position);
-            if !drawn.iter().any(|other| other.intersects(&rect)) {
+            if rect.is_clear_of(&drawn) {
                 cell::draw(out, key, rect);
                 drawn.push(rect);
-            } else if !drawn.iter().any(|other| other.intersects(&tick)) {
+            } else if tick.is_clear_of(&drawn) {
                 out.rect(tick, 1.0, fill(key.hue.map_or(Color::Frame, Color::Hue)));
             }
         }

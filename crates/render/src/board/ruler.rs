@@ -22,7 +22,9 @@ const LABEL_WIDTH: f64 = 86.0;
 const ERROR_WIDTH: f64 = 70.0;
 const NOTE_WIDTH: f64 = 186.0;
 /// The least width at which notes are shown.
-const WIDE: f64 = 620.0;
+const WIDTH_WITH_NOTES: f64 = 620.0;
+/// A wider scale also labels the ticks halfway to its ends.
+const HALFWAY_LABELS_WIDTH: f64 = 340.0;
 
 pub fn size(ruler: &Ruler) -> SizeRange {
     let height = |row_height: f64| SCALE_HEIGHT + LEGEND_HEIGHT + ruler.rows.len() as f64 * row_height;
@@ -41,7 +43,7 @@ pub struct RulerPicture<'a> {
 
 impl<'a> RulerPicture<'a> {
     pub fn new(ruler: &'a Ruler, body: Rect) -> Self {
-        let columns = LABEL_WIDTH + ERROR_WIDTH + if body.width >= WIDE { NOTE_WIDTH } else { 0.0 };
+        let columns = LABEL_WIDTH + ERROR_WIDTH + if body.width >= WIDTH_WITH_NOTES { NOTE_WIDTH } else { 0.0 };
         let height = body.height - SCALE_HEIGHT - LEGEND_HEIGHT;
         let area = Rect::new(body.x + LABEL_WIDTH, body.y + SCALE_HEIGHT, body.width - columns, height);
         Self { ruler, body, area, pitch: area.height / ruler.rows.len().max(1) as f64 }
@@ -61,12 +63,13 @@ impl<'a> RulerPicture<'a> {
         out.rect(area, 0.0, fill(Color::Panel).stroke(Color::Line, 1.0));
         out.line(&[Point::new(area.x, area.y), Point::new(area.right(), area.y)], stroke(Color::Frame, 1.4));
 
+        let label_every = if area.width > HALFWAY_LABELS_WIDTH { 5 } else { 10 };
         for tick in -10..=10_i32 {
             let out = &mut out.scope(tick);
             let x = area.center().x + f64::from(tick) * area.width / 20.0;
             let length = if tick % 5 == 0 { 6.0 } else { 3.0 };
             out.line(&[Point::new(x, area.y), Point::new(x, area.y - length)], stroke(Color::Frame, 1.0));
-            if tick.abs() == 10 || tick.abs() == 5 && area.width > 340.0 {
+            if tick != 0 && tick % label_every == 0 {
                 let ms = self.ruler.reach_ms / 10 * u64::from(tick.unsigned_abs());
                 let amount = if ms < 5_000 { format!("{ms} ms") } else { format!("{} s", ms / 1_000) };
                 let text = format!("{}{amount}", if tick < 0 { '−' } else { '+' });
@@ -86,7 +89,7 @@ impl<'a> RulerPicture<'a> {
         let (face, ink) = if row.is_wrong { (Color::FaultGround, Color::Fault) } else { (Color::Panel, Color::Ink) };
         out.text(Point::new(self.body.x, y), &row.label, Font::SMALL_BOLD, Anchor::Start, Color::Ink);
         out.text(Point::new(right, y), &row.text, Font::SMALL_BOLD, Anchor::End, ink);
-        if self.body.width >= WIDE {
+        if self.body.width >= WIDTH_WITH_NOTES {
             out.text(Point::new(right + 12.0, y), &row.note, Font::SMALL, Anchor::Start, Color::Mute);
         }
 

@@ -17,10 +17,10 @@ const FLAG_HEIGHT: f64 = 19.0;
 const HEAD_HEIGHT: f64 = 18.0;
 /// The width for the count of the cells that do not fit.
 const MORE_WIDTH: f64 = 34.0;
-/// The most that a note keeps where there is little room.
-const NOTE_WIDTH_MIN: f64 = 64.0;
+/// The width limit of a note where there is little room.
+const NARROW_NOTE_WIDTH: f64 = 64.0;
 
-/// The measures that follow from the fixed fields.
+/// The measures that stay the same during a run.
 struct Measures {
     pitch: f64,
     columns_min: usize,
@@ -33,7 +33,7 @@ struct Measures {
 }
 
 impl Measures {
-    fn of(strips: &Strips) -> Self {
+    fn new(strips: &Strips) -> Self {
         let is_table = !strips.headings.is_empty();
         let text = if strips.chars == 0 { 12.0 } else { (strips.chars as f64 * (CHAR_WIDTH + 0.6) + 10.0).max(25.0) };
         let cursors = strips.rows.iter().map(|row| row.cursors.len()).max().unwrap_or(0);
@@ -56,14 +56,14 @@ impl Measures {
 }
 
 pub fn size(strips: &Strips) -> SizeRange {
-    let it = Measures::of(strips);
+    let measures = Measures::new(strips);
     let rows = strips.rows.len() as f64;
-    let legend = if it.lower_flag_height > 0.0 { HEAD_HEIGHT } else { 0.0 };
+    let legend = if measures.lower_flag_height > 0.0 { HEAD_HEIGHT } else { 0.0 };
     SizeRange {
-        width: it.width(strips.columns, it.note_width),
-        width_min: it.width(it.columns_min, it.note_width.min(NOTE_WIDTH_MIN)),
-        height: it.head_height + rows * (ROW_HEIGHT + it.upper_flag_height + it.lower_flag_height),
-        height_min: it.head_height + legend + rows * ROW_HEIGHT_MIN,
+        width: measures.width(strips.columns, measures.note_width),
+        width_min: measures.width(measures.columns_min, measures.note_width.min(NARROW_NOTE_WIDTH)),
+        height: measures.head_height + rows * (ROW_HEIGHT + measures.upper_flag_height + measures.lower_flag_height),
+        height_min: measures.head_height + legend + rows * ROW_HEIGHT_MIN,
     }
 }
 
@@ -81,17 +81,19 @@ pub struct StripsPicture<'a> {
 
 impl<'a> StripsPicture<'a> {
     pub fn new(strips: &'a Strips, body: Rect) -> Self {
-        let it = Measures::of(strips);
-        let note_width = it.note_width.min(body.width - it.width(it.columns_min, 0.0)).max(0.0);
-        let room = body.width - it.width(0, note_width);
-        let count = (((room + 0.5) / it.pitch) as usize).clamp(1, strips.columns.max(1));
-        let width = room.min(count as f64 * it.pitch * 1.35);
+        let measures = Measures::new(strips);
+        let note_width = measures.note_width.min(body.width - measures.width(measures.columns_min, 0.0)).max(0.0);
+        let room = body.width - measures.width(0, note_width);
+        let count = (((room + 0.5) / measures.pitch) as usize).clamp(1, strips.columns.max(1));
+        let width = room.min(count as f64 * measures.pitch * 1.35);
 
         let has_flags = body.height + 0.5 >= size(strips).height;
         let height = if has_flags { ROW_HEIGHT } else { ROW_HEIGHT_MIN };
-        let (above, below) = if has_flags { (it.upper_flag_height, it.lower_flag_height) } else { (0.0, 0.0) };
-        let cells = Rect::new(body.x + it.label_width, body.y + it.head_height + above + 1.0, width, height - 3.0);
-        let note_x = cells.right() + it.more_width;
+        let (above, below) =
+            if has_flags { (measures.upper_flag_height, measures.lower_flag_height) } else { (0.0, 0.0) };
+        let cells =
+            Rect::new(body.x + measures.label_width, body.y + measures.head_height + above + 1.0, width, height - 3.0);
+        let note_x = cells.right() + measures.more_width;
         Self { strips, body, cells, count: count as u64, row_pitch: height + above + below, has_flags, note_x }
     }
 
@@ -284,9 +286,9 @@ impl Picture for StripsPicture<'_> {
         for (index, (row, window)) in self.windows().enumerate() {
             for (position, it) in (row.first..).zip(&row.cells).filter(|(position, _)| window.shows(*position)) {
                 if let CellState::Leased { from_us, until_us } = it.state {
-                    let left = (until_us as f64 - time_us) / until_us.saturating_sub(from_us).max(1) as f64;
+                    let remaining = (until_us as f64 - time_us) / until_us.saturating_sub(from_us).max(1) as f64;
                     let rect = window.cell(position).grown(-3.0);
-                    let right = rect.x + left.clamp(0.0, 1.0) * rect.width;
+                    let right = rect.x + remaining.clamp(0.0, 1.0) * rect.width;
                     let line = [rect.x, right].map(|x| Point::new(x, rect.bottom()));
                     out.scope((index, position)).line(&line, stroke(Color::Ink, 2.4));
                 }

@@ -41,8 +41,9 @@ fn shown_call(stage: &Stage, layout: &Layout, arrow: &Arrow) -> Option<Call> {
     let mut call = scene.architecture.as_ref()?.calls.get(arrow.call)?.clone();
     let has_fault = |arrow: &Arrow| {
         let status = scene.card(arrow.ends.1).and_then(|card| card.status.as_ref());
-        status.is_some_and(|status| status.kind != StatusKind::Idle)
-            || stage.links.iter().any(|link| (!link.up() || link.held) && arrow.joins(link.a, link.b))
+        let is_callee_in_trouble = status.is_some_and(|status| status.kind != StatusKind::Idle);
+        let mut blocked_links = stage.links.iter().filter(|link| !link.up() || link.held);
+        is_callee_in_trouble || blocked_links.any(|link| arrow.joins(link.a, link.b))
     };
     let mut siblings = layout.arrows().iter().filter(|other| other.call == arrow.call);
     if call.health != CallHealth::Ok && !has_fault(arrow) && siblings.any(has_fault) {

@@ -61,7 +61,6 @@ pub fn draw_stack(out: &mut Drawing, seat: &Seat) {
     out.rect(behind, RADIUS, fill(Color::Panel).stroke(Color::Frame, 1.0));
 }
 
-/// The center of a card's token.
 pub fn token_center(seat: &Seat) -> Point {
     let (inset, above) = if matches!(seat.detail, Detail::Full(_)) { (6.0, 4.0) } else { (0.0, 0.0) };
     let x = if seat.detail == Detail::Line { seat.body.x + 2.0 } else { seat.body.right() - TOKEN_RADIUS - inset };

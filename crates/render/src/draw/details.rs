@@ -1,7 +1,8 @@
-//! A plate with the parts of a node's card that the layout had no room for.
+//! A plate, or tooltip, with the parts of a node's card that the layout had no room for.
 
 use view::Stage;
 use view::geometry::{Point, Size};
+use view::scene::Row;
 use view::shapes::Anchor;
 
 use crate::draw;
@@ -57,7 +58,8 @@ fn plate_lines(stage: &Stage, layout: &Layout, index: usize) -> Vec<(String, Fon
         part.is_empty() || drawn.iter().any(|figure| matches!(figure, Figure::Text { text, .. } if text.contains(part)))
     };
 
-    let rows = card.rows.iter().filter(|row| !(row.value.is_empty() || is_drawn(&row.label) && is_drawn(&row.value)));
+    let is_row_drawn = |row: &Row| is_drawn(&row.label) && is_drawn(&row.value);
+    let rows = card.rows.iter().filter(|row| !row.value.is_empty() && !is_row_drawn(row));
     let mut lines: Vec<String> =
         rows.map(|row| format!("{}{}{}", row.label, if row.label.is_empty() { "" } else { ": " }, row.value)).collect();
     let phrases = card.token.iter().map(|token| &token.label).chain(card.status.iter().map(|status| &status.text));
@@ -66,7 +68,8 @@ fn plate_lines(stage: &Stage, layout: &Layout, index: usize) -> Vec<(String, Fon
     lines.extend(node.title.map(str::to_owned));
 
     let name = stage.card_name(index);
-    if lines.is_empty() && (node.is_renamed || is_drawn(&node.identity.name)) && is_drawn(name) {
+    let lacks_role_name = !node.is_renamed && !is_drawn(&node.identity.name);
+    if lines.is_empty() && !lacks_role_name && is_drawn(name) {
         return Vec::new();
     }
     let title = if node.is_renamed { name.to_owned() } else { format!("{} {}", node.identity.name, node.id) };
@@ -96,7 +99,7 @@ fn freest_side(slot: Rect, Size { width, height }: Size, bounds: Rect, taken: &[
 #[cfg(test)]
 mod tests {
     use view::Node;
-    use view::scene::{Card, Flow, Identity, NodeKind, Row, Scene};
+    use view::scene::{Card, Flow, Identity, NodeKind, Scene};
 
     use super::*;
     use crate::{Arranger, Viewport};

@@ -63,7 +63,7 @@ impl DistanceMarks {
             let route = shapes::route(stage, self.node, peer);
             let Some(rect) = placer.place(&route, font.width(&text) + 2.0 * LABEL_PADDING) else { continue };
             let key = super::link_key(stage, (self.node, peer));
-            if !is_drawn(stage, self.node, peer) {
+            if !is_link_drawn(stage, self.node, peer) {
                 out.scope(key).line(&route, stroke(Color::Cut, 0.35));
             }
             let labels = &mut labels.scope(key);
@@ -75,7 +75,7 @@ impl DistanceMarks {
     }
 }
 
-fn is_drawn(stage: &Stage, a: usize, b: usize) -> bool {
+fn is_link_drawn(stage: &Stage, a: usize, b: usize) -> bool {
     stage.links.iter().any(|link| (link.a, link.b) == (a.min(b), a.max(b)) && stage.shows_link(link))
 }
 
@@ -86,7 +86,7 @@ struct Placer {
     solid: Vec<Rect>,
     /// The room that nodes keep for their notes and badges. It is often empty.
     reserved: Vec<Rect>,
-    /// The nodes' bodies, until the first label is placed. That one may cover anything else, so that a drag always has a figure.
+    /// The nodes' bodies, until the first label is placed. That one may cover anything else, so that a drag always shows a latency.
     bodies: Option<Vec<Rect>>,
 }
 
@@ -108,13 +108,12 @@ impl Placer {
             let rect = Rect::around(shapes::along(route, share), width, LABEL_HEIGHT);
             rect.moved(Point::new(offset.x * width, offset.y * LABEL_HEIGHT)).within(&self.bounds)
         };
-        let is_clear = |rect: &Rect, rooms: &[Rect]| !rooms.iter().any(|room| room.intersects(rect));
 
         let mut candidates = OFFSETS.into_iter().flat_map(|offset| SHARES.map(|share| at(share, offset)));
-        let free: Vec<Rect> = candidates.clone().filter(|rect| is_clear(rect, &self.solid)).collect();
-        let best = free.iter().find(|rect| is_clear(rect, &self.reserved)).or(free.first()).copied();
+        let free: Vec<Rect> = candidates.clone().filter(|rect| rect.is_clear_of(&self.solid)).collect();
+        let best = free.iter().find(|rect| rect.is_clear_of(&self.reserved)).or(free.first()).copied();
         let rect =
-            best.or_else(|| candidates.find(|rect| self.bodies.as_ref().is_some_and(|it| is_clear(rect, it))))?;
+            best.or_else(|| candidates.find(|rect| self.bodies.as_ref().is_some_and(|it| rect.is_clear_of(it))))?;
         self.bodies = None;
         self.solid.push(rect.grown(2.0));
         Some(rect)

@@ -19,7 +19,7 @@ use crate::shapes::text::Font;
 const LABELS_MAX: usize = 5;
 pub const PILL_HEIGHT: f64 = 21.0;
 /// The share of a flight in which a value leaves its cell, and in which it lands.
-const HOP: f64 = 0.16;
+const HOP_SHARE: f64 = 0.16;
 /// The number of points at which a route is searched for room.
 const PROBES: u32 = 24;
 
@@ -58,16 +58,16 @@ pub enum FlightKey<'a> {
 pub struct Flight<'a> {
     pub key: FlightKey<'a>,
     pub ends: (usize, usize),
-    /// The share of the way behind it.
+    /// Its position on its link, from 0 at the sender to 1 at the receiver.
     pub share: f64,
     pub kind: Kind,
     pub hue: Option<u32>,
     pub label: Option<&'a str>,
     /// The points that it leaves from and lands at, if those are not the ends of its link.
     cells: [Option<Point>; 2],
-    /// The share of the way at which a refusal turned back.
-    pub bar: f64,
-    /// The share of the way beyond which it never gets.
+    /// The position at which a refusal turned back.
+    pub refused_at: f64,
+    /// The last position that it reaches, which is below 1 if it is lost.
     end: f64,
     /// Its label's box, if it has found room.
     pub pill: Option<Rect>,
@@ -105,7 +105,7 @@ pub fn flights<'a>(
     still: bool,
 ) -> Vec<Flight<'a>> {
     let mut flights: Vec<Flight<'a>> =
-        stage.messages.iter().map(|message| Flight::of(message, scene, layout, time_us, still)).collect();
+        stage.messages.iter().map(|message| Flight::of_message(message, scene, layout, time_us, still)).collect();
     let waiting_count = if stage.by_hand.is_some() { flights.len() } else { 0 };
     for flight in &mut flights[..waiting_count] {
         flight.stacked = None;
@@ -134,7 +134,7 @@ fn place_labels(flights: &mut [Flight<'_>], stage: &Stage, scene: &Scene, layout
         Some(Target::Link(a, b)) => Some((a, b)),
         _ => None,
     };
-    let rank = |flight: &Flight<'_>| match flight.kind {
+    let priority = |flight: &Flight<'_>| match flight.kind {
         _ if subject.is_some_and(|(a, b)| flight.ends == (a, b) || flight.ends == (b, a)) => 0,
         Kind::Refusal => 1,
         Kind::Request | Kind::Reply => 2,
@@ -142,20 +142,20 @@ fn place_labels(flights: &mut [Flight<'_>], stage: &Stage, scene: &Scene, layout
     };
 
     let mut pills: Vec<Rect> = Vec::new();
-    // Of a broadcast, or of a loss that repeats, one message has the label. Among three nodes, each link has room for its own.
-    let mut written = Vec::new();
+    // Equal labels, as in a broadcast or a repeated loss, are shown once. With up to three nodes, a broadcast gets one per link.
+    let mut shown_texts = Vec::new();
     for wanted in 0..4 {
-        for flight in flights.iter_mut().filter(|flight| flight.label.is_some() && rank(flight) == wanted) {
+        for flight in flights.iter_mut().filter(|flight| flight.label.is_some() && priority(flight) == wanted) {
             let link = (stage.nodes.len() <= 3 && flight.kind != Kind::Lost).then_some(flight.ends);
             let text = (flight.label, flight.kind.is_failure(), link);
             if pills.len() < LABELS_MAX
-                && !written.contains(&text)
+                && !shown_texts.contains(&text)
                 && let Some(rect) = flight.find_room(stage, layout.plan.bounds, &taken)
-                && !pills.iter().any(|pill| pill.intersects(&rect))
+                && rect.is_clear_of(&pills)
             {
                 flight.pill = Some(rect);
                 pills.push(rect);
-                written.push(text);
+                shown_texts.push(text);
             }
         }
     }
@@ -168,11 +168,22 @@ pub fn probes() -> impl DoubleEndedIterator<Item = f64> {
 
 impl<'a> Flight<'a> {
     const fn new(key: FlightKey<'a>, ends: (usize, usize), share: f64, kind: Kind) -> Self {
-        let cells = [None; 2];
-        Self { key, ends, share, kind, hue: None, label: None, cells, bar: 0.0, end: 1.0, pill: None, stacked: Some(0) }
+        Self {
+            key,
+            ends,
+            share,
+            kind,
+            hue: None,
+            label: None,
+            cells: [None; 2],
+            refused_at: 0.0,
+            end: 1.0,
+            pill: None,
+            stacked: Some(0),
+        }
     }
 
-    fn of(message: &'a Message, scene: &Scene, layout: &Layout, time_us: f64, still: bool) -> Self {
+    fn of_message(message: &'a Message, scene: &Scene, layout: &Layout, time_us: f64, still: bool) -> Self {
         let label = message.label.as_ref();
         let cell = |node: usize, slot: Option<Slot>| {
             let seat = &layout.plan.seats[node];
@@ -200,7 +211,7 @@ impl<'a> Flight<'a> {
     fn lost(loss: &'a Loss, stage: &'a Stage, layout: &Layout, time_us: f64, still: bool) -> Option<Self> {
         let ends = (loss.from, loss.to);
         let recorded_end = f64::from(loss.at_ppm) / 1e6;
-        // A message that was sent into a partition dies at the border. One that the cut overtook dies where it was.
+        // A message that was sent into a partition dies at the border. One that was already in flight dies where it was.
         let regions = if loss.flight_us > 0 { layout.plan.regions.as_ref() } else { None };
         let end = regions.and_then(|it| it.crossing(stage, ends)).unwrap_or(recorded_end);
 
@@ -215,17 +226,17 @@ impl<'a> Flight<'a> {
     fn bounced(gate: &GateSeat, stage: &'a Stage, scene: &'a Scene, time_us: f64, still: bool) -> Option<Self> {
         let (caller, callee) = gate.ends;
         let bounce = scene.wire(caller, callee)?.gate.as_ref()?.bounce.as_ref()?;
-        let done = (time_us - bounce.at_us as f64) / bounce.lasts_us.max(1) as f64;
-        if !(0.0..1.0).contains(&done) {
+        let progress = (time_us - bounce.at_us as f64) / bounce.lasts_us.max(1) as f64;
+        if !(0.0..1.0).contains(&progress) {
             return None;
         }
 
         let ends = (callee, caller);
         let in_gate = |share: &f64| gate.switch.grown(7.0).contains(shapes::point_on_link(stage, ends, *share));
-        let bar = probes().rev().find(in_gate)? + 0.5 / f64::from(PROBES);
-        let share = bar + (1.0 - bar) * if still { 0.5 } else { done };
+        let refused_at = probes().rev().find(in_gate)? + 0.5 / f64::from(PROBES);
+        let share = refused_at + (1.0 - refused_at) * if still { 0.5 } else { progress };
         let key = FlightKey::Bounce { link: link_key(stage, ends), at_us: bounce.at_us };
-        Some(Self { bar, label: Some(&bounce.label), ..Self::new(key, ends, share, Kind::Refusal) })
+        Some(Self { refused_at, label: Some(&bounce.label), ..Self::new(key, ends, share, Kind::Refusal) })
     }
 
     /// Makes a message fly from just outside its sender to the place where it waits to be delivered by hand.
@@ -236,7 +247,7 @@ impl<'a> Flight<'a> {
             label.rect.moved(here - there)
         };
         let taken = layout.taken();
-        let is_clear = |share: &f64| !taken.iter().any(|rect| rect.intersects(&pill_at(*share)));
+        let is_clear = |share: &f64| pill_at(*share).is_clear_of(&taken);
         let start = probes().take_while(|&share| share < label.share).find(is_clear).unwrap_or(label.share);
 
         let progress = if still { 1.0 } else { self.share };
@@ -249,8 +260,8 @@ impl<'a> Flight<'a> {
     /// The cell that it is leaving or landing in, and how near it is to that, from 0 to 1.
     pub fn hop(&self) -> Option<(Point, f64)> {
         match self.cells {
-            [Some(cell), _] if self.share < HOP => Some((cell, 1.0 - self.share / HOP)),
-            [_, Some(cell)] if self.share > 1.0 - HOP => Some((cell, 1.0 - (1.0 - self.share) / HOP)),
+            [Some(cell), _] if self.share < HOP_SHARE => Some((cell, 1.0 - self.share / HOP_SHARE)),
+            [_, Some(cell)] if self.share > 1.0 - HOP_SHARE => Some((cell, 1.0 - (1.0 - self.share) / HOP_SHARE)),
             _ => None,
         }
     }
@@ -261,9 +272,7 @@ impl<'a> Flight<'a> {
         let icon_width = if self.kind.is_failure() { 14.0 } else { 0.0 };
         let width = Font::SMALL_BOLD.width(self.label?) + icon_width + 16.0;
         let at = |share: f64| Rect::around(self.point(stage, share), width, PILL_HEIGHT).within(&bounds);
-        let is_free = |share: &f64| {
-            (self.bar..=self.end).contains(share) && !taken.iter().any(|room| room.intersects(&at(*share)))
-        };
+        let is_free = |share: &f64| (self.refused_at..=self.end).contains(share) && at(*share).is_clear_of(taken);
         let share = if is_free(&self.share) {
             self.share
         } else {
@@ -276,7 +285,7 @@ impl<'a> Flight<'a> {
         Some(Rect::around(shapes::along(&[at(share).center(), cell], eased), width, PILL_HEIGHT).within(&bounds))
     }
 
-    /// The point at a share of its way.
+    /// The point at a share of its link.
     pub fn point(&self, stage: &Stage, share: f64) -> Point {
         shapes::point_on_link(stage, self.ends, share)
     }

@@ -48,7 +48,7 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, ta
         }
     }
 
-    let Shape { rect, radius, mut margin } = Shape::of(stage, scene, layout, target);
+    let Shape { rect, radius, mut margin } = Shape::of_target(stage, scene, layout, target);
     // It widens if text hides all of it.
     while out.figures.is_empty() && margin < layout.plan.bounds.width {
         let outline = |by: f64| rounded(rect.grown(by), radius + by, layout.plan.bounds.grown(-LINE_WIDTH / 2.0));
@@ -66,7 +66,7 @@ struct Shape {
 }
 
 impl Shape {
-    fn of(stage: &Stage, scene: &Scene, layout: &Layout, target: Target) -> Self {
+    fn of_target(stage: &Stage, scene: &Scene, layout: &Layout, target: Target) -> Self {
         let rect = layout.target_box(stage, scene, target);
         let Some(node) = layout.plan.seats.iter().position(|seat| seat.body == rect) else {
             return Self { rect, radius: 4.0, margin: 3.0 };

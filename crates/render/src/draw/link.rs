@@ -26,17 +26,19 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, li
             cut_share(link).map(|share| [share, 0.3, 0.7, 0.15, 0.85].into_iter().find(is_clear).unwrap_or(0.05));
         return draw_cut(out, link, &route, share, 1.0);
     }
-    if stage.sides.separate(link.a, link.b) && !link.forward && !link.backward {
-        // It only ties a gate to its ends. The border marks the cut.
+
+    let is_severed = !link.forward && !link.backward;
+    if stage.sides.separate(link.a, link.b) && is_severed {
+        // The partition's border marks the cut, so this line only connects a gate to its nodes.
         return out.line(&route, stroke(Color::Cut, 1.0).dotted());
     }
 
     let wire = scene.wire(link.a, link.b);
-    let dead = [link.a, link.b].iter().any(|&end| stage.nodes[end].condition == Condition::Crashed);
+    let has_crashed_end = [link.a, link.b].iter().any(|&end| stage.nodes[end].condition == Condition::Crashed);
     let hue = wire.and_then(|wire| wire.hue);
     // A partial partition cuts many links that nobody uses, and they must not hide the ones that matter.
     let weight = if wire.is_some() { 1.0 } else { 0.6 };
-    let style = if dead || !link.forward && !link.backward {
+    let style = if has_crashed_end || is_severed {
         stroke(Color::Cut, 1.6 * weight).dotted()
     } else if let Some([before, behind]) = wire.and_then(|wire| split_at_open_gate(stage, layout, wire)) {
         out.line(&before, stroke(Color::Cut, 1.3));
@@ -72,7 +74,7 @@ fn draw_cut(out: &mut Drawing, link: &Link, route: &[Point], share: Option<f64>,
     }
 }
 
-/// The share of a link's route at which its cut is marked. A one-way cut is marked near the end that hears nothing.
+/// The share of a link's route at which its cut is marked. A one-way cut is marked near the end that receives nothing.
 const fn cut_share(link: &Link) -> Option<f64> {
     match (link.forward, link.backward) {
         (true, true) => None,

@@ -77,8 +77,8 @@ fn timers(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, time
             && let TokenKind::Lease { from_us, until_us } = token.kind
         {
             let out = &mut out.scope(&node.id);
-            let left = (until_us as f64 - time_us) / until_us.saturating_sub(from_us).max(1) as f64;
-            out.arc(token_center(token, seat), TOKEN_RADIUS + 2.5, left.max(0.0), stroke(Color::Ink, 2.4));
+            let remaining = (until_us as f64 - time_us) / until_us.saturating_sub(from_us).max(1) as f64;
+            out.arc(token_center(token, seat), TOKEN_RADIUS + 2.5, remaining.max(0.0), stroke(Color::Ink, 2.4));
         }
     }
 }
@@ -89,17 +89,17 @@ fn trail(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout, fligh
         return;
     }
     let (open_from, end) = open_span(stage, layout, flight.ends);
-    let start = flight.bar.max(open_from);
-    let way: Vec<Point> = probes().map(|it| flight.point(stage, start + it * (end - start))).collect();
+    let start = flight.refused_at.max(open_from);
+    let path: Vec<Point> = probes().map(|it| flight.point(stage, start + it * (end - start))).collect();
 
     let out = &mut out.scope(flight.key);
     if flight.kind == Kind::Refusal {
         let direction = flight.direction(stage, start);
         let reach = if scene.flow == Flow::Mesh { 9.0 } else { 14.0 };
-        out.line(&way, stroke(Color::Fault, 1.6));
-        out.line(&[-reach, reach].map(|aside| direction.step(way[0], 0.0, aside)), stroke(Color::Fault, 4.0));
+        out.line(&path, stroke(Color::Fault, 1.6));
+        out.line(&[-reach, reach].map(|aside| direction.step(path[0], 0.0, aside)), stroke(Color::Fault, 4.0));
     } else if flight.kind != Kind::Lost && scene.wire(flight.ends.0, flight.ends.1).is_none() {
-        out.line(&way, stroke(Color::Cut, 0.9));
+        out.line(&path, stroke(Color::Cut, 0.9));
     }
 }
 

@@ -48,9 +48,10 @@ fn draw_tally(out: &mut Drawing, tally: &Tally, hue: Option<u32>, note: Rect) {
     let text_width = Font::SMALL_BOLD.width(&tally.text) + 8.0;
     let pitch = ((note.width - 8.0) / tally.of.max(1) as f64).min(17.0);
     let dots_width = pitch * tally.of as f64 + 8.0;
+    let has_two_lines = note.height > 30.0;
 
     // Links may pass behind the note.
-    if note.height > 30.0 && text_width <= note.width {
+    if has_two_lines && text_width <= note.width {
         out.rect(Rect::around(center, text_width.max(dots_width), note.height), 7.0, fill(Color::Panel));
         out.text(center.moved(0.0, -8.5), &tally.text, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
         draw_dots(out, tally, hue, center.moved(0.0, 8.5), pitch);

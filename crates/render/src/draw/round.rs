@@ -23,6 +23,8 @@ const PLATE_OVERHANG: f64 = 9.0;
 const TEXT_SHARE: f64 = 0.87;
 /// In a smaller circle, a status takes the place of the name.
 const BADGED_RADIUS_MIN: f64 = 13.0;
+const NAMED_DIAMETER_MIN: f64 = 18.0;
+const LABELED_DIAMETER_MIN: f64 = 48.0;
 
 pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card: &Card, seat: &Seat) {
     let (center, radius) = (seat.body.center(), seat.body.width / 2.0);
@@ -36,7 +38,7 @@ pub fn draw(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, card:
         marks::status_icon(out, kind, center, 1.2 * radius, ink);
     } else {
         let ink = disc(out, node, center, radius, kind);
-        inside(out, node, name, renames, seat, ink);
+        draw_icon_or_name(out, node, name, renames, seat, ink);
         if !has_badges {
             draw_status_badge(out, card, seat);
         }
@@ -62,7 +64,7 @@ pub fn draw_status_badge(out: &mut Drawing, card: &Card, seat: &Seat) {
     marks::status_icon(out, status.kind, center, 11.0, ink);
 }
 
-/// A dot shows its icon, unless only its id can tell whose part of the board hangs below it.
+/// A dot shows its icon. An unnamed one with an annex shows its id instead, to say who owns the annex.
 fn shows_icon(node: &Node, seat: &Seat) -> bool {
     seat.detail == Detail::Dot && (seat.annex.is_none() || !node.identity.name.is_empty())
 }
@@ -71,7 +73,6 @@ fn is_labeled(token: &Token, seat: &Seat) -> bool {
     marks::token_label_width(token) + 2.0 * TOKEN_RADIUS <= seat.badge_width
 }
 
-/// The center of a round node's token.
 pub fn token_center(token: &Token, seat: &Seat) -> Point {
     let (Point { x, y }, radius) = (seat.body.center(), seat.body.width / 2.0);
     if seat.badge_width == 0.0 {
@@ -115,7 +116,8 @@ pub fn draw_name(out: &mut Drawing, name: &str, renames: &Renames, label: &str, 
         60.0.. => (14.0, Font::SMALL),
         _ => (12.0, Font::SMALL),
     };
-    let shows_label = !label.is_empty() && diameter >= 48.0 && label_font.width(label) <= TEXT_SHARE * diameter;
+    let shows_label =
+        !label.is_empty() && diameter >= LABELED_DIAMETER_MIN && label_font.width(label) <= TEXT_SHARE * diameter;
     let offset = if shows_label { size_max / 2.0 + 1.0 } else { 0.0 };
 
     let mut fonts = [size_max, f64::min(size_max, 14.0), 12.0].into_iter().map(|size| Font { size, bold: true });
@@ -133,14 +135,15 @@ pub fn draw_name(out: &mut Drawing, name: &str, renames: &Renames, label: &str, 
     shows_label
 }
 
-/// The icon or the name. One of a crowd is a plain dot, unless it has a custom name.
-fn inside(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, seat: &Seat, ink: Color) {
+/// A node in a crowd is a plain dot, unless it has a custom name.
+fn draw_icon_or_name(out: &mut Drawing, node: &Node, name: &str, renames: &Renames, seat: &Seat, ink: Color) {
     let diameter = seat.body.width;
     let room = if name == node.id { TEXT_SHARE * diameter } else { diameter + 2.0 * PLATE_OVERHANG };
-    let fits = Font::SMALL_BOLD.width(name) <= room && diameter >= 18.0;
+    let fits = Font::SMALL_BOLD.width(name) <= room && diameter >= NAMED_DIAMETER_MIN;
+    let shows_default_name = node.crowd.is_none() && fits;
     if shows_icon(node, seat) {
         out.icon(node.identity.kind.icon(), seat.body.center(), 17.0, ink);
-    } else if node.is_renamed || node.crowd.is_none() && fits {
+    } else if node.is_renamed || shows_default_name {
         // A row below the circle says more than the label.
         let label = if seat.badge_width > 0.0 && name != node.id { "" } else { &node.label };
         draw_name(out, name, renames, label, seat.body, ink);

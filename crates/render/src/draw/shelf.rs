@@ -66,8 +66,8 @@ fn table_head(out: &mut Drawing, shelf: &Shelf, seat: &ShelfSeat, window: &Shelf
     }
 
     let last = window.start + seat.count as u64;
-    let every = if Font::SMALL.width(&last.to_string()) + 3.0 > window.pitch { 2 } else { 1 };
-    for position in (window.start..window.end.min(last)).filter(|position| position % every == 0) {
+    let label_every = if Font::SMALL.width(&last.to_string()) + 3.0 > window.pitch { 2 } else { 1 };
+    for position in (window.start..window.end.min(last)).filter(|position| position % label_every == 0) {
         let out = &mut out.scope(position);
         let x = window.cell(position).center().x;
         out.text(Point::new(x, y + 19.0), &position.to_string(), Font::SMALL, Anchor::Middle, Color::Mute);
@@ -85,14 +85,17 @@ fn log(out: &mut Drawing, shelf: &Shelf, seat: &ShelfSeat, window: &ShelfWindow)
     {
         let gap = window.span(shelf.end(), window.end).grown(-1.0);
         out.hatch(gap);
-        // Among cells that hold terms, a bare number would read as one.
+        // Among cells that hold terms, a bare number would look like a term.
         let fitting = Font::SMALL_BOLD.whole_or_first_word(label, gap.width - 8.0);
         if let Some(label) = fitting.filter(|fitting| !shelf.is_terse || fitting == label) {
             out.rect(Rect::around(gap.center(), Font::SMALL_BOLD.width(label) + 6.0, 14.0), 3.0, fill(Color::Panel));
             out.text(gap.center(), label, Font::SMALL_BOLD, Anchor::Middle, Color::Ink);
         }
     }
+    cursors(out, shelf, seat, window);
+}
 
+fn cursors(out: &mut Drawing, shelf: &Shelf, seat: &ShelfSeat, window: &ShelfWindow) {
     let mut flags: Vec<Rect> = Vec::new();
     for (index, cursor) in shelf.cursors.iter().enumerate() {
         let out = &mut out.scope(cursor.label);
@@ -114,9 +117,8 @@ fn log(out: &mut Drawing, shelf: &Shelf, seat: &ShelfSeat, window: &ShelfWindow)
 fn flag_box(cursor: &Cursor, index: usize, x: f64, cells: Rect, others: &[Rect]) -> Option<Rect> {
     let (width, height) = (Font::SMALL_BOLD.width(cursor.label) + 12.0, FLAG_HEIGHT - 3.0);
     let y = if index % 2 == 1 { cells.y - FLAG_HEIGHT } else { cells.bottom() + 3.0 };
-    let is_free = |flag: &Rect| {
-        flag.x >= cells.x - 0.5 && flag.right() <= cells.right() + 0.5 && !others.iter().any(|it| it.intersects(flag))
-    };
+    let is_free =
+        |flag: &Rect| flag.x >= cells.x - 0.5 && flag.right() <= cells.right() + 0.5 && flag.is_clear_of(others);
     [x - width, x].into_iter().map(|left| Rect::new(left, y, width, height)).find(is_free)
 }
 

@@ -20,8 +20,8 @@ const NEUTRAL_HUES: [u32; 4] = [0, 1, 3, 4];
 pub fn draw(out: &mut Drawing, stage: &Stage, layout: &Layout) {
     let Some(regions) = &layout.plan.regions else { return };
     for &(side, rect) in &regions.boxes {
-        let own_hue = if layout.plan.has_roles { leader_hue(stage, side) } else { None };
-        let hue = own_hue.unwrap_or(NEUTRAL_HUES[side % NEUTRAL_HUES.len()]);
+        let leader_hue = if layout.plan.has_roles { leader_hue(stage, side) } else { None };
+        let hue = leader_hue.unwrap_or(NEUTRAL_HUES[side % NEUTRAL_HUES.len()]);
         let (ground, edge) = match SideSummary::of(stage, side).has_quorum {
             Some(true) => (Color::OkGround, Color::Ok),
             Some(false) => (Color::FaultGround, Color::Fault),

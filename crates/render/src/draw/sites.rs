@@ -24,6 +24,18 @@ const MARK_HUES: [u32; 5] = [0, 1, 3, 4, 2];
 
 /// Draws the boxes, and the links between them with the wires that cross them.
 pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout) {
+    draw_boxes(out, stage, layout);
+    for (link, seat) in stage.sites.links.iter().zip(&layout.plan.site_links) {
+        let out = &mut out.scope(site_link_key(stage, link));
+        let is_dead = link.is_cut || stage.is_site_down(link.a) || stage.is_site_down(link.b);
+        out.line(&seat.points, if is_dead { stroke(Color::Cut, 1.6).dotted() } else { stroke(Color::Line, 7.0) });
+        if !is_dead {
+            draw_wires(out, stage, scene, layout, seat);
+        }
+    }
+}
+
+fn draw_boxes(out: &mut Drawing, stage: &Stage, layout: &Layout) {
     for (index, (site, seat)) in stage.sites.list.iter().zip(&layout.plan.sites).enumerate() {
         let out = &mut out.scope(&site.name);
         let is_down = stage.is_site_down(index);
@@ -48,15 +60,6 @@ pub fn draw(out: &mut Drawing, stage: &Stage, scene: &Scene, layout: &Layout) {
         }
         let ink = if is_down { Color::Fault } else { Color::Ink };
         out.text(Point::new(room.x + 8.0, room.center().y), &title, Font::NAME, Anchor::Start, ink);
-    }
-
-    for (link, seat) in stage.sites.links.iter().zip(&layout.plan.site_links) {
-        let out = &mut out.scope(site_link_key(stage, link));
-        let is_dead = link.is_cut || stage.is_site_down(link.a) || stage.is_site_down(link.b);
-        out.line(&seat.points, if is_dead { stroke(Color::Cut, 1.6).dotted() } else { stroke(Color::Line, 7.0) });
-        if !is_dead {
-            draw_wires(out, stage, scene, layout, seat);
-        }
     }
 }
 

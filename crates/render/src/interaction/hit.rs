@@ -15,9 +15,8 @@ const DOT_RADIUS: f64 = 10.0;
 /// The messages of a stage as they are drawn.
 #[derive(Clone, Copy)]
 pub struct Messages<'a> {
-    /// The stage.
     pub stage: &'a Stage,
-    /// Its layout, if it has a scene.
+    /// The stage's layout, if it has a scene.
     pub layout: Option<&'a Layout>,
     /// Whether a scene's messages rest at the middle of their links.
     pub still: bool,

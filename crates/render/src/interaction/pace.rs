@@ -9,7 +9,7 @@ use view::scene::{FindingKey, Scene};
 const SLOW: f64 = 0.4;
 /// The factor's limit while dead time is skipped.
 const FAST: f64 = 40.0;
-/// The time in which the factor grows or shrinks by e, in ms.
+/// The time in which the factor grows or shrinks e-fold, in ms.
 const EASE_MS: f64 = 140.0;
 /// The duration of the slowdown for a new callout, in ms.
 const CALLOUT_MS: f64 = 1_500.0;
@@ -33,7 +33,7 @@ pub struct Pacer {
     /// The viewing time since something labeled was in flight.
     idle_ms: f64,
     /// The viewing time that key moments have spent of their allowance.
-    key_ms: f64,
+    key_moment_ms: f64,
     /// The key of the latest callout, and the rest of its slowdown.
     callout: Option<FindingKey>,
     callout_ms: f64,
@@ -41,7 +41,7 @@ pub struct Pacer {
 
 impl Default for Pacer {
     fn default() -> Self {
-        Self { factor: 1.0, idle_ms: 0.0, key_ms: 0.0, callout: None, callout_ms: 0.0 }
+        Self { factor: 1.0, idle_ms: 0.0, key_moment_ms: 0.0, callout: None, callout_ms: 0.0 }
     }
 }
 
@@ -64,8 +64,8 @@ impl Pacer {
         }
         self.callout_ms = (self.callout_ms - elapsed_ms).max(0.0);
         let spent_ms = if scene.key_moment { elapsed_ms } else { -elapsed_ms / 2.0 };
-        self.key_ms = (self.key_ms + spent_ms).clamp(0.0, KEY_MOMENT_MS);
-        let key_moment = scene.key_moment && self.key_ms < KEY_MOMENT_MS;
+        self.key_moment_ms = (self.key_moment_ms + spent_ms).clamp(0.0, KEY_MOMENT_MS);
+        let key_moment = scene.key_moment && self.key_moment_ms < KEY_MOMENT_MS;
         let busy = self.callout_ms > 0.0 || has_labeled_motion(stage, scene, time_us);
         self.idle_ms = if busy { 0.0 } else { self.idle_ms + elapsed_ms };
 
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wait_of_fifteen_seconds_passes_smoothly_within_one() {
+    fn a_wait_of_fifteen_seconds_passes_smoothly_within_one_second() {
         let factors = play(&mut Pacer::default(), &stage(Scene::default(), None), 1_000.0);
         assert!(factors.iter().sum::<f64>() * FRAME_MS > 15_000.0);
         assert!(factors.windows(2).all(|pair| pair[1] / pair[0] < 1.1));

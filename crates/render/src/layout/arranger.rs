@@ -27,7 +27,7 @@ pub struct FlowArranger {
 struct Plans {
     spec: Spec,
     viewport: Viewport,
-    whole: ScaledPlan,
+    unpartitioned: ScaledPlan,
     /// The plan for the latest partition whose nodes had to move.
     gathered: Option<(Sides, ScaledPlan)>,
 }
@@ -47,10 +47,10 @@ impl FlowArranger {
     ///
     /// It moves the nodes to their stage points, and sets their outlines and the stage's placement.
     pub fn arrange(&mut self, stage: &mut Stage, held: Option<usize>, viewport: Viewport) -> Option<Rc<Layout>> {
-        let spec = Spec::of(stage, stage.scene.as_ref()?);
+        let spec = Spec::new(stage, stage.scene.as_ref()?);
         if self.plans.as_ref().is_none_or(|plans| plans.spec != spec || plans.viewport != viewport) {
-            let whole = search::best_plan(&spec, None, viewport);
-            self.plans = Some(Plans { spec, viewport, whole, gathered: None });
+            let unpartitioned = search::best_plan(&spec, None, viewport);
+            self.plans = Some(Plans { spec, viewport, unpartitioned, gathered: None });
             self.latest = None;
         }
         let plans = self.plans.as_mut()?;
@@ -63,8 +63,8 @@ impl FlowArranger {
             summaries: headings::summaries(stage),
         };
         let layout = match self.latest.take() {
-            Some((known, layout)) if known == input => layout,
-            Some((known, old)) if input.held.is_some() && known.sides == input.sides => {
+            Some((cached, layout)) if cached == input => layout,
+            Some((cached, old)) if input.held.is_some() && cached.sides == input.sides => {
                 Rc::new(plans.drag(&input, &old))
             }
             _ => Rc::new(plans.lay_out(&input)),
@@ -97,7 +97,7 @@ impl FlowArranger {
 
 impl Plans {
     fn lay_out(&mut self, input: &Input) -> Layout {
-        let mut layout = input.seat(&self.spec, &self.whole, None);
+        let mut layout = input.layout(&self.spec, &self.unpartitioned, None);
         let sides = &input.sides;
         if sides.count() == 0 {
             return layout;
@@ -112,17 +112,18 @@ impl Plans {
         }
         // The notes of peers would reach across the border, unless there are only two.
         let may_stay = !layout.plan.has_roles || layout.plan.seats.len() == 2;
-        if layout.plan.regions.is_some() && may_stay && layout.headings.len() == input.summaries.len() {
+        let headings_fit = layout.headings.len() == input.summaries.len();
+        if layout.plan.regions.is_some() && may_stay && headings_fit {
             return layout;
         }
 
-        self.gathered.take_if(|(known, _)| known != sides);
+        self.gathered.take_if(|(cached, _)| cached != sides);
         let (_, gathered) = self.gathered.get_or_insert_with(|| {
             let split = SplitSpec::new(&self.spec, sides, &layout.plan, !input.summaries.is_empty());
             let viewport = Viewport { scale_max: layout.scale.max(self.viewport.scale_min), ..self.viewport };
             (sides.clone(), search::best_plan(&self.spec, Some(&split), viewport))
         });
-        let mut layout = input.seat(&self.spec, gathered, None);
+        let mut layout = input.layout(&self.spec, gathered, None);
         input.add_headings(&mut layout);
         layout
     }
@@ -131,13 +132,13 @@ impl Plans {
     fn plan_of(&self, layout: &Layout) -> &ScaledPlan {
         match &self.gathered {
             Some((_, gathered)) if gathered.plan.regions == layout.plan.regions => gathered,
-            _ => &self.whole,
+            _ => &self.unpartitioned,
         }
     }
 
     /// Follows the held node. It keeps the regions of the previous layout, and the routes of the other nodes' links.
     fn drag(&self, input: &Input, previous: &Layout) -> Layout {
-        let mut layout = input.seat(&self.spec, self.plan_of(previous), Some(previous));
+        let mut layout = input.layout(&self.spec, self.plan_of(previous), Some(previous));
         layout.plan.regions.clone_from(&previous.plan.regions);
         layout.headings.clone_from(&previous.headings);
         layout
@@ -145,7 +146,7 @@ impl Plans {
 }
 
 impl Input {
-    fn seat(&self, spec: &Spec, ScaledPlan { plan, scale }: &ScaledPlan, previous: Option<&Layout>) -> Layout {
+    fn layout(&self, spec: &Spec, ScaledPlan { plan, scale }: &ScaledPlan, previous: Option<&Layout>) -> Layout {
         Layout::new(plan.clone(), *scale, spec, &self.wishes(plan), previous)
     }
 

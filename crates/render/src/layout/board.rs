@@ -10,13 +10,13 @@ use crate::shapes::rect::Rect;
 /// The least space between parts.
 const GAP: f64 = 12.0;
 /// The most that spare room adds to the space between parts.
-const SPREAD: f64 = 36.0;
+const EXTRA_GAP_MAX: f64 = 36.0;
 /// The most that a part is widened to fill its row.
-const STRETCH: f64 = 1.6;
+const STRETCH_MAX: f64 = 1.6;
 /// The same for listings and strips, whose text does not grow.
-const STRETCH_FIXED: f64 = 1.3;
+const TEXT_STRETCH_MAX: f64 = 1.3;
 /// The most that a chart is made taller to fill the stage.
-const GROWTH: f64 = 1.35;
+const GROWTH_MAX: f64 = 1.35;
 /// The score for showing a part at all.
 const PART_SCORE: f64 = 260.0;
 
@@ -133,13 +133,13 @@ fn arrange(parts: &[BoardSpec], shown: &[usize], fit: Fit, area: Rect, align: Al
         return None;
     }
 
-    let between = if fill { (spare / (rows.len() + 1) as f64).min(SPREAD) } else { 0.0 };
-    let top = area.y + if fill { (spare - between * (rows.len() - 1) as f64) / 3.0 } else { spare };
+    let extra_gap = if fill { (spare / (rows.len() + 1) as f64).min(EXTRA_GAP_MAX) } else { 0.0 };
+    let top = area.y + if fill { (spare - extra_gap * (rows.len() - 1) as f64) / 3.0 } else { spare };
     let mut placed = vec![None; parts.len()];
     let mut y = top;
     for row in &rows {
         place_row(parts, row, Rect { y, ..area }, &mut placed);
-        y += row_height(row) + GAP + between;
+        y += row_height(row) + GAP + extra_gap;
     }
 
     let weight: usize = shown.iter().map(|&index| lesson_factor(parts[index].is_lesson)).sum();
@@ -149,7 +149,7 @@ fn arrange(parts: &[BoardSpec], shown: &[usize], fit: Fit, area: Rect, align: Al
 
 /// Makes charts taller to fill `height`. A low chart also gets the room beside a taller part, up to its full height.
 fn grow_charts(parts: &[BoardSpec], rows: &mut [Vec<Cell>], height: f64) {
-    let growth = (height / total_height(rows)).clamp(1.0, GROWTH);
+    let growth = (height / total_height(rows)).clamp(1.0, GROWTH_MAX);
     for row in rows {
         for cell in row.iter_mut().filter(|cell| parts[cell.part].grows) {
             cell.size.height = (cell.size.height * growth).floor();
@@ -164,10 +164,12 @@ fn grow_charts(parts: &[BoardSpec], rows: &mut [Vec<Cell>], height: f64) {
 /// Widens the parts of a row in proportion to the room that each could use, and centers them.
 fn place_row(parts: &[BoardSpec], row: &[Cell], area: Rect, placed: &mut [Option<Rect>]) {
     let gaps = (row.len() - 1) as f64;
-    let spread = if gaps > 0.0 { (0.3 * (area.width - row_width(row)) / gaps).min(SPREAD) } else { 0.0 };
-    let spare = area.width - row_width(row) - spread * gaps;
+    let extra_gap = if gaps > 0.0 { (0.3 * (area.width - row_width(row)) / gaps).min(EXTRA_GAP_MAX) } else { 0.0 };
+    let spare = area.width - row_width(row) - extra_gap * gaps;
     let growth = |cell: &Cell| {
-        parts[cell.part].size.width * if parts[cell.part].grows { STRETCH } else { STRETCH_FIXED } - cell.size.width
+        let part = &parts[cell.part];
+        let stretch = if part.grows { STRETCH_MAX } else { TEXT_STRETCH_MAX };
+        part.size.width * stretch - cell.size.width
     };
     let wanted: f64 = row.iter().map(growth).sum();
     let share = (spare / wanted.max(1.0)).min(1.0);
@@ -176,6 +178,6 @@ fn place_row(parts: &[BoardSpec], row: &[Cell], area: Rect, placed: &mut [Option
     for cell in row {
         let rect = Rect::new(x, area.y, cell.size.width + share * growth(cell), cell.size.height);
         placed[cell.part] = Some(rect);
-        x = rect.right() + GAP + spread;
+        x = rect.right() + GAP + extra_gap;
     }
 }

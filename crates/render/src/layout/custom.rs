@@ -32,9 +32,8 @@ pub struct CustomPicture {
 /// A piece of a picture that glides to its new place on the page.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Sprite {
-    /// Its place.
     pub center: Point,
-    /// Its figures, drawn at that place.
+    /// Its figures, drawn around `center`.
     pub figures: Vec<Figure>,
 }
 

@@ -41,11 +41,11 @@ pub fn lacks_lesson_row(node: &NodeSpec, seat: &Seat) -> bool {
     node.lesson_row.is_some_and(|row| seat.detail.rows(node.rows) <= row)
 }
 
-/// The name or value that a node lacks in a seat. One of a crowd needs neither.
+/// The name or value that a node lacks in a seat. A node in a large tier needs neither.
 pub fn missing_label(node: &NodeSpec, seat: &Seat) -> Option<Missing> {
     match seat.detail {
         _ if node.is_one_of_many => None,
-        // Such a dot shows its id.
+        // An unnamed dot with an annex shows its id in place of an icon.
         Detail::Dot if !node.has_name && seat.annex.is_some() => None,
         Detail::Dot => Some(Missing::Name(node.node)),
         Detail::Round => (node.has_role && seat.body.width < 2.0 * ROLE_RADIUS).then_some(Missing::Value(node.node)),

@@ -37,10 +37,11 @@ impl Glide {
     /// Returns the layout to show on the way to `target`, and moves the stage's nodes there. Without a time, they arrive at once.
     pub fn follow(&mut self, stage: &mut Stage, target: Rc<Layout>, now_ms: Option<f64>) -> Rc<Layout> {
         let is_requested = std::mem::take(&mut self.is_requested);
-        if let Some((shown, sides)) = self.shown.take()
-            && (sides != stage.sides || is_requested && shown.plan.seats != target.plan.seats)
-        {
-            self.origin = now_ms.map(|now_ms| (shown, now_ms));
+        if let Some((shown, sides)) = self.shown.take() {
+            let is_requested_move = is_requested && shown.plan.seats != target.plan.seats;
+            if sides != stage.sides || is_requested_move {
+                self.origin = now_ms.map(|now_ms| (shown, now_ms));
+            }
         }
 
         let mut layout = target;
@@ -50,8 +51,8 @@ impl Glide {
             && layout.diagram.is_none()
             && origin.plan.seats.len() == layout.plan.seats.len()
         {
-            let done = ((now_ms - start_ms) / DURATION_MS).max(0.0);
-            layout = Rc::new(between(&origin, &layout, done * done * (3.0 - 2.0 * done)));
+            let progress = ((now_ms - start_ms) / DURATION_MS).max(0.0);
+            layout = Rc::new(interpolate(&origin, &layout, progress * progress * (3.0 - 2.0 * progress)));
             layout.place_nodes(stage);
             self.origin = Some((origin, start_ms));
         }
@@ -60,8 +61,8 @@ impl Glide {
     }
 }
 
-/// The target layout with its nodes at a share of their way.
-fn between(origin: &Layout, target: &Layout, share: f64) -> Layout {
+/// The target layout with its nodes at a share of the distance from their places in `origin`.
+fn interpolate(origin: &Layout, target: &Layout, share: f64) -> Layout {
     let mut layout = target.clone();
     let zoom = origin.scale / target.scale;
     for (seat, old) in layout.plan.seats.iter_mut().zip(&origin.plan.seats) {

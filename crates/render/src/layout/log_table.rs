@@ -49,7 +49,8 @@ impl LogTable {
 
     fn new(spec: &Spec, area: Rect, beside: bool, flags: bool, cell_height: f64) -> Option<Self> {
         let cursors = spec.log_owners().filter_map(|node| node.log_cursors).max()?;
-        let [below, above] = [1, 2].map(|least| if flags && cursors >= least { FLAG_HEIGHT } else { 0.0 });
+        let below = if flags && cursors >= 1 { FLAG_HEIGHT } else { 0.0 };
+        let above = if flags && cursors >= 2 { FLAG_HEIGHT } else { 0.0 };
         let pitch = above + cell_height + below + if flags { 8.0 } else { 3.0 };
         let height = HEAD_HEIGHT + pitch * spec.log_owners().count() as f64;
 
@@ -65,7 +66,8 @@ impl LogTable {
         let owner_width =
             owner_width.min((area.width - CELLS_MIN as f64 * cell_pitch - 1.0).floor().max(NAME_WIDTH_MIN));
         let count = (((room - owner_width) / cell_pitch) as usize).min(view::scene::Shelf::CELLS_MAX);
-        if count < CELLS_MIN || height > if beside { area.height } else { area.height * 0.5 } {
+        let height_max = if beside { area.height } else { area.height * 0.5 };
+        if count < CELLS_MIN || height > height_max {
             return None;
         }
 

@@ -16,31 +16,34 @@ pub const RING_RADIUS: f64 = 215.0;
 const BADGE_WIDTH_MIN: f64 = 44.0;
 /// The width of a token or status with its full text.
 const BADGE_WIDTH_MAX: f64 = 150.0;
+const BADGED_DIAMETER_MIN: f64 = 28.0;
+/// The fewest stage units per unit of run position.
+const MAP_SCALE_MIN: f64 = 0.2;
 
 /// Sizes the nodes for `area`. They get their places from the run's positions later.
 pub fn plan(spec: &Spec, area: Rect) -> Option<Plan> {
-    let factor = (area.width / f64::from(WIDTH)).min(area.height / f64::from(HEIGHT));
-    if factor < 0.2 {
+    let scale = (area.width / f64::from(WIDTH)).min(area.height / f64::from(HEIGHT));
+    if scale < MAP_SCALE_MIN {
         return None;
     }
 
     let peers = spec.nodes.iter().filter(|node| !node.small).count().max(4);
-    let spacing = 2.0 * RING_RADIUS * factor * (std::f64::consts::PI / peers as f64).sin();
-    let radius = (NODE_RADIUS * factor.sqrt()).min(NODE_RADIUS).min(0.3 * spacing).max(4.0).round();
+    let spacing = 2.0 * RING_RADIUS * scale * (std::f64::consts::PI / peers as f64).sin();
+    let radius = (NODE_RADIUS * scale.sqrt()).min(NODE_RADIUS).min(0.3 * spacing).max(4.0).round();
     let mut seats = vec![Seat::new(0, Detail::Round, Rect::default()); spec.nodes.len()];
     for node in &spec.nodes {
-        let own_radius = match node.crowd {
+        let node_radius = match node.crowd {
             _ if node.small => small_radius(radius),
             // A crowd need not stand on one circle, so only its lab knows how much room each node has.
-            Some(crowd) => (f64::from(crowd) * factor.min(1.0)).floor().max(radius),
+            Some(crowd) => (f64::from(crowd) * scale.min(1.0)).floor().max(radius),
             None => radius,
         };
-        let diameter = 2.0 * own_radius;
+        let diameter = 2.0 * node_radius;
         seats[node.node].body = Rect::new(0.0, 0.0, diameter, diameter);
     }
 
-    let map = Rect::around(area.center(), f64::from(WIDTH) * factor, f64::from(HEIGHT) * factor);
-    Some(Plan { flow: Flow::Mesh, seats, map, score: 260.0 * factor.min(0.7), group_padding: 4.0, ..Plan::default() })
+    let map = Rect::around(area.center(), f64::from(WIDTH) * scale, f64::from(HEIGHT) * scale);
+    Some(Plan { flow: Flow::Mesh, seats, map, score: 260.0 * scale.min(0.7), group_padding: 4.0, ..Plan::default() })
 }
 
 /// The radius of a small node among nodes of this radius.
@@ -65,11 +68,12 @@ pub fn size_badges(seats: &mut [Seat], bounds: Rect) {
             }
         }
 
-        let tall = |width: f64| Rect::around(Point::new(x, y), width, seat.body.height + 2.0 * BADGE_HEIGHT);
-        for table in tables.iter().filter(|table| table.gaps(&tall(0.0)).height < 0.0) {
-            width = width.min(2.0 * table.gaps(&tall(0.0)).width - 4.0);
+        let with_badges = |width: f64| Rect::around(Point::new(x, y), width, seat.body.height + 2.0 * BADGE_HEIGHT);
+        for table in tables.iter().filter(|table| table.gaps(&with_badges(0.0)).height < 0.0) {
+            width = width.min(2.0 * table.gaps(&with_badges(0.0)).width - 4.0);
         }
-        let fits = width >= BADGE_WIDTH_MIN && seat.body.width >= 28.0 && bounds.encloses(&tall(width));
+        let fits =
+            width >= BADGE_WIDTH_MIN && seat.body.width >= BADGED_DIAMETER_MIN && bounds.encloses(&with_badges(width));
         seat.badge_width = if fits { width } else { 0.0 };
     }
 }

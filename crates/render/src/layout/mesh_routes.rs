@@ -12,24 +12,26 @@ const BENDS: [f64; 12] = [0.0, 18.0, 27.0, 36.0, 45.0, 54.0, 64.0, 74.0, 96.0, 1
 const CLEARANCE: f64 = 12.0;
 
 /// The least bent curve between two nodes that passes behind no other, or `None` for a straight line between two circles.
-pub fn between(plan: &Plan, a: usize, b: usize) -> Option<Vec<Point>> {
+pub fn route(plan: &Plan, a: usize, b: usize) -> Option<Vec<Point>> {
     let (from, to) = (&plan.seats[a], &plan.seats[b]);
     let area = plan.shared_box(a, b).unwrap_or(plan.nodes_area);
     let cost_at = |point: &Point| {
         let others = plan.seats.iter().enumerate().filter(|(node, _)| *node != a && *node != b);
         let nearest = others.map(|(_, seat)| seat.distance(*point)).fold(f64::MAX, f64::min);
-        if nearest <= 2.0 || !area.contains(*point) { SAMPLES } else { u32::from(nearest < CLEARANCE) }
+        let is_hidden = nearest <= 2.0 || !area.contains(*point);
+        // One hidden point costs as much as a whole curve that passes too near.
+        if is_hidden { SAMPLES } else { u32::from(nearest < CLEARANCE) }
     };
 
     // Bending inward first keeps links away from the notes, which face outward.
     let inward = inward_sign(from.body.center(), to.body.center(), area.center());
-    let (mut best, mut least) = (None, u32::MAX);
+    let (mut best, mut least_cost) = (None, u32::MAX);
     for bend in BENDS.into_iter().flat_map(|bend| [inward * bend, -inward * bend]).skip(1) {
         let points = curve(from, to, bend);
         let cost = points.iter().map(cost_at).sum();
-        if cost < least {
+        if cost < least_cost {
             let is_plain = bend == 0.0 && !from.detail.has_corners() && !to.detail.has_corners();
-            (best, least) = ((points.len() >= 2 && !is_plain).then_some(points), cost);
+            (best, least_cost) = ((points.len() >= 2 && !is_plain).then_some(points), cost);
         }
         if cost == 0 {
             break;

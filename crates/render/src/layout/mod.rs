@@ -1,5 +1,8 @@
 //! Computes where everything in a scene goes.
 //!
+//! A *seat* is the place of something, usually a node. A *shelf* is a node's log or queue, and its *annex* is the part of the board
+//! that hangs below it. A *share* is a fraction from 0 to 1, and a *pitch* is the distance from one item of a row to the next.
+//!
 //! `arranger` runs these steps, and repeats each only when its input changes:
 //!
 //! 1. `spec` reduces a scene to the facts that decide its layout.
@@ -215,7 +218,7 @@ impl Layout {
             let stays = |node: usize| previous.plan.seats.get(node).is_some_and(|it| it.body == plan.seats[node].body);
             (stays(a) && stays(b)).then(|| previous.placement.route(a, b).unwrap_or_default())
         };
-        let routes = routes::reusing(&plan, &gates, &known_route);
+        let routes = routes::all_reusing(&plan, &gates, &known_route);
         let placement = Placement { routes, ..plan.placement() };
 
         let held = wishes.iter().position(|wish| matches!(wish, Wish::Held(_)));

@@ -51,7 +51,7 @@ struct Room {
 }
 
 impl Room {
-    fn of(seat: &Seat) -> Self {
+    fn of_seat(seat: &Seat) -> Self {
         Self { bounds: footprint(seat), is_round: seat.detail == Detail::Round }
     }
 
@@ -82,7 +82,7 @@ pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
             Wish::Default(_) if taken.iter().any(|room| room.bounds.grown(-OVERLAP_MAX).intersects(&seat.core())) => {
                 unsettled.push(node)
             }
-            Wish::Default(_) | Wish::Planned => taken.push(Room::of(seat)),
+            Wish::Default(_) | Wish::Planned => taken.push(Room::of_seat(seat)),
         }
     }
 
@@ -100,7 +100,7 @@ pub fn seat_all(plan: &mut Plan, wishes: &[Wish]) {
                 return;
             }
         }
-        taken.push(Room::of(&plan.seats[node]));
+        taken.push(Room::of_seat(&plan.seats[node]));
     }
 }
 
@@ -115,17 +115,17 @@ pub fn move_to(seat: &mut Seat, point: Point, area: Rect) {
 pub fn nearest_free(seat: &Seat, area: Rect, taken: &[Rect], accepts: &dyn Fn(Rect) -> bool) -> Option<Point> {
     let start = footprint(seat);
     let center = seat.body.center();
-    let fits = |rect: Rect| !taken.iter().any(|room| room.intersects(&rect)) && accepts(rect);
+    let fits = |rect: Rect| rect.is_clear_of(taken) && accepts(rect);
     if fits(start) {
         return Some(center);
     }
 
-    let (mut best, mut least) = (None, f64::MAX);
+    let (mut best, mut least_squared) = (None, f64::MAX);
     for rect in start.positions_in(area, GRID) {
         let (dx, dy) = (rect.x - start.x, rect.y - start.y);
         // The margin survives the rounding to a run position.
-        if dx * dx + dy * dy < least && fits(rect.grown(2.0)) {
-            (best, least) = (Some(center.moved(dx, dy)), dx * dx + dy * dy);
+        if dx * dx + dy * dy < least_squared && fits(rect.grown(2.0)) {
+            (best, least_squared) = (Some(center.moved(dx, dy)), dx * dx + dy * dy);
         }
     }
     best

@@ -26,22 +26,23 @@ const STRETCH_MAX: f64 = 2.6;
 
 /// Seats the nodes at their default positions, as large as `area` allows.
 ///
-/// The first peers keep their circle when others are added, so those need gaps. Without any, all get the size for a larger circle.
+/// The initial peers stay on their circle, and peers that are added later go into its gaps. If they do not fit there, all peers are
+/// sized for one circle.
 pub fn plan(spec: &Spec, area: Rect) -> Option<Plan> {
     // Nodes that are added get the ids after the clients'.
     let last_client = spec.nodes.iter().filter(|node| !node.has_role).map(|node| node.node).max();
     let initial_count = last_client.map_or(spec.nodes.len(), |client| client + 1);
     let plans =
-        |in_circle: usize| RADII.into_iter().filter_map(move |size| plan_with_radius(spec, area, size, in_circle));
+        |first_added: usize| RADII.into_iter().filter_map(move |size| plan_with_radius(spec, area, size, first_added));
 
     // Only a plan that lacks something essential has a negative score.
     plans(initial_count).find(|plan| plan.score > 0.0).or_else(|| plans(spec.nodes.len()).next())
 }
 
-/// The peers from the index `in_circle` on are seated in gaps.
-fn plan_with_radius(spec: &Spec, area: Rect, (radius, link_min): (f64, f64), in_circle: usize) -> Option<Plan> {
+/// The peers from the index `first_added` on are seated in gaps.
+fn plan_with_radius(spec: &Spec, area: Rect, (radius, link_min): (f64, f64), first_added: usize) -> Option<Plan> {
     let (clients, peers): (Vec<_>, Vec<_>) = spec.nodes.iter().partition(|node| !node.has_role);
-    let (peers, added): (Vec<&NodeSpec>, Vec<_>) = peers.into_iter().partition(|peer| peer.node < in_circle);
+    let (peers, added): (Vec<&NodeSpec>, Vec<_>) = peers.into_iter().partition(|peer| peer.node < first_added);
     let circle = layout::circle(peers.len());
     let map = fit_map(area, radius, &circle, spec.to_scale)?;
     let seat_at = |detail, Size { width, height }: Size, Position { x, y }| {
@@ -100,11 +101,11 @@ fn fit_map(area: Rect, radius: f64, circle: &[Position], to_scale: bool) -> Opti
         _ => (7.0, 7.0),
     };
     let height = area.height - 2.0 * radius - above - below;
-    let across = (area.width / f64::from(WIDTH)).min((area.width / 2.0 - radius - 8.0) / RING_RADIUS);
-    let down = (height / span).min(if to_scale { across } else { 1.4 * across });
-    let across = if to_scale { down } else { across.min(STRETCH_MAX * down) };
+    let scale_x = (area.width / f64::from(WIDTH)).min((area.width / 2.0 - radius - 8.0) / RING_RADIUS);
+    let scale_y = (height / span).min(if to_scale { scale_x } else { 1.4 * scale_x });
+    let scale_x = if to_scale { scale_y } else { scale_x.min(STRETCH_MAX * scale_y) };
     let center = Point::new(area.center().x, area.center().y + (above - below) / 2.0);
-    (down > 0.1).then(|| Rect::around(center, across * f64::from(WIDTH), down * f64::from(HEIGHT)))
+    (scale_y > 0.1).then(|| Rect::around(center, scale_x * f64::from(WIDTH), scale_y * f64::from(HEIGHT)))
 }
 
 /// Gives each round node the largest note that fits beside it, facing away from the others so that few links pass behind it.
@@ -126,7 +127,7 @@ pub fn place_notes(seats: &mut [Seat], area: Rect) {
 
         let mut choices =
             [1.0, -1.0].into_iter().flat_map(|sign| sizes.iter().flat_map(move |&size| places(size, sign)));
-        seat.note = choices.find(|rect| rect.width <= area.width && !taken.iter().any(|room| room.intersects(rect)));
+        seat.note = choices.find(|rect| rect.width <= area.width && rect.is_clear_of(&taken));
         taken.extend(seat.note);
     }
 }

@@ -15,7 +15,6 @@ use view::{Condition, Node, Stage, Wording};
 pub enum Part {
     /// All nodes that are not clients.
     Servers,
-    /// The clients.
     Clients,
     /// The working links.
     Links,
@@ -49,7 +48,7 @@ pub enum Part {
     Keys,
     /// One key and its hash.
     Hash,
-    /// That key's way to its owner and its other replicas.
+    /// That key's path to its owner and its other replicas.
     Lookup,
     /// The owner of each key and each arc.
     Owners,
@@ -133,7 +132,7 @@ pub struct Reveal {
     nodes: BTreeMap<String, bool>,
     /// A scenario's own words for the lab's keys, values and examples. A session puts them into all of its texts.
     pub wording: Wording,
-    /// It takes the place of the diagram whose axis is time.
+    /// If set, it replaces the space-time diagram that has a time axis.
     pub worksheet: Option<Arc<Worksheet>>,
     /// Whether a ring names all of its keys, if they are few.
     pub names_keys: bool,
@@ -180,7 +179,6 @@ impl Reveal {
         }
     }
 
-    /// Shows or hides one node.
     pub fn set_node(&mut self, id: &str, is_shown: bool) {
         self.nodes.insert(id.to_owned(), is_shown);
     }
@@ -191,13 +189,12 @@ impl Reveal {
         self.nodes.get(id).copied()
     }
 
-    /// Whether a part is shown.
     #[must_use]
     pub fn shows(&self, part: Part) -> bool {
         self.parts.as_ref().is_none_or(|parts| parts.contains(&part))
     }
 
-    /// The clock whose timestamps a diagram shows. Of several, it is the one that says most about causes.
+    /// The clock whose timestamps a diagram shows. Of several, it is the one that captures the most causality.
     #[must_use]
     pub fn clock(&self) -> Option<Clock> {
         let clocks = [

@@ -66,7 +66,7 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
         if plan.seats[gate.ends.0].area != plan.seats[gate.ends.1].area {
             let wanted = gate.switch.center();
             let places = gate.switch.positions_in(plan.nodes_area, 8.0);
-            let free = places.filter(|rect| !taken.iter().any(|room| room.intersects(rect)));
+            let free = places.filter(|rect| rect.is_clear_of(&taken));
             gate.switch = free.min_by_key(|rect| rect.center().distance(wanted) as u32).unwrap_or(gate.switch);
         }
         taken.push(gate.switch);
@@ -79,7 +79,7 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
             let (dx, dy) = if plan.flow == Flow::Down { (aside, 0.0) } else { (0.0, below) };
             [1.0, -1.0].map(|side| Rect::around(Point::new(x + side * dx, y + side * dy), width, height))
         });
-        let is_free = |rect: &Rect| plan.bounds.encloses(rect) && !taken.iter().any(|room| room.intersects(rect));
+        let is_free = |rect: &Rect| plan.bounds.encloses(rect) && rect.is_clear_of(&taken);
         gate.text = places.find(is_free);
         taken.extend(gate.text);
     }
@@ -88,18 +88,19 @@ pub fn gates(plan: &Plan, ends: &[(usize, usize)]) -> Vec<GateSeat> {
 
 /// Routes every pair of nodes, in the order of [`view::placement::Placement::routes`].
 pub fn all(plan: &Plan, gates: &[GateSeat]) -> Vec<((usize, usize), Vec<Point>)> {
-    reusing(plan, gates, &|_, _| None)
+    all_reusing(plan, gates, &|_, _| None)
 }
 
 /// Like [`all`], but takes the routes that are `known`. An empty one stands for a straight line.
-pub fn reusing<'a>(
+pub fn all_reusing<'a>(
     plan: &Plan,
     gates: &[GateSeat],
     known: &dyn Fn(usize, usize) -> Option<&'a [Point]>,
 ) -> Vec<((usize, usize), Vec<Point>)> {
     let count = plan.seats.len();
     let mut routes = Vec::new();
-    if plan.sites.is_empty() && count > if plan.flow == Flow::Mesh { MESH_ROUTED_MAX } else { ROUTED_MAX } {
+    let count_max = if plan.flow == Flow::Mesh { MESH_ROUTED_MAX } else { ROUTED_MAX };
+    if plan.sites.is_empty() && count > count_max {
         return routes;
     }
 
@@ -128,9 +129,9 @@ fn route(plan: &Plan, gates: &[GateSeat], a: usize, b: usize, known: Option<&[Po
 
     let mut points = match (plan.flow, gates.iter().find(|gate| gate.joins(a, b))) {
         (Flow::Mesh, Some(_)) => return None,
-        (Flow::Mesh, None) => mesh_routes::between(plan, a, b)?,
+        (Flow::Mesh, None) => mesh_routes::route(plan, a, b)?,
         (_, Some(gate)) => through_gate(plan, gate),
-        (_, None) => between(plan, a, b),
+        (_, None) => least_hidden_curve(plan, a, b),
     };
     if gates.iter().any(|gate| gate.ends == (b, a)) {
         points.reverse();
@@ -147,7 +148,7 @@ fn through_gate(plan: &Plan, gate: &GateSeat) -> Vec<Point> {
 }
 
 /// Returns the first candidate curve with the fewest points behind other cards, on the board or outside the stage.
-fn between(plan: &Plan, a: usize, b: usize) -> Vec<Point> {
+fn least_hidden_curve(plan: &Plan, a: usize, b: usize) -> Vec<Point> {
     let others = plan.seats.iter().enumerate().filter(|(index, _)| *index != a && *index != b);
     let mut obstacles: Vec<Rect> =
         others.flat_map(|(_, seat)| seat.frame().into_iter().chain([seat.slot().grown(2.0)])).collect();
@@ -220,7 +221,7 @@ fn direct(from: Rect, to: Rect, flow: Flow) -> Bezier {
         let toward = other.center() - rect.center();
         let spread = |offset: f64, length: f64| {
             let most = (length / 2.0 - 14.0).max(0.0);
-            // A link leaves a wide frame opposite the other node, so that it runs beside that node's tie.
+            // A link leaves a wide frame opposite the other node, so that it runs beside the line from the board to that node.
             (offset * if length > FRAME_LENGTH_MIN { 1.0 } else { 0.22 }).clamp(-most, most)
         };
         if horizontal {

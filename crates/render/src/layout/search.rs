@@ -50,30 +50,13 @@ pub struct ScaledPlan {
 /// is taller than a viewport that scrolls. The scale is below 1 only if nothing else fits.
 pub fn best_plan(spec: &Spec, split: Option<&SplitSpec>, viewport: Viewport) -> ScaledPlan {
     let unit = viewport.scale_min;
-    let Size { width, height } = viewport.size_in_units();
-    let bounds = |zoom: f64| Rect::new(0.0, 0.0, width / zoom, height / zoom);
-    let steps_to = |scale: f64| ((scale / unit - 1.0) / SCALE_STEP).round() as u32;
-
-    let mut best: Option<ScaledPlan> = None;
-    let fills_stage = viewport.scrolls && spec.has_lesson();
-    let last_step = steps_to(if fills_stage { viewport.scale_max.max(LESSON_SCALE_MAX) } else { viewport.scale_max });
-    // A partition has many more plans for each scale.
-    for step in (0..=last_step).filter(|step| split.is_none() || [0, last_step / 2, last_step].contains(step)) {
-        let zoom = 1.0 + SCALE_STEP * f64::from(step);
-        let Some(mut plan) = plan_stage(spec, split, bounds(zoom)) else { break };
-        let steps_too_small = steps_to(viewport.scale_wanted).saturating_sub(step);
-        plan.score += SCALE_SCORE * (zoom - 1.0) - SMALL_TEXT_COST * f64::from(steps_too_small);
-        if best.as_ref().is_none_or(|best| plan.score > best.plan.score) {
-            best = Some(ScaledPlan { plan, scale: unit * zoom });
-        }
-    }
-
+    let mut best = best_enlarged_plan(spec, split, viewport);
     let lacking = best.as_ref().map_or(usize::MAX, |best| essentials::missing(spec, &best.plan).len());
     // A drag between sites needs all of them in view.
     if viewport.scrolls
         && spec.sites.is_empty()
         && lacking > 0
-        && let Some(plan) = taller_plan(spec, split, bounds(1.0), lacking)
+        && let Some(plan) = taller_plan(spec, split, stage_bounds(viewport, 1.0), lacking)
     {
         return ScaledPlan { plan, scale: unit };
     }
@@ -84,11 +67,38 @@ pub fn best_plan(spec: &Spec, split: Option<&SplitSpec>, viewport: Viewport) -> 
             return best;
         }
         zoom *= 0.8;
-        best = plan_stage(spec, split, bounds(zoom)).map(|plan| ScaledPlan { plan, scale: unit * zoom });
+        best =
+            plan_stage(spec, split, stage_bounds(viewport, zoom)).map(|plan| ScaledPlan { plan, scale: unit * zoom });
     }
 }
 
-/// The lowest plan that lacks as few essential parts as any does, if that is fewer than `lacking`.
+/// The best plan at the viewport's smallest scale or a larger one, if any fits.
+fn best_enlarged_plan(spec: &Spec, split: Option<&SplitSpec>, viewport: Viewport) -> Option<ScaledPlan> {
+    let unit = viewport.scale_min;
+    let steps_to = |scale: f64| ((scale / unit - 1.0) / SCALE_STEP).round() as u32;
+
+    let mut best: Option<ScaledPlan> = None;
+    let fills_stage = viewport.scrolls && spec.has_lesson();
+    let last_step = steps_to(if fills_stage { viewport.scale_max.max(LESSON_SCALE_MAX) } else { viewport.scale_max });
+    // A partition has many more plans for each scale, so it tries only three scales.
+    for step in (0..=last_step).filter(|step| split.is_none() || [0, last_step / 2, last_step].contains(step)) {
+        let zoom = 1.0 + SCALE_STEP * f64::from(step);
+        let Some(mut plan) = plan_stage(spec, split, stage_bounds(viewport, zoom)) else { break };
+        let steps_too_small = steps_to(viewport.scale_wanted).saturating_sub(step);
+        plan.score += SCALE_SCORE * (zoom - 1.0) - SMALL_TEXT_COST * f64::from(steps_too_small);
+        if best.as_ref().is_none_or(|best| plan.score > best.plan.score) {
+            best = Some(ScaledPlan { plan, scale: unit * zoom });
+        }
+    }
+    best
+}
+
+fn stage_bounds(viewport: Viewport, zoom: f64) -> Rect {
+    let Size { width, height } = viewport.size_in_units();
+    Rect::new(0.0, 0.0, width / zoom, height / zoom)
+}
+
+/// Bisects for the least height at which the fewest essential parts are missing. Returns `None` unless that is fewer than `lacking`.
 fn taller_plan(spec: &Spec, split: Option<&SplitSpec>, bounds: Rect, lacking: usize) -> Option<Plan> {
     let plan_at = |steps: u32| {
         let plan = plan_stage(spec, split, Rect { height: bounds.height + SCROLL_STEP * f64::from(steps), ..bounds })?;
@@ -107,23 +117,22 @@ fn taller_plan(spec: &Spec, split: Option<&SplitSpec>, bounds: Rect, lacking: us
     Some(best)
 }
 
-/// The stage without its margins.
-fn usable(bounds: Rect) -> Rect {
+fn without_margins(bounds: Rect) -> Rect {
     let margin = if bounds.width < NARROW_WIDTH { 7.0 } else { 18.0 };
     Rect::new(margin, 3.0, bounds.width - 2.0 * margin, bounds.height - 8.0)
 }
 
 /// Divides the stage between the nodes and the board.
 fn plan_stage(spec: &Spec, split: Option<&SplitSpec>, bounds: Rect) -> Option<Plan> {
-    let area = usable(bounds);
+    let area = without_margins(bounds);
     if spec.is_one_machine() {
         return Some(Plan { nodes_area: bounds, ..machine::plan(spec, bounds, area)? });
     }
 
     let mut best: Option<Plan> = None;
-    let between = if spec.has_free_parts() { 8.0 } else { 0.0 };
+    let board_gap = if spec.has_free_parts() { 8.0 } else { 0.0 };
     for rows in board::choices(&spec.board, area, Align::Bottom) {
-        if let Some(plan) = plan_nodes(spec, split, Rect { height: rows.rest.height - between, ..rows.rest })
+        if let Some(plan) = plan_nodes(spec, split, Rect { height: rows.rest.height - board_gap, ..rows.rest })
             && best.as_ref().is_none_or(|best| plan.score + rows.score > best.score)
         {
             let map = if plan.flow == Flow::Mesh { plan.map } else { bounds };
@@ -156,8 +165,8 @@ fn plan_nodes(spec: &Spec, split: Option<&SplitSpec>, area: Rect) -> Option<Plan
     let flows: &[Flow] = if spec.flow == Flow::Mesh { &[Flow::Mesh] } else { &[Flow::Right, Flow::Down] };
     for table in LogTable::choices(spec, area) {
         let is_beside = table.nodes_area.width < area.width;
-        let jumps = split.is_some_and(|split| split.is_table_beside != is_beside);
-        let score = table.score - if jumps { TABLE_JUMP_COST } else { 0.0 };
+        let moves_table = split.is_some_and(|split| split.is_table_beside != is_beside);
+        let score = table.score - if moves_table { TABLE_JUMP_COST } else { 0.0 };
         for &flow in flows {
             consider(seat_nodes(spec, split, table.nodes_area, flow, LogPlace::Table), score, Some(&table));
         }

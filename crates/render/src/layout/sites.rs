@@ -111,7 +111,9 @@ fn seat_servers(spec: &Spec, sites: &[SiteSeat], size: ServerSize) -> Option<Vec
         let Rect { x, y, width, height } = site.rect;
         let room = Rect::new(x + 3.0, y + SITE_HEAD_HEIGHT, width - 6.0, height - SITE_HEAD_HEIGHT - 3.0);
         let rows = servers.len().div_ceil(((room.width / cell.width) as usize).max(1));
-        if rows as f64 * cell.height > room.height || rows > 0 && cell.width > room.width {
+        let is_too_tall = rows as f64 * cell.height > room.height;
+        let is_too_wide = rows > 0 && cell.width > room.width;
+        if is_too_tall || is_too_wide {
             return None;
         }
 

@@ -38,6 +38,7 @@ pub struct NodeSpec {
     pub title_width: f64,
     /// The width of its name on a compact card or in a table.
     pub label_width: f64,
+    /// The number of characters to reserve for a row's label and value.
     pub chars: usize,
     pub rows: usize,
     pub outcomes: bool,
@@ -72,7 +73,7 @@ pub struct BoardSpec {
 }
 
 impl BoardSpec {
-    fn of(scene: &Scene, index: usize) -> Self {
+    fn new(scene: &Scene, index: usize) -> Self {
         let part = &scene.board[index];
         Self {
             size: crate::board::size(part),
@@ -85,7 +86,7 @@ impl BoardSpec {
 }
 
 impl NodeSpec {
-    fn of(stage: &Stage, scene: &Scene, card: &Card, board: &[BoardSpec]) -> Self {
+    fn new(stage: &Stage, scene: &Scene, card: &Card, board: &[BoardSpec]) -> Self {
         let node = &stage.nodes[card.node];
         let shelf = scene.shelves.iter().find(|shelf| shelf.owner == card.node);
         let annex = board.iter().find(|part| part.owner == Some(card.node));
@@ -128,9 +129,9 @@ impl Spec {
         self.nodes.len() == 1 && self.has_free_parts()
     }
 
-    pub fn of(stage: &Stage, scene: &Scene) -> Self {
-        let board: Vec<BoardSpec> = (0..scene.board.len()).map(|index| BoardSpec::of(scene, index)).collect();
-        let nodes = scene.cards.iter().map(|card| NodeSpec::of(stage, scene, card, &board));
+    pub fn new(stage: &Stage, scene: &Scene) -> Self {
+        let board: Vec<BoardSpec> = (0..scene.board.len()).map(|index| BoardSpec::new(scene, index)).collect();
+        let nodes = scene.cards.iter().map(|card| NodeSpec::new(stage, scene, card, &board));
         Self {
             flow: scene.flow,
             to_scale: scene.to_scale,

@@ -19,6 +19,7 @@ const LOG_CELL_PITCH: f64 = 34.0;
 const LOG_CELL_HEIGHT: f64 = 28.0;
 /// The space between a card and its log.
 const LOG_GAP: f64 = 14.0;
+const PHONE_WIDTH: f64 = 400.0;
 
 /// The score for a part of the board that has an owner, on top of its fit. Its full width earns as much again.
 const ANNEX_SCORE: f64 = 120.0;
@@ -71,13 +72,13 @@ pub struct Tiers<'a> {
 impl Tiers<'_> {
     /// Returns the best arrangement, or `None` if there is not enough room for any.
     pub fn plan(&self) -> Option<Plan> {
-        let mut numbers: Vec<usize> = self.spec.nodes.iter().map(|node| node.tier).collect();
-        numbers.sort_unstable();
-        numbers.dedup();
+        let mut tiers: Vec<usize> = self.spec.nodes.iter().map(|node| node.tier).collect();
+        tiers.sort_unstable();
+        tiers.dedup();
 
-        let choices: Vec<Vec<Choice>> = numbers.iter().map(|&tier| self.choices(tier)).collect();
-        let gaps: Vec<Gap> = numbers.iter().skip(1).map(|&tier| self.gap_before(tier)).collect();
-        let (score, picked) = self.best(&choices, &gaps, self.oriented(self.area.width, self.area.height).0)?;
+        let choices: Vec<Vec<Choice>> = tiers.iter().map(|&tier| self.choices(tier)).collect();
+        let gaps: Vec<Gap> = tiers.iter().skip(1).map(|&tier| self.gap_before(tier)).collect();
+        let (score, picked) = self.pick_best(&choices, &gaps, self.oriented(self.area.width, self.area.height).0)?;
         Some(self.place(&picked, &gaps, score))
     }
 
@@ -98,7 +99,7 @@ impl Tiers<'_> {
     }
 
     /// Tries every combination of choices. `spare` is the depth that is left for them and the gaps.
-    fn best<'c>(&self, tiers: &'c [Vec<Choice>], gaps: &[Gap], spare: f64) -> Option<(f64, Vec<&'c Choice>)> {
+    fn pick_best<'c>(&self, tiers: &'c [Vec<Choice>], gaps: &[Gap], spare: f64) -> Option<(f64, Vec<&'c Choice>)> {
         let least: f64 = gaps.iter().map(|gap| gap.least).sum();
         if spare < least {
             return None;
@@ -111,7 +112,7 @@ impl Tiers<'_> {
 
         let mut best: Option<(f64, Vec<&Choice>)> = None;
         for choice in choices {
-            if let Some((score, mut picked)) = self.best(later, gaps, spare - choice.total_depth())
+            if let Some((score, mut picked)) = self.pick_best(later, gaps, spare - choice.total_depth())
                 && best.as_ref().is_none_or(|(best, _)| score + choice.score > *best)
             {
                 picked.insert(0, choice);
@@ -138,16 +139,18 @@ impl Tiers<'_> {
         }
 
         // A choice that is deeper than another and no better is never picked.
-        let is_beaten = |index: usize| {
+        let is_dominated = |index: usize| {
             let (depth, score) = (choices[index].total_depth(), choices[index].score);
             let beats = |(other, it): (usize, &Choice)| {
-                it.total_depth() <= depth && (it.score > score || it.score == score && other < index)
+                let wins_tie = it.score == score && other < index;
+                it.total_depth() <= depth && (it.score > score || wins_tie)
             };
             choices.iter().enumerate().any(beats)
         };
-        (0..choices.len()).filter(|&index| !is_beaten(index)).map(|index| choices[index].clone()).collect()
+        (0..choices.len()).filter(|&index| !is_dominated(index)).map(|index| choices[index].clone()).collect()
     }
 
+    /// Sizes a tier with this many `cells` in each shelf. `annex` is the fit of the annexes, and their share of the area's width.
     fn choice(&self, nodes: &[&NodeSpec], detail: Detail, cells: usize, annex: Option<(Fit, f64)>) -> Option<Choice> {
         let tier = nodes[0].tier;
         let count = nodes.len();
@@ -164,8 +167,8 @@ impl Tiers<'_> {
             seat.shelf = self.shelf(node, seat.body, cells);
             seat.group_height = group_height;
             if let (Some(size), Some((fit, share))) = (node.annex, annex) {
-                let sharers = if self.flow == Flow::Down { count as f64 } else { 1.0 };
-                let room = (self.area.width * share + NEIGHBOR_GAP) / sharers - NEIGHBOR_GAP - 2.0 * FRAME_PADDING;
+                let per_row = if self.flow == Flow::Down { count as f64 } else { 1.0 };
+                let room = (self.area.width * share + NEIGHBOR_GAP) / per_row - NEIGHBOR_GAP - 2.0 * FRAME_PADDING;
                 let fitted = fit.size(size, room.floor())?;
                 // It is at least as wide as the card.
                 let annex_width = fitted.width.max(width);
@@ -185,14 +188,17 @@ impl Tiers<'_> {
 
         let (depth, breadth) = self.oriented(envelope.width, envelope.height);
         let per_lane = ((room + NEIGHBOR_GAP) / (breadth + NEIGHBOR_GAP)) as usize;
-        if per_lane == 0 || per_lane < count && nodes[0].is_one_of_many && (detail != Detail::Dot || cells > 0) {
+        let wraps = per_lane < count;
+        let is_bare_dot = detail == Detail::Dot && cells == 0;
+        let wraps_many_cards = wraps && nodes[0].is_one_of_many && !is_bare_dot;
+        if per_lane == 0 || wraps_many_cards {
             return None;
         }
 
         let lacking: usize = nodes.iter().zip(&seats).map(|(node, (_, seat))| self.lacking(node, seat)).sum();
         let score = content_score(nodes, detail, cells) + annex_score
             - PENALTY * lacking as f64
-            - if per_lane < count && !nodes[0].is_one_of_many { WRAP_COST } else { 0.0 };
+            - if wraps && !nodes[0].is_one_of_many { WRAP_COST } else { 0.0 };
         Some(Choice { seats, depth, breadth, lanes: count.div_ceil(per_lane), score })
     }
 
@@ -202,7 +208,7 @@ impl Tiers<'_> {
         if matches!(detail, Detail::Compact(_)) {
             let share = (room + NEIGHBOR_GAP) / nodes.len() as f64 - NEIGHBOR_GAP;
             // Above a board, three columns have to fit across a phone.
-            let column = if self.spec.has_free_parts() && self.area.width < 400.0 { 90.0 } else { 100.0 };
+            let column = if self.spec.has_free_parts() && self.area.width < PHONE_WIDTH { 90.0 } else { 100.0 };
             width = width.max(if self.flow == Flow::Down { share.min(COMPACT_WIDTH_MAX).floor() } else { column });
             if self.spec.is_subset {
                 // A side's box can be narrower than any stage that a lab has fitted its texts to.
@@ -226,21 +232,21 @@ impl Tiers<'_> {
 
     /// Whether a node has a queue or a log that goes next to its card.
     fn has_shelf(&self, node: &NodeSpec) -> bool {
-        node.queue || self.logs == LogPlace::BesideOwner && node.log_cursors.is_some()
+        let has_log_beside = self.logs == LogPlace::BesideOwner && node.log_cursors.is_some();
+        node.queue || has_log_beside
     }
 
     /// Places a node's shelf relative to its body.
     fn shelf(&self, node: &NodeSpec, body: Rect, count: usize) -> Option<ShelfSeat> {
-        let cells = count as f64;
         if count == 0 || !self.has_shelf(node) {
             None
         } else if node.queue {
             // The room includes the count of the items that do not fit.
             let (cells, room) = if self.flow == Flow::Right {
-                let cells = Rect::new(-cells * 11.0 - 4.0, body.center().y - 12.0, cells * 11.0, 24.0);
+                let cells = Rect::new(-(count as f64) * 11.0 - 4.0, body.center().y - 12.0, count as f64 * 11.0, 24.0);
                 (cells, Rect { y: cells.y - 16.0, height: 40.0, ..cells })
             } else {
-                let cells = Rect::new(4.0, -cells * 7.0 - 4.0, 24.0, cells * 7.0);
+                let cells = Rect::new(4.0, -(count as f64) * 7.0 - 4.0, 24.0, count as f64 * 7.0);
                 (cells, Rect { width: QUEUE_COLUMN_WIDTH - cells.x, ..cells })
             };
             Some(ShelfSeat { style: ShelfStyle::Queue, cells, count, room })
@@ -248,7 +254,7 @@ impl Tiers<'_> {
             let cursors = node.log_cursors?;
             let above = 20.0 + if cursors >= 2 { FLAG_HEIGHT } else { 0.0 };
             let below = if cursors >= 1 { FLAG_HEIGHT + 2.0 } else { 0.0 };
-            let cells = Rect::new(body.right() + LOG_GAP, 3.0, cells * LOG_CELL_PITCH, LOG_CELL_HEIGHT);
+            let cells = Rect::new(body.right() + LOG_GAP, 3.0, count as f64 * LOG_CELL_PITCH, LOG_CELL_HEIGHT);
             let room = Rect::new(cells.x, cells.y - above, cells.width, above + cells.height + below);
             Some(ShelfSeat { style: ShelfStyle::Beside, cells, count, room })
         }
@@ -268,19 +274,19 @@ impl Tiers<'_> {
         for (number, tier) in tiers.iter().enumerate() {
             let per_lane = tier.seats.len().div_ceil(tier.lanes);
             let count = per_lane as f64;
-            let widest = if per_lane == 2 && self.flow == Flow::Down { 0.22 * breadth } else { 44.0 };
-            let between = ((breadth - count * tier.breadth) / (count + 0.5)).min(widest).max(NEIGHBOR_GAP);
-            let first = side + (breadth - count * (tier.breadth + between) + between) / 2.0;
+            let gap_max = if per_lane == 2 && self.flow == Flow::Down { 0.22 * breadth } else { 44.0 };
+            let neighbor_gap = ((breadth - count * tier.breadth) / (count + 0.5)).min(gap_max).max(NEIGHBOR_GAP);
+            let first = side + (breadth - count * (tier.breadth + neighbor_gap) + neighbor_gap) / 2.0;
             for (index, (node, seat)) in tier.seats.iter().enumerate() {
                 let lane = (index / per_lane) as f64 * (tier.depth + NEIGHBOR_GAP);
-                let across = first + (index % per_lane) as f64 * (tier.breadth + between);
+                let across = first + (index % per_lane) as f64 * (tier.breadth + neighbor_gap);
                 seats[*node] = seat.clone();
                 let (x, y) = self.oriented(along + lane, across);
                 seats[*node].shift(Point::new(x, y));
                 if seat.group_height > 0.0 {
                     // In a column, a group's sides have no neighbor to keep clear of.
                     let least = if self.flow == Flow::Right { NEIGHBOR_GAP } else { 0.0 };
-                    group_padding = group_padding.min(least.max(between / 2.0));
+                    group_padding = group_padding.min(least.max(neighbor_gap / 2.0));
                 }
             }
             along +=

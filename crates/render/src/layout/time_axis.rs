@@ -11,7 +11,7 @@ const SLOW_LENGTH_US_MIN: u64 = 40_000;
 const LETTER_WIDTH: f64 = 6.6;
 /// Marks nearer to each other than this are drawn as one, in pixels.
 const MARK_PITCH_MIN: f64 = 15.0;
-/// Numbers stand at least so far apart, in pixels.
+/// Numbered marks are at least this far apart, in pixels.
 const NUMBER_PITCH_MIN: f64 = 21.0;
 /// Ticks are at least this far apart, in pixels.
 const TICK_PITCH_MIN: f64 = 68.0;
@@ -32,10 +32,10 @@ pub struct Window {
 }
 
 impl Window {
-    /// The window that shows a moment. It moves in leaps and only when it has to, and reaches beyond the explored
+    /// The window that contains `time_us`. It keeps the `previous` one until the time nears its edge, and reaches beyond the explored
     /// time, so that the user can seek there.
-    pub fn around(zoom: Option<u64>, time_us: u64, explored_us: u64, before: Option<Self>) -> Self {
-        let Some(length_us) = zoom else {
+    pub fn around(zoom_us: Option<u64>, time_us: u64, explored_us: u64, previous: Option<Self>) -> Self {
+        let Some(length_us) = zoom_us else {
             return Self { from_us: 0, to_us: round_length(explored_us.max(LENGTH_US_MIN) * 11 / 10) };
         };
         let margin_us = length_us / 20;
@@ -43,9 +43,9 @@ impl Window {
             let after_start = window.from_us == 0 || time_us >= window.from_us + margin_us;
             window.to_us - window.from_us == length_us && after_start && time_us + margin_us <= window.to_us
         };
-        before.filter(fits).unwrap_or_else(|| {
+        previous.filter(fits).unwrap_or_else(|| {
             // Most of the window lies in the direction of travel.
-            let forwards = before.is_none_or(|before| time_us >= before.from_us + margin_us);
+            let forwards = previous.is_none_or(|previous| time_us >= previous.from_us + margin_us);
             let behind_us = if forwards { length_us / 4 } else { length_us / 4 * 3 };
             let grid_us = length_us / 10;
             let from_us = time_us.saturating_sub(behind_us) / grid_us * grid_us;
@@ -80,13 +80,12 @@ fn round_length(least_us: u64) -> u64 {
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Sizes {
     pub width: f64,
-    /// The middle of the marks.
+    /// The y of the marks' centers.
     pub marks: f64,
-    /// The top of the bands, and the heights of leaders' and candidates' bands.
-    pub bands: f64,
-    pub leads: f64,
-    pub stands: f64,
-    /// The base line of the times.
+    pub bands_top: f64,
+    pub holder_height: f64,
+    pub contender_height: f64,
+    /// The baseline of the tick labels.
     pub ticks: f64,
     pub height: f64,
     /// Whether marks have words beside them.
@@ -99,9 +98,9 @@ impl Sizes {
         Self {
             width,
             marks: 14.0,
-            bands: 0.0,
-            leads: 28.0,
-            stands: 4.0,
+            bands_top: 0.0,
+            holder_height: 28.0,
+            contender_height: 4.0,
             ticks: 53.0,
             height: 56.0,
             words: width >= 480.0,
@@ -111,8 +110,8 @@ impl Sizes {
     /// The upper edge and the height of a band.
     fn lane(self, band: &Band) -> (f64, f64) {
         let (top, all) = match band.kind {
-            BandKind::Holder | BandKind::Merged => (self.bands, self.leads),
-            BandKind::Contender => (self.bands + self.leads, self.stands),
+            BandKind::Holder | BandKind::Merged => (self.bands_top, self.holder_height),
+            BandKind::Contender => (self.bands_top + self.holder_height, self.contender_height),
         };
         let height = all / f64::from(band.lanes.max(1));
         (top + height * f64::from(band.lane), height)
@@ -120,7 +119,7 @@ impl Sizes {
 
     /// The lower edge of all bands.
     pub fn foot(self) -> f64 {
-        self.bands + self.leads + self.stands
+        self.bands_top + self.holder_height + self.contender_height
     }
 }
 
@@ -130,15 +129,18 @@ pub struct Label {
     pub x: f64,
     pub y: f64,
     pub text: String,
-    /// Whether it stands on a full hue.
+    /// Whether its background is a solid color.
     pub on_hue: bool,
 }
 
-/// The bands, as one path for each look.
+/// The bands, as one path for each style.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Bands {
+    /// The holders of a role, such as leaders, by hue.
     pub leads: [String; HUES as usize],
+    /// The contenders, such as candidates, by hue.
     pub stands: [String; HUES as usize],
+    /// The merged bands.
     pub many: String,
     pub pauses: String,
     pub labels: Vec<Label>,
@@ -203,11 +205,11 @@ fn label_x(text: &str, left: f64, right: f64, flags: &[Flag]) -> Option<f64> {
 
 /// Describes the band under the pointer.
 pub fn describe(strip: &Strip, at_us: u64, y: f64, explored_us: u64, sizes: Sizes) -> Option<String> {
-    let here = |band: &&Band| {
+    let is_under_pointer = |band: &&Band| {
         let (top, height) = sizes.lane(band);
         (top..top + height).contains(&y) && band.covers(at_us, explored_us)
     };
-    let band = strip.bands.iter().rfind(here)?;
+    let band = strip.bands.iter().rfind(is_under_pointer)?;
     Some(match band.to {
         Some((_, to_us)) => format!("{}: {} to {}", band.label, seconds(band.from_us), seconds(to_us)),
         None => format!("{}: since {}", band.label, seconds(band.from_us)),
@@ -227,7 +229,7 @@ pub struct Flag {
     pub target: Target,
 }
 
-/// Draws the marks of commands and violations.
+/// Places the marks of commands and violations, and merges those that would overlap.
 pub fn flags(strip: &Strip, window: Window, sizes: Sizes) -> Vec<Flag> {
     let mut flags: Vec<(Flag, usize)> = Vec::new();
     let inside = |mark: &&Mark| (window.from_us..=window.to_us).contains(&mark.at_us);
@@ -241,8 +243,8 @@ pub fn flags(strip: &Strip, window: Window, sizes: Sizes) -> Vec<Flag> {
                     flag.text.push_str(&format!(" · {} {}", seconds(mark.at_us), mark.text));
                 }
                 // The most severe mark decides the flag's shape, word and target.
-                let weight = |kind| (kind != MarkKind::Request, kind);
-                if weight(mark.kind) > weight(flag.kind) {
+                let severity = |kind| (kind != MarkKind::Request, kind);
+                if severity(mark.kind) > severity(flag.kind) {
                     (flag.kind, flag.word, flag.target) = (mark.kind, Some(mark.short.clone()), target);
                 }
             }
@@ -275,11 +277,11 @@ pub fn ticks(window: Window, sizes: Sizes) -> Vec<(f64, String)> {
     let Some(step_us) = steps.into_iter().find(|&step_us| fits(step_us)) else { return Vec::new() };
     let first_us = window.from_us.div_ceil(step_us) * step_us;
     let times = (0..).map(|index| first_us + index * step_us).take_while(|us| *us <= window.to_us);
-    times.map(|us| (tenth(window.place(us, sizes.width)), tick(us))).collect()
+    times.map(|us| (tenth(window.place(us, sizes.width)), tick_label(us))).collect()
 }
 
 /// A round time: `0`, `0.25 s`, `12 s`.
-fn tick(us: u64) -> String {
+fn tick_label(us: u64) -> String {
     match (us / 1_000_000, us / 10_000 % 100) {
         (0, 0) => "0".to_owned(),
         (whole, 0) => format!("{whole} s"),
@@ -287,7 +289,7 @@ fn tick(us: u64) -> String {
     }
 }
 
-/// A length in pixels, short enough to be written.
+/// Rounds to a tenth of a pixel, which keeps SVG paths short.
 pub fn tenth(pixels: f64) -> f64 {
     (pixels * 10.0).round() / 10.0
 }
@@ -314,13 +316,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_whole_run_grows_in_round_steps_and_a_zoom_moves_in_leaps() {
+    fn the_whole_run_grows_in_round_steps_and_a_zoomed_window_moves_only_near_its_edge() {
         let whole = |explored_us| Window::around(None, 0, explored_us, None).to_us;
         assert_eq!(
             [0, 900_000, 1_000_000, 4_000_000, 600_000_000].map(whole),
             [2, 2, 2, 5, 1_000].map(|s| s * 1_000_000)
         );
-        let near = |time_us, before| Window::around(Some(1_000_000), time_us, 9_000_000, before);
+        let near = |time_us, previous| Window::around(Some(1_000_000), time_us, 9_000_000, previous);
         let first = near(5_000_000, None);
         assert_eq!((first.from_us, first.to_us), (4_700_000, 5_700_000));
         assert_eq!(near(5_600_000, Some(first)), first, "what fits does not move");
@@ -329,7 +331,7 @@ mod tests {
         let back = near(4_700_000, Some(first));
         assert!(back.from_us < 4_100_000 && back.to_us > 4_700_000, "going back there is room behind");
         assert_eq!(near(0, Some(first)).from_us, 0);
-        // Wherever one is, it is in the window, at once and after the window has moved.
+        // The window always contains the time, and does not move again for the same time.
         for time_us in (0..9_000_000).step_by(37_000) {
             let window = near(time_us, Some(first));
             assert!((window.from_us..=window.to_us).contains(&time_us), "{time_us}");
@@ -350,14 +352,14 @@ mod tests {
     }
 
     #[test]
-    fn a_request_hides_no_fault() {
+    fn a_fault_outranks_a_request_at_the_same_time() {
         let strip = Strip { marks: [mark(5, MarkKind::Fault), mark(5, MarkKind::Request)].into(), ..Strip::default() };
         let drawn = flags(&strip, Window { from_us: 0, to_us: 1_000 }, Sizes::of(800.0));
         assert_eq!(drawn[0].kind, MarkKind::Fault);
     }
 
     #[test]
-    fn marks_that_are_too_near_become_one_that_shows_the_worst() {
+    fn overlapping_marks_merge_and_show_the_most_severe() {
         let marks = vec![
             mark(100_000, MarkKind::Repair),
             mark(101_000, MarkKind::Violation),
@@ -423,7 +425,7 @@ mod tests {
         let words: Vec<_> = drawn.labels.iter().map(|label| &*label.text).collect();
         assert_eq!(words, ["n1 · term 1", "n1"], "the second is too narrow for more");
         let sizes = Sizes::of(1_000.0);
-        let under = |at_us| describe(&strip, at_us, sizes.bands + 3.0, 1_540_000, sizes);
+        let under = |at_us| describe(&strip, at_us, sizes.bands_top + 3.0, 1_540_000, sizes);
         assert_eq!(under(1_400_000).as_deref(), Some("n1 · term 1: 0.900 s to 1.500 s"));
         assert_eq!(under(1_530_000).as_deref(), Some("n1 · term 1: since 1.510 s"));
         assert_eq!(under(1_600_000), None);

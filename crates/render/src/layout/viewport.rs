@@ -12,13 +12,11 @@ const SLIDE_MIN: Size = Size::new(880.0, 506.0);
 /// The room for a scene, in CSS pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Viewport {
-    /// The width.
     pub width: f64,
-    /// The height.
     pub height: f64,
     /// The smallest scale with readable text.
     pub scale_min: f64,
-    /// The scale that is worth more than details that are not essential.
+    /// The preferred scale. The layout drops details that are not essential in order to reach it.
     pub scale_wanted: f64,
     /// The most that the scene is enlarged to fill it.
     pub scale_max: f64,

@@ -10,7 +10,7 @@ use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
 /// The most messages that are drawn apart on one link, in each direction. Later ones stack behind the last.
-const APART_MAX: usize = 3;
+const UNSTACKED_MAX: usize = 3;
 const LABEL_HEIGHT: f64 = 24.0;
 const TIMER_SIZE: f64 = 26.0;
 /// The space around a label, which holds its arrowhead.
@@ -29,13 +29,13 @@ pub struct Label {
     /// The message's index in [`Stage::messages`].
     pub message: usize,
     pub rect: Rect,
-    /// The share of its link that lies behind it.
+    /// Its position on its link, from 0 at the sender to 1 at the receiver.
     pub share: f64,
     /// The number of later messages behind it.
     pub stacked: usize,
 }
 
-/// The places of all that waits. It is empty unless messages are delivered by hand.
+/// The places of the waiting messages and timers. It is empty unless messages are delivered by hand.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Waiting {
     /// The oldest comes first.
@@ -86,15 +86,15 @@ impl Waiting {
         let ends = (message.from, message.to);
         let is_on_link = |label: &Label| (messages[label.message].from, messages[label.message].to) == ends;
         let last = self.labels.iter().rposition(is_on_link);
-        let is_full = self.labels.iter().filter(|label| is_on_link(label)).count() >= APART_MAX
+        let is_full = self.labels.iter().filter(|label| is_on_link(label)).count() >= UNSTACKED_MAX
             || last.is_some_and(|last| self.labels[last].stacked > 0);
 
         let text = message.label.as_ref().map_or("", |label| &label.text);
         let icon_width = if message.shape == MessageShape::Square { 14.0 } else { 0.0 };
         let size = Size::new(Font::SMALL_BOLD.width(text) + icon_width + 16.0, LABEL_HEIGHT);
         // A later message queues up behind the earlier ones.
-        let nearest = last.map_or(1.0, |last| self.labels[last].share);
-        let found = if is_full { None } else { room.on_link(ends, size, nearest) };
+        let share_max = last.map_or(1.0, |last| self.labels[last].share);
+        let found = if is_full { None } else { room.on_link(ends, size, share_max) };
         let (rect, share) = match (found, last) {
             (Some(found), _) => found,
             (None, Some(last)) => return self.labels[last].stacked += 1,
@@ -126,26 +126,25 @@ struct Room<'a> {
 
 impl Room<'_> {
     fn is_free(&self, rect: &Rect, clearance: f64) -> bool {
-        let grown = rect.grown(clearance);
-        !self.taken.iter().any(|taken| taken.intersects(&grown))
+        rect.grown(clearance).is_clear_of(&self.taken)
     }
 
-    fn fit(&self, center: Point, Size { width, height }: Size) -> Rect {
+    fn on_stage(&self, center: Point, Size { width, height }: Size) -> Rect {
         let stage_size = self.stage.size();
         Rect::around(center, width, height).within(&Rect::new(0.0, 0.0, stage_size.width, stage_size.height))
     }
 
-    /// The free place nearest to a link's receiver, at a share of at most `nearest`. It leaves the link only if it must.
-    fn on_link(&self, ends: (usize, usize), size: Size, nearest: f64) -> Option<(Rect, f64)> {
+    /// The free place nearest to a link's receiver, at a share of at most `share_max`. It leaves the link only if it must.
+    fn on_link(&self, ends: (usize, usize), size: Size, share_max: f64) -> Option<(Rect, f64)> {
         let [from, to] = [0.0, 1.0].map(|share| point_on_link(self.stage, ends, share));
         let length = to.distance(from).max(1.0);
         let normal = Point::new((from.y - to.y) / length, (to.x - from.x) / length);
 
         let shares = (0..=PROBES).rev().map(|step| f64::from(step) / f64::from(PROBES));
         let points: Vec<(Point, f64)> =
-            shares.filter(|&share| share <= nearest).map(|it| (point_on_link(self.stage, ends, it), it)).collect();
+            shares.filter(|&share| share <= share_max).map(|it| (point_on_link(self.stage, ends, it), it)).collect();
         let place = |(offset, clearance): (f64, f64), &(point, share): &(Point, f64)| {
-            let rect = self.fit(point + normal * offset, size);
+            let rect = self.on_stage(point + normal * offset, size);
             self.is_free(&rect, clearance).then_some((rect, share))
         };
         ATTEMPTS.into_iter().find_map(|attempt| points.iter().find_map(|point| place(attempt, point)))
@@ -171,9 +170,9 @@ impl Room<'_> {
         let Point { x, y } = slot.center();
 
         let centers = [(right, top), (left, top), (right, y), (left, y), (x, above), (x, below)];
-        let mut places = centers.into_iter().map(|(x, y)| self.fit(Point::new(x, y), size));
+        let mut places = centers.into_iter().map(|(x, y)| self.on_stage(Point::new(x, y), size));
         places
             .find(|rect| self.is_free(rect, clearance))
-            .ok_or_else(|| self.fit(Point::new(slot.right(), slot.y), size))
+            .ok_or_else(|| self.on_stage(Point::new(slot.right(), slot.y), size))
     }
 }

@@ -36,7 +36,7 @@ pub fn problems(stage: &Stage, layout: &Layout) -> Vec<String> {
     }
     if layout.custom.is_none() && !layout.is_overview() {
         problems.extend(bare_numbers(stage, scene, layout));
-        let missing = essentials::missing(&Spec::of(stage, scene), &layout.plan);
+        let missing = essentials::missing(&Spec::new(stage, scene), &layout.plan);
         problems.extend(missing.iter().map(|it| describe(*it, stage)));
     }
 
@@ -104,13 +104,13 @@ fn describe(missing: Missing, stage: &Stage) -> String {
 /// Each side must have one box, which holds its nodes and touches no other box.
 fn side_problems(stage: &Stage, scene: &Scene, layout: &Layout) -> Vec<String> {
     let boxes = layout.plan.regions.as_ref().map_or(&[][..], |regions| &regions.boxes);
-    let is_simple = |side: usize| {
-        let (own, others): (Vec<(usize, Rect)>, Vec<_>) = boxes.iter().partition(|(owner, _)| *owner == side);
-        let [(_, rect)] = own[..] else { return false };
+    let is_one_region = |side: usize| {
+        let (side_boxes, others): (Vec<(usize, Rect)>, Vec<_>) = boxes.iter().partition(|(owner, _)| *owner == side);
+        let [(_, rect)] = side_boxes[..] else { return false };
         stage.sides.members(side).all(|node| rect.grown(1.0).encloses(&layout.plan.seats[node].body))
             && !others.iter().any(|(_, other)| other.intersects(&rect))
     };
-    let faulty = (0..stage.sides.count()).filter(|&side| !scene.to_scale && !is_simple(side));
+    let faulty = (0..stage.sides.count()).filter(|&side| !scene.to_scale && !is_one_region(side));
     faulty.map(|side| format!("side {side} is not one region")).collect()
 }
 

@@ -17,7 +17,8 @@ const MARGIN: f64 = 14.0;
 const TOP: f64 = 8.0;
 const LINE_SPACING: f64 = 1.3;
 /// The widths of the longest title and text that a callout may have, in font sizes.
-const LONGEST: [f64; 2] = [26.0, 50.0];
+const TITLE_EMS: f64 = 26.0;
+const TEXT_EMS: f64 = 50.0;
 
 /// Whether a picture has the scene's callout as its caption, and a halo around the callout's target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,6 +81,8 @@ impl Header {
 
 /// The font and the number of lines of the title and of the text.
 fn paragraphs(width: f64) -> [(Font, usize); 2] {
-    let sizes = if width >= WIDE_CAPTION { [19.0, 14.0] } else { [16.0, 13.0] };
-    [0, 1].map(|it| (Font { size: sizes[it], bold: it == 0 }, (LONGEST[it] * sizes[it] / width).ceil() as usize))
+    let (title_size, text_size) = if width >= WIDE_CAPTION { (19.0, 14.0) } else { (16.0, 13.0) };
+    let title = Font { size: title_size, bold: true };
+    let text = Font { size: text_size, bold: false };
+    [(title, TITLE_EMS), (text, TEXT_EMS)].map(|(font, ems)| (font, (ems * font.size / width).ceil() as usize))
 }

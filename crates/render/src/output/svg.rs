@@ -195,7 +195,7 @@ impl Canvas {
     /// The part of the picture that has something in it, with a margin, in pixels.
     #[must_use]
     pub fn content(&self) -> Rect {
-        let Some(ink) = bounds::of(&self.figures) else { return self.area };
+        let Some(ink) = bounds::bounding_box(&self.figures) else { return self.area };
         let [x, y, width, height] = [ink.x, ink.y, ink.width, ink.height].map(|it| (it * self.scale).round());
         let ink = Rect::new(x, y, width, height);
         // What the picture cuts off must not show in the margin.

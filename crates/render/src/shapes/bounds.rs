@@ -7,7 +7,7 @@ use crate::shapes::figure::Figure;
 use crate::shapes::rect::Rect;
 
 /// The smallest rectangle around all figures, not counting the width of lines. Curves count with their control points.
-pub fn of(figures: &[Figure]) -> Option<Rect> {
+pub fn bounding_box(figures: &[Figure]) -> Option<Rect> {
     let mut points = Vec::new();
     for figure in figures {
         match figure {
@@ -102,7 +102,7 @@ mod tests {
         ] {
             let mut out = Drawing::default();
             out.push(d.to_owned(), fill(Color::Ink));
-            let rect = of(&out.figures).unwrap();
+            let rect = bounding_box(&out.figures).unwrap();
             assert_eq!([rect.x, rect.y, rect.width, rect.height].map(f64::round), [x, y, width, height], "{d}");
         }
     }

@@ -118,9 +118,10 @@ impl Color {
     /// The name and value of every color in a theme.
     #[must_use]
     pub fn palette(theme: Theme) -> Vec<(&'static str, String)> {
-        let own = SCENE_COLORS.map(|(name, light, dark)| (name, if theme == Theme::Light { light } else { dark }));
+        let scene_colors =
+            SCENE_COLORS.map(|(name, light, dark)| (name, if theme == Theme::Light { light } else { dark }));
         let mut palette = Vec::new();
-        for (name, value) in theme.colors().chain(own) {
+        for (name, value) in theme.colors().chain(scene_colors) {
             palette.push((name, value.to_owned()));
             if let Some([_, tint, wash]) = HUE_NAMES.iter().find(|names| names[0] == name) {
                 palette.extend([(*tint, value.to_owned() + ALPHAS[0]), (*wash, value.to_owned() + ALPHAS[1])]);

@@ -15,7 +15,6 @@ pub const CROWN: &str = "M4 19L2.5 7l5.5 5 4-8 4 8 5.5-5L20 19z";
 /// Filled.
 pub const BOLT: &str = "M14 2L5 14h6l-1 8 9-12h-6z";
 
-/// The icon of a status.
 pub const fn of_status(kind: StatusKind) -> &'static str {
     match kind {
         StatusKind::Done => CHECK,

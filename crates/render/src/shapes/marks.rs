@@ -191,7 +191,6 @@ pub fn status_text(out: &mut Drawing, status: &Status, strip: Rect) {
     out.text(Point::new(x + width / 2.0, y), text, Font::SMALL_BOLD, Anchor::End, ink);
 }
 
-/// Draws the icon of a status.
 #[track_caller]
 pub fn status_icon(out: &mut Drawing, kind: StatusKind, center: Point, size: f64, color: Color) {
     if kind == StatusKind::Crashed {

@@ -9,9 +9,7 @@ pub struct Rect {
     pub x: f64,
     /// The top edge.
     pub y: f64,
-    /// The width.
     pub width: f64,
-    /// The height.
     pub height: f64,
 }
 
@@ -28,19 +26,16 @@ impl Rect {
         Self::new(x - width / 2.0, y - height / 2.0, width, height)
     }
 
-    /// The right edge.
     #[must_use]
     pub fn right(&self) -> f64 {
         self.x + self.width
     }
 
-    /// The bottom edge.
     #[must_use]
     pub fn bottom(&self) -> f64 {
         self.y + self.height
     }
 
-    /// The center.
     #[must_use]
     pub fn center(&self) -> Point {
         Point::new(self.x + self.width / 2.0, self.y + self.height / 2.0)
@@ -63,7 +58,6 @@ impl Rect {
         Self::new(self.x - by, self.y - by, self.width + 2.0 * by, self.height + 2.0 * by)
     }
 
-    /// Moves the rectangle.
     #[must_use]
     pub fn moved(&self, by: Point) -> Self {
         Self { x: self.x + by.x, y: self.y + by.y, ..*self }
@@ -80,6 +74,10 @@ impl Rect {
     #[must_use]
     pub fn intersects(&self, other: &Self) -> bool {
         self.x < other.right() && other.x < self.right() && self.y < other.bottom() && other.y < self.bottom()
+    }
+
+    pub(crate) fn is_clear_of(&self, others: &[Self]) -> bool {
+        !others.iter().any(|other| other.intersects(self))
     }
 
     /// Whether a point is inside or on the edge.

@@ -67,9 +67,10 @@ impl Font {
         }
 
         let others: Vec<&str> = renames.new_names().filter(|other| *other != name).collect();
-        let mut tails: Vec<usize> = name.char_indices().map(|(at, _)| at).chain([name.len()]).collect();
-        tails.sort_by_key(|&at| (is_within_word(name, at), name.len() - at));
-        for at in tails {
+        let mut split_points: Vec<usize> = name.char_indices().map(|(at, _)| at).chain([name.len()]).collect();
+        // Word boundaries are tried first, and among those the shortest tail.
+        split_points.sort_by_key(|&at| (is_within_word(name, at), name.len() - at));
+        for at in split_points {
             let (head, tail) = name.split_at(at);
             let head_room = room - self.width(tail);
             let short = self.shorten(head, head_room);

@@ -78,7 +78,8 @@ impl SplitSpec {
     fn divisions(&self, area: Rect) -> Vec<(Regions, f64)> {
         let count = self.sides.len();
         let depths: &[f64] = if self.bridges.nodes.is_empty() { &[0.0] } else { &BRIDGE_DEPTHS };
-        let lengths = if count > 2 { vec![count, (count - 1).isqrt() + 1] } else { vec![count] };
+        let column_counts = if count > 2 { vec![count, (count - 1).isqrt() + 1] } else { vec![count] };
+        // A box's size is proportional to its side's weight. With the first rule, sides of 4 and 1 nodes divide the area 6 to 3.
         let weights: [fn(&Spec) -> usize; 6] = [
             |spec| spec.nodes.len() + 2,
             |_| 1,
@@ -94,10 +95,10 @@ impl SplitSpec {
             let mut order: Vec<usize> = (0..count).collect();
             order
                 .sort_by_key(|&it| (if is_flipped { self.sides[it].center.y } else { self.sides[it].center.x }) as i32);
-            for (&depth, &length) in depths.iter().flat_map(|depth| lengths.iter().map(move |length| (depth, length))) {
-                let bonus = if length == count && area.width >= area.height { SHAPE_SCORE } else { 0.0 };
+            for (&depth, &columns) in depths.iter().flat_map(|depth| column_counts.iter().map(move |it| (depth, it))) {
+                let bonus = if columns == count && area.width >= area.height { SHAPE_SCORE } else { 0.0 };
                 for weight in weights {
-                    let regions = grid(area, depth, &order, length, &|side| weight(&self.sides[side].spec) as f64);
+                    let regions = grid(area, depth, &order, columns, &|side| weight(&self.sides[side].spec) as f64);
                     let division = (if is_flipped { regions.flipped() } else { regions }, bonus);
                     if !divisions.contains(&division) {
                         divisions.push(division);
@@ -142,15 +143,15 @@ fn stacked_height(spec: &Spec) -> usize {
     90 * spec.tier_sizes().count() + annexes as usize + 60 * usize::from(spec.nodes.iter().any(|node| node.queue))
 }
 
-/// Divides an area into rows of `length` boxes, below a strip for the clients that reach several sides.
-fn grid(area: Rect, bridge_depth: f64, order: &[usize], length: usize, weight: &dyn Fn(usize) -> f64) -> Regions {
+/// Divides an area into rows of `columns` boxes, below a strip for the clients that reach several sides.
+fn grid(area: Rect, bridge_depth: f64, order: &[usize], columns: usize, weight: &dyn Fn(usize) -> f64) -> Regions {
     let mut regions = Regions::default();
     if bridge_depth > 0.0 {
         regions.bridges.push(Rect { height: bridge_depth, ..area });
     }
 
-    let pitch = (area.height - bridge_depth + GAP) / order.len().div_ceil(length) as f64;
-    for (index, row) in order.chunks(length).enumerate() {
+    let pitch = (area.height - bridge_depth + GAP) / order.len().div_ceil(columns) as f64;
+    for (index, row) in order.chunks(columns).enumerate() {
         let mut rest = Rect { y: area.y + bridge_depth + index as f64 * pitch, height: pitch - GAP, ..area };
         if index > 0 {
             regions.borders.push([area.x, area.right()].map(|x| Point::new(x, rest.y - GAP / 2.0)));

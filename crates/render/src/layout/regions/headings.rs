@@ -39,7 +39,7 @@ pub fn place(summaries: &[SideSummary], regions: &Regions, taken: &[Rect]) -> Ve
         [(Font::NAME, 10.0), (Font::SMALL_BOLD, 4.0)].into_iter().find_map(|(font, margin)| {
             let inner = Rect::around(area.center(), area.width - 2.0 * margin, area.height - 14.0);
             let mut places = Rect::new(0.0, 0.0, ICON_WIDTH + font.width(name), HEIGHT).positions_in(inner, GRID);
-            let rect = places.find(|rect| !taken.iter().any(|room| room.intersects(&rect.grown(-1.0))))?;
+            let rect = places.find(|rect| rect.grown(-1.0).is_clear_of(taken))?;
             Some(Heading { rect, title: name.clone(), font, has_quorum: (*has_quorum)? })
         })
     };

@@ -66,28 +66,29 @@ impl Huddle {
             spec.nodes.iter().partition(|it| is_client(it) && detail.has_corners());
         let mut plan = Plan { seats: Seat::blanks(spec), score: 2.0 * self.radius, ..Plan::default() };
 
-        let turn = |rect: Rect| if is_beside { rect } else { flip(rect) };
-        let whole = turn(area);
+        let orient = |rect: Rect| if is_beside { rect } else { flip(rect) };
+        let whole = orient(area);
         let mut depth = 0.0_f64;
-        let is_first = is_beside && area.center().x <= self.middle.x;
+        let is_on_left = is_beside && area.center().x <= self.middle.x;
         for (index, node) in cards.iter().enumerate() {
             let Size { width, height } = detail.size(node);
             let mut seat = Seat::new(0, detail, Rect::new(0.0, 0.0, width.max(CARD_WIDTH_MIN), height));
-            let size = turn(footprint(&seat));
+            let size = orient(footprint(&seat));
             let pitch = whole.height / cards.len() as f64;
             if size.height > pitch || size.width > whole.width {
                 return None;
             }
             let width = if circles.is_empty() { whole.width } else { size.width + self.space / 4.0 };
-            let x = if is_first { whole.x } else { whole.right() - width };
-            let cell = turn(Rect::new(x, whole.y + index as f64 * pitch, width, pitch));
+            let x = if is_on_left { whole.x } else { whole.right() - width };
+            let cell = orient(Rect::new(x, whole.y + index as f64 * pitch, width, pitch));
             move_to(&mut seat, cell.center(), cell);
             plan.seats[node.node] = seat;
             depth = depth.max(width);
             plan.score += 0.2 * detail.score(node);
         }
 
-        let rest = turn(Rect { x: whole.x + if is_first { depth } else { 0.0 }, width: whole.width - depth, ..whole });
+        let rest =
+            orient(Rect { x: whole.x + if is_on_left { depth } else { 0.0 }, width: whole.width - depth, ..whole });
         for (node, center) in circles.iter().zip(self.centers(circles.len(), rest)?) {
             let radius = if node.small { small_radius(self.radius) } else { self.radius };
             let seat = Seat::new(0, Detail::Round, Rect::around(center, 2.0 * radius, 2.0 * radius));
@@ -118,8 +119,8 @@ impl Huddle {
         for (beside, below) in [(1.0, 1.0), (0.0, 1.0), (0.0, 0.6), (0.0, 0.0)] {
             let width = (inner.width - 2.0 * beside * NOTE_ROOM.width).clamp(0.0, span_max);
             let height = (inner.height - 2.0 * below * NOTE_ROOM.height).clamp(0.0, span_max);
-            for start in [0.5, 0.75, 0.625] {
-                let points = polygon(count, Rect::around(inner.center(), width, height), start);
+            for start_turns in [0.5, 0.75, 0.625] {
+                let points = polygon(count, Rect::around(inner.center(), width, height), start_turns);
                 if (0..count).all(|a| (0..a).all(|b| points[a].distance(points[b]) >= pitch)) {
                     return Some(points);
                 }
@@ -129,9 +130,9 @@ impl Huddle {
     }
 }
 
-/// The corners of a regular polygon, stretched to fill an area. `start` is the angle of the first, in turns.
-fn polygon(count: usize, area: Rect, start: f64) -> Vec<Point> {
-    let angles = (0..count).map(|index| TAU * (start + index as f64 / count as f64));
+/// The corners of a regular polygon, stretched to fill an area. `start_turns` is the angle of the first, in turns.
+fn polygon(count: usize, area: Rect, start_turns: f64) -> Vec<Point> {
+    let angles = (0..count).map(|index| TAU * (start_turns + index as f64 / count as f64));
     let points: Vec<Point> = angles.map(|angle| Point::new(angle.cos(), angle.sin())).collect();
     let extent = points.iter().map(|&it| Rect::around(it, 0.001, 0.001)).reduce(|a, b| a.union(&b)).unwrap_or_default();
     let stretched = |Point { x, y }: Point| {

@@ -108,7 +108,11 @@ impl Regions {
         for _ in 0..BISECTIONS {
             let share = f64::midpoint(before, beyond);
             let side = self.side_at(shapes::point_on_link(stage, ends, share));
-            *(if side == stage.sides.of(ends.0) { &mut before } else { &mut beyond }) = share;
+            if side == stage.sides.of(ends.0) {
+                before = share;
+            } else {
+                beyond = share;
+            }
         }
         Some(before)
     }
