@@ -1,4 +1,4 @@
-//! Runs the compiler's steps, and words what playing has found in terms of the author's lines.
+//! Runs the compiler's steps, and turns the player's remarks into diagnostics.
 
 use session::catalog::Catalog;
 use view::duration;

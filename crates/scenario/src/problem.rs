@@ -9,7 +9,7 @@ pub struct Problem {
     pub text: String,
     /// The bytes of the source line that it is about. Without any, it is about the whole statement.
     pub span: Option<Range<usize>>,
-    /// The word that is unknown, by which a problem without a span finds its place.
+    /// The offending word. Without a span, the diagnostic underlines its first occurrence in the line.
     pub word: Option<String>,
     /// The words that were probably meant in that place.
     pub replacement: Option<String>,
@@ -43,7 +43,7 @@ impl Problem {
         Self { word: Some(given.to_owned()), replacement: similar.map(str::to_owned), ..Self::new(text) }
     }
 
-    /// Gives it a place, unless it has one.
+    /// Sets its span, unless it has one.
     pub fn at(self, span: Range<usize>) -> Self {
         Self { span: self.span.or(Some(span)), ..self }
     }

@@ -91,7 +91,7 @@ pub fn count(word: &str) -> Option<usize> {
     word.parse().ok().or_else(|| NUMBERS.iter().position(|list| is_listed(list, word)))
 }
 
-/// Whether a list has this word. A hyphen and a space count as the same.
+/// Whether a list such as `read|get` has this word. A hyphen and a space count as the same.
 pub fn is_listed(list: &str, word: &str) -> bool {
     let fold = |byte: u8| if byte == b'-' { b' ' } else { byte.to_ascii_lowercase() };
     !word.is_empty() && list.split('|').any(|it| it.bytes().map(fold).eq(word.bytes().map(fold)))
@@ -100,6 +100,12 @@ pub fn is_listed(list: &str, word: &str) -> bool {
 /// The canonical word of a list.
 pub fn first(list: &str) -> &str {
     list.split('|').next().unwrap_or(list)
+}
+
+/// The words without duplicates, in their order.
+pub fn distinct<'a>(words: impl IntoIterator<Item = &'a str>) -> Vec<&'a str> {
+    let mut seen = std::collections::BTreeSet::new();
+    words.into_iter().filter(|word| seen.insert(*word)).collect()
 }
 
 /// Joins names: "Oslo, Paris and Tokyo".

@@ -10,7 +10,7 @@ use crate::story::Dialect;
 use crate::story::request::Request;
 use crate::words::first;
 
-/// A way to go on.
+/// A suggestion for the line that is being typed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Completion {
     /// The text that replaces the line up to the caret, without its indentation.

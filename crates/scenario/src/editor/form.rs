@@ -73,12 +73,10 @@ pub fn with_field(catalog: &Catalog, text: &str, key: &str, value: &str) -> Resu
             with_servers(text, &lines, &resized(&outline.servers(), count).join(", "))
         }
         NAMES => with_servers(&renamed(text, &lines, &outline.servers(), &items(value)), &lines, value),
-        VARIANT => with_line(
-            text,
-            &lines,
-            |it| after(&it.statement, VARIANT).is_some(),
-            format!("variant {}", info.variant(value)?.id),
-        ),
+        VARIANT => {
+            let is_variant_line = |line: &Line| after(&line.statement, VARIANT).is_some();
+            with_line(text, &lines, is_variant_line, format!("variant {}", info.variant(value)?.id))
+        }
         _ => {
             let setting = format!("{key} = {}", value.trim());
             settings::param(info, key)
@@ -109,12 +107,8 @@ fn with_line(text: &str, lines: &[Line], matches: impl Fn(&Line) -> bool, line: 
 fn with_servers(text: &str, lines: &[Line], list: &str) -> String {
     let header = &lines[0].statement;
     if split_header(&lines[0]).1.is_empty() {
-        return with_line(
-            text,
-            lines,
-            |it| after_any(&it.statement, &["servers", "nodes"]).is_some(),
-            format!("servers {list}"),
-        );
+        let lists_servers = |line: &Line| after_any(&line.statement, &["servers", "nodes"]).is_some();
+        return with_line(text, lines, lists_servers, format!("servers {list}"));
     }
     with_line(text, &lines[..1], |_| true, format!("{}: {list}", header.split(':').next().unwrap_or(header)))
 }

@@ -5,6 +5,7 @@ use lab::commands::ops::{ArgInfo, ArgKind};
 use lab::info::LabInfo;
 use serde_json::Value;
 use session::{Catalog, Run};
+use sim::Stamped;
 use tours::command_to_json as to_json;
 use view::{Node, Picture, Stage};
 
@@ -30,14 +31,7 @@ pub fn with_moves(catalog: &Catalog, text: &str, step: usize, run: &Run) -> Resu
     let Some(scenario) = &tour.scenario else { return Ok(None) };
     let Some(stop) = scenario.plan.stops.get(step) else { return Ok(None) };
 
-    let mut commands: Vec<_> = run.commands.iter().map(|it| (it, to_json(&it.command, run))).collect();
-    for planned in stop.run.commands.iter().map(|it| to_json(&it.command, &stop.run)) {
-        if let Some(index) = commands.iter().position(|(_, json)| *json == planned) {
-            commands.remove(index);
-        }
-    }
-    // The request that follows a new machine becomes `add`.
-    commands.retain(|(_, command)| command["do"] != "add-node");
+    let commands = unplanned_commands(run, &stop.run);
     if commands.is_empty() {
         return Ok(None);
     }
@@ -73,6 +67,19 @@ pub fn with_moves(catalog: &Catalog, text: &str, step: usize, run: &Run) -> Resu
     let index = scenario.lines.get(step + 1).map_or(lines.len(), |&next| next as usize - 1);
     lines.insert(index, &added);
     Ok(Some(Insertion { text: lines.join("\n") + "\n", line: index as u32 + 1 }))
+}
+
+/// The commands of `run` that `plan` lacks, each with its JSON.
+fn unplanned_commands<'a>(run: &'a Run, plan: &Run) -> Vec<(&'a Stamped<Value>, Value)> {
+    let mut commands: Vec<_> = run.commands.iter().map(|it| (it, to_json(&it.command, run))).collect();
+    for planned in plan.commands.iter().map(|it| to_json(&it.command, plan)) {
+        if let Some(index) = commands.iter().position(|(_, json)| *json == planned) {
+            commands.remove(index);
+        }
+    }
+    // `add-node` needs no line: the `add-server` request after it becomes `add`.
+    commands.retain(|(_, command)| command["do"] != "add-node");
+    commands
 }
 
 struct Writer {
@@ -123,7 +130,7 @@ impl Writer {
         resized(&names, names.len() + 1).pop()
     }
 
-    /// A partition adds to earlier cuts, as `isolate` does and `split` does not.
+    /// Isolates each side but the largest. `split` would not do, because it heals earlier cuts.
     fn partition(&self, groups: &[Value]) -> String {
         let is_shown = |id: &&Value| self.stage.shown_nodes().any(|index| **id == self.stage.nodes[index].id);
         let names = |group: &Value| {
@@ -137,16 +144,16 @@ impl Writer {
 
     fn request(&self, node: String, op: &Value) -> Option<String> {
         let info = self.info.ops.iter().find(|it| op == it.id || op.get(it.id).is_some())?;
-        let given = &op[info.id];
+        let op_args = &op[info.id];
         match info.id {
-            "add-server" if !self.stage.nodes.iter().any(|it| *given == it.id) => {
+            "add-server" if !self.stage.nodes.iter().any(|it| *op_args == it.id) => {
                 return Some(format!("add {}", print::word(&self.new_name()?)));
             }
             "send" | "say" if self.is_exercise => {
-                return Some(format!("{node} -> {}", self.name(given.get(0).unwrap_or(given))));
+                return Some(format!("{node} -> {}", self.name(op_args.get(0).unwrap_or(op_args))));
             }
             "event" if self.info.id == mermaid::LAB => {
-                return Some(format!("{node} does {}", print::word(given.as_str()?)));
+                return Some(format!("{node} does {}", print::word(op_args.as_str()?)));
             }
             "local" if self.is_exercise => return Some(format!("{node} ticks")),
             _ => {}
@@ -156,7 +163,7 @@ impl Writer {
             .args
             .iter()
             .enumerate()
-            .map(|(index, arg)| self.argument(arg, if info.args.len() == 1 { given } else { &given[index] }));
+            .map(|(index, arg)| self.argument(arg, if info.args.len() == 1 { op_args } else { &op_args[index] }));
         let arguments: Vec<_> = arguments.collect();
         Some(match (info.id, self.info.picture == Picture::Ring) {
             // On a ring, a line cannot choose the server that reads or writes.

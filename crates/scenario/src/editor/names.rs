@@ -34,13 +34,15 @@ pub(super) fn renamed(text: &str, lines: &[Line], old: &[&str], new: &[&str]) ->
             !result.ends_with(char::is_alphanumeric)
                 && rest.strip_prefix(name).is_some_and(|it| !it.starts_with(char::is_alphanumeric))
         };
-        let (from, to) =
-            match old.iter().enumerate().filter(|(_, name)| is_here(name)).max_by_key(|(_, name)| name.len()) {
-                Some((index, name)) => {
-                    (*name, *new.get(index).filter(|it| !old.contains(it) && !new.contains(name)).unwrap_or(name))
-                }
-                None => (&rest[..next.len_utf8()], &rest[..next.len_utf8()]),
-            };
+        let longest = old.iter().enumerate().filter(|(_, name)| is_here(name)).max_by_key(|(_, name)| name.len());
+        let (from, to) = match longest {
+            Some((index, name)) => {
+                // A name that has only moved within the list is not renamed.
+                let replacement = new.get(index).filter(|it| !old.contains(it) && !new.contains(name));
+                (*name, *replacement.unwrap_or(name))
+            }
+            None => (&rest[..next.len_utf8()], &rest[..next.len_utf8()]),
+        };
         result.push_str(to);
         rest = &rest[from.len()..];
     }

@@ -36,7 +36,7 @@ impl Outline {
         let servers = self.cast.members.iter().filter(|it| it.takes_name || it.id == first);
         let mut names: Vec<&str> = servers.map(|server| server.name.as_str()).collect();
 
-        // The order of the identifiers is that of an election ring.
+        // In a ring election, the list gives the ring's order, which the identifiers record.
         let identifiers = &self.run.settings.identifiers;
         names.sort_by_key(|name| identifiers.iter().position(|&identifier| Some(identifier) == number_in(name)));
         names

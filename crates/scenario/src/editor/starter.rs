@@ -36,7 +36,7 @@ pub fn starter(catalog: &Catalog, run: &Run, written: Option<&str>) -> String {
     texts.find(|text| check(catalog, text).diagnostics.is_empty()).unwrap_or(bare)
 }
 
-/// A story in which a run's fullest site fails.
+/// A story in which the site with the most servers fails.
 fn with_sites(outline: &Outline, changes: &[String]) -> String {
     let (info, sites) = (outline.run.entry.info, outline.run.sites());
     // The sites imply some settings, and a story has no traffic.
@@ -52,14 +52,14 @@ fn with_sites(outline: &Outline, changes: &[String]) -> String {
     let left_out: Vec<String> = info.params.iter().filter(is_implied).map(|it| format!("set {} ", it.key)).collect();
     let changes = changes.iter().filter(|line| !left_out.iter().any(|start| line.starts_with(start)));
 
-    let fullest = sites.list().iter().rev().max_by_key(|site| site.servers.len()).map_or("", |site| &site.name);
+    let largest = sites.list().iter().rev().max_by_key(|site| site.servers.len()).map_or("", |site| &site.name);
     format!(
         "{}: {}\n{}{}show survival table\ncrash {}, then wait 2s\n",
         info.id,
         outline.servers().join(", "),
         super::sites::set_up(outline),
         changes.cloned().collect::<String>(),
-        print::name(fullest),
+        print::name(largest),
     )
 }
 

@@ -70,17 +70,17 @@ pub fn statement(tokens: Words<'_>) -> Result<Statement<'_>, Problem> {
         return Err(unused(others).advising("A caption follows a colon: `say: …`"));
     }
     if first.is(&["show", "hide"]) {
-        let items = whole(&mut others, names, "show figures")?;
+        let items = parse_all(&mut others, names, "show figures")?;
         return Ok(if first.is(&["show"]) { Statement::Show(items) } else { Statement::Hide(items) });
     }
 
     let then = || keyword(&[", then"]);
-    let steps: Vec<Words<'_>> = whole(&mut &*tokens, separated(1.., until(then()), then()), "crash A, then heal")?;
+    let steps: Vec<Words<'_>> = parse_all(&mut &*tokens, separated(1.., until(then()), then()), "crash A, then heal")?;
     steps.into_iter().map(step).collect::<Result<_, _>>().map(Statement::Steps)
 }
 
 /// Parses all of the tokens, or says what is wrong with an example.
-fn whole<'a, T>(
+fn parse_all<'a, T>(
     input: &mut Words<'a>,
     mut parser: impl Parser<Words<'a>, T, winnow::error::EmptyError>,
     example: &str,
@@ -106,11 +106,12 @@ fn step(tokens: Words<'_>) -> Result<Step<'_>, Problem> {
     let timing = match input {
         [] => None,
         [word, others @ ..] => {
-            Some(match (terminated(duration, eof).parse_next(&mut &*others), &word.text.to_lowercase()[..]) {
-                (Ok(us), "for") => Timing::For(us),
-                (Ok(us), "after") => Timing::AfterTime(us),
-                (_, "after") => Timing::After(claim(others)?),
-                (_, "before") => Timing::Before(claim(others)?),
+            let time_us = terminated(duration, eof).parse_next(&mut &*others);
+            Some(match (word.text.to_lowercase().as_str(), time_us) {
+                ("for", Ok(us)) => Timing::For(us),
+                ("after", Ok(us)) => Timing::AfterTime(us),
+                ("after", _) => Timing::After(claim(others)?),
+                ("before", _) => Timing::Before(claim(others)?),
                 _ => return Err(unused(input)),
             })
         }
@@ -129,7 +130,7 @@ pub fn common(words: Words<'_>) -> Option<Result<Action<'_>, Problem>> {
 
     let (first, mut others) = words.split_first()?;
     match VERBS.iter().find(|verb| first.is(verb.words)) {
-        Some(verb) => Some(whole(&mut others, verb.parse, verb.example)),
+        Some(verb) => Some(parse_all(&mut others, verb.parse, verb.example)),
         None => arrow.parse(words).ok().map(Ok),
     }
 }

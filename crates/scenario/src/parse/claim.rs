@@ -17,7 +17,8 @@ use crate::story::request::Kind;
 
 type FormParser = for<'a> fn(&mut Words<'a>) -> Parsed<Form<'a>>;
 
-const FORMS: [FormParser; 11] = [request, vector, compare, is, has, owns, agree, fate, on, count, order];
+const FORMS: [FormParser; 11] =
+    [request, vector, compare, node_is, node_has, owns, agree, fate, datum_on, count, order];
 
 pub fn claim(tokens: Words<'_>) -> Result<Claim<'_>, Problem> {
     let (words, is_so_far) = match tokens {
@@ -41,7 +42,7 @@ fn term(mut words: Words<'_>) -> Option<Term<'_>> {
 }
 
 fn request<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
-    let written = opt(alt((
+    let quantifier = opt(alt((
         keyword(&["no"]).value((Selection::Any, true)),
         keyword(&["any"]).value((Selection::Any, false)),
         keyword(&["all"]).value((Selection::Recent, false)),
@@ -51,7 +52,7 @@ fn request<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
     let read_noun = request_noun.verify(|&(kind, _)| kind == Some(Kind::Read));
     if let Some((_, is_plural)) = opt(preceded(keyword(&["stale"]), read_noun)).parse_next(input)? {
         let (selection, is_negated) =
-            written.unwrap_or((if is_plural { Selection::Any } else { Selection::Last }, false));
+            quantifier.unwrap_or((if is_plural { Selection::Any } else { Selection::Last }, false));
         return Ok(Form::Request {
             kind: Some(Kind::Read),
             selection,
@@ -64,7 +65,7 @@ fn request<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
     let (kind, is_plural) = request_noun(input)?;
     let node = opt(preceded(keyword(&["to", "from"]), until(answer))).parse_next(input)?;
     let (selection, is_negated) =
-        written.unwrap_or((if is_plural { Selection::Recent } else { Selection::Last }, false));
+        quantifier.unwrap_or((if is_plural { Selection::Recent } else { Selection::Last }, false));
     Ok(Form::Request { kind, selection, is_negated, node, test: answer(input)? })
 }
 
@@ -129,11 +130,11 @@ fn to_be(input: &mut Words<'_>) -> Parsed<Verb> {
     .parse_next(input)
 }
 
-fn is<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
+fn node_is<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
     (subject, to_be, rest).map(|(subject, verb, words)| Form::Is(subject, verb, words)).parse_next(input)
 }
 
-fn has<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
+fn node_has<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
     let to_have = alt((
         verb(&["has", "have"], Tense::Now, false),
         verb(&["lacks", "lack"], Tense::Now, true),
@@ -164,7 +165,7 @@ fn fate<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
     (datum, to_be, value).map(|(datum, verb, fate)| Form::Fate(datum, verb, fate)).parse_next(input)
 }
 
-fn on<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
+fn datum_on<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
     let nodes = separated(1.., name, keyword(&[","]));
     (datum, keyword(&["on"]), nodes).map(|(datum, (), nodes)| Form::On(datum, nodes)).parse_next(input)
 }

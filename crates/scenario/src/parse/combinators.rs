@@ -42,7 +42,7 @@ pub fn flag<'a>(choices: &'static [&'static str]) -> impl Parser<Words<'a>, bool
     opt(keyword(choices)).map(|found| found.is_some())
 }
 
-/// One or more tokens, up to the end or to something else.
+/// One or more tokens, up to the first match of `end` or the end of the input.
 pub fn until<'a, T>(end: impl Parser<Words<'a>, T, EmptyError>) -> impl Parser<Words<'a>, Words<'a>, EmptyError> {
     repeat::<_, _, (), _, _>(1.., preceded(not(end), token)).take()
 }
@@ -90,7 +90,7 @@ pub fn signed_share(input: &mut Words<'_>) -> Parsed<i64> {
 }
 
 fn share_ppm(text: &str) -> Option<u64> {
-    // A percent has as many parts per million as a second has tenths of a millisecond.
+    // Borrows the exact decimal parser of durations: `0.5s` is 500,000 µs, and `0.5%` is a hundredth of that in ppm.
     let number = text.strip_suffix('%').filter(|it| it.ends_with(|it: char| it.is_ascii_digit()))?;
     words::duration(&format!("{number}s")).filter(|us| us.is_multiple_of(100)).map(|us| us / 100)
 }

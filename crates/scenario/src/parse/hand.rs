@@ -1,4 +1,4 @@
-//! Parses the lines that choose among messages and timers, and the claims of exercises.
+//! Parses the lines of delivery by hand, and the claims of exercises.
 
 use lab::commands::MessageAct;
 use winnow::Parser;

@@ -27,7 +27,7 @@ pub enum Statement<'a> {
 pub struct Step<'a> {
     /// The action's tokens, which may be one of the lab's operations.
     pub words: Words<'a>,
-    /// The action that every lab has, if the tokens have the verb of one.
+    /// The parsed action, if its verb is one that every lab has, such as `crash`.
     pub common: Option<Result<Action<'a>, Problem>>,
     pub timing: Option<Timing<'a>>,
 }

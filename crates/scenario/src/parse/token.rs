@@ -46,7 +46,7 @@ pub fn text(words: Words<'_>) -> String {
     words.iter().enumerate().map(spaced).collect()
 }
 
-/// Gives a problem the place of some tokens.
+/// Attaches the span of some tokens to a problem.
 pub fn locate(problem: Problem, words: Words<'_>) -> Problem {
     match (words.first(), words.last()) {
         (Some(first), Some(last)) => problem.at(first.span.start..last.span.end),

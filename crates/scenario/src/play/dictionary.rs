@@ -89,9 +89,9 @@ impl Dictionary {
                 data.push(version.datum.clone());
                 continue;
             }
-            let key = match self.keys.iter().find(|(own, _)| key.is_empty() || *own == key) {
+            let key = match self.keys.iter().find(|(lab_key, _)| key.is_empty() || *lab_key == key) {
                 _ if !read_key.is_empty() => read_key.to_owned(),
-                Some((_, authors)) => authors.clone(),
+                Some((_, author_key)) => author_key.clone(),
                 None => key,
             };
             let word = self.codes().find(|(code, _)| *code == value);
@@ -110,7 +110,7 @@ impl Dictionary {
         let keys = self
             .keys
             .iter()
-            .flat_map(|(own, key)| [((*own).to_owned(), key.clone()), (own.to_lowercase(), key.clone())]);
+            .flat_map(|(lab_key, key)| [((*lab_key).to_owned(), key.clone()), (lab_key.to_lowercase(), key.clone())]);
         let unique =
             self.versions.iter().filter(|it| self.versions.iter().filter(|other| other.label == it.label).count() == 1);
         let pairs = keys.chain(self.codes()).chain(unique.map(|it| (it.label.clone(), it.datum.value.clone())));

@@ -164,7 +164,7 @@ impl History {
     }
 
     /// Whether a read has missed the latest write or deletion that was acknowledged before it began. It is `None` without an
-    /// answer, and if something that is neither may have changed the key.
+    /// answer, and if another kind of operation may have changed the key.
     pub fn is_stale(&self, read: &Attempt) -> Option<bool> {
         let result = read.result.as_ref()?;
         let was_acknowledged = |change: &&Attempt| match change.end {
@@ -178,16 +178,14 @@ impl History {
         let latest = changes.clone().rfind(was_acknowledged);
 
         let since_us = latest.map_or(0, |it| it.at_us);
-        let is_known = |datum: &Datum| {
-            self.attempts
-                .iter()
-                .any(|it| it.datum.value == datum.value || it.datum.value.is_empty() && it.kind == Kind::Write)
-        };
+        let is_valueless_write = |it: &Attempt| it.kind == Kind::Write && it.datum.value.is_empty();
+        let is_known =
+            |datum: &Datum| self.attempts.iter().any(|it| it.datum.value == datum.value || is_valueless_write(it));
         if earlier.clone().any(|it| it.kind == Kind::Other && it.at_us >= since_us) || !result.iter().all(is_known) {
             return None;
         }
         let mut allowed = changes.filter(|it| it.at_us >= since_us);
-        if allowed.clone().any(|it| it.kind == Kind::Write && it.datum.value.is_empty()) {
+        if allowed.clone().any(is_valueless_write) {
             return None;
         }
         Some(latest.is_some() && !allowed.any(|change| change.datum.is_in(result)))

@@ -13,8 +13,8 @@ use crate::story::datum::Kind;
 use crate::story::{Dialect, Statement, StoryLine};
 
 impl Player<'_> {
-    /// The later actions whose roles somebody has now.
-    fn possible<'l>(&self, later: &'l [StoryLine]) -> Vec<&'l Action> {
+    /// The later actions that name no role that is vacant now.
+    fn playable_actions<'l>(&self, later: &'l [StoryLine]) -> Vec<&'l Action> {
         let actions = later.iter().filter_map(StoryLine::action);
         actions.filter(|action| self.performer.playhead.check_roles(action).is_ok()).collect()
     }
@@ -63,7 +63,7 @@ impl Player<'_> {
     ) -> Result<(), Problem> {
         // With another request to come, the line is about that one.
         if action.request().is_none_or(|it| it.midpoint.is_none())
-            || self.possible(later).iter().any(|it| it.request().is_some())
+            || self.playable_actions(later).iter().any(|it| it.request().is_some())
         {
             return Ok(());
         }
@@ -91,7 +91,7 @@ impl Player<'_> {
         if !is_write(&action) || self.performer.playhead.history.attempts.len() > 1 {
             return Ok(());
         }
-        let actions = self.possible(later);
+        let actions = self.playable_actions(later);
         let is_network_next = matches!(
             actions.first(),
             Some(Action::Slow(..) | Action::Cut(_) | Action::Split { .. } | Action::Isolate(_))

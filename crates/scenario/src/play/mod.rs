@@ -52,7 +52,7 @@ pub struct Played {
     /// It is meaningless after an error.
     pub tour: Option<Tour>,
     pub outcomes: Vec<Outcome>,
-    /// Each after the number of its line.
+    /// With their line numbers.
     pub remarks: Vec<(u32, Remark)>,
     /// The nodes at the end.
     pub cast: Cast,
@@ -340,7 +340,7 @@ impl<'a> Player<'a> {
         }
     }
 
-    /// Warns if a line about later messages has matched none.
+    /// Warns if a line such as `hold vote to B` has matched no message.
     fn check_traps(&mut self) {
         let is_trap = |line: &&StoryLine| matches!(line.action(), Some(Action::Hand(Hand::Act(act, _))) if *act != MessageAct::Deliver);
         let is_unused = self.performer.playhead.traps.iter().any(|trap| !trap.has_caught);

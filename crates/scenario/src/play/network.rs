@@ -22,7 +22,9 @@ impl Link {
     }
 
     const fn carries(self, from: MemberId, to: MemberId) -> bool {
-        self.from == from && self.to == to || !self.is_one_way && self.from == to && self.to == from
+        let is_forward = self.from == from && self.to == to;
+        let is_backward = !self.is_one_way && self.from == to && self.to == from;
+        is_forward || is_backward
     }
 
     const fn has_same_ends(self, other: Self) -> bool {
@@ -169,7 +171,10 @@ impl Network {
 
     /// Whether a fault of the story is on a node's links. Another node's isolation does not count.
     pub fn affects(&self, node: MemberId) -> bool {
-        self.faults.iter().any(|it| it.link.from == node || it.link.to == node && it.damage != Damage::Isolation)
+        self.faults.iter().any(|fault| match fault.damage {
+            Damage::Isolation => fault.link.from == node,
+            _ => fault.link.from == node || fault.link.to == node,
+        })
     }
 
     /// An isolated node that healing these links would reconnect, although they are not its own.

@@ -56,8 +56,8 @@ impl Start {
         }
     }
 
-    /// Describes the changes of leader during the line, unless there is only one and `said` names the new leader.
-    pub fn change_of_leader(&self, playhead: &Playhead, said: &str) -> Option<String> {
+    /// Describes the changes of leader during the line, unless there is only one and `outcome_text` names the new leader.
+    pub fn change_of_leader(&self, playhead: &Playhead, outcome_text: &str) -> Option<String> {
         let role = playhead.info().roles.map(|roles| roles.holder).filter(|role| is_listed(LEADER, role))?;
         let leader = &playhead.cast[playhead.cast.leader()?].name;
         let mut reigns = playhead.session.strip().bands;
@@ -65,7 +65,7 @@ impl Start {
 
         match &reigns[..] {
             [] => None,
-            [_] => (!said.contains(leader)).then(|| format!("{leader} is {role} now.")),
+            [_] => (!outcome_text.contains(leader)).then(|| format!("{leader} is {role} now.")),
             [.., last] => {
                 let after = duration(last.from_us - self.time_us);
                 Some(format!("The {role} changed {} times, last to {leader} after {after}.", reigns.len()))
@@ -141,8 +141,7 @@ pub fn of_setup(setup: &Setup, cast: &Cast, kind_of: impl Fn(&str) -> String) ->
             count(cast.servers().count(), "server")
         );
     }
-    let is_named = |id: &str| setup.run.custom_names.pairs().iter().any(|(named, _)| named == id);
-    let (named, unnamed): (Vec<_>, Vec<_>) = cast.present().partition(|&node| is_named(&cast[node].id));
+    let (named, unnamed): (Vec<_>, Vec<_>) = cast.present().partition(|&node| setup.is_named(&cast[node].id));
     let unnamed: Vec<_> = unnamed.into_iter().filter(|&node| !cast[node].is_client).collect();
     let others = match unnamed.len() {
         _ if named.is_empty() || unnamed.is_empty() => String::new(),
@@ -158,7 +157,7 @@ pub fn of_setup(setup: &Setup, cast: &Cast, kind_of: impl Fn(&str) -> String) ->
     }
 
     let mut groups: Vec<(String, Vec<&str>)> = Vec::new();
-    for member in cast.members.iter().filter(|it| is_named(&it.id)) {
+    for member in cast.members.iter().filter(|it| setup.is_named(&it.id)) {
         let kind = kind_of(&member.id);
         match groups.iter_mut().find(|(known, _)| *known == kind) {
             Some((_, names)) => names.push(&member.name),

@@ -75,7 +75,9 @@ impl Picture {
                 for item in items {
                     match *item {
                         Shown::Node(node) => {
-                            cast.members.get(node).into_iter().for_each(|it| self.reveal.set_node(&it.id, is_shown))
+                            if let Some(member) = cast.members.get(node) {
+                                self.reveal.set_node(&member.id, is_shown);
+                            }
                         }
                         Shown::Part(part) => self.reveal.set_part(part, is_shown),
                     }
@@ -95,10 +97,8 @@ impl Picture {
 
     fn show_clocks(&mut self, clocks: &[Part]) {
         for (_, part) in CLOCKS {
-            self.reveal.set_part(
-                part,
-                clocks.contains(&part) || part == Part::WallClocks && self.has_skew && !clocks.is_empty(),
-            );
+            let is_implied = part == Part::WallClocks && self.has_skew && !clocks.is_empty();
+            self.reveal.set_part(part, clocks.contains(&part) || is_implied);
         }
     }
 }

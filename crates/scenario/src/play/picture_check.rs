@@ -20,7 +20,7 @@ const SCENE_PARTS: [Part; 4] = [Part::Logs, Part::Board, Part::Figures, Part::Su
 pub struct PictureCheck {
     /// The parts that the story names, and that no picture has had so far.
     unseen: Vec<Part>,
-    /// The items that were already as their line asks, each after its line, and with its warning.
+    /// The items that were already shown or hidden, as (line number, item, warning).
     repeats: Vec<(u32, Shown, String)>,
     is_exercise: bool,
 }
@@ -97,7 +97,7 @@ impl PictureCheck {
         self.unseen = self.unseen.iter().copied().filter(|part| !is_present(part)).collect();
     }
 
-    /// The warnings about the whole story, each after the number of its line.
+    /// The warnings about the whole story, with their line numbers.
     pub fn warnings(&self, story: &Story) -> Vec<(u32, Remark)> {
         let is_missing = |item: &Shown| matches!(item, Shown::Part(part) if self.unseen.contains(part));
         let mut warnings = Vec::new();

@@ -27,6 +27,8 @@ const TIME_US_MAX: u64 = 3_600_000_000;
 /// The least and the most time that a line waits for something, in seconds at the lab's speed.
 const PATIENCE_SECONDS_MIN: u64 = 20;
 const PATIENCE_SECONDS_MAX: u64 = 100;
+/// The patience also covers the lab's request deadline, up to this length.
+const DEADLINE_US_MAX: u64 = 60_000_000;
 /// A `wait for` goes on for this many times its patience, if that takes at most so many steps.
 const EXTRA_PATIENCE: u64 = 5;
 const EXTRA_STEPS_MAX: u64 = 30_000;
@@ -54,7 +56,7 @@ pub struct Playhead {
     pub traps: Vec<Trap>,
     /// The number of commands so far that have changed something.
     pub changes: usize,
-    /// The ids of the messages that have been sent since, each with its fate at the end of this instant.
+    /// The ids of the messages that `doomed` or `traps` have matched, each with the act to apply at the end of this instant.
     caught: Vec<(String, MessageAct)>,
     /// The facts that the story's claims ask about for any time so far.
     watched: Vec<Fact>,
@@ -170,7 +172,7 @@ impl Playhead {
             .deadline_us
             .saturating_mul(2)
             .clamp(PATIENCE_SECONDS_MIN * self.second_us(), PATIENCE_SECONDS_MAX * self.second_us())
-            .max(limits.deadline_us.min(TIME_US_MAX / 60))
+            .max(limits.deadline_us.min(DEADLINE_US_MAX))
     }
 
     pub const fn is_exhausted(&self) -> bool {
@@ -222,7 +224,7 @@ impl Playhead {
 
     /// Starts the period that `wait for` looks back on.
     pub fn mark_fault(&mut self) {
-        self.history.old_notes = self.history.notes.len();
+        self.history.forget_notes();
         self.fault_us = self.now_us();
         self.cast_before_fault = self.cast.clone();
     }
@@ -332,13 +334,14 @@ impl Playhead {
             true
         })?;
 
-        let is_busy = event_us - start_us > self.patience_us() * 3 / 4;
+        let calm_within_us = self.patience_us() * 3 / 4;
+        let is_busy = event_us - start_us > calm_within_us;
         let end_us = if is_busy { election_us.max(start_us + BUSY_SECONDS * self.second_us()) } else { event_us };
         self.play_to(end_us + self.second_us())
     }
 
-    /// The time at which the latest command's messages and disk writes end, with those that they cause, and the nodes that they go to.
-    /// If it began a client's work, the time includes that, unless only another leader's election ends it.
+    /// Looks ahead along the messages and disk writes that the latest command causes. Returns the time at which they end,
+    /// and the nodes that they reach.
     pub fn follow_request(&mut self) -> Result<(u64, BTreeSet<MemberId>), Problem> {
         let step = self.session.step_count();
         let request = self.session.event(step);
@@ -361,6 +364,7 @@ impl Playhead {
             session.time_us() <= due_us
         })?;
 
+        // The client's work may end later. That counts too, unless it takes a change of leader.
         let waiting = waiting_work(&self.session);
         if waiting > 0 {
             let mut cast = self.cast.clone();

@@ -1,4 +1,4 @@
-//! The things that playing has to tell an author, without the text of their lines.
+//! The errors and warnings from playing a story. `compile` adds the text of their lines.
 
 use crate::problem::Problem;
 use crate::story::action::Action;
@@ -18,7 +18,7 @@ pub enum Remark {
     },
     /// The claim that an action was to come before is already true.
     TooLate(String),
-    /// Words that were guessed to be on a card are not.
+    /// The claim was guessed to be text on a node's card, but the run refutes it.
     NotUnderstood(String),
 }
 

@@ -56,7 +56,8 @@ pub fn has_kind(message: &WaitingMessage, kind: &str) -> bool {
     };
     // A message without a label shows its type, which has to be given whole: "append entries" is not its reply.
     let has_label = kebab(&message.label) != message.kind;
-    kind.is_empty() || kebab(kind) == message.kind || has_label && words(&message.label).starts_with(&words(kind))
+    let begins_label = || has_label && words(&message.label).starts_with(&words(kind));
+    kind.is_empty() || kebab(kind) == message.kind || begins_label()
 }
 
 impl Playhead {

@@ -18,7 +18,7 @@ pub fn claim(claim: &Claim, cast: &Cast) -> String {
     match claim {
         Claim::Violated(None) => "violated".to_owned(),
         Claim::Violated(Some(property)) => format!("violated {property}"),
-        Claim::Node(it) => of_nodes(it, cast),
+        Claim::Node(it) => node_claim(it, cast),
         Claim::Role { role, is_new } => format!("{}{role}", if *is_new { "new " } else { "" }),
         Claim::OneLeader => "one leader".to_owned(),
         Claim::TwoLeaders(_) => "split brain".to_owned(),
@@ -36,9 +36,9 @@ pub fn claim(claim: &Claim, cast: &Cast) -> String {
             let name = if bound.unit == Unit::Count { id } else { id.rsplit_once('-').map_or(*id, |(name, _)| name) };
             format!("{name} {}", comparison(*bound))
         }
-        Claim::Request(it) => of_requests(it, cast),
-        Claim::Ring(it) => of_ring(it, cast),
-        Claim::Clock(it) => of_clocks(it),
+        Claim::Request(it) => request_claim(it, cast),
+        Claim::Ring(it) => ring_claim(it, cast),
+        Claim::Clock(it) => clock_claim(it),
         Claim::Numbers(it) => super::hand::numbers(it, cast),
         Claim::Named(words, _) => (*words).to_owned(),
         Claim::Calm => "calm".to_owned(),
@@ -88,7 +88,7 @@ fn is_lab_claim(word: &str, cast: &Cast) -> bool {
     cast.info.scenario.claims.iter().any(|(words, _)| crate::words::is_listed(words, word))
 }
 
-fn of_nodes(claim: &NodeClaim, cast: &Cast) -> String {
+fn node_claim(claim: &NodeClaim, cast: &Cast) -> String {
     let is_any = claim.quantifier == Quantifier::Any;
     let list = nodes(&claim.nodes, cast);
     let subject = if is_any { format!("any {}", list.trim_start_matches("all ")) } else { list };
@@ -123,7 +123,7 @@ fn of_nodes(claim: &NodeClaim, cast: &Cast) -> String {
     format!("{subject} {predicate}")
 }
 
-fn of_requests(claim: &RequestClaim, cast: &Cast) -> String {
+fn request_claim(claim: &RequestClaim, cast: &Cast) -> String {
     let (noun, preposition) = match claim.kind {
         Some(Kind::Read) => ("read", "from"),
         Some(Kind::Write) => ("write", "to"),
@@ -146,7 +146,7 @@ fn of_requests(claim: &RequestClaim, cast: &Cast) -> String {
     }
 }
 
-fn of_ring(claim: &RingClaim, cast: &Cast) -> String {
+fn ring_claim(claim: &RingClaim, cast: &Cast) -> String {
     let RingClaim::Moves { keys, is_move, target } = claim else { return "balanced".to_owned() };
     let subject = match keys {
         KeySet::Amount(Bound { comparison: Comparison::Above, number: 0, .. }) => "at least 1 key".to_owned(),
@@ -159,7 +159,7 @@ fn of_ring(claim: &RingClaim, cast: &Cast) -> String {
     format!("{subject} {}{target}", if *is_move { "moved" } else { "stayed" })
 }
 
-fn of_clocks(claim: &ClockClaim) -> String {
+fn clock_claim(claim: &ClockClaim) -> String {
     match claim {
         ClockClaim::Stamp(subject, entries) if entries.len() == 1 => format!("{} is {}", name(subject), entries[0]),
         ClockClaim::Stamp(subject, entries) => {

@@ -1,4 +1,4 @@
-//! Prints the lines that choose among messages and timers, and the claims of exercises.
+//! Prints the lines of delivery by hand, and the claims of exercises.
 
 use lab::info::scenario::NumbersOf;
 use sim::NodeId;

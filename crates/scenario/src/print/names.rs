@@ -63,7 +63,7 @@ pub fn nodes(nodes: &Nodes, cast: &Cast) -> String {
     }
 }
 
-/// A number in a unit that is `10^digits` times as large, exactly.
+/// Divides by `10^digits` without rounding: `decimal(1500, 3)` is "1.5".
 fn decimal(number: u64, digits: u32) -> String {
     let (unit, width) = (10_u64.pow(digits), digits as usize);
     let text = format!("{}.{:0width$}", number / unit, number % unit);

@@ -20,7 +20,8 @@ pub fn comment(line: &Line, cast: &Cast) -> Option<Diagnostic> {
     let start = format!("{} #", hash.stem.to_lowercase());
     let is_stem = cast.members.iter().any(|member| member.name.to_lowercase().contains(&start));
     let has_spaced_number = hash.rest.trim_start().starts_with(|it: char| it.is_ascii_digit());
-    let fix = if hash.is_number() || is_stem && !hash.tag.is_empty() {
+    let resembles_name = is_stem && !hash.tag.is_empty();
+    let fix = if hash.is_number() || resembles_name {
         Fix { label: "Keep it as a comment".to_owned(), ..replace(line, offset..offset + 1, "# ", "") }
     } else if is_stem && has_spaced_number {
         let end = line.source.len() - hash.rest.trim_start().len();

@@ -42,7 +42,7 @@ pub struct Reading {
     pub implies_by_hand: bool,
     /// The first line of the story that could not be read.
     pub first_unread: Option<u32>,
-    /// The canonical text of each line, after its number.
+    /// The number and the canonical text of each line.
     canonical: Vec<(u32, String)>,
 }
 

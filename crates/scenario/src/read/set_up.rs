@@ -158,20 +158,18 @@ impl Reader<'_> {
     /// Reads the words after the number in `5 servers with pre-vote`.
     fn read_after_count(&mut self, line: &Line, text: &str) {
         let info = self.builder.info;
-        let (noun, with) = splits(&format!(" {text}"), " with ")
+        let (noun, with_clause) = splits(&format!(" {text}"), " with ")
             .first()
             .map_or((text.to_owned(), None), |&(noun, it)| (noun.to_owned(), Some(it.to_owned())));
         let read = |text: &String| {
             ["enable", "set"].iter().find_map(|verb| frozen::settings::statement(info, &format!("{verb} {text}"))?.ok())
         };
-        let settings = with.as_ref().and_then(read);
+        let settings = with_clause.as_ref().and_then(read);
 
-        let is_noun = |noun: &str| {
-            noun.is_empty()
-                || !noun.contains(' ') && words::count(noun).is_none() && noun.ends_with('s')
-                || words::is_listed("server|node|client", noun)
-        };
-        if !is_noun(&noun) || with.is_some() && settings.is_none() {
+        let is_plural_noun = !noun.contains(' ') && words::count(&noun).is_none() && noun.ends_with('s');
+        let is_valid_noun = noun.is_empty() || is_plural_noun || words::is_listed("server|node|client", &noun);
+        let has_invalid_settings = with_clause.is_some() && settings.is_none();
+        if !is_valid_noun || has_invalid_settings {
             let problem = Problem::new(format!("only the number counts here, and \"{text}\" is ignored"));
             self.warn(line, Problem { word: Some(text.to_owned()), ..problem });
         } else if let Some(settings) = settings {

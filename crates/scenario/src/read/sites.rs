@@ -17,7 +17,7 @@ use crate::words::{self, after, after_any, plain, splits, unquoted};
 /// The words that begin a site's line.
 const SITE: &[&str] = &["site", "zone", "rack"];
 
-/// A problem, after the number of its line.
+/// A line number and a problem.
 type Located = (u32, Problem);
 
 /// The lines of a deployment. They apply together, because each may name what a later one introduces.
@@ -91,14 +91,7 @@ impl Deployment {
             let index = index.ok_or_else(|| (server.line, Problem::unknown("server", &server.name, &known)))?;
             sites.place(NodeId(index as u32), server.site);
         }
-        let mut latency_lines = BTreeMap::new();
-        for line in self.of_kind(Kind::Latency) {
-            let pair = read_latency(&mut sites, line).map_err(at(line))?;
-            if let Some(earlier) = latency_lines.insert(pair, line.number) {
-                let text = format!("this sets the latency again, so the value in line {earlier} has no effect");
-                warnings.push((line.number, Problem::new(text)));
-            }
-        }
+        self.read_latencies(&mut sites, warnings)?;
         for line in self.of_kind(Kind::Prefer) {
             read_preference(&mut sites, builder.info, line).map_err(at(line))?;
         }
@@ -109,6 +102,18 @@ impl Deployment {
             let line = placed.iter().find(|server| server.name == *name).map_or(last.number, |server| server.line);
             let named = builder.setup.run.set_name(&format!("n{}", index + 1), name);
             named.map_err(|error| (line, Problem::new(format!("\"{name}\" {}", error.problem))))?;
+        }
+        Ok(())
+    }
+
+    fn read_latencies(&self, sites: &mut Sites, warnings: &mut Vec<Located>) -> Result<(), Located> {
+        let mut latency_lines = BTreeMap::new();
+        for line in self.of_kind(Kind::Latency) {
+            let pair = read_latency(sites, line).map_err(at(line))?;
+            if let Some(earlier) = latency_lines.insert(pair, line.number) {
+                let text = format!("this sets the latency again, so the value in line {earlier} has no effect");
+                warnings.push((line.number, Problem::new(text)));
+            }
         }
         Ok(())
     }
@@ -187,7 +192,7 @@ fn after_keyword<'a>(builder: &SetupBuilder, line: &'a Line, keywords: &[&str]) 
     found.find(|rest| !rest.is_empty() && !rest.starts_with('=') && line.diagram.is_none())
 }
 
-/// In a lab without sites, only the plainest form counts, and is an error. Its own nodes may be called `Zone 1`.
+/// In a lab without sites, only the form `site X: A, B` counts, and is an error, because a node may be called `Zone 1`.
 fn is_site_line(builder: &SetupBuilder, line: &Line) -> bool {
     let is_plain = |name: &str| !name.contains(' ') && line.caption.contains(',');
     after_keyword(builder, line, SITE).is_some_and(|name| builder.info.sites.is_some() || is_plain(name))

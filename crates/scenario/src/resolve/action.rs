@@ -94,7 +94,8 @@ pub fn timed(scope: &Scope, fault: Action, length_us: u64) -> Result<Action, Pro
 fn untimed(scope: &Scope, step: &Step<'_>, caption: &str) -> Result<Action, Problem> {
     let written = text(step.words);
     let is_loss_rate = matches!(step.common, Some(Ok(syntax::Action::Drop(..))));
-    if (scope.is_by_hand && !is_loss_rate || is_listed("by hand|automatic", &written))
+    let may_select_messages = scope.is_by_hand && !is_loss_rate;
+    if (may_select_messages || is_listed("by hand|automatic", &written))
         && let Some(action) = hand::action(scope, step.words)
     {
         return action;
@@ -105,18 +106,18 @@ fn untimed(scope: &Scope, step: &Step<'_>, caption: &str) -> Result<Action, Prob
     if let Some((_, action)) = scope.lab_lines.iter().find(|(words, _)| is_listed(words, &written)) {
         return Ok(action.clone());
     }
-    let special = match scope.dialect {
+    let dialect_action = match scope.dialect {
         Dialect::Plain => None,
         Dialect::Clocks => exercise::event(scope, step, caption).map(|event| event.map(Action::Event)),
         Dialect::Ring => ring::action(scope, step).map(|action| action.map(Action::Ring)),
     };
-    if let Some(action) = special {
+    if let Some(action) = dialect_action {
         return action;
     }
 
     let common = step.common.clone().map(|syntax| common(scope, &syntax?));
-    let own = if step.words[0].is(&["set", "wait"]) { None } else { operation::action(scope, step.words) };
-    choose(own, common).unwrap_or_else(|| Err(unknown_action(scope, step.words)))
+    let lab_action = if step.words[0].is(&["set", "wait"]) { None } else { operation::action(scope, step.words) };
+    choose(lab_action, common).unwrap_or_else(|| Err(unknown_action(scope, step.words)))
 }
 
 /// `Ann proposes tea with ballot 7`
@@ -173,17 +174,17 @@ fn addition_to_site(scope: &Scope, words: Words<'_>) -> Option<Result<Action, Pr
 
 /// Chooses between the lab's own reading of a line and the common one.
 pub fn choose(
-    own: Option<Result<Action, Problem>>,
+    lab_action: Option<Result<Action, Problem>>,
     common: Option<Result<Action, Problem>>,
 ) -> Option<Result<Action, Problem>> {
-    match (own, common) {
+    match (lab_action, common) {
         (_, Some(Ok(Action::Elect(node)))) => Some(Ok(Action::Elect(node))),
         // `add 2 servers` does not add 2 to the key "servers".
         (_, Some(Ok(add @ Action::Add(..)))) if add.added().iter().all(String::is_empty) => Some(Ok(add)),
-        (Some(Ok(own)), Some(Ok(Action::Recover { nodes, .. }))) => {
-            Some(Ok(Action::Recover { nodes, otherwise: Box::new(own) }))
+        (Some(Ok(lab_action)), Some(Ok(Action::Recover { nodes, .. }))) => {
+            Some(Ok(Action::Recover { nodes, otherwise: Box::new(lab_action) }))
         }
-        (own, common) => own.into_iter().chain(common).reduce(first_valid),
+        (lab_action, common) => lab_action.into_iter().chain(common).reduce(first_valid),
     }
 }
 
@@ -196,6 +197,7 @@ fn common(scope: &Scope, syntax: &syntax::Action<'_>) -> Result<Action, Problem>
             let is_rest = |side: &&List<'_>| matches!(side[..], [only] if is_listed("rest|the rest", &text(only)));
             let named: Vec<_> =
                 sides.iter().filter(|side| !is_rest(side)).map(|side| scope.nodes(side)).collect::<Result<_, _>>()?;
+            // A single side implies the rest: `split A, B`.
             Action::Split { has_rest: named.len() < sides.len().max(2), sides: named }
         }
         Syntax::Cut(syntax) => Action::Cut(links(scope, syntax)?),
@@ -275,9 +277,9 @@ fn links(scope: &Scope, syntax: &syntax::Links<'_>) -> Result<Links, Problem> {
     Ok(Links { from: scope.nodes(&syntax.from)?, to: Some(scope.nodes(to)?), is_one_way: syntax.is_one_way })
 }
 
-/// The error for a statement without a verb. Its subject may be misspelled, too.
+/// The error for a statement without a known verb.
 fn unknown_action(scope: &Scope, words: Words<'_>) -> Problem {
-    let (info, subject) = (scope.info, scope.leading_node(words));
+    let info = scope.info;
     if let Some(field) = info.given.into_iter().flat_map(|given| given.fields).find(|field| words[0].is(&[field.key])) {
         let example = if field.key == "channels" { "A - B".to_owned() } else { format!("A: {}", field.example) };
         return Problem::new(format!(
@@ -288,32 +290,33 @@ fn unknown_action(scope: &Scope, words: Words<'_>) -> Problem {
     if info.sites.is_some() && words[0].is(&["site", "zone", "rack", "prefer", "learner"]) {
         return Problem::new("sites come before the first action, and look like `site Dublin: D, E`");
     }
-    let verb_at = (1..words.len()).find(|&at| Request::with_verb(info, &text(&words[at..]), None).is_some());
-    let rest = subject.map_or(words, |(_, rest)| rest);
-    if rest.len() == words.len()
-        && let Some(at) = verb_at
+
+    // The verb may be right, and its subject misspelled: `Olso writes x=1`.
+    let subject = scope.leading_node(words);
+    if subject.is_none()
+        && let Some(at) = (1..words.len()).find(|&at| Request::with_verb(info, &text(&words[at..]), None).is_some())
         && let Err(problem) = scope.node(&words[..at])
         && problem.replacement.is_some()
     {
         return problem;
     }
-    let Some(verb) = rest.first() else { return locate(Problem::new("a verb is missing after the node"), words) };
 
+    let rest = subject.map_or(words, |(_, rest)| rest);
+    let Some(verb) = rest.first() else { return locate(Problem::new("a verb is missing after the node"), words) };
+    let known = known_verbs(scope);
+    if verb.is(&known) {
+        return locate(Problem::new(format!("`{}` begins its line", verb.text)), words);
+    }
+    Problem::unknown("action", &verb.text, &known).at(verb.span.clone()).advising(info.scenario.advice)
+}
+
+fn known_verbs(scope: &Scope) -> Vec<&'static str> {
+    let info = scope.info;
     let phrases = info.scenario.phrases.iter().filter(|phrase| is_offered(info, phrase));
-    let own = phrases.map(|phrase| words::first(phrase.verbs)).chain(info.ops.iter().map(|op| op.id));
+    let lab_verbs = phrases.map(|phrase| words::first(phrase.verbs)).chain(info.ops.iter().map(|op| op.id));
     let store = ["write", "read"].into_iter().filter(|verb| Request::with_verb(info, verb, None).is_some());
     let common =
         VERBS.iter().map(|verb| verb.words[0]).filter(|verb| *verb != "keys" || scope.dialect == Dialect::Ring);
     let others = ["wait", "say", "expect", "show", "hide", "clients", "variant", "seed", "title", "traffic"];
-    let mut known = Vec::new();
-    for verb in store.chain(own).chain(common).chain(others) {
-        if !known.contains(&verb) {
-            known.push(verb);
-        }
-    }
-
-    if known.iter().any(|known| verb.is(&[known])) {
-        return locate(Problem::new(format!("`{}` begins its line", verb.text)), words);
-    }
-    Problem::unknown("action", &verb.text, &known).at(verb.span.clone()).advising(info.scenario.advice)
+    words::distinct(store.chain(lab_verbs).chain(common).chain(others))
 }

@@ -41,7 +41,7 @@ pub fn claim(scope: &Scope, syntax: &syntax::Claim<'_>) -> Result<Claim, Problem
 
 fn term(scope: &Scope, term: &Term<'_>) -> Result<Claim, Problem> {
     let words = term.words;
-    if let Some(claim) = keyword(scope, words) {
+    if let Some(claim) = fixed_phrase(scope, words) {
         return claim;
     }
 
@@ -49,7 +49,8 @@ fn term(scope: &Scope, term: &Term<'_>) -> Result<Claim, Problem> {
     let has_is_or_are = words.iter().any(|token| token.is(&["is", "are"]));
     let is_about_request = term.forms.iter().any(|form| matches!(form, Form::Request { .. }));
     let is_exact_event = scope.info.scenario.events.iter().any(|(list, _)| is_listed(list, &text(words)));
-    let may_be_event = is_exact_event || (!has_is_or_are && !is_about_request);
+    let is_ambiguous = has_is_or_are || is_about_request;
+    let may_be_event = is_exact_event || !is_ambiguous;
     if may_be_event && let Some(event) = counter::declared_event(scope, words) {
         return Ok(Claim::Event(event, Bound::SOME));
     }
@@ -74,11 +75,11 @@ fn term(scope: &Scope, term: &Term<'_>) -> Result<Claim, Problem> {
         .chain(ring::moves(scope, None, words).map(Ok))
         .chain(as_event())
         .reduce(first_valid)
-        .unwrap_or_else(|| Err(unknown(scope, words)))
+        .unwrap_or_else(|| Err(unknown_claim(scope, words)))
 }
 
 /// A claim that is a fixed phrase, or a role.
-fn keyword(scope: &Scope, words: Words<'_>) -> Option<Result<Claim, Problem>> {
+fn fixed_phrase(scope: &Scope, words: Words<'_>) -> Option<Result<Claim, Problem>> {
     let written = text(words).to_lowercase();
     if let Some((list, meaning)) = scope.lab_claims.iter().find(|(list, _)| is_listed(list, &written)) {
         return Some(Ok(Claim::Named(words::first(list), Box::new(meaning.clone()))));
@@ -204,14 +205,14 @@ fn count(scope: &Scope, bound: Bound, words: Words<'_>) -> Result<Claim, Problem
     if let Some(claim) = ring::moves(scope, Some(bound), words) {
         return Ok(claim);
     }
-    match keyword(scope, words) {
+    match fixed_phrase(scope, words) {
         Some(claim) if bound == Bound::NONE => Ok(claim?.at_any_time().negated()),
         _ => counter::counted(scope, words, bound),
     }
 }
 
 /// The error for words that fit no form.
-fn unknown(scope: &Scope, words: Words<'_>) -> Problem {
+fn unknown_claim(scope: &Scope, words: Words<'_>) -> Problem {
     let written = text(words);
     if counter::metric(scope, words, Bound::SOME).is_some() {
         let problem = Problem::new(format!("a metric needs a number: `{written} over 0`"));

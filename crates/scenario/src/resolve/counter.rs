@@ -9,7 +9,7 @@ use crate::story::claim::{Claim, NodeClaim, NodeTest, Quantifier, Word};
 use crate::story::nodes::Nodes;
 use crate::words::{self, is_listed, kebab};
 
-/// The endings of the metrics that have a unit, each with the factor to that of a [`Bound`].
+/// The suffixes of the metric ids for a unit, each with the factor that converts the metric to that unit.
 pub const fn endings(unit: Unit) -> &'static [(&'static str, u64)] {
     match unit {
         Unit::Count => &[("", 1)],
@@ -43,6 +43,7 @@ pub fn note(scope: &Scope, words: Words<'_>) -> Option<Word> {
     spellings(scope, words).iter().find_map(find).map(|name| scope.note_word(name))
 }
 
+/// Finds a metric whose id may add `client-`, a plural or a unit to the words: `p99` can mean `client-p99-us`.
 pub fn metric(scope: &Scope, words: Words<'_>, bound: Bound) -> Option<Claim> {
     for name in spellings(scope, words).iter().filter(|it| !scope.is_key(it)).map(|it| kebab(it)) {
         for prefix in ["", "client-"] {
@@ -63,7 +64,7 @@ pub fn metric(scope: &Scope, words: Words<'_>, bound: Bound) -> Option<Claim> {
 /// `3 requests rejected`, `Bank charged twice`, `p99 under 200ms`.
 pub fn counted(scope: &Scope, words: Words<'_>, bound: Bound) -> Result<Claim, Problem> {
     if bound.unit != Unit::Count {
-        return metric(scope, words, bound).ok_or_else(|| unknown(scope, words, bound));
+        return metric(scope, words, bound).ok_or_else(|| unknown_counter(scope, words, bound));
     }
 
     let occurs = |event| Claim::Event(event, bound);
@@ -72,7 +73,7 @@ pub fn counted(scope: &Scope, words: Words<'_>, bound: Bound) -> Result<Claim, P
         .or_else(|| metric(scope, words, bound))
         .or_else(|| note(scope, words).map(occurs))
         .or_else(|| event_at_nodes(scope, words, bound))
-        .ok_or_else(|| unknown(scope, words, bound))
+        .ok_or_else(|| unknown_counter(scope, words, bound))
 }
 
 /// `4 jobs are done`, where a metric counts the jobs. The event of that name also occurs for a job that is done again.
@@ -116,7 +117,7 @@ pub fn quantified_nodes(scope: &Scope, words: Words<'_>) -> Option<(Quantifier, 
     }
 }
 
-fn unknown(scope: &Scope, words: Words<'_>, bound: Bound) -> Problem {
+fn unknown_counter(scope: &Scope, words: Words<'_>, bound: Bound) -> Problem {
     let events =
         scope.info.scenario.events.iter().map(|(words, _)| words::first(words)).chain(scope.notes.iter().copied());
     let metrics = scope
@@ -130,13 +131,11 @@ fn unknown(scope: &Scope, words: Words<'_>, bound: Bound) -> Problem {
             known.splice(0..0, scope.lab_claims.iter().map(|(words, _)| words::first(words)));
         }
     }
-    let known: Vec<_> =
-        known.iter().enumerate().filter(|&(at, it)| !known[..at].contains(it)).map(|(_, it)| *it).collect();
 
     let noun = match bound.unit {
         Unit::Count => "event or metric",
         Unit::Ppm => "share",
         Unit::Microseconds => "measured time",
     };
-    locate(Problem::unknown(noun, &text(words), &known), words)
+    locate(Problem::unknown(noun, &text(words), &words::distinct(known)), words)
 }

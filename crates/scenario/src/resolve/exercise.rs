@@ -49,7 +49,7 @@ pub fn stamp(subject: Words<'_>, entries: Vec<u64>) -> Result<Claim, Problem> {
 
 /// Reads an event, unless the line is a common one.
 pub fn event(scope: &Scope, step: &Step<'_>, caption: &str) -> Option<Result<Event, Problem>> {
-    let process = |words: Words<'_>| process(scope, &text(words)).map_err(|problem| locate(problem, words));
+    let process = |words| located_process(scope, words);
     if let Some(Ok(Action::Arrow { from, to, is_lost })) = &step.common {
         let fate = if *is_lost { Fate::Lost } else { Fate::Delivered };
         let message = process(from).and_then(|from| message(&scope.cast, from, process(to)?, unquoted(caption)));
@@ -61,11 +61,14 @@ pub fn event(scope: &Scope, step: &Step<'_>, caption: &str) -> Option<Result<Eve
         .iter()
         .position(|token| token.is(&["does", "ticks", "sends", "receives", "never"]))
         .filter(|at| *at > 0)?;
-    Some(process(&words[..at]).and_then(|node| after_subject(scope, node, &words[at], &words[at + 1..])))
+    Some(process(&words[..at]).and_then(|node| event_of_process(scope, node, &words[at], &words[at + 1..])))
 }
 
-fn after_subject(scope: &Scope, node: MemberId, verb: &Token, rest: Words<'_>) -> Result<Event, Problem> {
-    let other = |words: Words<'_>| process(scope, &text(words)).map_err(|problem| locate(problem, words));
+fn located_process(scope: &Scope, words: Words<'_>) -> Result<MemberId, Problem> {
+    process(scope, &text(words)).map_err(|problem| locate(problem, words))
+}
+
+fn event_of_process(scope: &Scope, node: MemberId, verb: &Token, rest: Words<'_>) -> Result<Event, Problem> {
     let (rest, is_lost) = match rest {
         [receives, rest @ ..] if verb.is(&["never"]) && receives.is(&["receives"]) => (rest, true),
         _ if verb.is(&["never"]) => return Err(Problem::new("a lost message looks like this: `B never receives m1`")),
@@ -82,11 +85,11 @@ fn after_subject(scope: &Scope, node: MemberId, verb: &Token, rest: Words<'_>) -
         let to = to.ok_or_else(|| Problem::new("a message needs a receiver: `A sends m1 to B`"))?;
         return Ok(Event::Send(Message {
             send_name: event_name,
-            ..message(&scope.cast, node, other(to)?, &one_name(name)?)?
+            ..message(&scope.cast, node, located_process(scope, to)?, &one_name(name)?)?
         }));
     }
     let (name, from) = split_at_last(rest, "from");
-    let from = from.map(other).transpose()?;
+    let from = from.map(|words| located_process(scope, words)).transpose()?;
     Ok(Event::Receive(Receipt { send_line: 0, from, to: Some(node), name: one_name(name)?, event_name, is_lost }))
 }
 
@@ -114,7 +117,8 @@ pub fn message(cast: &Cast, from: MemberId, to: MemberId, name: &str) -> Result<
 /// Finds the open message that a receipt means, and makes it wait for that line. Of several, it is the oldest that was
 /// written with `sends`, or else the latest arrow.
 pub fn pair(receipt: &mut Receipt, earlier: &mut [StoryLine], cast: &Cast) -> Result<(), Problem> {
-    let (mut found, mut others) = (None::<(u32, &mut Message)>, Vec::new());
+    let mut found: Option<(u32, &mut Message)> = None;
+    let mut others = Vec::new();
     for line in earlier {
         let Statement::Act(StoryAction::Event(Event::Send(message))) = &mut line.statement else { continue };
         if message.fate != Fate::Delivered {

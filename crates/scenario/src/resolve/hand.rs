@@ -1,4 +1,4 @@
-//! Resolves the lines that choose among messages and timers, and the claims of exercises.
+//! Resolves the lines of delivery by hand, and the claims of exercises.
 
 use lab::commands::MessageAct;
 use lab::info::scenario::NumbersOf;
@@ -14,7 +14,7 @@ use crate::story::hand::{Hand, Messages};
 use crate::story::numbers::NumbersClaim;
 use crate::words::unquoted;
 
-/// Resolves such a line, if the words have the form of one.
+/// Resolves a line such as `deliver all`, if the words have the form of one.
 pub fn action(scope: &Scope, words: Words<'_>) -> Option<Result<Action, Problem>> {
     Some(resolve(scope, syntax::hand(words)?).map(Action::Hand))
 }
@@ -53,11 +53,11 @@ fn resolve(scope: &Scope, syntax: syntax::Hand<'_>) -> Result<Hand, Problem> {
 /// Resolves a claim about an exercise's numbers, if the words have the form of one and the lab has those numbers.
 pub fn claim(scope: &Scope, words: Words<'_>) -> Option<Result<Claim, Problem>> {
     let syntax = syntax::numbers(words)?;
-    let takes = |key| scope.info.given.is_some_and(|given| given.fields.iter().any(|field| field.key == key));
+    let has_given_field = |key| scope.info.given.is_some_and(|given| given.fields.iter().any(|field| field.key == key));
     let is_offered = match syntax {
-        Numbers::Log(..) | Numbers::Committed(..) => takes("log"),
-        Numbers::Chosen(..) => takes("accepted"),
-        Numbers::Recorded(..) | Numbers::Channel(..) => takes("balance"),
+        Numbers::Log(..) | Numbers::Committed(..) => has_given_field("log"),
+        Numbers::Chosen(..) => has_given_field("accepted"),
+        Numbers::Recorded(..) | Numbers::Channel(..) => has_given_field("balance"),
         Numbers::Delivered(..) => scope.info.id == "broadcast",
         Numbers::Fingers(..) => scope.info.params.iter().any(|param| param.key == "fingers"),
     };

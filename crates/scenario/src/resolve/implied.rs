@@ -11,14 +11,16 @@ use crate::story::cast::Cast;
 use crate::story::hand::Hand;
 use crate::story::request::{Kind, Request};
 
-/// Adds them to the set-up, except where the author has chosen.
+/// Adds the implied settings to the set-up. The author's own settings win.
 pub fn apply(builder: &mut SetupBuilder, lines: &[StoryLine]) -> Result<(), Problem> {
     let actions: Vec<&Action> = lines.iter().filter_map(StoryLine::action).collect();
     let requests: Vec<&Request> = actions.iter().flat_map(|it| it.parts()).filter_map(request_in).collect();
 
-    // Background repair cannot spoil a stale read across a partition, and the copies must meet again after it.
+    // If the network heals only after the first read, no phrase may turn anti-entropy off: the partition keeps that read
+    // stale anyway, and the copies must converge afterward.
     let first_read = actions.iter().position(|it| it.request().is_some_and(|it| it.kind() == Kind::Read));
-    if actions.iter().position(|it| matches!(it, Action::Heal(_))) > first_read {
+    let first_heal = actions.iter().position(|it| matches!(it, Action::Heal(_)));
+    if first_heal > first_read {
         builder.chosen.push("anti-entropy");
     }
 
@@ -28,6 +30,7 @@ pub fn apply(builder: &mut SetupBuilder, lines: &[StoryLine]) -> Result<(), Prob
     if is_by_hand || !builder.setup.run.settings.state.is_empty() {
         apply_exercise(builder)?;
     }
+
     let (run, info) = (&mut builder.setup.run, builder.info);
     let has_own_keys = |it: &&Action| matches!(it, Action::Ring(RingAction::AddKeys(_) | RingAction::Write(..)));
     if builder.key_count.is_none() && actions.iter().any(has_own_keys) {
@@ -59,7 +62,8 @@ fn apply_phrases(builder: &mut SetupBuilder, requests: &[&Request]) -> Result<()
     for &(key, value) in requests.iter().flat_map(|it| it.phrase.settings) {
         // A story that makes its own requests needs no others.
         let has_own_requests = requests.iter().any(|it| it.op.fault == OpFault::Never);
-        if builder.chosen.contains(&key) || has_own_requests && builder.info.scenario.traffic.contains(&key) {
+        let is_needless_traffic = has_own_requests && builder.info.scenario.traffic.contains(&key);
+        if builder.chosen.contains(&key) || is_needless_traffic {
             continue;
         }
         if let Some((_, other)) = implied.iter().find(|&&(known, other)| known == key && other != value) {
@@ -73,6 +77,7 @@ fn apply_phrases(builder: &mut SetupBuilder, requests: &[&Request]) -> Result<()
     Ok(())
 }
 
+/// Sets each quorum size to a majority, unless the author or the variant has chosen it.
 fn apply_majorities(builder: &mut SetupBuilder) -> Result<(), Problem> {
     let (run, info) = (&mut builder.setup.run, builder.info);
     if info.scenario.majorities.is_empty() {
@@ -81,7 +86,7 @@ fn apply_majorities(builder: &mut SetupBuilder) -> Result<(), Problem> {
     let Some(size) = info.params.iter().find(|param| param.key == info.scenario.size) else { return Ok(()) };
     let size = u64::from(run.config().count(size));
 
-    let others = match Cast::of(run)?.servers().count() as u64 {
+    let advice = match Cast::of(run)?.servers().count() as u64 {
         all if all > size => format!("Of the {all} servers, {} do not count; list more", all - size),
         _ => String::new(),
     };
@@ -92,7 +97,7 @@ fn apply_majorities(builder: &mut SetupBuilder) -> Result<(), Problem> {
         if !is_chosen {
             run.settings.put(param, Setting::number(size / 2 + 1));
         } else if run.settings.get(run.variant.overrides, param).low > size {
-            return Err(Problem::new(format!("{} cannot exceed the {size} servers", param.key)).advising(&others));
+            return Err(Problem::new(format!("{} cannot exceed the {size} servers", param.key)).advising(&advice));
         }
     }
     Ok(())

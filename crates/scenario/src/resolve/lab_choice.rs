@@ -90,7 +90,7 @@ fn find(catalog: &Catalog, name: &str, story: &[Line]) -> Option<Choice<'static>
     Some(Choice { lab, name: lab.card.id, variant: None, clock })
 }
 
-/// A line from each word on at which its verb may stand.
+/// The suffixes of a line that may begin with its verb: `A adds B`, `adds B` and `B`.
 fn predicates(line: &Line) -> Vec<&str> {
     let text = line.action();
     if after_any(text, &["say", "note", "title", "set", "expect", "assert", "wait"]).is_some() {
@@ -115,7 +115,8 @@ fn changes_members(line: &Line) -> bool {
 fn needs_log_lab(line: &Line) -> bool {
     const SETTINGS: [&str; 3] = ["skip-no-op", "one-entry-per-message", "skip-vote-guard"];
     let has_terms = line.caption.starts_with(|it: char| it.is_ascii_digit() || it == '[');
-    has_terms && after_any(&line.statement, &["log"]).is_some()
+    let gives_log = has_terms && after_any(&line.statement, &["log"]).is_some();
+    gives_log
         || SETTINGS.iter().any(|key| line.statement.contains(key))
         || predicates(line).into_iter().any(|text| after_verbs(text, "wipe|wipe-disk").is_some())
 }
@@ -129,7 +130,7 @@ fn writes_value(line: &Line) -> bool {
 
 /// Whether a line is an event that no other lab could take as an operation. `names` is the header's list of nodes.
 fn is_exercise_line(line: &Line, names: &str) -> bool {
-    const COMMON: &[&str] = &[
+    const COMMON_VERBS: &[&str] = &[
         "cut",
         "disconnect",
         "slow",
@@ -149,5 +150,6 @@ fn is_exercise_line(line: &Line, names: &str) -> bool {
             && after_verbs(rest, "do|tick|send|receive|event|local-event").is_some()
     };
     let has_arrow = text.contains("->") || text.contains(" -x ");
-    after_any(text, COMMON).is_none() && (has_arrow || [("", text)].into_iter().chain(splits(text, " ")).any(has_verb))
+    after_any(text, COMMON_VERBS).is_none()
+        && (has_arrow || [("", text)].into_iter().chain(splits(text, " ")).any(has_verb))
 }

@@ -62,7 +62,7 @@ pub fn plural(noun: &str) -> String {
     words::third_person(&noun.replace(' ', "\u{a0}")).replace('\u{a0}', " ")
 }
 
-/// The nodes of a run, with the lab's own names. Servers whose roles change as the cluster starts have none.
+/// The nodes of a run, with the lab's own names. A role that changes during start-up, as in an election, is cleared.
 pub fn unnamed_cast(run: &Run) -> Result<Cast, Problem> {
     let run = Run { custom_names: CustomNames::default(), ..run.clone() };
     let (mut cast, stage) = (Cast::of(&run)?, settled_session(&run)?.stage());
@@ -71,17 +71,20 @@ pub fn unnamed_cast(run: &Run) -> Result<Cast, Problem> {
     };
 
     let has_elections = cast.members.iter().any(|it| it.takes_name && has_changed(it));
-    for member in cast.members.iter_mut().filter(|it| has_changed(it) || it.takes_name && has_elections) {
-        member.role.clear();
+    for member in &mut cast.members {
+        let is_electable = member.takes_name && has_elections;
+        if is_electable || has_changed(member) {
+            member.role.clear();
+        }
     }
     Ok(cast)
 }
 
-/// The words for what a node is: its lasting role, and the lab's name for it without a number.
+/// The kinds of a node: its permanent role, and the lab's name for it without a number. `Broker 2` is a `broker`.
 pub fn kinds_of(member: &Member) -> Vec<String> {
     let stem = member.name.rsplit_once(' ').filter(|(_, last)| is_index(last)).map(|(stem, _)| stem);
-    let is_thing = !member.takes_name && !member.is_client && member.name != member.id;
-    let name = stem.or(is_thing.then_some(member.name.as_str())).map(str::to_lowercase);
+    let is_infrastructure = !member.takes_name && !member.is_client && member.name != member.id;
+    let name = stem.or(is_infrastructure.then_some(member.name.as_str())).map(str::to_lowercase);
 
     let mut kinds: Vec<String> = [member.role.clone()].into_iter().chain(name).collect();
     kinds.retain(|kind| !kind.is_empty() && !is_listed("follower|candidate|node|server|client", kind));
@@ -105,40 +108,44 @@ fn is_named(run: &Run, id: &str) -> bool {
 /// Sets the number of a group's nodes, and their names. It returns warnings.
 pub fn arrange(run: &mut Run, list: &NodeList) -> Result<Vec<Problem>, Problem> {
     let group = &list.group;
-    let all = match &list.members {
+    let is_servers = *group == Group::Servers;
+    let listed = match &list.members {
         Members::Count(count) => return resize(run, list, *count, &[]).map(|()| Vec::new()),
         Members::Names(names) => names,
     };
-    if let Some((_, name)) = all.iter().enumerate().find(|&(index, name)| all[..index].contains(name)) {
+    if let Some((_, name)) = listed.iter().enumerate().find(|&(index, name)| listed[..index].contains(name)) {
         return Err(Problem::new(format!("two nodes are called \"{name}\"")));
     }
 
-    // The first line may repeat a name that a line with a role has given.
-    let is_placed = |name: &&str| *group == Group::Servers && run.custom_names.pairs().iter().any(|(_, it)| it == name);
-    let mut names: Vec<&str> = all.iter().map(String::as_str).filter(|name| !is_placed(name)).collect();
-    let mut given = if *group == Group::Servers { take_special(run, &mut names)? } else { Vec::new() };
+    // The first line may repeat a name from a role's line, such as `brokers A, B`.
+    let is_placed = |name: &&str| is_servers && run.custom_names.pairs().iter().any(|(_, it)| it == name);
+    let mut names: Vec<&str> = listed.iter().map(String::as_str).filter(|name| !is_placed(name)).collect();
+    let mut assigned = if is_servers { take_role_names(run, &mut names)? } else { Vec::new() };
     if !names.is_empty() {
-        // Servers that a line with a role has named come on top.
-        let placed = group.members(run)?.iter().filter(|it| *group == Group::Servers && is_named(run, &it.id)).count();
+        // The servers that a role's line has named count in addition to these.
+        let placed = group.members(run)?.iter().filter(|it| is_servers && is_named(run, &it.id)).count();
         resize(run, list, placed + names.len(), &names)?;
     }
     let mut warnings = Vec::new();
-    if *group == Group::Servers {
+    if is_servers {
         warnings.extend(run.number_nodes(&mut names).err().map(Problem::new));
     }
 
     let is_free =
-        |id: &String| given.iter().all(|(taken, _)| taken != id) && (*group == Group::Clients || !is_named(run, id));
+        |id: &String| assigned.iter().all(|(taken, _)| taken != id) && (*group == Group::Clients || !is_named(run, id));
     let free: Vec<_> = group.members(run)?.into_iter().map(|member| member.id).filter(is_free).collect();
     if let Some(extra) = names.get(free.len()) {
         return Err(Problem::new(format!("{} has no node left for \"{extra}\"", run.entry.info.id)));
     }
-    given.extend(free.into_iter().zip(names));
-    if *group == Group::Servers {
+    assigned.extend(free.into_iter().zip(names));
+    if is_servers {
         let cast = unnamed_cast(run)?;
-        warnings.extend(given.iter().filter_map(|(id, name)| doubt(&cast, &cast[cast.with_id(id)?], name, &all[0])));
+        for (id, name) in &assigned {
+            let Some(node) = cast.with_id(id) else { continue };
+            warnings.extend(misleading_name_warning(&cast, &cast[node], name, &listed[0]));
+        }
     }
-    for (id, name) in given {
+    for (id, name) in assigned {
         run.set_name(&id, name).map_err(|error| Problem::new(format!("\"{name}\" {}", error.problem)))?;
     }
     Ok(warnings)
@@ -149,11 +156,12 @@ fn name_words(name: &str) -> impl Iterator<Item = &str> {
 }
 
 fn is_word_for(cast: &Cast, member: &Member, word: &str) -> bool {
-    cast.is_alias(member, word) || !member.takes_name && member.is_called(word)
+    let is_fixed_name = !member.takes_name && member.is_called(word);
+    is_fixed_name || cast.is_alias(member, word)
 }
 
 /// The warning for a name that may have been meant for another kind of node than `member`.
-fn doubt(cast: &Cast, member: &Member, name: &str, first_name: &str) -> Option<Problem> {
+fn misleading_name_warning(cast: &Cast, member: &Member, name: &str, first_name: &str) -> Option<Problem> {
     let kinds = kinds_of(member);
     let kind = kinds.first().map_or("server", String::as_str);
     let problem = if member.id == cast.info.scenario.named_first && name != first_name {
@@ -170,48 +178,52 @@ fn doubt(cast: &Cast, member: &Member, name: &str, first_name: &str) -> Option<P
 }
 
 /// Takes the names that say which node they mean, such as "LB" or "Client", and returns them with their ids.
-fn take_special<'a>(run: &Run, names: &mut Vec<&'a str>) -> Result<Vec<(String, &'a str)>, Problem> {
+fn take_role_names<'a>(run: &Run, names: &mut Vec<&'a str>) -> Result<Vec<(String, &'a str)>, Problem> {
     let (cast, info) = (Cast::of(run)?, run.entry.info);
-    let mut given: Vec<(String, &str)> = Vec::new();
-    let is_free = |given: &[(String, &str)], id: &str| given.iter().all(|(taken, _)| taken != id) && !is_named(run, id);
+    let mut assigned: Vec<(String, &str)> = Vec::new();
+    let is_free =
+        |assigned: &[(String, &str)], id: &str| assigned.iter().all(|(taken, _)| taken != id) && !is_named(run, id);
     let is_resizable = info.params.iter().any(|param| param.key == info.scenario.size);
-    let all = names.clone();
+    let listed = names.clone();
 
-    // In a list of all of a caller's services, the lab's own name for one is that service. A shorter list begins with
-    // the first, to which requests go by default.
+    // If the line lists the caller and all of its services, a name such as `Payments` goes to the service that the lab
+    // calls so. A shorter list is assigned in order, because requests go to the first service by default.
     let first = info.scenario.named_first;
     let lists_all_services =
-        !is_resizable && !first.is_empty() && all.len() > cast.members.iter().filter(|it| it.takes_name).count();
+        !is_resizable && !first.is_empty() && listed.len() > cast.members.iter().filter(|it| it.takes_name).count();
     names.retain(|name| {
         let is_meant = |it: &&Member| name_words(name).chain([*name]).any(|word| is_word_for(&cast, it, word));
-        let mut free = cast.members.iter().filter(|it| is_free(&given, &it.id));
-        let own = free.clone().find(|it| lists_all_services && *name != all[0] && it.takes_name && it.name == *name);
-        let found = own.or_else(|| free.find(is_meant));
-        given.extend(found.map(|it| (it.id.clone(), *name)));
+        let mut free = cast.members.iter().filter(|it| is_free(&assigned, &it.id));
+        let namesake =
+            free.clone().find(|it| lists_all_services && *name != listed[0] && it.takes_name && it.name == *name);
+        let found = namesake.or_else(|| free.find(is_meant));
+        assigned.extend(found.map(|it| (it.id.clone(), *name)));
         found.is_none()
     });
 
-    if !first.is_empty() && is_free(&given, first) && all.len() > 1 && names.first() == all.first() {
-        given.push((first.to_owned(), names.remove(0)));
+    // The first of several names goes to the lab's special node, such as a coordinator.
+    if !first.is_empty() && is_free(&assigned, first) && listed.len() > 1 && names.first() == listed.first() {
+        assigned.push((first.to_owned(), names.remove(0)));
     }
 
-    // With more names than servers, the first ones are for the infrastructure or a client.
+    // With more names than servers, the first one is for the infrastructure or a client.
     if !is_resizable {
-        let room = cast.members.iter().filter(|it| it.takes_name && is_free(&given, &it.id)).count();
-        let others = cast
-            .members
-            .iter()
-            .filter(|it| info.scenario.infrastructure.contains(&it.id.as_str()) || it.is_client && !it.takes_name);
-        for member in others.take(1) {
-            if names.len() > room && is_free(&given, &member.id) {
-                given.push((member.id.clone(), names.remove(0)));
-            }
+        let room = cast.members.iter().filter(|it| it.takes_name && is_free(&assigned, &it.id)).count();
+        let is_auxiliary = |it: &&Member| {
+            let is_plain_client = it.is_client && !it.takes_name;
+            is_plain_client || info.scenario.infrastructure.contains(&it.id.as_str())
+        };
+        if let Some(member) = cast.members.iter().find(is_auxiliary)
+            && names.len() > room
+            && is_free(&assigned, &member.id)
+        {
+            assigned.push((member.id.clone(), names.remove(0)));
         }
     }
-    Ok(given)
+    Ok(assigned)
 }
 
-/// The setting of which one more gives one more node of a kind, such as `replicas` for brokers.
+/// Finds the setting for a group's size, such as `replicas` for brokers, by changing each by one and counting the nodes.
 pub fn size_param(run: &Run, group: &Group) -> Option<&'static ParamInfo> {
     let Group::Role(_) = group else { return None };
     let count = |run: &Run| {
@@ -220,12 +232,15 @@ pub fn size_param(run: &Run, group: &Group) -> Option<&'static ParamInfo> {
     };
     let size = count(run)?;
     run.entry.info.params.iter().filter(|param| !param.live && param.kind() == "number").find(|param| {
-        let (mut changed, value) = (run.clone(), run.settings.get(run.variant.overrides, param).low);
-        let is_growing = value < param.max;
-        changed
-            .settings
-            .put(param, Setting::number(if is_growing { value + 1 } else { value.saturating_sub(1).max(param.min) }));
-        count(&changed) == if is_growing { Some(size + 1) } else { size.checked_sub(1) }
+        let value = run.settings.get(run.variant.overrides, param).low;
+        let (trial_value, expected_size) = if value < param.max {
+            (value + 1, Some(size + 1))
+        } else {
+            (value.saturating_sub(1).max(param.min), size.checked_sub(1))
+        };
+        let mut trial = run.clone();
+        trial.settings.put(param, Setting::number(trial_value));
+        count(&trial) == expected_size
     })
 }
 
@@ -236,16 +251,19 @@ fn resize(run: &mut Run, list: &NodeList, count: usize, names: &[&str]) -> Resul
     let noun = group.plural();
     let members = group.members(run)?;
     let size = members.len();
-    let is_servers = *group == Group::Servers
-        || *group != Group::Clients
-            && size > 0
-            && members.iter().all(|it| it.takes_name)
-            && size == Cast::of(run)?.servers().count();
-    let key = if is_servers { info.scenario.size.to_owned() } else { kebab(&noun) };
+    let is_all_servers = match group {
+        Group::Servers => true,
+        Group::Clients => false,
+        Group::Role(_) => {
+            size > 0 && members.iter().all(|it| it.takes_name) && size == Cast::of(run)?.servers().count()
+        }
+    };
+    let key = if is_all_servers { info.scenario.size.to_owned() } else { kebab(&noun) };
     let named = info.params.iter().find(|param| param.key == key);
 
     let Some(param) = named.or_else(|| if count == size { None } else { size_param(run, group) }) else {
-        if count > size || names.is_empty() && count != size {
+        let fits = if names.is_empty() { count == size } else { count <= size };
+        if !fits {
             return Err(Problem::new(match Cast::of(run)?.members.len() {
                 1 => format!("{} runs on one machine, and its threads and workers take no names", info.id),
                 _ if size == 0 => {
@@ -257,14 +275,15 @@ fn resize(run: &mut Run, list: &NodeList, count: usize, names: &[&str]) -> Resul
         return Ok(());
     };
 
-    let fixed = (size as u64).saturating_sub(run.settings.get(run.variant.overrides, param).low);
-    let (min, max) = (param.min + fixed, param.max + fixed);
+    // The setting may not count all of the group's nodes.
+    let uncounted = (size as u64).saturating_sub(run.settings.get(run.variant.overrides, param).low);
+    let (min, max) = (param.min + uncounted, param.max + uncounted);
     if !(min..=max).contains(&(count as u64)) {
         let hint = if matches!(names, [name] if name.contains(' ')) { "; separate names with commas" } else { "" };
         let (owner, noun) = if list.is_diagram { ("a diagram here", "participants") } else { (info.id, noun.as_str()) };
         return Err(Problem::new(format!("{owner} has {min} to {max} {noun}, not {count}{hint}")));
     }
-    run.settings.put(param, Setting::number(count as u64 - fixed));
+    run.settings.put(param, Setting::number(count as u64 - uncounted));
     Ok(())
 }
 

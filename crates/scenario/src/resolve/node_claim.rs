@@ -47,14 +47,14 @@ pub fn is(scope: &Scope, subject: &Subject<'_>, verb: Verb, words: Words<'_>) ->
         (Some(state), ..) => state,
         (_, Some("removed"), _) if !scope.has_removals => {
             let problem = "`removed` is about a node that has left the cluster, but no earlier line removes one";
-            return Err(locate(Problem::new(problem).advising(&own_states(scope)), words));
+            return Err(locate(Problem::new(problem).advising(&lab_states_advice(scope)), words));
         }
         (_, Some(role), _) => NodeTest::Is(role.to_owned()),
         (_, _, [value]) if scope.has_data && is_literal(scope, value) => NodeTest::Has(Datum::new("", &value.text)),
         _ if let Some(event) = declared_event(scope, words).or_else(|| note(scope, words)) => {
             let problem =
                 format!("\"{written}\" is an event, not a state: write `{}` alone", event.text.replace('-', " "));
-            return Err(locate(Problem::new(problem).advising(&own_states(scope)), words));
+            return Err(locate(Problem::new(problem).advising(&lab_states_advice(scope)), words));
         }
         _ => {
             let states = scope.info.scenario.states.iter().map(|(words, _)| words::first(words));
@@ -67,7 +67,7 @@ pub fn is(scope: &Scope, subject: &Subject<'_>, verb: Verb, words: Words<'_>) ->
 }
 
 /// A sentence that lists the lab's own states, if it has any.
-fn own_states(scope: &Scope) -> String {
+fn lab_states_advice(scope: &Scope) -> String {
     let states: Vec<_> = scope.info.scenario.states.iter().map(|(words, _)| words::first(words)).collect();
     if states.is_empty() { String::new() } else { format!("This lab's states are: {}", states.join(", ")) }
 }
@@ -75,7 +75,7 @@ fn own_states(scope: &Scope) -> String {
 /// `A has x=1`, `A has 3 messages`, `A has the fewest requests`.
 pub fn has(scope: &Scope, subject: &Subject<'_>, verb: Verb, object: &Object<'_>) -> Result<Claim, Problem> {
     nodes_of(scope, subject)?;
-    let received = |noun: Words<'_>| {
+    let counted_event = |noun: Words<'_>| {
         let is_noun = matches!(noun, [only] if scope.is_noun(&only.text));
         let work =
             scope.info.scenario.events.iter().find(|(words, _)| is_noun && is_listed(words, "has")).map(Word::of);
@@ -92,8 +92,8 @@ pub fn has(scope: &Scope, subject: &Subject<'_>, verb: Verb, object: &Object<'_>
         Object::Amount(bound, [noun]) if scope.dialect == Dialect::Ring && noun.is(&["key", "keys"]) => {
             NodeTest::Keys(*bound)
         }
-        Object::Amount(bound, noun) => NodeTest::Event(received(noun)?, *bound),
-        Object::Extreme(order, noun) => NodeTest::Extreme(received(noun)?, *order),
+        Object::Amount(bound, noun) => NodeTest::Event(counted_event(noun)?, *bound),
+        Object::Extreme(order, noun) => NodeTest::Extreme(counted_event(noun)?, *order),
     };
     about(scope, subject, vec![(verb, test)])
 }
@@ -104,6 +104,7 @@ pub fn stores(scope: &Scope, verb: Verb, syntax: syntax::Datum<'_>) -> Result<(V
     if !scope.has_data {
         return Err(Problem::new("the nodes of this lab store no values").at(syntax.value.span.clone()));
     }
+    // `A has x` is the negation of `A has x=nothing`.
     if syntax.key.is_none() && scope.is_key(word) && !scope.is_value(word) && verb.tense == Tense::Now {
         return Ok((Verb { is_negated: !verb.is_negated, ..verb }, NodeTest::Has(Datum::new(word, ""))));
     }

@@ -26,8 +26,8 @@ pub fn action(scope: &Scope, words: Words<'_>) -> Option<Result<Action, Problem>
         from_verb(scope, Some(&subject), &words[at..])
     });
     // A ring has its own lines for the operations without a subject.
-    let without = if scope.dialect == Dialect::Ring { None } else { from_verb(scope, None, words) };
-    with_subject.chain(without).reduce(first_valid)
+    let without_subject = if scope.dialect == Dialect::Ring { None } else { from_verb(scope, None, words) };
+    with_subject.chain(without_subject).reduce(first_valid)
 }
 
 fn from_verb(scope: &Scope, subject: Option<&Node>, words: Words<'_>) -> Option<Result<Action, Problem>> {
@@ -88,7 +88,7 @@ pub fn finish(scope: &Scope, mut request: Request) -> Result<Action, Problem> {
         )));
     }
     for (index, arg) in request.op.args.iter().enumerate() {
-        if request.datum.is_none() && request.arguments[index].is_none() && request.default(index).is_empty() {
+        if request.datum.is_none() && request.arguments[index].is_none() && request.default_argument(index).is_empty() {
             return Err(with_example(needs(request.op, arg), request.op, &scope.cast));
         }
     }
@@ -134,7 +134,8 @@ pub fn may_have_target(request: &Request) -> bool {
 
 /// Whether the node that gets a request may stand directly after the verb: `increment Laptop by 2`.
 pub fn may_target_lead(request: &Request) -> bool {
-    request.subject.is_none() && request.op.of == OpTarget::Servers || request.is_fault() || request.op.args.is_empty()
+    let lacks_server = request.subject.is_none() && request.op.of == OpTarget::Servers;
+    lacks_server || request.is_fault() || request.op.args.is_empty()
 }
 
 /// Whether the subject is an argument, because only another node takes the operation.
@@ -158,9 +159,9 @@ fn arguments(scope: &Scope, mut request: Request, words: Words<'_>) -> Result<Re
     }
 
     let is_named_key = matches!(words, [key] if key.text.parse::<i64>().is_err());
-    let is_deletion =
-        request.op.id == "delete" && scope.info.scenario.store.is_some_and(|store| !store.read.is_empty());
-    if is_store_access(scope, request.op) || is_deletion && is_named_key {
+    let has_reads = scope.info.scenario.store.is_some_and(|store| !store.read.is_empty());
+    let deletes_key = request.op.id == "delete" && has_reads && is_named_key;
+    if is_store_access(scope, request.op) || deletes_key {
         request.datum = Some(datum(&request, words)?);
     } else {
         if let Some(index) = request.phrase.defaults.iter().position(|default| *default == "#")
@@ -205,8 +206,8 @@ fn split_noun<'a>(scope: &Scope, words: Words<'a>) -> (Words<'a>, Option<usize>)
 
 /// Splits `x=7 to Tokyo` into the arguments and the node.
 fn split_target<'a>(scope: &Scope, words: Words<'a>, may_lead: bool) -> Result<(Words<'a>, Option<Node>), Problem> {
-    let is_amount =
-        |rest: &str| rest.parse::<i64>().is_ok() && scope.cast.named(rest).is_none() || words::duration(rest).is_some();
+    let is_number = |rest: &str| rest.parse::<i64>().is_ok() && scope.cast.named(rest).is_none();
+    let is_amount = |rest: &str| is_number(rest) || words::duration(rest).is_some();
     let preposition = words.iter().rposition(|token| token.is(PREPOSITIONS)).filter(|at| at + 1 < words.len());
     if let Some(at) = preposition.filter(|at| !is_amount(&text(&words[at + 1..]))) {
         return Ok((&words[..at], Some(scope.node(&words[at + 1..])?)));
@@ -221,11 +222,12 @@ fn split_target<'a>(scope: &Scope, words: Words<'a>, may_lead: bool) -> Result<(
 fn datum(request: &Request, words: Words<'_>) -> Result<Datum, Problem> {
     let (op, is_write) = (request.op, request.kind() == Kind::Write);
     let needs_value = op.args.iter().any(|arg| arg.name != "Key");
+    let has_only_key_argument = !needs_value && !op.args.is_empty();
     let is_text = |token: &Token| token.kind != TokenKind::Symbol;
     match words {
         [] if is_write && needs_value => Err(Problem::new("a value is missing")),
         [] => Ok(Datum::default()),
-        [key] if is_text(key) && (!is_write || !needs_value && !op.args.is_empty()) => Ok(Datum::new(&key.text, "")),
+        [key] if is_text(key) && (!is_write || has_only_key_argument) => Ok(Datum::new(&key.text, "")),
         [value] if is_text(value) && !value.text.is_empty() => Ok(Datum::new("", &value.text)),
         [key, sign, value, extra @ ..] if is_write && sign.is(&["="]) && is_text(key) && is_text(value) => {
             match extra {
@@ -249,7 +251,8 @@ fn fill_arguments(scope: &Scope, request: &mut Request, mut words: Words<'_>) ->
     let has_list = args.iter().any(|arg| matches!(arg.kind, ArgKind::Nodes(..)));
 
     while let [first, others @ ..] = words {
-        if !others.is_empty() && !is_free_text(request.op) && (first.is(PREPOSITIONS) || first.is(&["by", ",", "="])) {
+        let is_filler = first.is(PREPOSITIONS) || first.is(&["by", ",", "="]);
+        if is_filler && !others.is_empty() && !is_free_text(request.op) {
             words = others;
         }
         let has_room = has_list || nodes.len() < args.iter().filter(|arg| is_node(arg)).count();
@@ -266,36 +269,38 @@ fn fill_arguments(scope: &Scope, request: &mut Request, mut words: Words<'_>) ->
     place_nodes(request, nodes).map_err(|problem| locate(problem, all))
 }
 
-/// Gives the first token to a free number or text.
+/// Assigns the first token to an unfilled number argument, or else to a text argument.
 fn fill_value(scope: &Scope, request: &mut Request, words: Words<'_>, has_room_for_node: bool) -> Result<(), Problem> {
     let (token, args) = (&words[0], request.op.args);
-    let free =
+    let free_argument =
         |fits: fn(ArgKind) -> bool| (0..args.len()).find(|&at| request.arguments[at].is_none() && fits(args[at].kind));
 
     if token.kind == TokenKind::Word
-        && let Some(index) = free(|kind| matches!(kind, ArgKind::Number(..)))
+        && let Some(index) = free_argument(|kind| matches!(kind, ArgKind::Number(..)))
     {
         let time_ms = words::duration(&token.text)
-            .filter(|us| request.default(index).ends_with("ms") && us.is_multiple_of(1_000));
+            .filter(|us| request.default_argument(index).ends_with("ms") && us.is_multiple_of(1_000));
         if let Some(value) = token.text.parse().ok().or(time_ms.map(|us| (us / 1_000) as i64)) {
             request.arguments[index] = Some(number(request, index, value).map_err(|it| it.at(token.span.clone()))?);
             return Ok(());
         }
     }
-    match free(|kind| matches!(kind, ArgKind::Key(..) | ArgKind::Text(..))) {
-        Some(index) if token.kind != TokenKind::Symbol => {
-            request.arguments[index] = Some(Argument::Text(token.text.clone()));
-            Ok(())
-        }
-        _ => Err(match scope.node(&words[..1]) {
-            Err(problem) if problem.replacement.is_some() && (has_room_for_node || may_target_lead(request)) => problem,
-            _ if is_free_text(request.op) => unused(words).advising("A text of several words takes quotes"),
-            _ => match free(|kind| matches!(kind, ArgKind::Number(..))) {
-                Some(index) => needs(request.op, &args[index]).at(token.span.clone()),
-                None => unused(words),
-            },
-        }),
+    if token.kind != TokenKind::Symbol
+        && let Some(index) = free_argument(|kind| matches!(kind, ArgKind::Key(..) | ArgKind::Text(..)))
+    {
+        request.arguments[index] = Some(Argument::Text(token.text.clone()));
+        return Ok(());
     }
+
+    let may_be_node = has_room_for_node || may_target_lead(request);
+    Err(match scope.node(&words[..1]) {
+        Err(misspelling) if may_be_node && misspelling.replacement.is_some() => misspelling,
+        _ if is_free_text(request.op) => unused(words).advising("A text of several words takes quotes"),
+        _ => match free_argument(|kind| matches!(kind, ArgKind::Number(..))) {
+            Some(index) => needs(request.op, &args[index]).at(token.span.clone()),
+            None => unused(words),
+        },
+    })
 }
 
 pub fn number(request: &Request, index: usize, value: i64) -> Result<Argument, Problem> {

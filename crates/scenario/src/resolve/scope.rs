@@ -45,17 +45,17 @@ pub struct Scope {
     pub has_data: bool,
     /// Whether its nodes own keys that are numbers.
     pub has_numbered_keys: bool,
-    /// The lab's own claims, each after its words.
+    /// The lab's own claims, as (wordings, meaning).
     pub lab_claims: Vec<(&'static str, Claim)>,
-    /// The lab's own lines, each after its words.
+    /// The lab's own lines, as (wordings, meaning).
     pub lab_lines: Vec<(&'static str, Action)>,
-    /// The midpoints of the lab's phrases, each after its text.
+    /// The midpoints of the lab's phrases, as (text, meaning).
     pub midpoints: Vec<(&'static str, Claim)>,
     /// Whether an earlier line is a fault.
     pub has_faults: bool,
     /// Whether an earlier line may have removed a node from the cluster.
     pub has_removals: bool,
-    /// Whether messages wait after the earlier lines.
+    /// Whether `by hand` is in effect.
     pub is_by_hand: bool,
     requests: Vec<(Kind, Datum)>,
 }
@@ -148,18 +148,18 @@ impl Scope {
         self.requests.iter().any(|(_, datum)| datum.value == value)
     }
 
-    /// The data of the latest request of a kind, or without one of any.
+    /// The data of the latest request of a kind, or with `None` of any kind.
     pub fn last_request(&self, kind: Option<Kind>) -> Option<&Datum> {
         self.requests.iter().rfind(|(known, _)| kind.is_none_or(|kind| kind == *known)).map(|(_, datum)| datum)
     }
 
-    /// The latest value that a line has written to a key, or without a key to any.
+    /// The latest value that a line has written to a key, or to any key if `key` is empty.
     pub fn last_write(&self, key: &str) -> Option<&Datum> {
         let writes = self.requests.iter().filter(|(kind, _)| *kind == Kind::Write).map(|(_, datum)| datum);
         writes.filter(|it| !it.value.is_empty()).rfind(|it| it.has_key(key))
     }
 
-    /// The absence of a misspelled value would prove nothing.
+    /// Fails unless an earlier line writes the datum. Otherwise a typo would make `x=1 is lost` true.
     pub fn check_written(&self, datum: &Datum) -> Result<(), Problem> {
         let is_written = self.requests.iter().any(|(_, it)| it.has_key(&datum.key) && it.value == datum.value);
         if is_written && !datum.value.is_empty() {
@@ -181,10 +181,9 @@ impl Scope {
         if let Some(&[.., client]) = cast.site(text) {
             return Ok(Node::Named(client));
         }
-        let key =
-            after(bare, "owner of").filter(|key| !key.is_empty() && (!key.contains(' ') || unquoted(key) != *key));
+        let is_one_token = |key: &str| !key.contains(' ') || unquoted(key) != key;
         if self.dialect == Dialect::Ring
-            && let Some(key) = key
+            && let Some(key) = after(bare, "owner of").filter(|key| !key.is_empty() && is_one_token(key))
         {
             return Ok(Node::Owner(unquoted(key).to_owned()));
         }
@@ -194,10 +193,8 @@ impl Scope {
         if former.is_some() && is_listed(LEADER, &role) && self.is_role(&role) {
             return Ok(Node::OldLeader);
         }
-        if self.is_role(&role)
-            || is_listed(SERVER, &role)
-            || cast.members.iter().any(|it| it.has_role(&role)) && !role.is_empty()
-        {
+        let is_held = !role.is_empty() && cast.members.iter().any(|it| it.has_role(&role));
+        if self.is_role(&role) || is_listed(SERVER, &role) || is_held {
             return Ok(Node::Role(role));
         }
         cast.with_alias(&role).map(Node::Named).ok_or_else(|| self.unknown_node(text))
@@ -217,12 +214,14 @@ impl Scope {
     pub fn group(&self, text: &str) -> Option<Nodes> {
         let noun = skip(skip(text, &["all", "both", "every", "each"]), &["the"]).to_lowercase();
         let role = noun.trim_end_matches('s');
-        if noun.is_empty() && !text.is_empty() || is_listed("everyone|everybody|everything|node|server|cluster", role) {
+        let is_bare_quantifier = noun.is_empty() && !text.is_empty();
+        if is_bare_quantifier || is_listed("everyone|everybody|everything|node|server|cluster", role) {
             return Some(Nodes::Servers);
         }
 
-        let is_role = self.is_role(role) || role == "client" && self.cast.members.iter().any(|it| it.is_client);
-        if is_role {
+        let is_clients = role == "client" && self.cast.members.iter().any(|it| it.is_client);
+        if self.is_role(role) || is_clients {
+            // A bare singular, such as `follower`, means one node.
             (!text.eq_ignore_ascii_case(role)).then(|| Nodes::Role(role.to_owned()))
         } else {
             (is_listed(PEER, role) && role != noun).then_some(Nodes::Servers)
@@ -239,7 +238,7 @@ impl Scope {
         self.find(&text(words)).map_err(|problem| locate(problem, words))
     }
 
-    /// The node with which the most tokens at the start name one, and the other tokens.
+    /// Reads the longest prefix that names a node, and returns that node and the remaining tokens.
     pub fn leading_node<'a>(&self, words: Words<'a>) -> Option<(Node, Words<'a>)> {
         (1..=words.len()).rev().find_map(|end| Some((self.node(&words[..end]).ok()?, &words[end..])))
     }

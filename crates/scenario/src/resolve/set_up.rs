@@ -165,7 +165,7 @@ impl SetupBuilder {
         Ok(())
     }
 
-    /// Applies the lab's alias and the lists of nodes. It returns warnings, and like an error each has its line.
+    /// Applies the lab's alias and the lists of nodes. Returns warnings or an error, with their line numbers.
     pub fn place_nodes(&mut self) -> Result<Vec<(u32, Problem)>, (u32, Problem)> {
         let run = &mut self.setup.run;
         for (param, value) in run.alias_changes(self.lab_name) {

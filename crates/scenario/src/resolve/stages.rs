@@ -1,4 +1,4 @@
-//! Lines such as `begin`, `prepare` and `Payments votes no` tell of one operation. The first requests it, and the others
+//! Lines such as `begin`, `prepare` and `Payments votes no` describe one operation. The first requests it, and the others
 //! wait for its stages.
 
 use crate::problem::Problem;
@@ -8,7 +8,8 @@ use crate::story::{Statement, StoryLine};
 
 /// Turns the later lines of each operation into waits, and returns warnings with their lines.
 pub fn merge(lines: &mut [StoryLine]) -> Vec<(u32, Problem)> {
-    let (mut last_op, mut warnings) = (None, Vec::new());
+    let mut last_op = None;
+    let mut warnings = Vec::new();
     for index in 0..lines.len() {
         let Some(request) = request_of(&lines[index]).cloned() else { continue };
         let is_stage = last_op.replace(request.phrase.op) == Some(request.phrase.op) && request.phrase.is_outcome;
@@ -22,30 +23,28 @@ pub fn merge(lines: &mut [StoryLine]) -> Vec<(u32, Problem)> {
         let Some((line, deciding)) = stages.find(|(_, it)| it.phrase.defaults != request.phrase.defaults) else {
             continue;
         };
-        if request.arguments.iter().all(Option::is_none) {
-            // The first line has left its arguments open, so those that bring this stage about can fill them.
-            let filled = Request { subject: None, is_subject_argument: false, ..deciding.clone() };
-            lines[index].statement = Statement::Act(Action::Request(Box::new(filled)));
+        let first_line = lines[index].number;
+        if request.arguments.iter().any(Option::is_some) {
+            let text =
+                format!("this line only waits, because line {first_line} gives the arguments; leave them out there");
+            warnings.push((line, Problem::new(text)));
+            continue;
+        }
 
-            let mut between = lines[index + 1..].iter().take_while(|it| it.number < line);
-            if between.any(|it| {
-                matches!(it.statement, Statement::Expect(_) | Statement::Act(Action::Wait(_) | Action::Settle))
-            }) {
-                let text = format!(
-                    "this is about the request of line {}; for another one, repeat that line above",
-                    lines[index].number
-                );
-                warnings.push((line, Problem::new(text)));
-            }
-        } else {
-            let advice = format!(
-                "this line only waits, because line {} gives the arguments; leave them out there",
-                lines[index].number
-            );
-            warnings.push((line, Problem::new(advice)));
+        // A bare `begin` takes its arguments from the stage that needs them, such as `Payments votes no`.
+        let filled = Request { subject: None, is_subject_argument: false, ..deciding.clone() };
+        lines[index].statement = Statement::Act(Action::Request(Box::new(filled)));
+        if lines[index + 1..].iter().take_while(|it| it.number < line).any(expects_or_waits) {
+            let text =
+                format!("this is about the request of line {first_line}; for another one, repeat that line above");
+            warnings.push((line, Problem::new(text)));
         }
     }
     warnings
+}
+
+const fn expects_or_waits(line: &StoryLine) -> bool {
+    matches!(line.statement, Statement::Expect(_) | Statement::Act(Action::Wait(_) | Action::Settle))
 }
 
 fn request_of(line: &StoryLine) -> Option<&Request> {

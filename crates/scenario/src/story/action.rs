@@ -119,7 +119,7 @@ impl Action {
         }
     }
 
-    /// Enters those servers in a cast, so that later steps can name them.
+    /// Registers the servers that it adds in a cast, so that later steps can name them.
     pub fn plan_servers(&self, cast: &mut Cast) {
         match self {
             Self::Add(names, site) | Self::Ring(RingAction::Add(names, site)) => {

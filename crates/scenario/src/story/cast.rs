@@ -56,10 +56,11 @@ pub struct Member {
 
 impl Member {
     pub fn has_role(&self, role: &str) -> bool {
-        is_same_role(&self.role, role) || role == "client" && self.is_client
+        let is_client_role = role == "client" && self.is_client;
+        is_client_role || is_same_role(&self.role, role)
     }
 
-    /// Whether a word is its name, or says what it is.
+    /// Whether a word is this server's name, or for a client a generic word such as `user`.
     pub fn is_called(&self, word: &str) -> bool {
         if self.is_client {
             is_listed("client|user|browser|customer|app", word)
@@ -68,9 +69,10 @@ impl Member {
         }
     }
 
-    /// Whether both play the same part in the lab.
+    /// Whether both are the same kind of node.
     pub fn is_like(&self, other: &Self) -> bool {
-        self.takes_name && other.takes_name || self.role == other.role
+        let are_listed_servers = self.takes_name && other.takes_name;
+        are_listed_servers || self.role == other.role
     }
 
     pub fn is_running(&self) -> bool {
@@ -88,7 +90,7 @@ impl Member {
     }
 }
 
-/// Whether a node only uses the cluster. The people of a clock diagram are its servers.
+/// Whether a node is a client. The processes of a clock diagram are drawn as clients, but count as servers.
 pub fn is_client(node: &view::Node) -> bool {
     node.identity.kind == NodeKind::Client && node.id.starts_with('c')
 }
@@ -128,12 +130,12 @@ impl Cast {
         for (place, node) in stage.nodes.iter().enumerate() {
             let index = self.with_id(&node.id).unwrap_or_else(|| self.add(node, stage.name(place)));
             let member = &mut self.members[index];
-            let has_led = member.has_role("leader");
+            let was_leader = member.has_role("leader");
             (member.condition, member.side) = (node.condition, stage.sides.of(place));
             if member.is_running() {
                 member.role = node.role.to_lowercase();
             }
-            if member.has_role("leader") && !has_led {
+            if member.has_role("leader") && !was_leader {
                 self.leaders.push(index);
             }
         }
@@ -149,13 +151,9 @@ impl Cast {
             takes_name: is_server && !scenario.infrastructure.contains(&node.id.as_str()),
             id: node.id.clone(),
             name: name.to_owned(),
-            role: String::new(),
             condition: node.condition,
             is_client: is_client(node),
-            is_removed: false,
-            side: None,
-            server: None,
-            is_used: false,
+            ..Member::default()
         });
         self.members.len() - 1
     }
@@ -198,7 +196,7 @@ impl Cast {
         (0..self.members.len()).filter(|&index| !self[index].is_removed)
     }
 
-    /// Whether all nodes run, on one side.
+    /// Whether all nodes are running, and there is no partition.
     pub fn is_whole(&self) -> bool {
         self.present().all(|node| self[node].is_running() && self[node].side == self[0].side)
     }
@@ -223,12 +221,12 @@ impl Cast {
         words::listed(&self.each_name(nodes, |node| &self[node].name))
     }
 
-    /// The names of some nodes, with that of a site in place of all of its own.
+    /// The names of some nodes. If they include a whole site, the site's name replaces those of its nodes.
     pub fn each_name<'a>(&'a self, nodes: &[MemberId], name_of: impl Fn(MemberId) -> &'a str) -> Vec<&'a str> {
         let mut names = Vec::new();
         for &node in nodes {
-            let is_whole = |all: &[MemberId]| all.contains(&node) && all.iter().all(|it| nodes.contains(it));
-            match self.sites.iter().find(|(_, all)| is_whole(all)) {
+            let is_included = |all: &[MemberId]| all.contains(&node) && all.iter().all(|it| nodes.contains(it));
+            match self.sites.iter().find(|(_, all)| is_included(all)) {
                 Some((site, _)) if names.contains(&site.as_str()) => {}
                 Some((site, _)) => names.push(site),
                 None => names.push(name_of(node)),
@@ -258,7 +256,12 @@ impl Cast {
     /// Finds a node by its name or id.
     pub fn named(&self, text: &str) -> Option<MemberId> {
         // Most texts that are tried here are far too long for a name, even with its punctuation written out.
-        let text = Some(unquoted(text)).filter(|text| text.len() <= 4 * NAME_CHARS_MAX)?;
+        const NAME_BYTES_MAX: usize = 4 * NAME_CHARS_MAX;
+        let text = unquoted(text);
+        if text.len() > NAME_BYTES_MAX {
+            return None;
+        }
+
         let lowercase = text.to_lowercase();
         let exact = self.members.iter().position(|member| member.name == text);
         exact
@@ -284,7 +287,7 @@ impl Cast {
         nodes.next().is_none().then_some(first)
     }
 
-    /// Whether a new node cannot have this name. Where `N5` is the node with that identifier, it is not the id n5.
+    /// Whether a name is taken. In a lab with identifiers, the name `N5` does not clash with the id `n5`.
     pub fn has_name(&self, name: &str) -> bool {
         self.named(name).is_some_and(|node| !self.is_identifier(name) || self[node].name.eq_ignore_ascii_case(name))
     }
@@ -337,7 +340,8 @@ impl Cast {
     /// A running node with a role, on the largest side if there is one.
     fn with_role(&self, role: &str) -> Option<MemberId> {
         let fits = |member: &Member| {
-            member.is_running() && (member.has_role(role) || is_listed(SERVER, role) && !member.is_client)
+            let fits_as_server = is_listed(SERVER, role) && !member.is_client;
+            member.is_running() && (member.has_role(role) || fits_as_server)
         };
         let side_size = |node: MemberId| self.present().filter(|&other| self[other].side == self[node].side).count();
         self.present()

@@ -12,7 +12,7 @@ use super::numbers::NumbersClaim;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Claim {
-    /// This property has broken, or without one any. It counts even if the lab excuses it.
+    /// This property is violated, or with `None` any property. It counts even if the lab excuses it.
     Violated(Option<&'static str>),
     Node(NodeClaim),
     /// Some node has a role. A new one did not have it before the latest fault.
@@ -24,17 +24,17 @@ pub enum Claim {
     OneLeader,
     /// At least two nodes lead at once, now or at any time so far.
     TwoLeaders(Tense),
-    /// These nodes store the same data. Without any, all that store some.
+    /// These nodes store the same data. `None` means all nodes that store data.
     Agree(Option<Nodes>),
     /// Every running node that stores data has this datum.
     Everywhere(Datum),
     /// A majority of the servers has stored a datum at some time.
     Committed(Datum),
-    /// It never has, and no write of the datum was acknowledged.
+    /// No majority has ever stored a datum, and no write of it was acknowledged.
     Uncommitted(Datum),
     /// No running node has a datum, and none will get it back.
     Lost(Datum),
-    /// An event has occurred so often.
+    /// The number of occurrences of an event is within a bound.
     Event(Word, Bound),
     /// A metric, multiplied by a factor, is within a bound.
     Metric {
@@ -101,9 +101,9 @@ pub enum NodeTest {
     /// It stores a datum. An empty value means that it lacks the key.
     Has(Datum),
     Owns(String),
-    /// It owns so many of a ring's keys.
+    /// The number or share of a ring's keys that it owns is within a bound.
     Keys(Bound),
-    /// It has had an event so often.
+    /// The number of occurrences of an event at it is within a bound.
     Event(Word, Bound),
     /// It has had an event more often than each other server, or less often.
     Extreme(Word, Ordering),
@@ -127,7 +127,7 @@ impl PartialEq for DisplayTest {
 /// A claim about the requests that earlier lines have made.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RequestClaim {
-    /// Without one, requests of any kind.
+    /// `None` means requests of any kind.
     pub kind: Option<Kind>,
     pub selection: Selection,
     /// Only the requests of or to this node.
@@ -174,7 +174,7 @@ pub const REQUEST_TESTS: [(&str, &str, RequestTest); 7] = [
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RingClaim {
     Balanced,
-    /// The latest change has moved these keys, to one server or to any, or has left them.
+    /// The effect of the latest change: `user:1 moved to D`, or without `is_move` `user:1 stayed`.
     Moves {
         keys: KeySet,
         is_move: bool,
@@ -228,7 +228,7 @@ impl Claim {
         }
     }
 
-    /// The claims without parts of which it is made.
+    /// The leaves of the claim's tree.
     pub fn atoms(&self) -> Vec<&Self> {
         match self {
             Self::All(claims) | Self::Any(claims) => claims.iter().flat_map(Self::atoms).collect(),

@@ -41,11 +41,10 @@ pub enum Kind {
     Other,
 }
 
-/// The first number that stands for a word. A stage is unlikely to show it for another reason.
+/// The first code for a value that is no number. A stage is unlikely to show it for another reason.
 const FIRST_CODE: i64 = 871;
 
-/// Returns the number that stands for a value in a lab that stores numbers, and adds it to those in use. A number stands for
-/// itself, unless a word has taken it.
+/// Interns a value for a lab that stores only numbers: `tea` may become 871. A number is its own code, unless that is taken.
 pub fn code_of(codes: &mut Vec<(i64, String)>, value: &str) -> i64 {
     if let Some((number, _)) = codes.iter().find(|(_, known)| known == value) {
         return *number;

@@ -1,4 +1,4 @@
-//! The lines that choose among messages and timers.
+//! Delivery by hand: the lines that deliver, drop or hold messages, and fire timers.
 
 use lab::commands::MessageAct;
 

@@ -40,7 +40,7 @@ pub struct Setup {
     pub has_clients: bool,
     /// The keys that a ring starts with.
     pub keys: Vec<String>,
-    /// The values in the given state, each after the number that stands for it.
+    /// The values in the given state, as (numeric code, value).
     pub values: Vec<(i64, String)>,
     /// The clock that the first line asks for.
     pub clock: Option<Part>,

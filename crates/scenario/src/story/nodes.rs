@@ -23,7 +23,7 @@ pub enum Nodes {
     Everyone,
     /// All nodes with this role.
     Role(String),
-    /// The last so many of a group that run.
+    /// A number of running nodes from the end of a group: `two followers`.
     Some(usize, Box<Self>),
 }
 
@@ -59,7 +59,7 @@ impl From<Node> for Nodes {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Links {
     pub from: Nodes,
-    /// Without any, all other nodes.
+    /// `None` means all other nodes.
     pub to: Option<Nodes>,
     pub is_one_way: bool,
 }

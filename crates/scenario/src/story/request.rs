@@ -62,7 +62,7 @@ pub struct Dispatch {
 
 /// The phrases that a text may begin with, most likely first, each with the rest of the text.
 pub fn phrases<'a>(info: &LabInfo, text: &'a str) -> Vec<(Phrase, &'a str)> {
-    let own = info.ops.iter().map(|op| Phrase::new(op.id, op.id));
+    let op_ids = info.ops.iter().map(|op| Phrase::new(op.id, op.id));
     let synonyms = SYNONYMS.iter().filter_map(|&verbs| {
         let op = verbs.split('|').find(|&verb| op_with_id(info, verb).is_some())?;
         let declared = info.scenario.phrases.iter().find(|it| it.op == op).copied();
@@ -70,7 +70,7 @@ pub fn phrases<'a>(info: &LabInfo, text: &'a str) -> Vec<(Phrase, &'a str)> {
     });
 
     let all =
-        info.scenario.phrases.iter().copied().filter(|phrase| is_offered(info, phrase)).chain(own).chain(synonyms);
+        info.scenario.phrases.iter().copied().filter(|phrase| is_offered(info, phrase)).chain(op_ids).chain(synonyms);
     let mut found: Vec<_> = all.filter_map(|phrase| Some((phrase, after_verbs(text, phrase.verbs)?))).collect();
     found.sort_by_key(|(_, rest)| rest.len());
     found
@@ -120,7 +120,8 @@ impl Request {
 
     /// Whether it impairs or repairs its node.
     pub fn is_fault(&self) -> bool {
-        self.op.fault != OpFault::Never && self.op.id == "slow" || is_listed("fails|works", self.op.id)
+        let is_slowdown = self.op.fault != OpFault::Never && self.op.id == "slow";
+        is_slowdown || is_listed("fails|works", self.op.id)
     }
 
     /// The data that it reads or writes. The only argument of another operation counts as a value.
@@ -132,15 +133,16 @@ impl Request {
         }
     }
 
-    pub fn default(&self, index: usize) -> &'static str {
+    /// The default for an argument, in the notation of [`Phrase::defaults`].
+    pub fn default_argument(&self, index: usize) -> &'static str {
         self.phrase.defaults.get(index).copied().unwrap_or_default()
     }
 
     fn is_taken_by(&self, node: MemberId, cast: &Cast) -> bool {
-        cast.with_id(self.phrase.node).map_or_else(|| self.suits(node, cast), |only| only == node)
+        cast.with_id(self.phrase.node).map_or_else(|| self.is_eligible_node(node, cast), |only| only == node)
     }
 
-    fn suits(&self, node: MemberId, cast: &Cast) -> bool {
+    fn is_eligible_node(&self, node: MemberId, cast: &Cast) -> bool {
         let member = &cast[node];
         // Servers take a client's operations only in a lab that can run without clients.
         let needs_client = cast.members.iter().any(|it| it.is_client)
@@ -148,14 +150,15 @@ impl Request {
         match self.op.of {
             _ if !self.op.sent_to.is_empty() => self.op.can_be_sent_to(&member.id),
             OpTarget::Anybody => member.is_client || !needs_client,
-            OpTarget::Servers => member.takes_name || !member.is_client && !self.is_fault(),
+            OpTarget::Servers if self.is_fault() => member.takes_name,
+            OpTarget::Servers => member.takes_name || !member.is_client,
         }
     }
 
     /// The node that gets it if the line names none: a client, or else the leader, or else any that runs.
     pub fn default_node(&self, cast: &Cast) -> Result<MemberId, Problem> {
         let rank = |&node: &MemberId| (!cast[node].is_running(), !cast[node].is_client, Some(node) != cast.leader());
-        let node = cast.present().filter(|&node| self.suits(node, cast)).min_by_key(rank);
+        let node = cast.present().filter(|&node| self.is_eligible_node(node, cast)).min_by_key(rank);
         node.ok_or_else(|| Problem::new(format!("no node of this run takes `{}`", self.op.id)))
     }
 
@@ -170,8 +173,10 @@ impl Request {
         };
 
         let server = target.into_iter().chain(subject).find(|&other| other != node);
+        // A client can pass a request on to the node before the verb, but a server cannot.
+        let would_ignore_subject = !cast[node].is_client && target.is_none();
         if let Some(other) = server
-            && (self.is_fault() || !cast[node].is_client && target.is_none())
+            && (self.is_fault() || would_ignore_subject)
         {
             let takers: Vec<_> = cast.present().filter(|&it| self.is_taken_by(it, cast)).collect();
             return Err(Problem::new(format!(
@@ -191,7 +196,7 @@ impl Request {
         let id = |node: &Node| find(node).map(|node| cast[node].id.clone());
         let mut values: Vec<OpArg> = Vec::new();
         for (index, argument) in self.arguments.iter().enumerate() {
-            let default = self.default(index);
+            let default = self.default_argument(index);
             values.push(match argument {
                 Some(Argument::Number(number)) if default.starts_with('-') => OpArg::Number(number.saturating_neg()),
                 Some(Argument::Number(number)) => OpArg::Number(*number),

@@ -25,7 +25,7 @@ enum Arrow {
     Crossed,
 }
 
-/// An arrow comes before those that it begins with.
+/// The first match wins, so a longer arrow comes first: `->>` before `->`.
 const ARROWS: [(Arrow, &[&str]); 4] = [
     (Arrow::Both, &["<<-->>", "<<->>"]),
     (
@@ -59,7 +59,8 @@ pub fn is_diagram(text: &str) -> bool {
 /// Translates a diagram, or reports all of its errors.
 pub fn lines(text: &str) -> Result<Vec<Line>, TourError> {
     let source = Source::read(text);
-    let (mut reader, mut errors) = (Reader { title: source.title.to_owned(), ..Reader::default() }, Vec::new());
+    let mut reader = Reader { title: source.title.to_owned(), ..Reader::default() };
+    let mut errors = Vec::new();
     for (index, (number, statement)) in join_configurations(&source.statements).into_iter().enumerate() {
         reader.line = number;
         let statement = if index == 0 { after(&statement, HEADER).unwrap_or(&statement) } else { &statement };
@@ -136,7 +137,7 @@ impl Reader {
             return self.read_message(statement);
         }
         if let Some(&(_, divider, simplification)) = BLOCKS.iter().find(|(keyword, ..)| *keyword == word) {
-            self.simplify(simplification);
+            self.note_simplification(simplification);
             self.blocks.push(Block { line: self.line, divider, is_skipped: word == "break" });
             return Ok(());
         }
@@ -237,18 +238,18 @@ impl Reader {
         };
         match arrow {
             _ if left == right => {
-                self.simplify("a self-message is one local event");
+                self.note_simplification("a self-message is one local event");
                 self.push(Event::Local { node: left, name });
             }
             Arrow::Forward => self.push(send(left, right, Fate::Delivered)),
             Arrow::Backward => self.push(send(right, left, Fate::Delivered)),
             Arrow::Both => {
-                self.simplify("a two-way arrow is a message and its reply");
+                self.note_simplification("a two-way arrow is a message and its reply");
                 self.push(send(left, right, Fate::Delivered));
                 self.push(send(right, left, Fate::Delivered));
             }
             Arrow::Crossed => {
-                self.simplify("a crossed arrow is a lost message");
+                self.note_simplification("a crossed arrow is a lost message");
                 self.push(send(left, right, Fate::Lost));
             }
         }
@@ -265,7 +266,7 @@ impl Reader {
         }
     }
 
-    fn simplify(&mut self, simplification: &'static str) {
+    fn note_simplification(&mut self, simplification: &'static str) {
         if self.is_playing() && !simplification.is_empty() && !self.simplifications.contains(&simplification) {
             self.simplifications.push(simplification);
         }

@@ -15,7 +15,9 @@ pub(super) struct Source<'a> {
 
 impl<'a> Source<'a> {
     pub fn read(text: &'a str) -> Self {
-        let (mut source, mut closer, mut is_front_matter) = (Self::default(), "", false);
+        let mut source = Self::default();
+        let mut closer = "";
+        let mut is_front_matter = false;
         for (number, whole) in (1..).zip(text.lines()) {
             let mut line = whole.trim();
             if line == "---" && source.statements.is_empty() {
@@ -26,15 +28,17 @@ impl<'a> Source<'a> {
                 source.title = line.strip_prefix("title:").map_or(source.title, |title| unquoted(title.trim()));
                 continue;
             }
-            let accessible = after_accessibility_keyword(line);
-            if line.starts_with("%%{") || accessible == Some('{') {
-                (source.unclosed, closer) = (Some(number), if accessible.is_some() { "}" } else { "}%%" });
+
+            // `accDescr {` and `%%{` open a block to skip, and `accTitle:` begins a line to skip.
+            let delimiter = after_accessibility_keyword(line);
+            if line.starts_with("%%{") || delimiter == Some('{') {
+                (source.unclosed, closer) = (Some(number), if delimiter.is_some() { "}" } else { "}%%" });
             }
             if source.unclosed.is_some() {
                 let Some((_, rest)) = line.split_once(closer) else { continue };
                 (source.unclosed, line) = (None, rest);
             }
-            if accessible != Some(':') && !line.starts_with("```") && !line.starts_with("~~~") {
+            if delimiter != Some(':') && !line.starts_with("```") && !line.starts_with("~~~") {
                 source.statements.extend(statements(line).into_iter().map(|statement| (number, statement)));
             }
         }

@@ -51,7 +51,7 @@ impl Events<'_> {
         Ok(Verdict::new(actual == expected, format!("{subject} is {}", format!("{actual:?}").replace(',', ""))))
     }
 
-    /// It follows the messages, not the clocks.
+    /// The happened-before relation, computed from the messages and not from the timestamps.
     fn relation(&self, first: usize, second: usize) -> (Relation, &'static str) {
         let index = self.diagram.index();
         if first == second {

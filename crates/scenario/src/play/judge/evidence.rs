@@ -1,4 +1,4 @@
-//! Says what is true in a claim's place.
+//! Describes the evidence for or against a claim.
 
 use lab::clients::Service;
 use view::duration;
@@ -58,9 +58,10 @@ impl Judge<'_> {
                 (time, Unit::Microseconds) => format!("it is {}", print::duration(time.saturating_mul(*factor))),
             },
             Claim::Request(claim) => match &self.attempts(claim)[..] {
-                [only] => format!("it {}", self.fate_with(only, &claim.test)),
+                [only] => format!("it {}", self.fate_with_staleness(only, &claim.test)),
                 several => {
-                    let fates: Vec<_> = several.iter().map(|attempt| self.fate_with(attempt, &claim.test)).collect();
+                    let fates: Vec<_> =
+                        several.iter().map(|attempt| self.fate_with_staleness(attempt, &claim.test)).collect();
                     format!("of these requests, {}", count_fates(&fates))
                 }
             },
@@ -77,8 +78,8 @@ impl Judge<'_> {
     }
 
     fn about_node(&self, node: MemberId, claim: &NodeClaim) -> String {
-        let (playhead, member) = (self.playhead, &self.playhead.cast[node]);
-        let name = &member.name;
+        let playhead = self.playhead;
+        let name = &playhead.cast[node].name;
         let ever = |what: String, never: String| match playhead.first_held_us(&Fact::Node(node, claim.test.clone())) {
             Some(time_us) => format!("{name} {what} at {}", duration(time_us)),
             None => format!("{name} {never}"),
@@ -104,26 +105,33 @@ impl Judge<'_> {
             }
             (NodeTest::Event(event, _), _) => self.tally(*event),
             (NodeTest::Extreme(event, _), _) => Judge::for_expect(playhead).tally(*event),
-            _ => {
-                let is_in = |entry: &&(&'static str, &'static str)| {
-                    playhead.present().truth(&Fact::Node(node, NodeTest::State(Word::of(entry)))) == Some(true)
-                };
-                let states: Vec<_> =
-                    playhead.info().scenario.states.iter().filter(is_in).map(|(words, _)| first(words)).collect();
-                let now = match &claim.test {
-                    _ if !states.is_empty() => format!("{name} is {}", listed(&states)),
-                    NodeTest::State(state) if member.is_running() => format!("{name} is not {}", state.text),
-                    _ => format!("{name} is {}", member.state()),
-                };
-                match &claim.test {
-                    NodeTest::State(state) if !states.contains(&state.text) => playhead
-                        .lines
-                        .last_line_in(*state, node)
-                        .map_or(now.clone(), |line| format!("{now} (it was last {} after line {line})", state.text)),
-                    _ => now,
-                }
-            }
+            (test, _) => self.describe_states(node, test),
         }
+    }
+
+    /// A node's current states, and the last line after which it was in the tested one.
+    fn describe_states(&self, node: MemberId, test: &NodeTest) -> String {
+        let playhead = self.playhead;
+        let member = &playhead.cast[node];
+        let name = &member.name;
+        let is_in = |entry: &&(&'static str, &'static str)| {
+            playhead.present().truth(&Fact::Node(node, NodeTest::State(Word::of(entry)))) == Some(true)
+        };
+        let states: Vec<_> =
+            playhead.info().scenario.states.iter().filter(is_in).map(|(words, _)| first(words)).collect();
+        let now = match test {
+            _ if !states.is_empty() => format!("{name} is {}", listed(&states)),
+            NodeTest::State(state) if member.is_running() => format!("{name} is not {}", state.text),
+            _ => format!("{name} is {}", member.state()),
+        };
+
+        if let NodeTest::State(state) = test
+            && !states.contains(&state.text)
+            && let Some(line) = playhead.lines.last_line_in(*state, node)
+        {
+            return format!("{now} (it was last {} after line {line})", state.text);
+        }
+        now
     }
 
     fn copy(&self, node: MemberId) -> String {
@@ -154,7 +162,7 @@ impl Judge<'_> {
         }
     }
 
-    fn fate_with(&self, attempt: &Attempt, test: &RequestTest) -> String {
+    fn fate_with_staleness(&self, attempt: &Attempt, test: &RequestTest) -> String {
         let is_about_age = matches!(test, RequestTest::Stale | RequestTest::Fresh) && attempt.result.is_some();
         let remark = match self.playhead.history.is_stale(attempt) {
             Some(true) if is_about_age => ", which is stale",

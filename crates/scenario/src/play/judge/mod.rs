@@ -211,7 +211,7 @@ impl<'a> Judge<'a> {
     /// The reason why a datum that no running node has is not lost.
     fn why_not_lost(&self, datum: &Datum) -> Option<String> {
         let (playhead, cast) = (self.playhead, &self.playhead.cast);
-        let write = Judge { playhead, first_note: 0 }.writes_of(datum).next_back();
+        let write = Judge::for_expect(playhead).writes_of(datum).next_back();
         if write.is_some_and(|write| self.is_waiting(write) && cast[write.node].is_running()) {
             return Some("its write is still waiting".to_owned());
         }

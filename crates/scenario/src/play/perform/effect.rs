@@ -14,24 +14,24 @@ use crate::story::nodes::Nodes;
 impl Performer {
     /// Applies an action. If that changes nothing, the reason replaces the action's description.
     pub(super) fn apply_and_check_effect(&mut self, action: &Action) -> Result<(), Problem> {
-        let reason = self.reason_if_idle(action)?;
+        let reason = self.reason_if_no_op(action)?;
         let is_repeated_split = self.is_repeated_split(action)?;
         let changes_before = self.playhead.changes;
         let remarks_before = self.remarks.len();
         self.apply(action)?;
 
-        let is_idle = is_repeated_split || self.playhead.changes == changes_before;
-        if is_idle && let Some(reason) = reason {
+        let is_no_op = is_repeated_split || self.playhead.changes == changes_before;
+        if is_no_op && let Some(reason) = reason {
             self.descriptions.pop();
             self.descriptions.push(format!("Nothing changes: {reason}."));
             if self.remarks.len() == remarks_before {
-                self.warn_about_idle(action, &reason);
+                self.warn_about_no_op(action, &reason);
             }
         }
         Ok(())
     }
 
-    fn warn_about_idle(&mut self, action: &Action, reason: &str) {
+    fn warn_about_no_op(&mut self, action: &Action, reason: &str) {
         let cast = &self.playhead.cast;
         let crashed: Vec<_> = cast.present().filter(|&node| cast[node].condition == Condition::Crashed).collect();
         if matches!(action, Action::Heal(None)) && !crashed.is_empty() {
@@ -43,7 +43,7 @@ impl Performer {
     }
 
     /// The reason to give if an action's commands turn out to change nothing. It is `None` if the action may matter even then.
-    fn reason_if_idle(&self, action: &Action) -> Result<Option<String>, Problem> {
+    fn reason_if_no_op(&self, action: &Action) -> Result<Option<String>, Problem> {
         // A link fault that overlaps one with a length lasts beyond that one's end.
         let has_timed_link_fault = self.playhead.scheduled.iter().any(|(_, it)| matches!(it, Repair::Links(_)));
         let reason = match action {
@@ -66,7 +66,7 @@ impl Performer {
             // A second crash or pause does not postpone the end of the first.
             Action::Timed(fault, _) => match &**fault {
                 Action::Crash(nodes) | Action::Pause(nodes) if self.all_end_by_themselves(nodes)? => {
-                    return self.reason_if_idle(fault);
+                    return self.reason_if_no_op(fault);
                 }
                 _ => return Ok(None),
             },

@@ -103,15 +103,16 @@ impl Performer {
     /// Undoes the fault that the nodes have.
     pub(super) fn recover(&mut self, nodes: &Nodes, otherwise: &Action) -> Result<(), Problem> {
         let (nodes, cast) = (self.playhead.stopped_nodes(nodes)?, &self.playhead.cast);
-        let with =
+        let nodes_in =
             |condition| nodes.iter().copied().filter(|&node| cast[node].condition == condition).collect::<Vec<_>>();
-        let (crashed, paused) = (with(Condition::Crashed), with(Condition::Paused));
+        let (crashed, paused) = (nodes_in(Condition::Crashed), nodes_in(Condition::Paused));
         let has_bad_links = nodes.iter().any(|&node| self.playhead.network.affects(node));
         let heal = Action::Heal(Some(Links::around(Nodes::named(nodes.iter().copied()))));
 
         let mut repairs = Vec::new();
+        let are_all_running = crashed.is_empty() && paused.is_empty();
         // For a stopped node, only `rejoin` asks for its links too.
-        if has_bad_links && (crashed.is_empty() && paused.is_empty() || matches!(otherwise, Action::Heal(_))) {
+        if has_bad_links && (are_all_running || matches!(otherwise, Action::Heal(_))) {
             repairs.push(heal);
         }
         repairs.extend((!paused.is_empty()).then(|| Action::Resume(Nodes::named(paused))));

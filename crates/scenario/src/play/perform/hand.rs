@@ -32,9 +32,9 @@ impl Performer {
         };
 
         // Outside `by hand`, the next steps need not be this line's.
-        let is_told = matches!(hand, Hand::DeliverAll | Hand::TimeOut(..) | Hand::Act(MessageAct::Deliver, _));
-        let told = if is_told { self.playhead.session.weightiest_since(first_step) } else { None };
-        self.descriptions.push(told.map_or(fallback, |sentence| format!("{}.", sentence.text)));
+        let is_narrated = matches!(hand, Hand::DeliverAll | Hand::TimeOut(..) | Hand::Act(MessageAct::Deliver, _));
+        let narration = if is_narrated { self.playhead.session.weightiest_since(first_step) } else { None };
+        self.descriptions.push(narration.map_or(fallback, |sentence| format!("{}.", sentence.text)));
         self.playhead.play_for(if self.playhead.session.is_by_hand() { 0 } else { self.playhead.second_us() })
     }
 

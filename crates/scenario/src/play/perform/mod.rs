@@ -53,7 +53,7 @@ impl Next {
         }
     }
 
-    /// Its kind, whatever it has to come before.
+    /// The same without a [`Self::Before`] around it.
     fn kind(&self) -> &Self {
         if let Self::Before(_, kind) = self { kind } else { self }
     }
@@ -111,7 +111,7 @@ impl Performer {
     pub fn perform(&mut self, action: &Action) -> Result<(), Problem> {
         let second_us = self.playhead.second_us();
         self.has_begun |= !matches!(action, Action::Say(_) | Action::Set(_));
-        // An election's requests are only means, and it fails by itself if they do.
+        // The replies to the requests of `elect` are not described, because it reports its own failure.
         self.requesting = (!matches!(action, Action::Elect(_))).then_some(self.descriptions.len());
         match action {
             Action::Sequence(parts) => return self.perform_all(parts),

@@ -1,5 +1,7 @@
 //! Sends a line's request, and plays it.
 
+use std::collections::BTreeSet;
+
 use lab::clients::Service;
 use lab::commands::NamedCommand;
 use lab::commands::ops::{ArgInfo, ArgKind};
@@ -38,19 +40,8 @@ impl Performer {
             }
 
             let (end_us, reached) = self.playhead.follow_request()?;
-            let cast = &self.playhead.cast;
-            if let Some(server) =
-                dispatch.server.filter(|it| !reached.is_empty() && !reached.contains(it) && cast.is_whole())
-            {
-                let servers: Vec<_> = reached.into_iter().filter(|&node| !cast[node].is_client).collect();
-                let actual = cast.names(&servers);
-                let named = match &request.target {
-                    Some(Node::Role(role)) => format!("{}, the {role}", cast[server].name),
-                    _ => cast[server].name.clone(),
-                };
-                return Err(Problem::in_run(format!(
-                    "this request goes to {actual}, not to {named}; name that, or no node"
-                )));
+            if let Some(server) = dispatch.server {
+                self.check_reached(request, server, &reached)?;
             }
             if turn < request.times { self.playhead.play_to(end_us)? } else { self.play_last_turn(request, end_us)? }
         }
@@ -60,6 +51,22 @@ impl Performer {
             self.playhead.play_until_calm()?;
         }
         Ok(())
+    }
+
+    /// Fails if a request has bypassed the server that its line names, although no outage or partition explains that.
+    fn check_reached(&self, request: &Request, server: MemberId, reached: &BTreeSet<MemberId>) -> Result<(), Problem> {
+        let cast = &self.playhead.cast;
+        if reached.is_empty() || reached.contains(&server) || !cast.is_whole() {
+            return Ok(());
+        }
+
+        let servers: Vec<_> = reached.iter().copied().filter(|&node| !cast[node].is_client).collect();
+        let actual = cast.names(&servers);
+        let named = match &request.target {
+            Some(Node::Role(role)) => format!("{}, the {role}", cast[server].name),
+            _ => cast[server].name.clone(),
+        };
+        Err(Problem::in_run(format!("this request goes to {actual}, not to {named}; name that, or no node")))
     }
 
     /// Sets the round of the next proposal, if the line gives one. With 0, proposers choose again.

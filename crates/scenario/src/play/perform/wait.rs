@@ -9,6 +9,9 @@ use crate::problem::Problem;
 use crate::story::action::Action;
 use crate::story::claim::Claim;
 
+/// A brief pause lasts this fraction of a second on screen.
+const BRIEF_DIVISOR: u64 = 20;
+
 impl Performer {
     /// A wait that never ends is a false claim. The story goes on once the run is calm.
     pub(super) fn wait_for(&mut self, written: &Claim) -> Result<(), Problem> {
@@ -52,7 +55,7 @@ impl Performer {
         Some(if Judge::for_wait(&self.playhead).holds(&claim) { self.playhead.now_us() } else { true_us })
     }
 
-    /// Plays until the run is calm. It stops earlier if the next line waits for something that is over by then, and does not return.
+    /// Plays until the run is calm. It stops earlier if the next line waits for a transient state that would not recur.
     pub(super) fn play_repair(&mut self) -> Result<(), Problem> {
         let start = self.playhead.bookmark();
         self.playhead.play_until_calm()?;
@@ -69,8 +72,8 @@ impl Performer {
         self.playhead.go_back(calm.clone());
 
         if let Some(middle) = middle {
-            let returns = self.playhead.play_until(holds)?;
-            self.playhead.go_back(if returns { calm } else { middle });
+            let recurs = self.playhead.play_until(holds)?;
+            self.playhead.go_back(if recurs { calm } else { middle });
         }
         Ok(())
     }
@@ -78,7 +81,7 @@ impl Performer {
     /// Plays for a moment, unless the next action would then come too late.
     pub(super) fn play_briefly(&mut self) -> Result<(), Problem> {
         let deadline = if let Next::Before(claim, _) = &self.next { self.judgeable(claim) } else { None };
-        self.play_unless(self.playhead.second_us() / 20, deadline.as_ref())
+        self.play_unless(self.playhead.second_us() / BRIEF_DIVISOR, deadline.as_ref())
     }
 
     fn play_unless(&mut self, length_us: u64, claim: Option<&Claim>) -> Result<(), Problem> {
@@ -99,7 +102,10 @@ impl Performer {
         }
 
         let second_us = self.playhead.second_us();
-        self.play_unless(if Next::of(action) == Next::Other { second_us } else { second_us / 20 }, Some(&claim))?;
+        self.play_unless(
+            if Next::of(action) == Next::Other { second_us } else { second_us / BRIEF_DIVISOR },
+            Some(&claim),
+        )?;
         self.perform(action)
     }
 }
