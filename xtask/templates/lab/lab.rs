@@ -47,7 +47,7 @@ impl Lab for CounterLab {
     type Oracle = CounterOracle;
     type Clients = CounterClients;
 
-    lab::derived!(detail, message_look, narrate, metrics);
+    lab::derived!(detail, message_look, narrate, metrics_field);
 
     fn setup(run: RunConfig<'_>) -> Setup<Self> {
         let nodes = run.count(&NODES);

@@ -31,17 +31,13 @@ pub(super) struct CounterOracle {
     highest_sent: Map<NodeId, SentValue>,
     /// Each replica's value after its latest step.
     values: Map<NodeId, u64>,
-    metrics: CounterMetrics,
+    pub metrics: CounterMetrics,
 }
 
 impl CounterOracle {
     pub fn new(names: Names) -> Self {
         let board = Board::new(&PROPERTIES, names);
         Self { board, highest_sent: Map::new(), values: Map::new(), metrics: CounterMetrics::default() }
-    }
-
-    pub const fn metrics(&self) -> CounterMetrics {
-        self.metrics
     }
 
     pub fn highest_sent(&self, node: NodeId) -> Option<u64> {
