@@ -5,7 +5,6 @@
 //! repair it.
 
 use lab::commands::ops::{ArgInfo, ArgKind, OpFault, OpInfo};
-use lab::input::names::Names;
 use serde_json::Value;
 use session::Run;
 use sim::random::{Domain, Stream};
@@ -25,7 +24,8 @@ const JOINING_OPS: [&str; 2] = ["add-server", "add-learner"];
 /// The part of the planning that is the same for all seeds of a run. It takes longer to find than a short seed takes to play.
 pub(crate) struct ExtraRequests {
     run: Run,
-    names: Names,
+    names: Vec<String>,
+    added_name: String,
     until_us: u64,
     /// The operations that the lab does not plan itself.
     ops: Vec<&'static OpInfo>,
@@ -35,9 +35,13 @@ impl ExtraRequests {
     pub fn of(run: &Run) -> Self {
         let own_samples = (run.entry.planned_ops)(run.config());
         let is_planned = |op: &OpInfo| own_samples.iter().any(|sample| sample == op.id || sample.get(op.id).is_some());
+        let names = (run.entry.names)(run.config());
+        let count = names.len() as u32;
+
         Self {
             run: run.clone(),
-            names: (run.entry.names)(run.config()),
+            names: (0..count).map(|index| names.of(NodeId(index)).to_owned()).collect(),
+            added_name: names.with_added(1).of(NodeId(count)).to_owned(),
             until_us: (run.entry.fault_model)(run.config()).chaos_us,
             ops: run.entry.info.ops.iter().filter(|op| !is_planned(op) && op.fault == OpFault::Never).collect(),
         }
@@ -60,7 +64,7 @@ impl ExtraRequests {
         }
 
         if planner.random.happens(250_000) {
-            planner.add_machine();
+            planner.add_machine(&self.added_name);
         }
         planner.plan
     }
@@ -69,7 +73,7 @@ impl ExtraRequests {
 struct Planner<'a> {
     run: &'a Run,
     /// The names of the initial nodes.
-    names: &'a Names,
+    names: &'a [String],
     until_us: u64,
     random: Stream,
     plan: Vec<Stamped<Value>>,
@@ -86,26 +90,25 @@ impl Planner<'_> {
     }
 
     /// Starts a new machine, and asks for it to join, if the lab has an operation for that.
-    fn add_machine(&mut self) {
+    fn add_machine(&mut self, name: &str) {
         let joining: Vec<&OpInfo> = self.run.entry.info.ops.iter().filter(|op| is_joining(op)).collect();
         let Some(op) = choose(&joining, &mut self.random) else { return };
 
         let machine = NodeId(self.names.len() as u32);
-        let name = Value::from(self.names.with_added(1).of(machine));
         let added_us = self.random.range(0, self.until_us);
         self.plan.push(Stamped::at(added_us, Command::AddNode(machine)));
 
         // The requests go to random nodes, and perhaps only a leader accepts one.
         for _ in 0..REQUESTS_MAX {
             let at_us = self.random.range(added_us, self.until_us);
-            self.push_request(at_us, op, vec![name.clone()]);
+            self.push_request(at_us, op, vec![name.into()]);
         }
     }
 
     /// Sends a request to a random node among those that accept it.
     fn push_request(&mut self, at_us: u64, op: &OpInfo, arguments: Vec<Value>) {
         let nodes = (0..self.names.len() as u32).map(NodeId);
-        let accepting: Vec<NodeId> = nodes.filter(|&node| op.can_be_sent_to(self.names.of(node))).collect();
+        let accepting: Vec<NodeId> = nodes.filter(|&node| op.can_be_sent_to(&self.names[node.index()])).collect();
         if let Some(&node) = choose(&accepting, &mut self.random) {
             self.plan.push(Stamped::at(at_us, Command::Request { node, op: op.written(arguments) }));
         }
@@ -131,7 +134,7 @@ impl Planner<'_> {
 
     fn draw_node(&mut self) -> String {
         let node = NodeId(self.random.range(0, self.names.len() as u64 - 1) as u32);
-        self.names.of(node).to_owned()
+        self.names[node.index()].clone()
     }
 
     /// Draws each end of the range one time in eight, and otherwise a number up to twice the example.
