@@ -69,27 +69,37 @@ pub fn example_lines(catalog: &Catalog, lab: &str) -> Result<Vec<String>, TourEr
 /// Fails if there is no such lab, or it cannot run.
 pub fn reference(catalog: &Catalog, lab: &str) -> Result<Reference, TourError> {
     let (scope, run) = plain_scope(catalog, lab)?;
-    let cast = &scope.cast;
-    let role_line = |kind: String| match cast.members.iter().filter(|it| naming::kinds_of(it).contains(&kind)).count() {
-        0 => Some(format!("{} A, B", naming::plural(&kind))),
-        1 if naming::size_param(&run, &naming::Group::Role(kind.clone())).is_none() => Some(format!("{kind}: A")),
-        count @ ..=5 => Some(format!("{} {}", naming::plural(&kind), ["A", "B", "C", "D", "E"][..count].join(", "))),
-        _ => None,
-    };
-    let mut kinds: Vec<_> = cast.members.iter().filter_map(|it| naming::kinds_of(it).into_iter().next()).collect();
-    kinds.sort_by_key(|kind| cast.members.iter().position(|it| naming::kinds_of(it).contains(kind)));
-    kinds.dedup();
-    kinds.extend(scope.info.scenario.optional_roles.iter().map(|&role| role.to_owned()));
-    let lasting = naming::kinds(&run).unwrap_or_default();
-    kinds.retain(|kind| lasting.contains(kind));
-
     Ok(Reference {
-        roles: kinds.into_iter().filter_map(role_line).collect(),
+        roles: roles(&scope, &run),
         actions: actions(&scope),
         claims: claims(&scope),
         events: scope.notes.iter().map(|note| note.replace('-', " ")).collect(),
         settings: print::assignments(&changed_settings(&run, &Settings::default())),
     })
+}
+
+fn roles(scope: &Scope, run: &session::Run) -> Vec<String> {
+    let kinds_by_member: Vec<_> = scope.cast.members.iter().map(naming::kinds_of).collect();
+    let mut kinds: Vec<_> = kinds_by_member.iter().filter_map(|it| it.first().cloned()).collect();
+    kinds.sort_by_key(|kind| kinds_by_member.iter().position(|it| it.contains(kind)));
+    kinds.dedup();
+    kinds.extend(scope.info.scenario.optional_roles.iter().map(|&role| role.to_owned()));
+    let listable_kinds = naming::kinds(run).unwrap_or_default();
+    kinds.retain(|kind| listable_kinds.contains(kind));
+
+    let member_count = |kind| kinds_by_member.iter().filter(|it| it.contains(kind)).count();
+    kinds.iter().filter_map(|kind| role_line(run, kind, member_count(kind))).collect()
+}
+
+/// A set-up line that names the nodes of one kind, unless there are too many.
+fn role_line(run: &session::Run, kind: &str, member_count: usize) -> Option<String> {
+    const NAMES: [&str; 5] = ["A", "B", "C", "D", "E"];
+    let has_fixed_size = || naming::size_param(run, &naming::Group::Role(kind.to_owned())).is_none();
+    match member_count {
+        0 => Some(format!("{} A, B", naming::plural(kind))),
+        1 if has_fixed_size() => Some(format!("{kind}: A")),
+        _ => Some(format!("{} {}", naming::plural(kind), NAMES.get(..member_count)?.join(", "))),
+    }
 }
 
 fn actions(scope: &Scope) -> Vec<String> {
@@ -112,9 +122,10 @@ fn actions(scope: &Scope) -> Vec<String> {
 
     for phrase in info.scenario.phrases.iter().filter(|phrase| is_offered(info, phrase)) {
         let verb = first(phrase.verbs);
+        let needs_argument = phrase.defaults.first() == Some(&"");
         let line = match op_with_id(info, phrase.op) {
             None => format!("{verb} {}", cast.with_id(phrase.node).map_or(first_server, |node| cast.unique_name(node))),
-            Some(_) if phrase.defaults.first() == Some(&"") => {
+            Some(_) if needs_argument => {
                 format!("{first_server} {}", crate::words::third_person(verb))
             }
             Some(op) if op.id != verb && Request::with_verb(info, verb, None).is_some_and(|it| !it.is_fault()) => {

@@ -113,8 +113,8 @@ fn Picture(axis: Axis, sizes: Memo<Sizes>) -> impl IntoView {
         view! { <path class=class d=move || bands.with(|bands| look(bands, hue).to_owned())></path> }
     };
     let hues = 0..HUES as usize;
-    let leads = hues.clone().map(|hue| path(format!("leads fill-hue-{hue}"), |bands, hue| &bands.leads[hue], hue));
-    let stands = hues.map(|hue| path(format!("stands fill-hue-{hue}"), |bands, hue| &bands.stands[hue], hue));
+    let holders = hues.clone().map(|hue| path(format!("leads fill-hue-{hue}"), |bands, hue| &bands.holders[hue], hue));
+    let contenders = hues.map(|hue| path(format!("stands fill-hue-{hue}"), |bands, hue| &bands.contenders[hue], hue));
     let labels = move || {
         let label = |label: drawing::Label| {
             view! { <text class=if label.on_hue { "band-label on-hue" } else { "band-label" } x=label.x y=label.y>{label.text}</text> }
@@ -148,9 +148,9 @@ fn Picture(axis: Axis, sizes: Memo<Sizes>) -> impl IntoView {
             <path class="track" d=move || format!("M0 {TRACK_Y}H{}", sizes.get().width)></path>
             <path class="track explored" d=move || format!("M0 {TRACK_Y}H{}", explored.get())></path>
             <path class="track elapsed" d=move || format!("M0 {TRACK_Y}H{}", elapsed.get())></path>
-            <path class="many" d=move || bands.with(|bands| bands.many.clone())></path>
-            {leads.collect_view()}
-            {stands.collect_view()}
+            <path class="many" d=move || bands.with(|bands| bands.merged.clone())></path>
+            {holders.collect_view()}
+            {contenders.collect_view()}
             {path("pauses".to_owned(), |bands, _| &bands.pauses, 0)}
             {labels}
             {move || ticks.get().into_iter().map(tick).collect_view()}

@@ -81,13 +81,13 @@ impl Survey<'_> {
     }
 
     /// The shortest wait that is reported when its cause is known. A lab in slow motion would otherwise take too long to say so.
-    fn prompt_us(&self) -> u64 {
+    fn explained_wait_min_us(&self) -> u64 {
         self.ledger.limits().usual_us.min(self.window().length_us())
     }
 
     fn is_long(&self, flow: ClientFlow, since_us: u64) -> bool {
         let length_us = self.now_us.saturating_sub(since_us);
-        length_us > self.ledger.limits().usual_us || length_us > self.prompt_us() && self.has_cause(flow)
+        length_us > self.ledger.limits().usual_us || length_us > self.explained_wait_min_us() && self.has_cause(flow)
     }
 
     /// Whether a wait has lasted for most of an outage. A short stall of one client must not replace the long outage of another.
@@ -100,34 +100,40 @@ impl Survey<'_> {
         let accounts = || self.ledger.accounts().iter().filter(includes);
         let is_spared = |it: &Account| it.waiting == 0 && it.failures.count == 0 && !self.has_cause(it.flow);
         let since_us = accounts().map(|account| account.served_us).fold(first_us, u64::max);
+        let length_us = self.now_us - since_us;
         let is_long = self.is_part_of_outage(since_us, first_us)
-            || self.now_us - since_us > self.ledger.limits().usual_us && accounts().all(|it| self.has_cause(it.flow));
-        (is_long && !accounts().any(is_spared)).then_some(self.now_us - since_us)
+            || length_us > self.ledger.limits().usual_us && accounts().all(|it| self.has_cause(it.flow));
+        (is_long && !accounts().any(is_spared)).then_some(length_us)
     }
 
     /// The start of a flow's outage, if it has lasted longer than usual.
     fn outage_since_us(&self, index: usize) -> Option<u64> {
-        let ledger = self.ledger;
-        let Account { flow, failures, .. } = ledger.accounts()[index];
-        let is_long = |since_us: &u64| self.is_long(flow, *since_us);
+        let Account { flow, failures, .. } = self.ledger.accounts()[index];
+        let waiting_since_us = self.ledger.waiting_since_us(index);
 
-        let waiting = ledger.waiting_since_us(index);
-        let is_current = waiting.is_some() || self.now_us < failures.ended_us + self.window().length_us();
+        let is_current = waiting_since_us.is_some() || self.now_us < failures.ended_us + self.window().length_us();
         // Each attempt of a client that times out and tries again would otherwise count as a new, short wait.
-        let is_lasting =
-            failures.count >= OUTAGE_FAILURES || failures.count > 0 && waiting.is_some_and(|it| is_long(&it));
-        let failing = (is_lasting && is_current).then_some(failures.began_us);
+        let is_lasting = failures.count >= OUTAGE_FAILURES
+            || failures.count > 0 && waiting_since_us.is_some_and(|since_us| self.is_long(flow, since_us));
+        let failing_since_us = (is_lasting && is_current).then_some(failures.began_us);
+        let stalled_since_us = waiting_since_us.filter(|&since_us| !self.is_expected_wait(index, since_us));
 
-        // One more stall like those before it is reported as slow service.
+        let since_us = failing_since_us.into_iter().chain(stalled_since_us).min()?;
+        self.is_long(flow, since_us).then_some(since_us)
+    }
+
+    /// Whether a flow's wait continues its slow or degraded service, and so is no outage.
+    fn is_expected_wait(&self, index: usize, since_us: u64) -> bool {
+        let ledger = self.ledger;
         let Episodes { slow, degraded, stall_us, .. } = ledger.history().episodes(index);
         let is_slow = slow.repeats() && slow.latest_us > Some(ledger.disturbed_us()) && slow.is_current(self.window());
-        let waiting = waiting.filter(|since_us| !is_slow || self.now_us - since_us > 2 * stall_us);
+        if is_slow && self.now_us - since_us <= 2 * stall_us {
+            return true;
+        }
 
-        // The wait for one more degraded result is no outage either, until it times out.
-        let is_degraded =
-            failures.count == 0 && degraded.is_current(self.window()) && ledger.limits().timeout_us.is_some();
-        let waiting = if is_degraded { None } else { waiting };
-        failing.into_iter().chain(waiting).min().filter(is_long)
+        // One more degraded result is expected until the wait times out.
+        let has_failed = ledger.accounts()[index].failures.count > 0;
+        !has_failed && degraded.is_current(self.window()) && ledger.limits().timeout_us.is_some()
     }
 
     fn outage(&self) -> Option<Trouble> {
@@ -171,17 +177,18 @@ impl Survey<'_> {
         Some(Trouble { condition: Condition::Degraded(share), kind: self.unit, flow })
     }
 
-    /// The share of a bad result, of which `count` are in the window, and the first flow that has it.
+    /// The share of a bad result, of which `count` are in the window, and a flow that has it, preferably with a known cause.
     fn share(&self, service: Service, count: u64, pick: fn(Episodes) -> Episode) -> Option<(ClientFlow, Share)> {
         let history = self.ledger.history();
         let accounts = self.ledger.accounts();
 
-        // A bad result stands until any other follows.
         let streak = history.streak_of(service);
         let episodes = || accounts.iter().enumerate().map(|(index, it)| (it.flow, pick(history.episodes(index))));
         let latest_us = episodes().filter_map(|(_, episode)| episode.latest_us).max()?;
         let is_current = |&(flow, episode): &(ClientFlow, Episode)| {
-            streak > 0 && episode.latest_us == Some(latest_us)
+            // A bad result stands until any other follows.
+            let is_latest_result = streak > 0 && episode.latest_us == Some(latest_us);
+            is_latest_result
                 || episode.is_current(self.window())
                 || episode.is_unresolved(self.ledger.disturbed_us()) && self.has_fault(flow)
         };
@@ -244,16 +251,17 @@ impl Survey<'_> {
             // Work that began before the latest disturbance may finish in spite of it.
             let silent_since_us = if began_us <= disturbed_us { began_us } else { account.served_us };
             // Work that began well after it, and was served, shows that the cause does not stop everything.
-            self.now_us - silent_since_us > self.prompt_us()
+            self.now_us - silent_since_us > self.explained_wait_min_us()
                 && began_us <= disturbed_us.saturating_add(self.ledger.limits().usual_us)
                 && self.has_cause(account.flow)
         };
-        let running: Vec<_> = accounts.iter().filter(|account| !is_stopped(account)).map(|it| it.flow.kind).collect();
+        let running_kinds: Vec<_> =
+            accounts.iter().filter(|account| !is_stopped(account)).map(|it| it.flow.kind).collect();
 
         // While other work succeeds, only a fault is worth a warning.
-        let is_notable = |flow| running.is_empty() || self.has_fault(flow);
-        let flow = accounts.iter().find(|it| !running.contains(&it.flow.kind) && is_notable(it.flow))?.flow;
-        let kind = if running.is_empty() { self.unit } else { flow.kind };
+        let is_notable = |flow| running_kinds.is_empty() || self.has_fault(flow);
+        let flow = accounts.iter().find(|it| !running_kinds.contains(&it.flow.kind) && is_notable(it.flow))?.flow;
+        let kind = if running_kinds.is_empty() { self.unit } else { flow.kind };
         Some(Trouble { condition: Condition::Unavailable, kind, flow })
     }
 }

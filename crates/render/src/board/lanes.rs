@@ -37,8 +37,8 @@ pub struct LanesPicture<'a> {
 
 impl<'a> LanesPicture<'a> {
     pub fn new(lanes: &'a Lanes, body: Rect) -> Self {
-        let labels = lanes.lanes.iter().map(|lane| Font::SMALL_BOLD.width(&lane.label)).fold(0.0, f64::max) + 8.0;
-        let area = Rect::new(body.x + labels, body.y, body.width - labels, body.height - AXIS_HEIGHT);
+        let label_width = lanes.lanes.iter().map(|lane| Font::SMALL_BOLD.width(&lane.label)).fold(0.0, f64::max) + 8.0;
+        let area = Rect::new(body.x + label_width, body.y, body.width - label_width, body.height - AXIS_HEIGHT);
         Self { lanes, body, area, pitch: area.height / lanes.lanes.len().max(1) as f64 }
     }
 

@@ -35,11 +35,12 @@ struct Measures {
 impl Measures {
     fn new(strips: &Strips) -> Self {
         let is_table = !strips.headings.is_empty();
-        let text = if strips.chars == 0 { 12.0 } else { (strips.chars as f64 * (CHAR_WIDTH + 0.6) + 10.0).max(25.0) };
+        let cell_width =
+            if strips.chars == 0 { 12.0 } else { (strips.chars as f64 * (CHAR_WIDTH + 0.6) + 10.0).max(25.0) };
         let cursors = strips.rows.iter().map(|row| row.cursors.len()).max().unwrap_or(0);
         let narrow_columns = if strips.chars == 0 { 12 } else { 5 };
         Self {
-            pitch: strips.headings.iter().map(|it| Font::SMALL.width(it) + 3.0).fold(text, f64::max),
+            pitch: strips.headings.iter().map(|it| Font::SMALL.width(it) + 3.0).fold(cell_width, f64::max),
             columns_min: if is_table { strips.columns } else { strips.columns.min(narrow_columns) },
             label_width: column_width(strips.label_chars),
             more_width: if is_table { 4.0 } else { MORE_WIDTH },

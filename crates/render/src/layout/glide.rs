@@ -52,7 +52,8 @@ impl Glide {
             && origin.plan.seats.len() == layout.plan.seats.len()
         {
             let progress = ((now_ms - start_ms) / DURATION_MS).max(0.0);
-            layout = Rc::new(interpolate(&origin, &layout, progress * progress * (3.0 - 2.0 * progress)));
+            let smoothstep = progress * progress * (3.0 - 2.0 * progress);
+            layout = Rc::new(interpolate(&origin, &layout, smoothstep));
             layout.place_nodes(stage);
             self.origin = Some((origin, start_ms));
         }

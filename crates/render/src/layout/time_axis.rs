@@ -137,11 +137,10 @@ pub struct Label {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Bands {
     /// The holders of a role, such as leaders, by hue.
-    pub leads: [String; HUES as usize],
+    pub holders: [String; HUES as usize],
     /// The contenders, such as candidates, by hue.
-    pub stands: [String; HUES as usize],
-    /// The merged bands.
-    pub many: String,
+    pub contenders: [String; HUES as usize],
+    pub merged: String,
     pub pauses: String,
     pub labels: Vec<Label>,
 }
@@ -159,11 +158,11 @@ pub fn bands(strip: &Strip, window: Window, explored_us: u64, sizes: Sizes) -> B
         // Even the shortest band stays visible.
         let right = window.place(to_us, sizes.width).min(sizes.width).max(left + 1.5);
         let (y, height) = sizes.lane(band);
-        let hue = band.hue.map_or(0, |hue| hue as usize % drawn.leads.len());
+        let hue = band.hue.map_or(0, |hue| hue as usize % drawn.holders.len());
         let path = match band.kind {
-            BandKind::Holder => &mut drawn.leads[hue],
-            BandKind::Contender => &mut drawn.stands[hue],
-            BandKind::Merged => &mut drawn.many,
+            BandKind::Holder => &mut drawn.holders[hue],
+            BandKind::Contender => &mut drawn.contenders[hue],
+            BandKind::Merged => &mut drawn.merged,
         };
         let (x, bottom) = (tenth(left), tenth(y + height - 0.4));
         path.push_str(&format!("M{x} {}H{}V{bottom}H{x}z", tenth(y + 0.4), tenth(right)));
@@ -420,8 +419,8 @@ mod tests {
             ..Strip::default()
         };
         let drawn = bands(&strip, window, 1_540_000, Sizes::of(1_000.0));
-        assert_eq!(drawn.leads[0].matches('M').count(), 2);
-        assert_eq!(drawn.stands[0].matches('M').count(), 1);
+        assert_eq!(drawn.holders[0].matches('M').count(), 2);
+        assert_eq!(drawn.contenders[0].matches('M').count(), 1);
         let words: Vec<_> = drawn.labels.iter().map(|label| &*label.text).collect();
         assert_eq!(words, ["n1 · term 1", "n1"], "the second is too narrow for more");
         let sizes = Sizes::of(1_000.0);

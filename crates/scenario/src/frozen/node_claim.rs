@@ -21,18 +21,25 @@ const HAS: &[&str] = &[
 impl ClaimReader<'_> {
     /// `x=2 at A`, `x=2`, `x is gone`.
     pub fn of_value(&self, text: &str) -> Option<Reading> {
-        let scope = Some(self.scope).filter(|scope| scope.has_data)?;
-        let mut placed = [" on ", " at ", " in "].iter().filter_map(|it| splits(text, it).pop());
-        if let Some((value, list)) = placed.find(|(value, _)| value.matches('"').count() % 2 == 0) {
-            return Some(
-                nodes::list(scope, list)
-                    .map(|nodes| Claim::Node(NodeClaim::new(nodes, NodeTest::Has(self.datum(value))))),
-            );
+        let scope = self.scope;
+        if !scope.has_data {
+            return None;
+        }
+
+        for preposition in [" on ", " at ", " in "] {
+            let Some((value, list)) = splits(text, preposition).pop() else { continue };
+            let is_outside_quotes = value.matches('"').count() % 2 == 0;
+            if is_outside_quotes {
+                let has_value = |nodes| Claim::Node(NodeClaim::new(nodes, NodeTest::Has(self.datum(value))));
+                return Some(nodes::list(scope, list).map(has_value));
+            }
         }
 
         for (value, fate) in splits(text, " ") {
-            let datum =
-                scope.last_write(value).filter(|_| scope.is_key(value)).cloned().unwrap_or_else(|| self.datum(value));
+            let datum = match scope.last_write(value) {
+                Some(written) if scope.is_key(value) => written.clone(),
+                _ => self.datum(value),
+            };
             let nowhere =
                 NodeClaim { is_negated: true, ..NodeClaim::new(Nodes::Servers, NodeTest::Has(datum.clone())) };
             let claim = match fate {
@@ -46,16 +53,18 @@ impl ClaimReader<'_> {
             return Some(scope.check_written(&datum).map(|()| claim));
         }
 
+        // `the decision is 7`
         let datum = self.datum(skip(skip(skip(text, &["the"]), &["chosen", "decided", "decision", "final"]), &["is"]));
         let is_value =
             text.contains('=') || text.contains(" is ") && (datum.key.is_empty() || scope.is_key(&datum.key));
-        let is_key = !datum.key.contains(' ') || scope.is_key(&datum.key);
-        (is_value && is_key).then_some(Ok(Claim::Everywhere(datum)))
+        let has_valid_key = !datum.key.contains(' ') || scope.is_key(&datum.key);
+        (is_value && has_valid_key).then_some(Ok(Claim::Everywhere(datum)))
     }
 
     /// A claim that begins with its nodes.
     pub fn of_nodes(&self, text: &str) -> Option<Reading> {
         let (scope, cast) = (self.scope, &self.scope.cast);
+        // `of_subject` replaces the empty test.
         let template = |nodes| NodeClaim::new(nodes, NodeTest::Is(String::new()));
         // `leader is Oslo`
         if let Some((role, name)) = splits(text, " is ").pop()
@@ -66,19 +75,22 @@ impl ClaimReader<'_> {
             return Some(if after(name, "not").is_some() { claim.map(|it| denied(it, Tense::Now)) } else { claim });
         }
 
-        let any = after(text, "any");
-        let (nodes, rest, is_either) =
-            splits(any.unwrap_or(text), " ").into_iter().rev().find_map(|(subject, rest)| {
-                let list = skip(subject, &["either"]).replace(" or ", ",");
-                Some((nodes::list(scope, &list).ok()?, rest, subject.contains(" or ")))
-            })?;
+        // The subject is the longest prefix that is a list of nodes.
+        let after_quantifier = after(text, "any");
+        let mut longest_first = splits(after_quantifier.unwrap_or(text), " ").into_iter().rev();
+        let (nodes, subject, rest) = longest_first.find_map(|(subject, rest)| {
+            let list = skip(subject, &["either"]).replace(" or ", ",");
+            Some((nodes::list(scope, &list).ok()?, subject, rest))
+        })?;
+
         if means(AGREE, skip(rest, HAS)) && scope.has_data {
             return Some(Ok(Claim::Agree(Some(nodes).filter(|nodes| !nodes.is_single()))));
         }
         if means(DIFFER, skip(rest, HAS)) && !nodes.is_single() && scope.has_data {
             return Some(Ok(Claim::Agree(Some(nodes)).negated()));
         }
-        let quantifier = if any.is_some() || is_either { Quantifier::Any } else { Quantifier::All };
+        let is_any = after_quantifier.is_some() || subject.contains(" or ");
+        let quantifier = if is_any { Quantifier::Any } else { Quantifier::All };
         Some(self.of_subject(&NodeClaim { quantifier, ..template(nodes) }, rest))
     }
 
@@ -114,18 +126,25 @@ impl ClaimReader<'_> {
         if let Some(test) = event.or_else(|| self.extreme(text)) {
             return Ok(claim(test));
         }
+
+        // `c1 sees 7` is about the client's latest read.
+        let has_verb = object != text;
         if let Some(&[node]) = subject.nodes.ids().as_deref()
             && self.scope.cast[node].is_client
-            && object != text
+            && has_verb
             && self.scope.last_request(Some(Kind::Read)).is_some()
         {
             let (node, test) = (Some(Node::Named(node)), self.result(object));
             return Ok(Claim::Request(RequestClaim { kind: Some(Kind::Read), selection: Selection::Last, node, test }));
         }
 
-        let displayed = || claim(NodeTest::Displays(DisplayTest { words: object.to_owned(), matches: card::shows }));
-        let data = self.of_data(subject, text, object).filter(|_| self.scope.has_data);
-        data.or_else(|| self.may_guess.then(displayed)).ok_or_else(|| Problem::new("there is no such state"))
+        match self.of_data(subject, text, object) {
+            Some(data_claim) if self.scope.has_data => Ok(data_claim),
+            _ if self.may_guess => {
+                Ok(claim(NodeTest::Displays(DisplayTest { words: object.to_owned(), matches: card::shows })))
+            }
+            _ => Err(Problem::new("there is no such state")),
+        }
     }
 
     fn role(&self, text: &str) -> Option<NodeTest> {
@@ -154,7 +173,8 @@ impl ClaimReader<'_> {
     fn of_data(&self, subject: &NodeClaim, text: &str, object: &str) -> Option<Claim> {
         let scope = self.scope;
         let has = |datum: Datum| Claim::Node(NodeClaim { test: NodeTest::Has(datum), ..subject.clone() });
-        let is_value = object != text
+        let has_verb = object != text;
+        let is_value = has_verb
             || text.contains(['=', '"'])
             || text.split_once(" is ").is_some_and(|(key, _)| scope.is_key(key) || key == "value")
             || text.rsplit(' ').next().is_some_and(|it| it.parse::<i64>().is_ok());
@@ -163,6 +183,7 @@ impl ClaimReader<'_> {
             _ if self.is_written(object) => has(self.datum(object)),
             Some(latest) if means(CURRENT, object) => has(latest),
             Some(latest) if means(STALE, object) => denied(has(latest), Tense::Now),
+            // `A has x` means that its value of x is not empty.
             _ if scope.is_key(object) => denied(has(Datum::new(object, "")), Tense::Now),
             _ if !is_value => return None,
             _ if object.contains('"') => has(self.datum(object)),

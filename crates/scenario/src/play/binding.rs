@@ -94,11 +94,13 @@ impl Playhead {
         }
 
         sides.extend(has_rest.then(Vec::new));
-        let rest = (0..sides.len()).rev().max_by_key(|&side| (sides[side].is_empty(), sides[side].len())).unwrap_or(0);
+        // An empty side if there is one, and otherwise the first of the largest.
+        let default_side =
+            (0..sides.len()).rev().max_by_key(|&side| (sides[side].is_empty(), sides[side].len())).unwrap_or(0);
         for node in cast.present().filter(|node| !listed.contains(node)) {
             let with_server =
                 cast.companion(node).and_then(|server| sides.iter().position(|side| side.contains(&server)));
-            sides[with_server.unwrap_or(rest)].push(node);
+            sides[with_server.unwrap_or(default_side)].push(node);
         }
         if sides.len() < 2 || sides.iter().any(Vec::is_empty) {
             return Err(Problem::new("a split needs two sides: `split A, B | C`"));

@@ -47,7 +47,7 @@ pub(super) fn headers(picture: DiagramView) -> AnyView {
             count.track();
             let viewport = frame.get();
             let lane = viewport.lanes(&state.aside_by_number()).get(index).copied().unwrap_or(0.0);
-            let Point { x, y } = viewport.spot(viewport.names(), lane);
+            let Point { x, y } = viewport.spot(viewport.badge_center(), lane);
             format!("translate({x:.1} {y:.1})")
         };
         let clock = ClockHandle {

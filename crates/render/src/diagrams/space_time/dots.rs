@@ -68,7 +68,7 @@ impl Plot<'_> {
             } else if focus.future[number as usize] {
                 Class::Future
             } else {
-                Class::Beside
+                Class::Concurrent
             };
         }
 
@@ -147,7 +147,7 @@ impl DotPainter<'_> {
                 continue;
             }
             let spot = plot.spot(viewport, event);
-            let is_highlighted = class >= Class::Found;
+            let is_highlighted = matches!(class, Class::Found | Class::Focus | Class::Picked);
             let repeats_last = last.is_some_and(|(at, other)| other == class && spot.distance(at) < MERGE_DISTANCE);
             if repeats_last && !is_highlighted {
                 continue;

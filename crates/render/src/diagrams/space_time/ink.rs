@@ -33,7 +33,7 @@ pub enum Class {
     /// A milestone.
     Major,
     /// Concurrent with the event in focus: a diamond.
-    Beside,
+    Concurrent,
     /// In its past: full.
     Past,
     /// In its future: hollow.
@@ -68,7 +68,7 @@ impl Class {
         Self::Dot,
         Self::Receipt,
         Self::Major,
-        Self::Beside,
+        Self::Concurrent,
         Self::Past,
         Self::Future,
         Self::ToCome,
@@ -101,7 +101,7 @@ impl Class {
             Self::Routine => (Color::Mute, Color::None, 0.0),
             Self::Dot | Self::Past => (Color::Ink, Color::Ground, 1.5),
             Self::Major => (Color::Ink, Color::Ground, 2.0),
-            Self::Beside => (Color::Ground, Color::Mute, 1.8),
+            Self::Concurrent => (Color::Ground, Color::Mute, 1.8),
             Self::Future => (Color::Ground, Color::Accent, 3.0),
             Self::ToCome => (Color::Ground, Color::Cut, 1.5),
             Self::Receipt => (Color::Panel, Color::Ink, 1.6),

@@ -30,7 +30,7 @@ impl Sheet {
             Class::ALL.iter().zip(paths).filter(|(_, d)| !d.is_empty()).map(|(class, d)| class.figure(d)).collect();
         let mut figures = [axis, cuts, lines, paths, dots, dim_labels, labels].concat();
         for (header, &lane) in headers.iter().zip(plot.lanes) {
-            figures.extend(header.draw(&viewport.badge, viewport.spot(viewport.names(), lane)));
+            figures.extend(header.draw(&viewport.badge, viewport.spot(viewport.badge_center(), lane)));
         }
 
         let diagram = plot.diagram;

@@ -59,7 +59,7 @@ pub(super) fn ring(path: &mut String, Point { x, y }: Point, r: f64) {
 pub(super) fn dot(path: &mut String, class: Class, spot: Point, size: f64) {
     let Point { x, y } = spot;
     match class {
-        Class::Beside => {
+        Class::Concurrent => {
             let r = 6.5 * size;
             let _ = write!(path, "M{:.1} {y:.1}l{r:.1}-{r:.1} {r:.1} {r:.1}-{r:.1} {r:.1}z", x - r);
         }

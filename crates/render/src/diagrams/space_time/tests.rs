@@ -177,7 +177,7 @@ fn highlighted_and_concurrent_events_get_their_own_classes() {
     let plot = plot(&diagram, &index, &lanes, &aside);
     let plain = plot.draw(&viewport, &Highlight::default());
     let path = |drawing: &Layers, class: Class| drawing.paths[class as usize].matches('M').count();
-    assert_eq!((path(&plain, Class::Dot), path(&plain, Class::Beside)), (5, 0));
+    assert_eq!((path(&plain, Class::Dot), path(&plain, Class::Concurrent)), (5, 0));
     assert_eq!(plain.lines.len(), 3);
     let (past, future) = (index.past(1), index.future(1));
     let highlight = Highlight {
@@ -188,7 +188,7 @@ fn highlighted_and_concurrent_events_get_their_own_classes() {
         all_timestamps: false,
     };
     let drawing = plot.draw(&viewport, &highlight);
-    let counts = [Class::Focus, Class::Past, Class::Future, Class::Beside, Class::Picked, Class::Found]
+    let counts = [Class::Focus, Class::Past, Class::Future, Class::Concurrent, Class::Picked, Class::Found]
         .map(|class| path(&drawing, class));
     assert_eq!(counts, [1, 0, 0, 2, 2, 1]);
     assert_eq!(path(&drawing, Class::Chain), 4, "two arrows with heads");

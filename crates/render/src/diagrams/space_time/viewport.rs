@@ -134,7 +134,7 @@ impl Viewport {
 
     /// The center of the badges along the axis.
     #[must_use]
-    pub fn names(&self) -> f64 {
+    pub fn badge_center(&self) -> f64 {
         self.head() / 2.0 - 4.0
     }
 

@@ -28,12 +28,12 @@ pub(super) fn judge(playhead: &Playhead, claim: &RingClaim) -> Result<Verdict, P
         ));
     };
 
-    let place = |node: &Node| {
+    let server_index = |node: &Node| {
         let member = &playhead.cast[playhead.node(node)?];
         let index = ring.servers.iter().position(|server| server.name == member.id);
         index.ok_or_else(|| Problem::in_run(format!("{} is no server of the ring", member.name)))
     };
-    let target = target.as_ref().map(place).transpose()?;
+    let target = target.as_ref().map(server_index).transpose()?;
     let has_moved = |key: &&Key| key.previous != ring.owner(key);
     let fits = |key: &&Key| has_moved(key) == *is_move && (target.is_none() || ring.owner(key) == target);
     let moved: Vec<_> = ring.keys.iter().filter(has_moved).collect();
@@ -45,7 +45,7 @@ pub(super) fn judge(playhead: &Playhead, claim: &RingClaim) -> Result<Verdict, P
             Verdict::new(bound.admits_part(ring.keys.iter().filter(fits).count(), ring.keys.len()), summary)
         }
         KeySet::OnlyOf(node) => {
-            let source = place(node)?;
+            let source = server_index(node)?;
             Verdict::new(
                 !moved.is_empty() && moved.iter().all(|key| key.previous == Some(source) && fits(key)),
                 summary,
