@@ -11,7 +11,7 @@ use crate::{parity, proc, recipes, sandbox};
 const ENGINE: [&str; 5] = ["sim", "check", "testkit", "algorithms", "catalog"];
 
 /// The tests of the crate `catalog` that look at one lab, when they are told which.
-const OF_ONE_LAB: [&str; 13] = [
+const OF_ONE_LAB: [&str; 15] = [
     "challenges::every_",
     "systems::no_system_lacks_anything",
     "cases::every_",
@@ -25,6 +25,8 @@ const OF_ONE_LAB: [&str; 13] = [
     "tours::each_tour_comes_true",
     "lenses::each_lab_opens",
     "parameters::each_live",
+    "refusals::",
+    "sweep_coverage::every_",
 ];
 
 /// Name filters for the catalog's slow per-lab tests. They run with each selected lab.

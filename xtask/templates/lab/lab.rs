@@ -28,7 +28,7 @@ static INFO: LabInfo = LabInfo {
     ],
     params: &[NODES, param(Config::INCREMENT_MS), LATENCY, DISK_SYNC, DISTANCE],
     // Scenarios start without background traffic. `ScenarioInfo` also takes the lab's own words.
-    scenario: ScenarioInfo { traffic: &["increment-ms"], ..ScenarioInfo::DEFAULT },
+    scenario: ScenarioInfo { size: "nodes", traffic: &["increment-ms"], ..ScenarioInfo::DEFAULT },
     ops: &[op("add", "Add", "Adds to a replica's value.").with(&[ops::number("Amount", 10, (1, 1_000))])],
     metrics: CounterMetrics::IDS,
     speed: 0.1,

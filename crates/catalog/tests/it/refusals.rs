@@ -12,32 +12,7 @@ use sim::random::{Domain, Stream};
 use testkit::scene::detail;
 
 use crate::selection::entries;
-
-/// The operations that a running node never refuses, by lab. Random requests must find no refusal of these, and one of each other.
-const NEVER_REFUSED: &[(&str, &str)] = &[
-    ("amdahl", "run"),
-    ("assembly", "run"),
-    ("cancellation", "rerun"),
-    ("clocks", "event local"),
-    ("cqrs", "rebuild"),
-    ("crdt", "add remove-item write"),
-    ("delivery-guarantees", "lookup"),
-    ("fan-out-fan-in", "run"),
-    ("gossip", "write"),
-    ("lsm-tree", "probe"),
-    ("map-reduce", "count run"),
-    ("multi-leader", "write"),
-    ("own-system", "errors flush recover slow"),
-    ("pbft", "pay"),
-    ("pipeline", "stall"),
-    ("rate-limiting", "burst straddle"),
-    ("retry-backoff", "recover-after"),
-    ("service-mesh", "fails works"),
-    ("tracing", "fail send"),
-    ("vector-clocks", "local post"),
-    ("work-queue", "poison publish slow"),
-    ("work-stealing", "run"),
-];
+use crate::systems::expectations;
 
 /// The labs whose own findings explain a refusal in more detail than its reason does.
 const OWN_WORDS: [&str; 9] =
@@ -315,11 +290,14 @@ fn every_operation_shows_a_refusal_or_is_never_refused() {
         }
 
         let lab = entry.info.id;
+        let never_refused = expectations(lab)["never_refused"].as_array().cloned().unwrap_or_default();
         for op in entry.info.ops.iter().map(|op| op.id) {
-            let problem = match (explorer.refused.get(op), is_listed(NEVER_REFUSED, lab, op)) {
+            let problem = match (explorer.refused.get(op), never_refused.contains(&op.into())) {
                 (Some(reason), true) => format!("is listed as never refused, but was, because {reason}"),
                 (Some(reason), false) if !explorer.shown.contains(op) => format!("has no caption for “{reason}”"),
-                (None, false) => "was never refused; make a run refuse it, or list it".to_owned(),
+                (None, false) => {
+                    "was never refused; make a run refuse it, or add it to `never_refused` in expect.json".to_owned()
+                }
                 _ => continue,
             };
             problems.insert(format!("{lab}: {op} {problem}"));

@@ -138,6 +138,7 @@ impl OpInfo {
     }
 
     /// Restricts the operation to the nodes with these names. A name without digits stands for all that begin with it.
+    /// A request to another node is an input error, and never reaches the protocol.
     #[must_use]
     pub const fn sent_to(self, names: &'static [&'static str]) -> Self {
         Self { sent_to: names, ..self }

@@ -111,7 +111,7 @@ impl Finding {
     }
 
     /// Creates a finding of [`Rank::Service`] that points at a node or another part of the scene. For a callout, the title has
-    /// about 45 characters at most, and the text 90.
+    /// about 45 characters at most, and the text 90. The subject is not part of the key; [`about`](Self::about) adds a node to that.
     #[must_use]
     pub fn at(subject: impl Subject, id: &'static str, title: impl Into<String>, text: impl Into<String>) -> Self {
         Self::new(id, Rank::Service, Explanation::new(title, text).at(subject))

@@ -51,7 +51,8 @@ impl NodeKind {
 /// A node's display name and kind. Both stay the same for the whole run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Identity {
-    /// The name, in at most 14 characters: "Coordinator", "Worker A". A node with an empty name goes by its id.
+    /// The name, in at most 14 characters: "Coordinator", "Worker A". A node goes by its id if its name is empty, or if
+    /// another node has the same name.
     pub name: String,
     /// The kind.
     pub kind: NodeKind,

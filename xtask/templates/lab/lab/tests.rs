@@ -1,6 +1,6 @@
 //! Tests of whole runs.
 
-use lab::cmd;
+use lab::prelude::*;
 use testkit::Scenario;
 
 use super::super::Op;
@@ -24,6 +24,12 @@ fn an_addition_reaches_every_replica() {
 fn violates_monotonic_when_the_last_message_wins() {
     let run = n1_adds_1000().variant("last-message-wins").run_until_ms(5_000);
     assert_eq!(run.violated(), [MONOTONIC.id]);
+}
+
+#[test]
+fn the_callout_reports_a_value_that_went_back() {
+    let mut session = n1_adds_1000().variant("last-message-wins").session_at_ms(0);
+    testkit::scene::step_to_callout(&mut session, "went-back", 5_000_000);
 }
 
 #[test]
