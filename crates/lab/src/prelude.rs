@@ -140,7 +140,7 @@
 //!
 //! impl SceneModel<NewsLab> for NewsScene {
 //!     fn identity(&self, _: NodeId, _: &Names) -> Identity {
-//!         Identity::new("Peer", NodeKind::Server)
+//!         Identity::new("Peer", NodeKind::Service)
 //!     }
 //!
 //!     fn scene(&self, LabContext { world, .. }: LabContext<'_, NewsLab>) -> Scene {

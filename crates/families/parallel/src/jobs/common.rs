@@ -1,5 +1,8 @@
 //! The parts that the labs' presentations share: the cluster, narration, the Gantt chart and the pane.
 
+#[cfg(test)]
+pub mod testing;
+
 use algorithms::bounded::LastN;
 use algorithms::schedule::{Assignment, Scheduler};
 use lab::prelude::*;

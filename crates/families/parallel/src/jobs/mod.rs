@@ -5,8 +5,6 @@
 pub mod client_model;
 pub mod common;
 pub mod oracle;
-#[cfg(test)]
-pub mod testing;
 
 use algorithms::schedule::{Assignment, Event, Scheduler};
 use sim::inspect::MessageKind;

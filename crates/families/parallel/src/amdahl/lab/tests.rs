@@ -7,8 +7,8 @@ use testkit::scene::{callout_id, callout_title, check, save, scene, still};
 
 use super::super::oracle::{BARRIER, SPEEDUP_BOUND};
 use super::{AmdahlLab, ENTRY};
+use crate::jobs::common::testing;
 use crate::jobs::oracle::TERMINATION;
-use crate::jobs::testing;
 
 fn job(settings: &str) -> Scenario<AmdahlLab> {
     Scenario::new(&ENTRY).set(settings)

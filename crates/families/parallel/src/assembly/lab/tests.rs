@@ -8,8 +8,8 @@ use testkit::scene::{bug_run, callout_id, callout_title, check, save, scene, sti
 
 use super::super::oracle::FAITHFUL_CONTIGS;
 use super::{AssemblyLab, ENTRY};
+use crate::jobs::common::testing;
 use crate::jobs::oracle::TERMINATION;
-use crate::jobs::testing;
 
 fn job(settings: &str) -> Scenario<AssemblyLab> {
     Scenario::new(&ENTRY).set(settings)

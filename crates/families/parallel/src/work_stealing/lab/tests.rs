@@ -8,8 +8,8 @@ use testkit::scene::{bug_run, callout_id, callout_title, check, save, still};
 use super::super::Op;
 use super::super::oracle::GREEDY_BOUND;
 use super::{ENTRY, StealingLab};
+use crate::jobs::common::testing;
 use crate::jobs::oracle::TERMINATION;
-use crate::jobs::testing;
 
 const POLICIES: [&str; 3] = ["policy=static", "policy=shared-queue", "policy=stealing"];
 
