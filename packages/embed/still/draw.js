@@ -6,21 +6,23 @@ import { parseActions, parseCommands } from "../fence/timing.js";
 /**
  * @typedef {object} Still
  * @property {string} svg
+ * @property {boolean} [animated] Whether `svg` is an animation. A figure without an end has only a still.
  * @property {string} caption
  * @property {string} lab
  * @property {number} time_us
  * @property {string} digest
  * @property {string | null} link The `#tour1.` fragment of a tour or a scenario.
  * @property {Record<"warnings" | "failures", { line: number, message: string }[]> | null} [scenario] As in `getTour()`.
- * @property {{ line: number, message: string }[] | null} [warnings] The lines of a scenario that only the live figure follows.
+ * @property {{ line: number, message: string }[] | null} [warnings] The lines of a scenario that only the live figure follows, and an animation's problems of size.
  */
 /**
  * @typedef {object} Options
- * @property {string} [theme] Default: the figure's own, or light.
+ * @property {string} [theme] Default: the figure's own, or else light for a still and auto for an animation.
  * @property {number} [step] Counted from 1.
  * @property {number[]} [size] Width and height in pixels.
  * @property {boolean} [opening] Draws the first moment without a caption, in place of the result.
  * @property {string} [text] The contents of the figure's `tourFile`.
+ * @property {{ source: string, width?: number }} [animation] Asks for an animation, which carries `source`, the fence's text.
  */
 
 /**
@@ -36,7 +38,7 @@ export const tourFile = ({ attributes: { tour = "" } }) => (/^[^#]*\.[^#]*$/.tes
 export const fragmentOf = ({ attributes: { tour, run } }) => (tour ?? run)?.match(/#.*/)?.[0] ?? "";
 
 /** @type {(figure: Figure, options: Options) => object} */
-function requestFor(figure, { theme = figure.attributes.theme, step = Number(figure.query.step) || undefined, size, opening, text }) {
+function requestFor(figure, { theme = figure.attributes.theme, step = Number(figure.query.step) || undefined, size, opening, text, animation }) {
   const { query, system, at_us, still_us, until_us, loop, caption, attributes } = figure;
   const hasOwnWords = attributes.guide === "true";
   const address = new URLSearchParams(attributes.query);
@@ -53,6 +55,7 @@ function requestFor(figure, { theme = figure.attributes.theme, step = Number(fig
     step,
     size,
     opening,
+    ...(animation && { animate: true, ...animation, until_us, loop }),
   };
 }
 
@@ -61,3 +64,12 @@ function requestFor(figure, { theme = figure.attributes.theme, step = Number(fig
  * @type {(engine: Engine, figure: Figure, options: Options) => Promise<Still>}
  */
 export const drawStill = (engine, figure, options) => engine(requestFor(figure, options));
+
+/**
+ * The scenario or fence that an animated SVG carries. Rejects if the file is damaged, foreign or too new.
+ * @type {(engine: Engine, svg: string) => Promise<string>}
+ */
+export async function readSource(engine, svg) {
+  const answer = /** @type {unknown} */ (await engine({ svg }));
+  return /** @type {{ source: string }} */ (answer).source;
+}
