@@ -55,7 +55,7 @@ function requestFor(figure, { theme = figure.attributes.theme, step = Number(fig
     step,
     size,
     opening,
-    ...(animation && { animate: true, ...animation, until_us, loop }),
+    ...(animation && { animate: true, ...animation, until_us, loop, guide: hasOwnWords }),
   };
 }
 
