@@ -221,6 +221,16 @@ export interface Tour {
   }[];
 }
 
+export interface Caption {
+  /** The story's line, or the answer to the reader's move. */
+  text: string;
+  /** A smaller line from the lab. */
+  detail: string;
+  /** A violation. */
+  alert: string;
+  playing: boolean;
+}
+
 export interface LabEvents {
   /** The run moved. At most ten a second. */
   step: { step: number; time_us: number };
@@ -233,6 +243,8 @@ export interface LabEvents {
   error: { message: string };
   /** A next or previous key was pressed inside the lab. While you listen, the lab leaves these keys to you. A slider keeps only the arrows. */
   navigate: { direction: 1 | -1 };
+  /** The words below a figure that has gone live from its picture, and whether it plays. Other labs show their own words. */
+  caption: Caption;
 }
 
 /** `caption` is the sentence below the timeline. */
@@ -263,6 +275,10 @@ export interface Lab extends HTMLElement {
   apply(command: Command): Promise<void>;
   /** Runs `replay`, or one of the actions in a figure's `try`. */
   act(name: string): Promise<void>;
+  /** @internal Takes a lab with the attribute `picture` to its picture's moment, or back to a saved run. */
+  resume(moment: object): Promise<{ matches: boolean; version: string; caption: Caption }>;
+  /** @internal The run of a lab with the attribute `picture`, for `resume`. */
+  save(): Promise<unknown>;
   undo(): Promise<boolean>;
   setBranch(id: string): Promise<void>;
   getState(): Promise<State>;

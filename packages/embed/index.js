@@ -1,41 +1,44 @@
 // <netsplit-lab>: shows a poster, replaces it with an iframe of the netsplit app when the reader gets there, and relays calls
 // and events over a MessageChannel. The app also serves this file as `embed.js`, which must stay under 4 KB after gzip.
 
-const ENVELOPE = { ns: "netsplit", v: 1 };
-/** Attributes that go into the app's URL as they are. */
-const PARAMETERS = ["lab", "variant", "seed", "t", "speed", "lens", "stage", "compare", "challenge", "step", "caption", "loop", "guide"];
-/** Methods that the app answers. */
-const CALLS =
-  "load play pause seek setSpeed apply undo setBranch getState getRun shareUrl export exportImage exportable explain " +
-  "loadTour getTour tourUrl goToStep nextStep previousStep endTour act";
-const EVENTS = ["step", "note", "verdict", "branch", "tour", "error", "navigate"];
+// The minifier inlines only the constants that come first.
 /** How long a loaded iframe may stay silent before we conclude that it is not netsplit. */
 const HELLO_MS = 30_000;
 const ANSWER_LENGTH_MAX = 64_000_000;
 const HEIGHT_MAX = 2000;
 
+const ENVELOPE = { ns: "netsplit", v: 1 };
+/** Attributes that go into the app's URL as they are. */
+const PARAMETERS = ["lab", "variant", "seed", "t", "speed", "lens", "stage", "compare", "challenge", "step", "caption", "loop", "guide", "picture"];
+/** Methods that the app answers. */
+const CALLS =
+  "load play pause seek setSpeed apply undo setBranch getState getRun shareUrl export exportImage exportable explain " +
+  "loadTour getTour tourUrl goToStep nextStep previousStep endTour act resume save";
+const EVENTS = ["step", "note", "verdict", "branch", "tour", "error", "navigate", "caption"];
+
 // The <i> inherits the site's text colour: light text means a dark site. Its transition reports every change, however the
 // site switches themes.
-const STYLE = `
-:host{display:block;position:relative;height:500px;border-radius:10px}
-@media (width<600px){:host{height:640px}}
-:host([hidden]),[hidden]{display:none}
-i{position:absolute;color:color-mix(in oklab,currentcolor,currentcolor);transition:color 1ms}
-div,img,iframe{position:absolute;inset:0;width:100%;height:100%;border:0;border-radius:inherit}
-div{overflow:auto;background:#fbfaf7;color:#1d2433;box-shadow:0 0 0 1px #8885;font:15px/1.4 system-ui,sans-serif;text-align:center}
-img{top:12px;height:calc(100% - 88px);object-fit:contain}
-button{all:unset;position:absolute;inset:0;display:grid;place-items:end center;padding:20px;border-radius:inherit;cursor:pointer}
-b{padding:12px 24px;border-radius:24px;background:#3b4cca;color:#fff;font-weight:600}
-:focus-visible b{outline:3px solid #6674e8;outline-offset:2px}
-.dark{background:#121729;color:#e8ebf4}
-.dark b{background:#a3adff;color:#10131c}
-@media print{:host{break-inside:avoid}button{display:none}}`;
+const STYLE =
+  ":host{display:block;position:relative;height:500px;border-radius:10px}" +
+  "@media (width<600px){:host{height:640px}}" +
+  ":host([hidden]),[hidden]{display:none}" +
+  "i{position:absolute;color:color-mix(in oklab,currentcolor,currentcolor);transition:color 1ms}" +
+  "div,img,iframe{position:absolute;inset:0;width:100%;height:100%;border:0;border-radius:inherit}" +
+  "div{overflow:auto;background:#fbfaf7;color:#1d2433;box-shadow:0 0 0 1px #8885;font:15px/1.4 system-ui;text-align:center}" +
+  "img{top:12px;height:calc(100% - 88px);object-fit:contain}" +
+  "button{all:unset;position:absolute;inset:0;display:grid;place-items:end center;padding:20px;border-radius:inherit;cursor:pointer}" +
+  "p~button{position:static;margin:auto}" +
+  "b{padding:12px 24px;border-radius:24px;background:#3b4cca;color:#fff;font-weight:600}" +
+  ":focus-visible b{outline:3px solid #6674e8;outline-offset:2px}" +
+  ".dark{background:#121729;color:#e8ebf4}" +
+  ".dark b{background:#a3adff;color:#10131c}" +
+  "@media print{:host{break-inside:avoid}button{display:none}}";
 
 // reveal.js keeps nearby slides in place and makes them transparent, which an IntersectionObserver cannot tell from being on
 // screen. So their labs are moved out of view, after the transition if there is one.
-const SLIDES_STYLE = `
-.reveal:not(.overview) :is(.slides,.slides>section)>section:not(.present) netsplit-lab{translate:0 -9999px}
-.reveal:not(.none) section:not(.present) netsplit-lab{transition:translate 0s .8s}`;
+const SLIDES_STYLE =
+  ".reveal:not(.overview) :is(.slides,.slides>section)>section:not(.present) netsplit-lab{translate:0 -9999px}" +
+  ".reveal:not(.none) section:not(.present) netsplit-lab{transition:translate 0s .8s}";
 
 /** Where the app is, if this script was loaded from it. */
 const SCRIPT_HOME = globalThis.document?.currentScript?.src?.match(/^(.*\/)(embed|fence)\.js(\?|$)/)?.[1];
@@ -50,8 +53,7 @@ function make(tag, properties, ...children) {
 
 /** A promise with its `resolve` and `reject`. Nobody has to wait for it. */
 function deferred() {
-  const parts = {};
-  parts.promise = new Promise((resolve, reject) => Object.assign(parts, { resolve, reject }));
+  const parts = Promise.withResolvers();
   parts.promise.catch(() => {});
   return parts;
 }
@@ -81,7 +83,7 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
   #observer = new IntersectionObserver((entries) => {
     // A hidden element has no transitions, so it may have missed a change of theme.
     this.#followTheme();
-    if (entries.at(-1).isIntersecting && this.getAttribute("loading") !== "click") this.#start();
+    if (entries.at(-1).isIntersecting && this.getAttribute("loading") !== "click" && !this.#isOn("picture")) this.#start();
   });
   #status = "detached";
   #ready = deferred();
@@ -124,7 +126,7 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
 
   on(event, listener) {
     if (!EVENTS.includes(event)) throw Error(`event: expected ${EVENTS.join(", ")}`);
-    const entry = { event, listener };
+    const entry = [event, listener];
     this.#listeners.add(entry);
     this.#subscribe();
     return () => {
@@ -186,7 +188,8 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
     this.#box.replaceChildren(this.#poster, this.#button);
     this.#followTheme();
     this.#observer.observe(this);
-    if (this.#wanted || this.getAttribute("loading") === "eager") this.#start();
+    // With `picture`, only a call loads the lab; see player/live.js.
+    if ((this.#wanted || this.getAttribute("loading") === "eager") && !this.#isOn("picture")) this.#start();
   }
 
   #label() {
@@ -286,19 +289,19 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
   }
 
   #subscribe() {
-    const events = EVENTS.filter((name) => [...this.#listeners].some(({ event }) => event === name));
+    const events = EVENTS.filter((name) => [...this.#listeners].some(([event]) => event === name));
     this.#port?.postMessage({ ...ENVELOPE, type: "listen", events });
   }
 
   #emit(name, value) {
     // One microtask each, so that a listener that throws does not stop the others.
-    for (const { event, listener } of this.#listeners) if (event === name) queueMicrotask(() => listener(value));
+    for (const [event, listener] of this.#listeners) if (event === name) queueMicrotask(() => listener(value));
   }
 
   async #call(method, args) {
     const message = { ...ENVELOPE, type: "call", id: ++this.#lastId, method, args: JSON.stringify(args) };
     this.#start();
-    do await this.ready;
+    do await this.#ready.promise;
     while (this.#status !== "ready");
     const call = deferred();
     this.#pending.set(message.id, call);
@@ -334,6 +337,7 @@ class Lab extends (globalThis.HTMLElement ?? Object) {
   #fail(message) {
     this.#close("failed", message);
     this.#box.append(make("p", { role: "alert" }, `The lab could not start: ${message}`.slice(0, 2000)), make("slot"));
+    if (/download|answers/.test(message)) this.#box.append(make("button", { onclick: () => this.#open() }, make("b", {}, "Try again")));
     this.#emit("error", { message });
   }
 }

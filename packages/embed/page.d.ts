@@ -22,7 +22,7 @@ export interface LabInfo {
   export?: { format: string; title: string; file_name: string } | null;
 }
 
-export type PageEvents = Omit<LabEvents, "navigate">;
+export type PageEvents = Omit<LabEvents, "navigate" | "caption">;
 
 /** Wait for `ready` before calling anything but `load`. Bad input throws, or rejects with, an error that names the field. */
 export interface Netsplit {

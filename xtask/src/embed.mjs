@@ -14,6 +14,8 @@ await build({
   minify: true,
   format: "iife",
   target,
+  // It never runs on a server, and every byte counts.
+  define: { globalThis: "window" },
   outfile: join(dist, "embed.js"),
   logLevel: "warning",
 });
