@@ -1,4 +1,6 @@
-//! Checks a figure and draws its still picture. `packages/embed/still/draw.js` has the fields of the request and the answer.
+//! Checks a figure, and draws its still picture or its animation. `packages/embed/still/draw.js` has the fields of the request and the answer.
+
+mod animation;
 
 use catalog::address::{self, StartupOptions};
 use catalog::still::Still;
@@ -67,14 +69,24 @@ pub async fn load(input: &str) -> Result<Request, Problems> {
     Ok(Request { fields, query, options, tour })
 }
 
-/// Draws the picture, and returns it with the facts of its moment as JSON.
+/// A figure's still picture, and the time at which the figure begins.
+struct Figure {
+    still: Still,
+    start_us: u64,
+}
+
+/// Draws the picture, and returns it with the facts of its moment as JSON. For an animated SVG, it returns the source.
 pub fn answer(mut request: Request) -> Result<String, Problems> {
+    if let Some(svg) = request.fields["svg"].as_str() {
+        return Ok(json!({"source": catalog::animation::source_of(svg)?}).to_string());
+    }
+
     let mut compiled = request.tour.as_deref().map(read_tour).transpose()?;
-    let mut still = match &mut compiled {
+    let Figure { mut still, start_us } = match &mut compiled {
         Some(tour) => of_tour(&request, tour)?,
         None => of_run(&mut request)?,
     };
-    let Request { fields, options, tour, .. } = request;
+    let Request { fields, options, tour, .. } = &request;
     let info = still.run.entry.info;
     if let Some(unknown) = options.lenses.iter().flatten().find(|name| info.lens(name).is_none()) {
         let known: Vec<_> = info.lenses.iter().map(|lens| lens.id()).collect();
@@ -86,20 +98,36 @@ pub fn answer(mut request: Request) -> Result<String, Problems> {
     }
     let mut session = still.play()?;
     let digest = session.digest();
-    if fields["at_us"].is_null() {
-        still.rewind_to_evidence(&mut session);
-    }
-    let theme = if options.theme == Some("dark") { Theme::Dark } else { Theme::Light };
-    let size = fields["size"][0].as_f64().zip(fields["size"][1].as_f64());
+
+    let scenario = compiled.as_ref().and_then(|tour| tour.scenario.as_ref());
+    let mut warnings = scenario.map(ScenarioPlan::still_warnings_json);
+    let wants_animation = fields["animate"] == true;
+    let animation =
+        if wants_animation { animation::draw(&request, compiled.as_ref(), &still, start_us)? } else { None };
+    let is_animated = animation.is_some();
+    let svg = if let Some(animation) = animation {
+        let about_whole_figure = animation.warnings.iter().map(|message| json!({"line": 0, "message": message}));
+        warnings.get_or_insert_default().extend(about_whole_figure);
+        animation.svg
+    } else {
+        if fields["at_us"].is_null() {
+            still.rewind_to_evidence(&mut session);
+        }
+        let theme = if options.theme == Some("dark") { Theme::Dark } else { Theme::Light };
+        let size = fields["size"][0].as_f64().zip(fields["size"][1].as_f64());
+        still.draw(&session, options.picture, theme, size)
+    };
+
     let answer = json!({
-        "svg": still.draw(&session, options.picture, theme, size),
+        "svg": svg,
+        "animated": is_animated,
         "caption": still.caption,
         "lab": info.id,
         "time_us": still.time_us,
         "digest": digest,
         "link": tour.as_deref().map(tours::link::encode).transpose()?,
-        "scenario": compiled.as_ref().and_then(|tour| tour.scenario.as_ref()).map(ScenarioPlan::to_json),
-        "warnings": compiled.as_ref().and_then(|tour| tour.scenario.as_ref()).map(ScenarioPlan::still_warnings_json),
+        "scenario": scenario.map(ScenarioPlan::to_json),
+        "warnings": warnings,
     });
     Ok(answer.to_string())
 }
@@ -108,7 +136,7 @@ fn check(options: &StartupOptions) -> Result<(), Problems> {
     if options.problems.is_empty() { Ok(()) } else { Err(Problems(options.problems.join("\n"))) }
 }
 
-fn of_tour(Request { fields, query, .. }: &Request, tour: &mut Tour) -> Result<Still, Problems> {
+fn of_tour(Request { fields, query, .. }: &Request, tour: &mut Tour) -> Result<Figure, Problems> {
     for (id, name) in address::with_prefix(query, "name.") {
         tour.set_name(&id, &name)?;
     }
@@ -117,15 +145,17 @@ fn of_tour(Request { fields, query, .. }: &Request, tour: &mut Tour) -> Result<S
     // Only a scenario plays on past its first step.
     let step = fields["step"].as_u64().or((is_opening || tour.scenario.is_none()).then_some(1));
     let mut still = Still::of_step(tour, &plan, step)?;
-    if is_opening && let Some((_, stop)) = (1..).zip(&plan.stops).find(|(number, _)| Some(*number) == step) {
-        still.time_us = stop.start_us;
+    let step_start_us = plan.stops[step.map_or(0, |number| number as usize - 1)].start_us;
+    if is_opening {
+        still.time_us = step_start_us;
     }
     // The picture has none of the figure's actions, but their errors are reported.
-    FigurePlan::compile(&FigureSpec::from_json(fields), FigureSubject::TourStep, still.run.clone())?;
-    Ok(still)
+    let spec = FigureSpec::from_json(fields);
+    FigurePlan::compile(&spec, FigureSubject::TourStep, still.run.clone())?;
+    Ok(Figure { still, start_us: spec.start_us.unwrap_or(step_start_us) })
 }
 
-fn of_run(Request { fields, options, .. }: &mut Request) -> Result<Still, Problems> {
+fn of_run(Request { fields, options, .. }: &mut Request) -> Result<Figure, Problems> {
     let run = options.read_run()?;
     check(options)?;
     let spec = FigureSpec::from_json(fields);
@@ -138,5 +168,5 @@ fn of_run(Request { fields, options, .. }: &mut Request) -> Result<Still, Proble
         let watched_us = WATCHED_US * options.speed.unwrap_or(run.entry.info.speed);
         start_us.max(spec.last_command_us().unwrap_or(0)) + watched_us as u64
     };
-    Ok(Still::of_run(run, time_us))
+    Ok(Figure { still: Still::of_run(run, time_us), start_us })
 }

@@ -1,6 +1,7 @@
 //! The catalog of all labs and tours, generated from the families' folders by this crate's build script.
 
 pub mod address;
+pub mod animation;
 pub mod challenges;
 mod courses;
 mod destination;

@@ -15,6 +15,7 @@ const SIZE: (f64, f64) = (800.0, 460.0);
 const EVENTS_MAX: u32 = 400_000;
 
 /// A moment to draw.
+#[derive(Clone)]
 pub struct Still {
     /// The run, with all commands up to the moment.
     pub run: Run,
@@ -103,9 +104,13 @@ impl Still {
     /// Writes the caption below a picture of the session. A scenario also gets its latest violation there.
     #[must_use]
     pub fn with_caption(&self, picture: &str, session: &Session) -> String {
-        let violations = if self.base_step.is_some() { session.violations() } else { Vec::new() };
-        let past = violations.iter().filter(|violation| violation.step <= session.step_count());
-        let alert = past.max_by_key(|violation| violation.step).map_or("", |violation| &violation.text);
-        export_footer::append(picture, alert, &self.caption)
+        let alert = if self.base_step.is_some() { Self::latest_violation(session) } else { String::new() };
+        export_footer::append(picture, &alert, &self.caption)
+    }
+
+    /// The sentence for the latest violation up to the session's present moment. It is empty if there is none.
+    pub(crate) fn latest_violation(session: &Session) -> String {
+        let past = session.violations().into_iter().filter(|violation| violation.step <= session.step_count());
+        past.max_by_key(|violation| violation.step).map(|violation| violation.text).unwrap_or_default()
     }
 }

@@ -6,7 +6,7 @@ use std::io::{self, Read};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use catalog::address;
+use catalog::{address, animation};
 use lab::InputError;
 use lab::input::error::closest;
 use lab::input::text;
@@ -25,23 +25,51 @@ pub const STANDARD_STREAM: &str = "-";
 /// Most bytes of a file that is read.
 const FILE_BYTES_MAX: u64 = 1024 * 1024;
 
+/// The kind of a file shows within this many bytes, in any encoding.
+const SNIFFED_BYTES: usize = 4096;
+
 /// Most bytes of a log that is read.
 pub const LOG_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
-/// The text of a run, a tour or a list of commands.
+/// The text of a script, a system or a list of commands.
 pub fn read_file(path: &str) -> Result<String, Failure> {
     read_at_most(path, FILE_BYTES_MAX)
 }
 
+/// The text of a run, a tour or a scenario. An animated SVG stands for the scenario that it carries.
+fn read_story(path: &str) -> Result<String, Failure> {
+    let bytes = read_bytes(path, animation::BYTES_MAX as u64)?;
+    let start = String::from_utf8_lossy(&bytes[..bytes.len().min(SNIFFED_BYTES)]).replace(['\0', '\u{fffd}'], "");
+    if !animation::is_svg(&start) {
+        return decode(path, &bytes, FILE_BYTES_MAX);
+    }
+
+    let svg = decode(path, &bytes, animation::BYTES_MAX as u64)?;
+    let source = animation::source_of(&svg).map_err(|error| in_file(path, &error))?;
+    if !scenario::is_scenario(&source) {
+        return Err(in_file(path, &"was drawn from a TOML fence, which only the npm package reads; use npx netsplit"));
+    }
+    Ok(source)
+}
+
 /// The text of a file or of stdin, decoded.
 pub fn read_at_most(path: &str, bytes_max: u64) -> Result<String, Failure> {
+    decode(path, &read_bytes(path, bytes_max)?, bytes_max)
+}
+
+/// Reads one byte more than `bytes_max`, so that the caller can tell whether there are too many.
+fn read_bytes(path: &str, bytes_max: u64) -> Result<Vec<u8>, Failure> {
     let mut bytes = Vec::new();
     let result = open(path).and_then(|reader| reader.take(bytes_max + 1).read_to_end(&mut bytes));
     result.map_err(|error| in_file(path, &error))?;
+    Ok(bytes)
+}
+
+fn decode(path: &str, bytes: &[u8], bytes_max: u64) -> Result<String, Failure> {
     if bytes.len() as u64 > bytes_max {
         return Err(in_file(path, &format!("is larger than {} MiB", bytes_max >> 20)));
     }
-    let decoded = text::decode(&bytes).map_err(|error| in_file(path, &error))?;
+    let decoded = text::decode(bytes).map_err(|error| in_file(path, &error))?;
     if let Some(warning) = decoded.warning() {
         say(&format!("{}: {warning}", name(path)));
     }
@@ -100,7 +128,7 @@ fn lab_hint(wrong: &str) -> String {
 
 /// The text of the tour in a file, which may hold it as a link.
 pub fn tour(path: &str) -> Result<String, Failure> {
-    let text = read_file(path)?;
+    let text = read_story(path)?;
     let first_word = text.split_whitespace().next().unwrap_or_default();
     if tours::link::looks_like_tour(link::fragment(first_word).unwrap_or(first_word)) && !text.contains(" = ") {
         return tours::link::decode(text.trim()).map_err(|error| in_file(path, &error));
@@ -143,7 +171,7 @@ pub fn compile(path: &str, text: &str) -> Result<Compiled, Failure> {
 
 /// Without its file ending, a scenario must name a lab. Any other text may have a link to a run in it.
 fn is_scenario(path: &str, text: &str) -> bool {
-    let has_ending = Path::new(path).extension().is_some_and(|ending| ending.eq_ignore_ascii_case("netsplit"));
+    let has_ending = [".netsplit", ".netsplit.svg"].iter().any(|ending| path.to_ascii_lowercase().ends_with(ending));
     let names_lab =
         || scenario::lab_of(catalog::catalog(), text).is_some() && Run::from_text(catalog::catalog(), text).is_err();
     let is_empty = has_ending && scenario::is_blank(text) && !link::looks_like_link(text.trim());
@@ -156,7 +184,7 @@ pub fn scenario(what: &str) -> Result<Option<String>, Failure> {
         return Ok(None);
     }
     if exists(what) {
-        return Ok(Some(read_file(what)?).filter(|text| is_scenario(what, text)));
+        return Ok(Some(read_story(what)?).filter(|text| is_scenario(what, text)));
     }
     Ok(tours::link::decode(what.trim()).ok().filter(|text| scenario::is_scenario(text)))
 }
@@ -196,7 +224,7 @@ impl Origin {
 /// The run in a file, a link or an address. A file that exists is read, whatever its name looks like.
 pub fn run(what: &str) -> Result<(Run, Origin), Failure> {
     if exists(what) {
-        let text = read_file(what)?;
+        let text = read_story(what)?;
         if is_scenario(what, &text) {
             return scenario_run(what, &text);
         }

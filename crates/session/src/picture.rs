@@ -45,13 +45,18 @@ pub fn of(stage: Picture, session: &Session, time_us: f64, theme: Theme, size: S
 #[must_use]
 pub fn canvas(view: Picture, session: &Session, time_us: f64, size: Size) -> Canvas {
     let mut stage = session.revealed_stage();
+    remove_controls(&mut stage);
+    draw(view, session, stage, time_us, size, caption(session))
+}
+
+/// Removes the parts of a stage that exist only to be pressed.
+pub fn remove_controls(stage: &mut Stage) {
     for part in stage.scene.iter_mut().flat_map(|scene| &mut scene.board) {
         part.remove_controls();
     }
     if let Some(by_hand) = &mut stage.by_hand {
         by_hand.timers.clear();
     }
-    draw(view, session, stage, time_us, size, caption(session))
 }
 
 /// An explainer has its own words, so its pictures go without the lab's callout.

@@ -68,12 +68,12 @@ impl ScenarioPlan {
 
     /// [`Self::still_warnings`], in the form of the other warnings.
     #[must_use]
-    pub fn still_warnings_json(&self) -> Value {
+    pub fn still_warnings_json(&self) -> Vec<Value> {
         list(&self.still_warnings)
     }
 }
 
-fn list(problems: &[TourError]) -> Value {
+fn list(problems: &[TourError]) -> Vec<Value> {
     problems.iter().map(|it| json!({"line": it.line, "message": it.problem})).collect()
 }
 

@@ -1,5 +1,6 @@
 //! `netsplit render`: a moment of a run as a picture, a pane of it as data, or a stretch of it as the frames of a clip.
 
+mod animated_svg;
 mod animation;
 mod fonts;
 mod lens;
@@ -10,6 +11,7 @@ use std::fs;
 use std::io::{self, IsTerminal, Write};
 use std::path::Path;
 
+use catalog::animation::WIDTHS;
 use catalog::still::Still;
 use clap::ValueHint;
 use formats::export::{FRAMES_MAX, Subject};
@@ -35,6 +37,10 @@ the machine's fonts.
 A scenario needs no `--at`: it is drawn at the end of a step, or at the violation or the awaited
 claim within it, cropped and with the step's caption. `-o story.gif` plays the whole story, or the
 step of `--step`.
+
+`--animate` writes a scenario as one animated SVG, which plays in an <img> and carries its source.
+Name it NAME.netsplit.svg. Every command that takes a scenario also takes that file.
+
 A false claim is only a warning here. With `--strict`, nothing is drawn after a warning.
 
 `--frames` writes `0000.svg`, `0001.svg` and so on into the folder of `-o`: FPS frames for each
@@ -46,6 +52,7 @@ button has an `ask` field; `--ask` presses that button.";
 
 const EXAMPLES: &[(&str, &str)] = &[
     ("The cluster after one second", "netsplit render raft-election --at 1s -o raft.png"),
+    ("A story as an animated SVG", "netsplit render outage.netsplit --animate -o outage.netsplit.svg"),
     ("A dark space-time diagram", "netsplit render paxos --at 500ms --lens space-time --theme dark > paxos.svg"),
     ("Raft's logs as data", "netsplit render raft-log --at 2s --lens log --json"),
     ("The frames of a clip", "netsplit render raft-election --frames 150ms..200ms@200 -o frames"),
@@ -54,7 +61,18 @@ const EXAMPLES: &[(&str, &str)] = &[
 
 const NO_MOMENT: &str = "--at: is missing; give the time to draw, such as 3.2s";
 
-const THEMES: [(&str, Theme); 2] = [("light", Theme::Light), ("dark", Theme::Dark)];
+const THEMES: [(&str, ThemeChoice); 3] = [
+    ("light", ThemeChoice::Fixed(Theme::Light)),
+    ("dark", ThemeChoice::Fixed(Theme::Dark)),
+    ("auto", ThemeChoice::Auto),
+];
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ThemeChoice {
+    Fixed(Theme),
+    /// The reader's color scheme.
+    Auto,
+}
 
 /// The file format of a picture.
 #[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
@@ -79,6 +97,14 @@ pub struct Args {
     #[arg(long, value_name = "N", value_parser = values::number, conflicts_with_all = ["at_us", "frames"])]
     step: Option<u64>,
 
+    /// Draw a whole scenario as an animated SVG
+    #[arg(long, conflicts_with_all = ["at_us", "frames", "step", "json", "scale", "ask"])]
+    animate: bool,
+
+    /// The width of an animation in pixels, such as 900 for a slide [default: fits a phone]
+    #[arg(long, value_name = "N", requires = "animate", value_parser = values::within(*WIDTHS.start(), *WIDTHS.end()))]
+    width: Option<u64>,
+
     /// Draw a series of moments, such as 0s..5s@30
     #[arg(long, value_name = "A..B@FPS", value_parser = frames)]
     frames: Option<Frames>,
@@ -95,9 +121,9 @@ pub struct Args {
     #[arg(long, value_name = "N", value_parser = values::within(1, 8))]
     scale: Option<u64>,
 
-    /// The colors
-    #[arg(long, default_value = "light", value_parser = values::choice(THEMES))]
-    theme: Theme,
+    /// The colors; auto follows the reader's, in an animation [default: light, or auto with --animate]
+    #[arg(long, value_parser = values::choice(THEMES))]
+    theme: Option<ThemeChoice>,
 
     /// The view: stage, network, space-time, sequence, or a pane of the lab
     #[arg(long, value_name = "ID", default_value = "stage")]
@@ -148,7 +174,12 @@ impl Args {
         for (key, value) in &self.ask {
             ask.args.insert(key.clone(), value.clone());
         }
-        Ok(Lens { subject, theme: self.theme, ask })
+        let theme = match self.theme {
+            Some(ThemeChoice::Fixed(theme)) => theme,
+            Some(ThemeChoice::Auto) => return Err(Failure::input("--theme: auto needs --animate")),
+            None => Theme::Light,
+        };
+        Ok(Lens { subject, theme, ask })
     }
 }
 
@@ -185,6 +216,15 @@ pub fn run(args: &Args, out: &mut impl Write) -> Result<u8, Failure> {
         .is_some_and(|path| fs::canonicalize(&args.run).is_ok_and(|input| input == path))
     {
         return Err(Failure::input("-o: is the input; choose another file"));
+    }
+
+    if args.animate {
+        let svg = animated_svg::draw(args)?;
+        match path {
+            Some(path) => fs::write(path, svg).map_err(unwritable)?,
+            None => out.write_all(svg.as_bytes())?,
+        }
+        return Ok(exit::OK);
     }
 
     let still = match (scenario(args)?, path) {
@@ -255,14 +295,19 @@ fn scenario(args: &Args) -> Result<Option<(Tour, Plan)>, Failure> {
         // Stdin cannot be read again to look for other errors.
         return if args.run == STANDARD_STREAM { Err(Failure::input(NO_MOMENT)) } else { Ok(None) };
     };
+    compile(args, &text).map(Some)
+}
+
+/// Compiles a scenario, and reports its diagnostics.
+fn compile(args: &Args, text: &str) -> Result<(Tour, Plan), Failure> {
     args.options.refuse_all()?;
-    let (tour, mut diagnostics) = input::compile(&args.run, &text)?.into_playable()?;
+    let (tour, mut diagnostics) = input::compile(&args.run, text)?.into_playable()?;
     if let Some(scenario) = &tour.scenario {
         diagnostics.add_warnings(&scenario.still_warnings);
     }
     diagnostics.report(args.policy())?;
     let plan = Plan::of(&tour).map_err(|error| input::in_file(&args.run, &error))?;
-    Ok(Some((tour, plan)))
+    Ok((tour, plan))
 }
 
 fn check_horizon(args: &Args, option: &str, at_us: u64) -> Result<(), Failure> {

@@ -31,6 +31,12 @@ impl Viewport {
         Self { width, height, scale_min: 1.0, scale_wanted: 1.0, scale_max: 1.25, scrolls: false }
     }
 
+    /// The stage of a figure in a document, both in its animation and once it is live.
+    #[must_use]
+    pub const fn figure(width: f64, height: f64) -> Self {
+        Self { scrolls: true, ..Self::new(width, height) }
+    }
+
     /// The stage of a page. Larger stages are seen from further away, so they get larger text.
     #[must_use]
     pub const fn page(width: f64, height: f64) -> Self {

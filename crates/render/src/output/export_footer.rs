@@ -5,33 +5,81 @@ use view::shapes::Anchor;
 
 use crate::output::svg::portable_markup;
 use crate::shapes::color::Color;
-use crate::shapes::figure::Drawing;
+use crate::shapes::figure::{Drawing, Figure};
 use crate::shapes::text::Font;
 
-const FONT: Font = Font { size: 19.0, bold: false };
+const CAPTION_SIZE: f64 = 19.0;
+const DETAIL_FONT: Font = Font { size: 14.0, bold: false };
 const ALERT_FONT: Font = Font { size: 15.0, bold: true };
 /// The space between two lines.
 const LEADING: f64 = 7.0;
 const MARGIN: f64 = 16.0;
 
+/// Centered paragraphs below a picture.
+pub struct Footer {
+    pub figures: Vec<Figure>,
+    width: f64,
+    /// The lower edge of the last line.
+    bottom: f64,
+}
+
+impl Footer {
+    /// An empty footer that starts at `top`.
+    #[must_use]
+    pub const fn new(width: f64, top: f64) -> Self {
+        Self { figures: Vec::new(), width, bottom: top }
+    }
+
+    /// Adds the author's words, at a font size in pixels.
+    pub fn caption(&mut self, text: &str, size: f64) {
+        self.paragraph(text, Font { size, bold: false }, Color::Ink);
+    }
+
+    /// Adds the lab's own words.
+    pub fn detail(&mut self, text: &str) {
+        self.paragraph(text, DETAIL_FONT, Color::Mute);
+    }
+
+    /// Adds a violation.
+    pub fn alert(&mut self, text: &str) {
+        self.paragraph(text, ALERT_FONT, Color::Fault);
+    }
+
+    /// The lower edge of its margin.
+    #[must_use]
+    pub fn bottom(&self) -> f64 {
+        self.bottom + MARGIN
+    }
+
+    fn paragraph(&mut self, text: &str, font: Font, color: Color) {
+        let mut lines = Drawing::default();
+        for line in wrap(text, font, self.width - 2.0 * MARGIN) {
+            let line_height = font.size + LEADING;
+            lines.text(
+                Point::new(self.width / 2.0, self.bottom + line_height / 2.0),
+                &line,
+                font,
+                Anchor::Middle,
+                color,
+            );
+            self.bottom += line_height;
+        }
+        self.figures.extend(lines.figures);
+    }
+}
+
 /// Extends a standalone picture downward, and writes an alert and a caption there. Either may be empty.
 #[must_use]
 pub fn append(picture: &str, alert: &str, caption: &str) -> String {
     let Some(Size { width, height }) = size(picture) else { return picture.to_owned() };
-    let mut text = Drawing::default();
-    let mut bottom = height;
-    for (paragraph, font, color) in [(alert, ALERT_FONT, Color::Fault), (caption, FONT, Color::Ink)] {
-        for line in wrap(paragraph, font, width - 2.0 * MARGIN) {
-            let line_height = font.size + LEADING;
-            text.text(Point::new(width / 2.0, bottom + line_height / 2.0), &line, font, Anchor::Middle, color);
-            bottom += line_height;
-        }
-    }
+    let mut text = Footer::new(width, height);
+    text.alert(alert);
+    text.caption(caption, CAPTION_SIZE);
     if text.figures.is_empty() {
         return picture.to_owned();
     }
 
-    let total = bottom + MARGIN;
+    let total = text.bottom();
     let resized = picture.replacen(&format!("0 0 {width} {height}\""), &format!("0 0 {width} {total}\""), 1);
     // The first two heights are those of the document and of its background.
     let resized = resized.replacen(&format!(" height=\"{height}\""), &format!(" height=\"{total}\""), 2);

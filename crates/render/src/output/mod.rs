@@ -1,5 +1,6 @@
 //! Writes figures as SVG or as patches for the page, and audits them.
 
+pub mod animation;
 pub mod audit;
 pub mod export_footer;
 pub(crate) mod export_header;

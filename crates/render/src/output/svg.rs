@@ -20,7 +20,7 @@ use crate::shapes::rect::Rect;
 use crate::shapes::text::Font;
 
 /// The style of text in a file. The fallback fonts are close to Inter in width.
-const TEXT_STYLE: &str = "font-family:Inter,Helvetica,Arial,sans-serif;text-rendering:geometricPrecision";
+pub(crate) const TEXT_STYLE: &str = "font-family:Inter,Helvetica,Arial,sans-serif;text-rendering:geometricPrecision";
 
 /// The space around the content of a cropped picture, in pixels.
 const CROP_MARGIN: f64 = 20.0;
@@ -284,17 +284,26 @@ pub(crate) fn open_document(
 pub fn with_both_themes(picture: &str) -> String {
     let parts = picture.split_once("<style>").zip(picture.split_once("</style>"));
     let Some(((head, _), (_, body))) = parts else { return picture.to_owned() };
-    let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| {
+    format!("{head}<style>text{{{TEXT_STYLE}}}{}</style>{body}", color_rules(body, None))
+}
+
+/// The CSS rules for the colors that some markup uses. Without a theme, they follow the viewer's color scheme.
+pub(crate) fn color_rules(markup: &str, theme: Option<Theme>) -> String {
+    let rules = |theme| {
         let mut rules = String::new();
         for (color, value) in Color::palette(theme) {
-            for property in ["fill", "stroke"].into_iter().filter(|it| body.contains(&format!("{it}-{color}"))) {
+            for property in ["fill", "stroke"].into_iter().filter(|it| markup.contains(&format!("{it}-{color}"))) {
                 let _ = write!(rules, ".{property}-{color}{{{property}:{value}}}");
             }
         }
         rules
-    });
-    let shared = format!("text{{{TEXT_STYLE}}}.fill-none{{fill:none}}");
-    format!("{head}<style>{shared}{light}@media (prefers-color-scheme:dark){{{dark}}}</style>{body}")
+    };
+
+    let colors = match theme {
+        Some(theme) => rules(theme),
+        None => format!("{}@media (prefers-color-scheme:dark){{{}}}", rules(Theme::Light), rules(Theme::Dark)),
+    };
+    format!(".fill-none{{fill:none}}{colors}")
 }
 
 /// Text escaped for use inside an element. Characters that XML forbids are replaced.

@@ -4,6 +4,7 @@ use view::geometry::Point;
 
 use crate::shapes::color::Color;
 use crate::shapes::figure::Figure;
+use crate::shapes::path;
 use crate::shapes::rect::Rect;
 
 /// The smallest rectangle around all figures, not counting the width of lines. Curves count with their control points.
@@ -26,44 +27,38 @@ fn trace(d: &str, points: &mut Vec<Point>) {
     let mut pen = Point::new(0.0, 0.0);
     let mut start = pen;
 
-    for (at, command) in d.match_indices(char::is_alphabetic) {
-        let numbers = numbers(d[at + 1..].split(char::is_alphabetic).next().unwrap_or_default());
-        let letter = command.as_bytes()[0].to_ascii_uppercase();
-        let is_relative = command.as_bytes()[0] != letter;
+    for command in path::parse(d) {
+        let letter = command.letter.to_ascii_uppercase();
+        let is_relative = command.letter != letter;
         let arity = match letter {
-            b'Z' => {
+            'Z' => {
                 pen = start;
                 continue;
             }
-            b'H' | b'V' => 1,
-            b'C' => 6,
-            b'A' => 7,
+            'H' | 'V' => 1,
+            'C' => 6,
+            'A' => 7,
             _ => 2,
         };
 
-        for arguments in numbers.chunks_exact(arity) {
+        for arguments in command.arguments.chunks_exact(arity) {
             let origin = if is_relative { pen } else { Point::new(0.0, 0.0) };
             let place = |pair: &[f64]| origin.moved(pair[0], pair[1]);
             let end = match letter {
-                b'H' => Point::new(origin.x + arguments[0], pen.y),
-                b'V' => Point::new(pen.x, origin.y + arguments[0]),
+                'H' => Point::new(origin.x + arguments[0], pen.y),
+                'V' => Point::new(pen.x, origin.y + arguments[0]),
                 _ => place(&arguments[arity - 2..]),
             };
             match letter {
-                b'M' => start = end,
-                b'C' => points.extend(arguments.chunks(2).map(place)),
-                b'A' => points.extend(arc_extremes(pen, end, arguments)),
+                'M' => start = end,
+                'C' => points.extend(arguments.chunks(2).map(place)),
+                'A' => points.extend(arc_extremes(pen, end, arguments)),
                 _ => {}
             }
             points.push(end);
             pen = end;
         }
     }
-}
-
-/// Parses a command's arguments. A minus sign needs no space before it.
-fn numbers(text: &str) -> Vec<f64> {
-    text.replace('-', " -").split(' ').filter_map(|number| number.parse().ok()).collect()
 }
 
 /// The leftmost, rightmost, highest and lowest points of a circle, as far as they are on an arc of it.

@@ -358,7 +358,8 @@ fn push_polyline(d: &mut String, points: &[Point]) {
     }
 }
 
-fn push_command(d: &mut String, command: char, arguments: &[f64]) {
+/// Appends one command of a path.
+pub fn push_command(d: &mut String, command: char, arguments: &[f64]) {
     d.push(command);
     for (index, argument) in arguments.iter().enumerate() {
         if index > 0 {

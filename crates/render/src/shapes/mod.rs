@@ -8,5 +8,6 @@ pub(crate) mod figure;
 pub(crate) mod icons;
 pub(crate) mod identity;
 pub(crate) mod marks;
+pub(crate) mod path;
 pub(crate) mod rect;
 pub(crate) mod text;

@@ -16,6 +16,12 @@ pub struct Sheet {
 }
 
 impl Sheet {
+    /// Its height, in pixels.
+    #[must_use]
+    pub const fn height(&self) -> f64 {
+        self.bounds.height
+    }
+
     /// Draws the visible part of a diagram, with a panel below it.
     #[must_use]
     pub fn new(

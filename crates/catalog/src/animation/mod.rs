@@ -1,0 +1,108 @@
+//! Draws a story ahead of time, as one animated SVG that carries its source. The command line, the npm package and the page all draw
+//! it here. `docs/FIGURES.md` describes the file.
+//!
+//! | Module | Job |
+//! | --- | --- |
+//! | `storyboard` | Decides which simulated moment each frame shows |
+//! | `camera` | Draws a moment as a frame |
+//! | `traffic` | Thins the routine messages of a busy lab |
+//! | `captions` | Collects and draws the words below the picture |
+//! | `recording` | Plays the storyboard through the camera |
+//! | `metadata` | Writes and reads the data that the file carries |
+
+mod camera;
+mod captions;
+mod metadata;
+mod recording;
+mod storyboard;
+mod traffic;
+
+use std::ops::RangeInclusive;
+
+use lab::InputError;
+use render::output::animation::Document;
+use view::{Picture, Theme};
+
+pub use metadata::{FORMAT_VERSION, is_svg, source_of};
+use recording::Recording;
+pub use storyboard::Storyboard;
+
+/// The largest file, in bytes.
+pub const BYTES_MAX: usize = 2 * 1024 * 1024;
+
+/// The widths that a picture can be laid out for, in pixels.
+pub const WIDTHS: RangeInclusive<u64> = 280..=1_600;
+
+/// The width of a phone, and the smallest text that is readable on it, in pixels.
+const PHONE_WIDTH: f64 = 390.0;
+const PHONE_TEXT_MIN: f64 = 11.0;
+/// The default width of the layout. The renderer's smallest text has 12 px, which a phone then shows at just over 11.
+const WIDTH: f64 = 420.0;
+/// The natural size of a picture with the default layout, as a multiple of that layout. It suits a column of text.
+const ZOOM: f64 = 1.25;
+
+/// The author's choices.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Options {
+    /// Without a theme, the picture follows the reader's.
+    pub theme: Option<Theme>,
+    /// The width of the layout, in pixels. The default is readable on a phone.
+    pub width: Option<u64>,
+    /// The default is the lab's own view.
+    pub view: Option<Picture>,
+}
+
+/// A finished file.
+#[derive(Debug)]
+pub struct Animation {
+    pub svg: String,
+    /// Ways in which the picture falls short, each as a sentence for its author.
+    pub warnings: Vec<String>,
+}
+
+/// Draws a story. `source` is the text that it was compiled from.
+///
+/// # Errors
+///
+/// Fails if the width is out of range, or if the story is too long or too busy.
+pub fn draw(storyboard: &Storyboard, source: &str, options: Options) -> Result<Animation, InputError> {
+    if let Some(width) = options.width.filter(|width| !WIDTHS.contains(width)) {
+        let expected = format!("a number from {} to {}", WIDTHS.start(), WIDTHS.end());
+        return Err(InputError::expected("width", expected, width));
+    }
+    let width = options.width.map_or(WIDTH, |width| width as f64);
+    let recording = Recording::of(storyboard, options.view, width)?;
+
+    let captions = recording.captions.draw(width, recording.picture.frame_count());
+    let document = Document::new(
+        recording.area,
+        captions.height,
+        [&recording.still, &captions.still],
+        [&recording.picture, &captions.motion],
+    );
+    let metadata = metadata::write(storyboard, &recording, &document, source, options.theme);
+    let zoom = if options.width.is_some() { 1.0 } else { ZOOM };
+    let svg = document.svg(options.theme, zoom, &storyboard.title, &recording.description, &metadata);
+    if svg.len() > BYTES_MAX {
+        return Err(too_large());
+    }
+
+    Ok(Animation { svg, warnings: legibility_warning(&recording, options).into_iter().collect() })
+}
+
+fn too_large() -> InputError {
+    let problem =
+        format!("would be larger than {} MiB; shorten the story, or use fewer nodes or less load", BYTES_MAX >> 20);
+    InputError::new("animation", problem)
+}
+
+/// An author who chose a width is not writing for phones, so the text need only be readable at that width.
+fn legibility_warning(recording: &Recording, options: Options) -> Option<String> {
+    let (shown_width, screen) = match options.width {
+        Some(width) => (width as f64, format!("at a width of {width} px")),
+        None => (PHONE_WIDTH, format!("on a {PHONE_WIDTH} px phone")),
+    };
+    let text_size = recording.smallest_text * shown_width / recording.area.width;
+    (text_size < PHONE_TEXT_MIN)
+        .then(|| format!("the picture is too crowded to be read {screen}; use fewer nodes, or a larger --width"))
+}

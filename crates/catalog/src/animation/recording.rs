@@ -1,0 +1,162 @@
+//! Plays a storyboard, and records its frames.
+
+use lab::InputError;
+use render::Rect;
+use render::output::animation::{FRAME_MS, Frame, PictureArea, Recorder};
+use session::Session;
+use view::geometry::Size;
+use view::{Picture, Stage};
+
+use super::camera::Camera;
+use super::captions::{Caption, Captions};
+use super::storyboard::{Shot, Storyboard};
+use super::traffic::Traffic;
+use super::{BYTES_MAX, too_large};
+use crate::still::Still;
+
+/// The least height of the layout, as a share of its width and in pixels. Empty space is cropped afterwards.
+const ASPECT_RATIO: f64 = 0.52;
+const HEIGHT_MIN: f64 = 340.0;
+/// The space above and below the picture's content, in pixels.
+const MARGIN: f64 = 12.0;
+/// No track takes fewer bytes, so this many cannot fit into a file.
+const TRACKS_MAX: usize = BYTES_MAX / 80;
+
+/// The frames of a story, and the facts that its file states.
+pub struct Recording {
+    pub picture: Recorder,
+    pub still: Frame,
+    /// The simulated time that the still shows, in µs.
+    pub still_us: u64,
+    pub captions: Captions,
+    /// The digest at the end of each step.
+    pub digests: Vec<String>,
+    /// The story in words.
+    pub description: String,
+    /// The size that the stage is laid out for.
+    pub stage_size: Size,
+    pub area: PictureArea,
+    /// The size of the smallest text at the end of a step, in pixels. It is 0 if the text had to be left out.
+    pub smallest_text: f64,
+}
+
+impl Recording {
+    pub fn of(storyboard: &Storyboard, view: Option<Picture>, width: f64) -> Result<Self, InputError> {
+        let view = view.unwrap_or(storyboard.still.run.entry.info.picture);
+        let stage_size = stage_size(storyboard, view, width)?;
+
+        let mut session = storyboard.still.play()?;
+        storyboard.still.rewind_to_evidence(&mut session);
+        let stage = session.revealed_stage();
+        let caption = caption(storyboard, &storyboard.still, &session, &stage);
+        let description = description(storyboard, &stage);
+        let still = Camera::new(view, stage_size).draw(&session, stage, None).frame;
+
+        let mut take = Take {
+            camera: Camera::new(view, stage_size),
+            traffic: Traffic::default(),
+            picture: Recorder::default(),
+            captions: Captions { cues: Vec::new(), still: caption },
+            ink: still.bounds(),
+            smallest_text: f64::INFINITY,
+        };
+        let mut digests = Vec::new();
+        for shot in &storyboard.shots {
+            digests.push(take.record(storyboard, shot)?);
+        }
+
+        let ink = take.ink.unwrap_or(Rect::new(0.0, 0.0, width, stage_size.height));
+        let top = (ink.y - MARGIN).floor();
+        let area = PictureArea { top, width, height: (ink.y + ink.height + MARGIN).ceil() - top };
+        let Take { picture, captions, smallest_text, .. } = take;
+        Ok(Self {
+            picture,
+            still,
+            still_us: session.time_us(),
+            captions,
+            digests,
+            description,
+            stage_size,
+            area,
+            smallest_text,
+        })
+    }
+}
+
+/// A recording in progress.
+struct Take {
+    camera: Camera,
+    traffic: Traffic,
+    picture: Recorder,
+    captions: Captions,
+    /// The area that any frame has drawn in.
+    ink: Option<Rect>,
+    smallest_text: f64,
+}
+
+impl Take {
+    /// Records a step, and returns the digest at its end.
+    fn record(&mut self, storyboard: &Storyboard, shot: &Shot) -> Result<String, InputError> {
+        let mut session = shot.end.play()?;
+        let digest = session.digest();
+
+        for (index, &time_us) in shot.times_us.iter().enumerate() {
+            let is_end = index + 1 == shot.times_us.len();
+            let number = self.picture.frame_count();
+            session.seek(time_us);
+            let mut stage = session.revealed_stage();
+            self.captions.add(number, caption(storyboard, &shot.end, &session, &stage), is_end);
+            self.traffic.thin(&mut stage, &shot.times_us[index..]);
+
+            // The picture rests at the end, so a glide must be over by then.
+            let now_ms = (!is_end).then_some(f64::from(number * FRAME_MS));
+            let frame = self.camera.draw(&session, stage, now_ms).frame;
+            self.picture.add(&frame);
+            if self.picture.track_count() > TRACKS_MAX {
+                return Err(too_large());
+            }
+
+            self.ink = self.ink.into_iter().chain(frame.bounds()).reduce(|all, rect| all.union(&rect));
+            if is_end {
+                self.smallest_text = self.smallest_text.min(frame.smallest_text().unwrap_or(0.0));
+            }
+        }
+
+        for _ in 0..shot.rest_frames {
+            self.picture.repeat();
+        }
+        Ok(digest)
+    }
+}
+
+/// The size of a stage that has room for the end of every step.
+fn stage_size(storyboard: &Storyboard, view: Picture, width: f64) -> Result<Size, InputError> {
+    let least = Size::new(width, (width * ASPECT_RATIO).round().max(HEIGHT_MIN));
+    let mut camera = Camera::new(view, least);
+    let mut height = least.height;
+    for shot in &storyboard.shots {
+        let session = shot.end.play()?;
+        height = height.max(camera.draw(&session, session.revealed_stage(), None).height.round());
+    }
+    Ok(Size::new(width, height))
+}
+
+fn caption(storyboard: &Storyboard, step: &Still, session: &Session, stage: &Stage) -> Caption {
+    let callout = stage.scene.as_ref().and_then(|scene| scene.callout.as_ref());
+    let detail = match callout {
+        Some(callout) if storyboard.has_callouts => callout.title.clone(),
+        _ => String::new(),
+    };
+    Caption { text: step.caption.clone(), detail, alert: Still::latest_violation(session) }
+}
+
+/// The captions in order, and then the stage of the still.
+fn description(storyboard: &Storyboard, stage: &Stage) -> String {
+    let mut sentences = Vec::new();
+    for caption in storyboard.shots.iter().map(|shot| shot.end.caption.trim()).filter(|caption| !caption.is_empty()) {
+        let period = if caption.ends_with(char::is_alphanumeric) { "." } else { "" };
+        sentences.push(format!("{caption}{period}"));
+    }
+    sentences.push(view::description::describe(stage));
+    sentences.join(" ")
+}

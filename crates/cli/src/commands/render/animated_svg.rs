@@ -1,0 +1,47 @@
+//! `netsplit render --animate`: a scenario as one animated SVG.
+
+use catalog::animation::{self, Options, Storyboard};
+use formats::export::Subject;
+
+use super::{Args, Format, ThemeChoice, check_horizon, compile};
+use crate::exit::Failure;
+use crate::input;
+use crate::output::say;
+
+/// The text of the file.
+pub fn draw(args: &Args) -> Result<String, Failure> {
+    if args.format() != Format::Svg {
+        return Err(Failure::input("--animate: writes SVG; for a GIF, leave it out and use -o story.gif"));
+    }
+    let Some(source) = input::scenario(&args.run)? else {
+        if !input::exists(&args.run) && catalog::catalog().find(&args.run).is_err() {
+            // This names a missing file or a damaged link.
+            input::run(&args.run)?;
+        }
+        return Err(Failure::input("--animate: needs a scenario, such as outage.netsplit; for a run, see --frames"));
+    };
+    let (tour, plan) = compile(args, &source)?;
+
+    let subject = Subject::find(tour.run().entry.info, &args.lens).map_err(|error| error.within("--lens"))?;
+    let Subject::Stage(view) = subject else {
+        return Err(Failure::Input(format!("--lens: {} cannot be animated; only a view of the stage can", args.lens)));
+    };
+    let theme = match args.theme {
+        Some(ThemeChoice::Fixed(theme)) => Some(theme),
+        Some(ThemeChoice::Auto) | None => None,
+    };
+
+    let in_file = |error| input::in_file(&args.run, &error);
+    let storyboard = Storyboard::of_steps(&tour, &plan, None).map_err(in_file)?;
+    check_horizon(args, "--animate", storyboard.still.time_us)?;
+    let options = Options { theme, width: args.width, view: Some(view) };
+    let drawn = animation::draw(&storyboard, &source, options).map_err(in_file)?;
+
+    for warning in &drawn.warnings {
+        say(&format!("{}: warning: {warning}", input::name(&args.run)));
+    }
+    if args.strict && !drawn.warnings.is_empty() {
+        return Err(Failure::Reported);
+    }
+    Ok(drawn.svg)
+}

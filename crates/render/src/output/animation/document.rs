@@ -1,0 +1,95 @@
+//! Writes the file of an animation.
+
+use std::fmt::Write as _;
+
+use view::Theme;
+
+use super::frame::Frame;
+use super::recorder::Recorder;
+use super::smil;
+use crate::output::svg::{Escaped, TEXT_STYLE, color_rules};
+
+/// The namespace of the element `netsplit`, which holds the metadata.
+pub const METADATA_NAMESPACE: &str = "urn:netsplit:animation";
+
+/// A viewer that plays the animation hides the still. These rules reverse that for a reader who wants no motion, and for an
+/// address that ends in `#still`.
+const STILL_RULES: &str = "@media (prefers-reduced-motion:reduce),print{.still>g{visibility:visible}.motion{display:none}}\
+                           .still:target>g{visibility:visible}.still:target~.motion{display:none}";
+
+/// The part of the frames that the picture shows, in pixels. It starts at their left edge.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct PictureArea {
+    pub top: f64,
+    pub width: f64,
+    pub height: f64,
+}
+
+/// An animation with its captions, its still and its metadata.
+pub struct Document {
+    /// The elements of the still and of the motion.
+    body: String,
+    width: f64,
+    height: f64,
+}
+
+impl Document {
+    /// Puts captions of up to `captions_height` pixels below the picture. The pairs hold the picture and its captions.
+    #[must_use]
+    pub fn new(area: PictureArea, captions_height: f64, still: [&Frame; 2], motion: [&Recorder; 2]) -> Self {
+        let scene = |[picture, captions]: [&Recorder; 2]| {
+            // Negating 0 would print as -0.
+            let shift = 0.0 - area.top;
+            format!(
+                "<g class=\"stage\" transform=\"translate(0 {shift})\" stroke-linecap=\"round\" stroke-linejoin=\"round\">\n{}</g>\n\
+                 <g class=\"captions\" transform=\"translate(0 {})\">{}</g>",
+                smil::markup(picture),
+                area.height,
+                smil::markup(captions),
+            )
+        };
+        let still = still.map(|frame| {
+            let mut recorder = Recorder::default();
+            recorder.add(frame);
+            recorder
+        });
+
+        let body = format!(
+            "{}\n<g class=\"still\" id=\"still\"><set attributeName=\"visibility\" to=\"hidden\"/>\n{}</g>\n\
+             <g class=\"motion\"><g display=\"none\"><set attributeName=\"display\" to=\"inline\"/>\n{}</g></g>",
+            smil::clock(motion[0]),
+            scene(still.each_ref()),
+            scene(motion),
+        );
+        Self { body, width: area.width, height: area.height + captions_height }
+    }
+
+    /// Whether a shape has the color with this name.
+    #[must_use]
+    pub fn uses_color(&self, name: &str) -> bool {
+        name == "ground" || [' ', '"'].iter().any(|end| self.body.contains(&format!("-{name}{end}")))
+    }
+
+    /// Writes the file. Without a theme, it follows the reader's. `zoom` gives its natural size, and `metadata` is any text.
+    #[must_use]
+    pub fn svg(&self, theme: Option<Theme>, zoom: f64, title: &str, description: &str, metadata: &str) -> String {
+        let Self { width, height, .. } = *self;
+        let body = format!("<rect class=\"ground fill-ground\" width=\"{width}\" height=\"{height}\"/>\n{}", self.body);
+        let colors = color_rules(&body, theme);
+
+        let mut out = format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"netsplit-animation\" role=\"img\" \
+             viewBox=\"0 0 {width} {height}\" width=\"{}\" height=\"{}\">\n",
+            (width * zoom).round(),
+            (height * zoom).round(),
+        );
+        let _ = writeln!(out, "<title>{}</title>\n<desc>{}</desc>", Escaped(title), Escaped(description));
+        let _ = writeln!(
+            out,
+            "<metadata><netsplit xmlns=\"{METADATA_NAMESPACE}\">{}</netsplit></metadata>",
+            Escaped(metadata)
+        );
+        let _ = writeln!(out, "<style>text{{{TEXT_STYLE}}}{colors}{STILL_RULES}</style>");
+        out + &body + "\n</svg>\n"
+    }
+}

@@ -1,0 +1,26 @@
+//! Turns a series of frames into one animated SVG.
+//!
+//! The file uses SMIL. Unlike CSS animations, SMIL can change a path in every browser, and has one clock that a player can pause and set.
+//!
+//! | Module | Job |
+//! | --- | --- |
+//! | `frame` | The input: the figures of one moment |
+//! | `pose` | Splits a figure into its fixed form and the numbers that can change |
+//! | `recorder` | Follows each shape through the frames, as a track |
+//! | [`keyframes`] | Drops the samples that interpolation restores |
+//! | `smil` | Writes tracks as elements |
+//! | `document` | Writes the file |
+
+mod document;
+mod frame;
+pub mod keyframes;
+mod pose;
+mod recorder;
+mod smil;
+
+pub use document::{Document, METADATA_NAMESPACE, PictureArea};
+pub use frame::{Frame, HEADLINES_HEIGHT, Layer};
+pub use recorder::Recorder;
+
+/// The time between two frames, in ms. The browser interpolates in between.
+pub const FRAME_MS: u32 = 40;
