@@ -10,6 +10,14 @@
  * @property {(direction: Direction) => void} turn Goes to the next or previous slide or fragment.
  * @property {boolean} [hasLetterKeys] Whether N and P mean next and previous.
  * @property {(lab: Lab, direction: Direction) => void} [onStep]
+ * @property {() => boolean} [isLoading] Whether an image on the slide is about to become a story.
+ */
+/**
+ * What steps a story in place of its lab, without the simulator.
+ * @typedef {object} Stepper
+ * @property {number} index
+ * @property {(direction: Direction) => boolean} step Returns false at that end of the story.
+ * @property {(index: number, direction: Direction) => void} goTo
  */
 
 /** @type {Record<string, Direction | undefined>} */
@@ -18,12 +26,18 @@ const KEYS = { PageDown: 1, ArrowRight: 1, PageUp: -1, ArrowLeft: -1 };
 const LETTER_KEYS = { n: 1, p: -1 };
 /** How long a lab that is still loading may hold up the talk. */
 const LOADING_WAIT_MS = 3000;
+/** The lab's method that gives its stepper. The plugin is a script of its own, so it cannot import that from fence.js. */
+export const STEPPER = Symbol.for("netsplit.stepper");
+
+/** @type {(lab: Lab) => Stepper | undefined} */
+export const stepperOf = (lab) => /** @type {any} */ (lab)[STEPPER]?.();
 
 /**
  * Whether a lab shows a tour or a scenario, and is live or about to be.
  * @param {Lab} lab
  */
 export function hasStory(lab) {
+  if (stepperOf(lab)) return true;
   const waitsForClick = lab.status === "poster" && lab.getAttribute("loading") === "click";
   return lab.matches("[tour], [scenario]") && lab.status !== "failed" && !waitsForClick;
 }
@@ -33,6 +47,8 @@ export function hasStory(lab) {
  * @type {(lab: Lab, direction: Direction) => Promise<boolean>}
  */
 export async function stepStory(lab, direction) {
+  const stepper = stepperOf(lab);
+  if (stepper) return stepper.step(direction);
   if (direction < 0) return lab.previousStep();
   const [tour, { playing, time_us }] = await Promise.all([lab.getTour(), lab.getState()]);
   // A tour opens paused, and so does a scenario with reduced motion. Its first step must not be skipped.
@@ -81,7 +97,9 @@ export class Clicker {
    * @param {Direction} direction
    */
   press(direction) {
-    if (this.#deck.isBusy() || !this.#deck.shownLabs().some(hasStory)) return false;
+    if (this.#deck.isBusy()) return false;
+    if (direction > 0 && this.#deck.isLoading?.()) return true;
+    if (!this.#deck.shownLabs().some(hasStory)) return false;
     this.#enqueue(direction);
     return true;
   }
@@ -111,7 +129,7 @@ export class Clicker {
   async #move(direction, focused) {
     const labs = this.#deck.shownLabs().filter((lab) => hasStory(lab) || lab === focused);
     for (const lab of direction > 0 ? labs : labs.reverse()) {
-      const stepped = (await this.#isLive(lab)) && (await stepStory(lab, direction).catch(() => false));
+      const stepped = (stepperOf(lab) || (await this.#isLive(lab))) && (await stepStory(lab, direction).catch(() => false));
       if (stepped) return this.#deck.onStep?.(lab, direction);
     }
 

@@ -10,7 +10,7 @@ const HEARTBEAT_MS = 150;
  */
 export function holdExport(lab, drawn, home) {
   // Slidev waits for an element that matches this selector to be visible.
-  if (lab.hasAttribute("data-picture")) lab.setAttribute("data-waitfor", ".printed.finished");
+  if (lab.hasAttribute("data-picture")) lab.setAttribute("data-waitfor", ".finished");
 
   // Marp has no such hook. It drives a browser that has the deck as a data: address, or as a temporary file.
   if (!navigator.webdriver || !["data:", "file:"].includes(location.protocol)) return;

@@ -1,6 +1,6 @@
 // Keeps a story on the same step in all windows of a deck, such as a presenter view and the audience's screen.
 // The tools themselves only share which slide is shown.
-import { hasStory, stepStory } from "./clicker.js";
+import { hasStory, stepStory, stepperOf } from "./clicker.js";
 
 /** @typedef {import("../index.js").Lab} Lab */
 /** @typedef {import("./clicker.js").Direction} Direction */
@@ -11,6 +11,8 @@ const storyOf = (lab) => lab.getAttribute("scenario") ?? lab.getAttribute("tour"
 
 /** @type {(lab: Lab, step: Step) => Promise<void>} */
 async function follow(lab, { direction, index }) {
+  const stepper = stepperOf(lab);
+  if (stepper) return stepper.goTo(index, direction);
   // The same press also reveals an answer or performs an action, which the index alone does not tell.
   await stepStory(lab, direction);
   if ((await lab.getTour())?.index !== index) await lab.goToStep(index);
@@ -33,5 +35,5 @@ export function mirrorSteps(shownLabs, signal) {
     const lab = shownLabs().find((lab) => hasStory(lab) && storyOf(lab) === step.story);
     if (lab) queue = queue.then(() => follow(lab, step)).catch(ignore);
   };
-  return (lab, direction) => void lab.getTour().then((tour) => tour && channel.postMessage({ story: storyOf(lab), direction, index: tour.index })).catch(ignore);
+  return (lab, direction) => void Promise.resolve(stepperOf(lab) ?? lab.getTour()).then((tour) => tour && channel.postMessage({ story: storyOf(lab), direction, index: tour.index })).catch(ignore);
 }

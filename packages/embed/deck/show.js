@@ -1,4 +1,6 @@
 // One deck while it is presented: its clicker, and what happens to the labs when the slide changes.
+import { hasLoadingImage } from "../fence/images.js";
+import { storyOf } from "../fence/stories.js";
 import { Clicker, hasStory } from "./clicker.js";
 import { mirrorSteps } from "./mirror.js";
 
@@ -14,6 +16,7 @@ const precedes = (first, second) => Boolean(first.compareDocumentPosition(second
  * @type {(lab: Lab, direction: Direction) => Promise<void>}
  */
 async function enter(lab, direction) {
+  if (storyOf(lab)?.enter(direction)) return;
   const isWholeStory = hasStory(lab) && !lab.matches('[step], [guide="false"]');
   if (isWholeStory) {
     const tour = await lab.getTour();
@@ -44,6 +47,7 @@ export class Show {
     this.#clicker = new Clicker({
       shownLabs: this.#shownLabs,
       isBusy: () => adapter.isBusy(deck),
+      isLoading: () => hasLoadingImage(this.#current),
       turn: adapter.turn,
       hasLetterKeys: adapter.hasLetterKeys,
       onStep: mirrorSteps(this.#shownLabs, this.#stopped.signal),
@@ -55,8 +59,8 @@ export class Show {
   update() {
     const labs = [...this.#deck.querySelectorAll("netsplit-lab")];
     for (const lab of labs) {
-      // A tool may have marked a fence's block as a fragment, and not the figure after it.
-      const marked = lab.hasAttribute("data-fence") ? [lab, lab.previousElementSibling] : [lab];
+      // A tool may have marked a fence's block or an image as a fragment, and not the figure after it.
+      const marked = lab.matches("[data-fence], [data-image]") ? [lab, lab.previousElementSibling] : [lab];
       lab.toggleAttribute("data-unrevealed", marked.some((element) => element?.closest(this.#adapter.hiddenFragment)));
       if (!this.#watched.has(lab)) this.#clicker.watch(lab);
       this.#watched.add(lab);
@@ -72,7 +76,7 @@ export class Show {
     }
     // Any call loads a lab, so the next figure is live by the time its slide is shown.
     const upcoming = labs.find((lab) => precedes(current, lab) && !current.contains(lab));
-    if (upcoming?.status === "poster" && upcoming.matches("[figure]:not([loading=click])")) upcoming.getRun().catch(ignore);
+    if (upcoming?.status === "poster" && upcoming.matches("[figure]:not([loading=click], [data-player])")) upcoming.getRun().catch(ignore);
   }
 
   stop() {

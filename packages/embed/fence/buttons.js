@@ -2,6 +2,7 @@
 import { findSlide } from "../deck/adapters.js";
 import { actionsOf } from "./figure.js";
 import { BUILT_IN_ACTIONS } from "./parse.js";
+import { storyOf } from "./stories.js";
 
 /** In slides, Pandoc and Quarto rewrite `#netsplit:` to `#/netsplit:`. */
 const BUTTONS = 'a[href*="#netsplit:"], a[href*="#/netsplit:"], [data-netsplit]';
@@ -60,7 +61,8 @@ export async function press(event) {
       // A figure simulates only while it is on screen.
       lab.scrollIntoView({ block: "nearest", behavior: matchMedia("(prefers-reduced-motion)").matches ? "auto" : "smooth" });
     }
-    await (action === "play" || action === "pause" ? lab[action]() : lab.act(action));
+    const isDone = await storyOf(lab)?.act(action);
+    if (!isDone) await (action === "play" || action === "pause" ? lab[action]() : lab.act(action));
     button.removeAttribute(ERROR);
   } catch (error) {
     button.setAttribute(ERROR, /** @type {Error} */ (error).message);

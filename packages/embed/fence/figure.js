@@ -28,17 +28,25 @@ function showErrors(lab, { text, report }, errors) {
   lab.toggleAttribute("data-invalid", true);
 }
 
+/**
+ * Shows the errors in a message from the app at their lines. Returns false if it names no line of this figure.
+ * @type {(lab: Lab, message: string) => boolean}
+ */
+export function reportErrors(lab, message) {
+  const entry = entries.get(lab);
+  const errors = entry?.figure && entry.text ? locateAll(entry.text, message) : [];
+  if (entry && errors.length > 0) showErrors(lab, entry, errors);
+  return errors.length > 0;
+}
+
 /** @param {Lab} lab */
 function extend(lab) {
   /** @type {Entry} */
-  const entry = { text: null, report: make("section", {}) };
+  const entry = { text: null, report: make("section", { className: "finished" }) };
   entries.set(lab, entry);
   lab.shadowRoot?.adoptedStyleSheets.push(sheet);
   lab.shadowRoot?.append(make("slot", { name: "poster" }), entry.report);
-  lab.on("error", ({ message }) => {
-    const errors = lab.status === "failed" && entry.figure && entry.text ? locateAll(entry.text, message) : [];
-    if (errors.length > 0) showErrors(lab, entry, errors);
-  });
+  lab.on("error", ({ message }) => lab.status === "failed" && reportErrors(lab, message));
   return entry;
 }
 

@@ -1,11 +1,13 @@
-// The app serves this as `fence.js`: all of `embed.js`, plus Markdown fences, buttons in the prose and slide decks. It watches
+// The app serves this as `fence.js`: all of `embed.js`, plus Markdown fences, the player, buttons in the prose and slide decks. It watches
 // the document, so it also works on sites that navigate without loading a page.
 import { updateSlides } from "../deck/slides.js";
 import { createLab } from "../index.js";
 import { updateBlocks } from "./blocks.js";
 import { press, updateButtons } from "./buttons.js";
 import { updateFigure } from "./figure.js";
+import { updateImages } from "./images.js";
 import { updateStills } from "./stills.js";
+import { updateStories } from "./stories.js";
 import { PAGE_STYLE } from "./style.js";
 
 const STARTED = Symbol.for("netsplit.fence");
@@ -33,7 +35,9 @@ function update() {
   // While the document is being parsed, a block may be incomplete and a button's figure still to come.
   const parsed = document.readyState !== "loading";
   if (parsed) updateBlocks();
+  if (parsed && home) updateImages();
   for (const lab of document.querySelectorAll("netsplit-lab")) updateFigure(lab, home);
+  if (home) updateStories(home, update);
   if (!parsed) return;
   updateSlides();
   updateButtons();
@@ -49,6 +53,6 @@ if (!(STARTED in globalThis)) {
   addEventListener("click", press, true);
   addEventListener("keydown", press, true);
   document.addEventListener("readystatechange", update);
-  new MutationObserver(update).observe(document, { subtree: true, childList: true, characterData: true, attributeFilter: ["figure", "data-has-hydrated"] });
+  new MutationObserver(update).observe(document, { subtree: true, childList: true, characterData: true, attributeFilter: ["figure", "src", "data-has-hydrated"] });
   update();
 }

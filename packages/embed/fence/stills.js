@@ -1,6 +1,7 @@
-// Gives each fence two still pictures ahead of time: its result for print, which cannot wait for a download, and its opening,
+// Gives each fence without a player two still pictures ahead of time: its result for print, which cannot wait for a download, and its opening,
 // which shows until the figure is live. One hidden frame draws them all, and is then removed.
 import { holdExport } from "../deck/export.js";
+import { unnoticed } from "../player/live-scripts.js";
 import { figureOf } from "./figure.js";
 import { locateAll } from "./parse.js";
 
@@ -45,7 +46,7 @@ function show({ lab, holder, opening }, { css, tree }) {
 }
 
 /** @param {string} home */
-function openFrame(home) {
+export function openFrame(home) {
   const { port1, port2 } = new MessageChannel();
   const frame = Object.assign(document.createElement("iframe"), { src: `${home}stills.html` });
   frame.addEventListener("load", () => frame.contentWindow?.postMessage(null, new URL(home).origin, [port2]), { once: true });
@@ -53,7 +54,7 @@ function openFrame(home) {
   const wrapper = Object.assign(document.createElement("span"), { hidden: true });
   wrapper.attachShadow({ mode: "closed" }).append(frame);
   document.documentElement.append(wrapper);
-  return { port: port1, wrapper };
+  return { port: port1, wrapper, frame };
 }
 
 /**
@@ -82,7 +83,7 @@ async function draw(port, job) {
 async function drawQueue(home) {
   isDrawing = true;
   const inView = queue.filter(({ lab }) => !lab.hasAttribute("data-picture") && lab.getBoundingClientRect().top < innerHeight);
-  await Promise.race([Promise.allSettled(inView.map(({ lab }) => lab.ready)), delay(HEAD_START_MS)]);
+  await Promise.race([Promise.allSettled(inView.map(({ lab }) => unnoticed(() => lab.ready))), delay(HEAD_START_MS)]);
   const { port, wrapper } = openFrame(home);
   for (let job = queue.shift(); job; job = queue.shift()) {
     const problem = await draw(port, job);
@@ -96,7 +97,7 @@ async function drawQueue(home) {
  * The reason why no worker can be started for this lab, if there is one.
  * @type {(lab: Lab, home: string) => string | undefined}
  */
-function obstacle(lab, home) {
+export function obstacle(lab, home) {
   if (home.startsWith("file:")) return "it needs a web server";
   // A page from disk has no origin either, but the frames in it do.
   const isSandboxed = window.origin === "null" && !["file:", "data:"].includes(location.protocol);
@@ -127,7 +128,7 @@ function prepare(lab, figure, home) {
   // Until there is a picture, the figure prints as words, or as it is once it is live.
   const printed = Object.assign(document.createElement("span"), { className: "printed", textContent: figure.caption ?? lab.getAttribute("figure") });
   lab.shadowRoot?.append(opening, printed);
-  lab.ready.then(() => printed.isConnected && lab.toggleAttribute("data-printed", printed.shadowRoot !== null), () => {});
+  unnoticed(() => lab.ready).then(() => printed.isConnected && lab.toggleAttribute("data-printed", printed.shadowRoot !== null), () => {});
   // A deck loads each figure ahead of its slide, so it needs no opening.
   if (lab.hasAttribute("data-slide")) return prepareSlide({ lab, figure, holder: printed, opening: false }, home);
   if (lab.getAttribute("loading") === "click" || obstacle(lab, home)) return;
@@ -138,7 +139,7 @@ function prepare(lab, figure, home) {
 export function updateStills(home) {
   for (const lab of document.querySelectorAll("netsplit-lab")) {
     // The author may have supplied a picture, as the poster or behind an inert figure.
-    const figure = lab.matches("[data-still], [inert]") ? undefined : figureOf(lab);
+    const figure = lab.matches("[data-still], [inert], [data-player]") ? undefined : figureOf(lab);
     if (prepared.get(lab) === figure) continue;
     prepared.set(lab, figure);
     for (const holder of lab.shadowRoot?.querySelectorAll(".opening, .printed") ?? []) holder.remove();

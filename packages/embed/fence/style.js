@@ -39,6 +39,17 @@ iframe { color-scheme: light }
   :host([data-printed]:not([data-invalid])) .printed { display: block; white-space: pre-line }
 }
 
+/* A figure with a player has no frame, and shows nothing of the element but its live iframe. */
+:host([data-player]) { break-inside: avoid }
+:host([data-player][data-own-height]) { height: auto }
+:host([data-player]) > div { display: none }
+:host([data-player]) div > :not(iframe), :host([data-player]) [name=poster], :host([data-invalid]) .player { display: none }
+:host([data-player]) iframe { --netsplit-scale: 1 }
+.player { height: 100% }
+.fallback { display: block; text-align: center }
+.fallback::slotted(img) { max-width: 100%; height: auto }
+@media print { :host([data-player]) div { display: none } }
+
 /* On a slide, a figure has the height and the scale that deck/fit.js gives it, also in print. */
 :host([data-slide]) { flex: none; align-self: stretch; width: 100% }
 /* A centered layout is as wide as its content. This asks for much width, and insists on none. */

@@ -19,6 +19,13 @@ function toPicture(svg) {
 addEventListener("message", ({ source, ports: [port] }) => {
   if (source !== parent || !port) return;
   const worker = new Worker(new URL("stills-worker.js", import.meta.url), { type: "module" });
-  port.onmessage = ({ data }) => worker.postMessage(data);
+  const failed = new Promise((done) => (worker.onerror = done));
+  port.onmessage = ({ data }) => {
+    worker.postMessage(data);
+    if (!data.options.animation) return;
+    // This shows that the frame itself has loaded.
+    port.postMessage({ progress: 0 });
+    failed.then(() => port.postMessage({ problem: "the worker could not start" }));
+  };
   worker.onmessage = ({ data }) => port.postMessage(typeof data === "string" ? toPicture(data) : data);
 });

@@ -1,0 +1,65 @@
+// The captions below a picture. All of them lie in one grid cell, so the box is as tall as the tallest and never changes.
+import { make } from "./dom.js";
+
+/** @typedef {import("./metadata.js").Caption} Caption */
+
+/** @param {Caption} caption */
+function partsOf({ text, detail, alert }) {
+  const parts = [];
+  if (text) parts.push(make("span", {}, text));
+  // A violation takes the place of the lab's own line.
+  if (alert) parts.push(make("span", { className: "alert" }, alert));
+  else if (detail) parts.push(make("span", { className: "detail" }, detail));
+  return parts;
+}
+
+export class Captions {
+  element = make("div", { className: "captions" });
+  #paragraphs;
+  #live = make("p", { className: "live-caption", dir: "auto" });
+  #announcer = make("p", { className: "announcer", ariaLive: "polite" });
+  /** @type {HTMLElement | undefined} */
+  #current;
+
+  /**
+   * @param {Caption[]} captions
+   * @param {number} stillIndex The caption that is printed.
+   */
+  constructor(captions, stillIndex) {
+    this.#paragraphs = captions.map((caption) => make("p", { dir: "auto" }, ...partsOf(caption)));
+    this.#paragraphs[stillIndex]?.classList.add("of-still");
+    this.element.append(...this.#paragraphs, this.#live, this.#announcer);
+  }
+
+  /** @param {number} index */
+  show(index) {
+    this.#select(this.#paragraphs[index]);
+  }
+
+  /**
+   * The live run's words are not known ahead, so they get smaller and then scroll if they need more room.
+   * @param {Caption} caption
+   */
+  showLive(caption) {
+    const live = this.#live;
+    live.replaceChildren(...partsOf(caption));
+    this.#select(live);
+    live.classList.remove("long");
+    live.classList.toggle("long", live.scrollHeight > live.clientHeight + 1);
+    live.tabIndex = live.scrollHeight > live.clientHeight + 1 ? 0 : -1;
+  }
+
+  /** Has a screen reader say the caption. A story that plays by itself would never stop talking. */
+  announce() {
+    const words = [...(this.#current?.children ?? [])].map((part) => part.textContent).join(" ");
+    if (this.#announcer.textContent !== words) this.#announcer.textContent = words;
+  }
+
+  /** @param {HTMLElement | undefined} paragraph */
+  #select(paragraph) {
+    if (paragraph === this.#current) return;
+    this.#current?.classList.remove("current");
+    paragraph?.classList.add("current");
+    this.#current = paragraph;
+  }
+}
