@@ -12,7 +12,7 @@ use session::story_log::captions;
 use session::{LoadError, Run, Session, picture};
 use view::{PaneQuery, Theme};
 
-use crate::loader::split_point;
+use crate::loader::{load_diagrams, split_point};
 use crate::platform::theme;
 use crate::playground::Playground;
 
@@ -115,12 +115,13 @@ impl ExportRequest {
 
     /// Loads the code for exports, and returns one text, or one for each requested time.
     pub async fn fulfill(self) -> Result<Value, InputError> {
-        match exporter().load().await {
-            Ok(render) => render(&self),
-            Err(LoadError(problem)) => {
-                Err(InputError::new("export", format!("its code could not be loaded: {problem}")))
-            }
+        let not_loaded =
+            |LoadError(problem)| InputError::new("export", format!("its code could not be loaded: {problem}"));
+        let render = exporter().load().await.map_err(not_loaded)?;
+        if matches!(self.subject, Subject::Stage(view::Picture::SpaceTime) | Subject::Sequence) {
+            load_diagrams().await.map_err(not_loaded)?;
         }
+        render(&self)
     }
 
     fn render(&self) -> Result<Value, InputError> {

@@ -18,6 +18,7 @@ split_point!(workbench: fn dialogs() -> fn(Dialog) -> AnyView = Dialog::content)
 /// Starts to fetch the workbench, because the user is about to need it. A failure is reported only when it is needed.
 pub fn prefetch_workbench() {
     spawn_local(async { _ = dialogs().load().await });
+    spawn_local(super::panel::prefetch_diagram_sections());
 }
 
 /// Whether the help sheet is open, as context.

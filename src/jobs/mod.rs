@@ -15,7 +15,7 @@ use crate::platform::worker::JobRequest;
 
 split_point!(tools: fn job_runner() -> fn(&str, &str) -> Result<String, InputError> = answer);
 split_point!(scenarios: fn editor_runner() -> fn(&str) -> Result<String, InputError> = scenario::answer);
-split_point!(tools: fn still_runner() -> fn(still::Request) -> Result<String, still::Problems> = still::answer);
+split_point!(still: fn still_runner() -> fn(still::Request) -> Result<String, still::Problems> = still::answer);
 
 /// Runs the job with this name. Its input and its answer are JSON.
 fn answer(job: &str, input: &str) -> Result<String, InputError> {

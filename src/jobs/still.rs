@@ -12,7 +12,7 @@ use tours::figure::{FigurePlan, FigureScene, FigureSpec, FigureSubject};
 use tours::{Plan, ScenarioPlan, Tour, TourError};
 use view::Theme;
 
-use crate::loader::{load_code, load_compiler, read_tour};
+use crate::loader::{load_code, load_compiler, load_diagrams, read_tour};
 use crate::platform::chunks;
 
 /// Without a time, the picture is what the reader sees this long after the last command, in real µs.
@@ -63,6 +63,9 @@ pub async fn load(input: &str) -> Result<Request, Problems> {
     };
     let lab = tour.as_deref().and_then(|text| scenario::lab_of(catalog, text)).unwrap_or(options.lab);
     load_code(lab).await.map_err(|LoadError(problem)| Problems(problem))?;
+    if options.picture.unwrap_or(lab.entry()?.info.picture) == view::Picture::SpaceTime {
+        load_diagrams().await.map_err(|LoadError(problem)| Problems(problem))?;
+    }
     if tour.as_deref().is_some_and(scenario::is_scenario) {
         load_compiler().await.map_err(|LoadError(problem)| Problems(problem))?;
     }

@@ -6,7 +6,7 @@
 mod split;
 
 use leptos::task::spawn_local;
-use session::{Catalog, LabListing, LoadError, TourEntry};
+use session::{Catalog, DiagramCode, LabListing, LoadError, TourEntry};
 use tours::{Tour, TourError};
 
 use crate::platform::{api, chunks, hooks, sandbox, timers};
@@ -19,6 +19,7 @@ pub(crate) use split::split_point;
 const SLOW_MS: f64 = 250.0;
 
 split_point!(scenarios: fn scenario_reader() -> fn(&Catalog, &str) -> Result<Tour, TourError> = scenario::read_tour);
+split_point!(diagram: fn diagram_code() -> DiagramCode = DiagramCode::ALL);
 
 /// Reads a tour or a scenario, once its [resource](Resource::of_tour) is loaded.
 pub fn read_tour(text: &str) -> Result<Tour, TourError> {
@@ -28,6 +29,11 @@ pub fn read_tour(text: &str) -> Result<Tour, TourError> {
 /// Loads the scenario compiler, so that [`read_tour`] can read a scenario. A direct call would link it into the caller's chunk.
 pub async fn load_compiler() -> Result<(), LoadError> {
     scenario_reader().load().await.map(drop)
+}
+
+/// Loads the code with which `session::picture` draws a space-time or a sequence diagram.
+pub async fn load_diagrams() -> Result<(), LoadError> {
+    diagram_code().load().await.map(DiagramCode::link)
 }
 
 /// Something to load.

@@ -9,13 +9,15 @@ use crate::platform::chunks;
 macro_rules! split_point {
     // The splitter reads the order of loading from these names.
     (diagram: $($item:tt)*) => { split_point!(@ "diagram" diagram_on_kit $($item)*); };
-    // `shared` has no split point. It takes the code that several of its branches need, which would otherwise go into `diagram`,
-    // a part of some labs' first screen.
-    (scenarios: $($item:tt)*) => { split_point!(@ "scenarios" scenarios_on_shared_on_diagram_on_kit $($item)*); };
-    (sites: $($item:tt)*) => { split_point!(@ "sites" sites_on_shared_on_diagram_on_kit $($item)*); };
-    (workbench: $($item:tt)*) => { split_point!(@ "workbench" workbench_on_shared_on_diagram_on_kit $($item)*); };
-    (tools: $($item:tt)*) => { split_point!(@ "tools" tools_on_workbench_on_shared_on_diagram_on_kit $($item)*); };
-    (custom: $($item:tt)*) => { split_point!(@ "custom" custom_on_tools_on_workbench_on_shared_on_diagram_on_kit $($item)*); };
+    (diagram_lenses: $($item:tt)*) => { split_point!(@ "diagram_lenses" diagram_lenses_on_diagram_on_kit $($item)*); };
+    // `shared` has no split point. It takes the code that several of its branches need, which would otherwise go into `kit`, a
+    // part of most labs' first screen. So would any of the diagram's code that one of its branches calls directly.
+    (still: $($item:tt)*) => { split_point!(@ "still" still_on_shared_on_kit $($item)*); };
+    (scenarios: $($item:tt)*) => { split_point!(@ "scenarios" scenarios_on_shared_on_kit $($item)*); };
+    (sites: $($item:tt)*) => { split_point!(@ "sites" sites_on_shared_on_kit $($item)*); };
+    (workbench: $($item:tt)*) => { split_point!(@ "workbench" workbench_on_shared_on_kit $($item)*); };
+    (tools: $($item:tt)*) => { split_point!(@ "tools" tools_on_workbench_on_shared_on_kit $($item)*); };
+    (custom: $($item:tt)*) => { split_point!(@ "custom" custom_on_tools_on_workbench_on_shared_on_kit $($item)*); };
     (@ $chunk:literal $point:ident fn $name:ident() -> $type:ty = $value:expr) => {
         fn $name() -> &'static session::Lazy<$type> {
             #[cfg(split)]

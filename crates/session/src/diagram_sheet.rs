@@ -12,6 +12,7 @@ use view::lens::sorting::CLOCKS;
 use view::scene::Conversation;
 
 use crate::comparison::compare;
+use crate::diagram_code::DiagramCode;
 use crate::session::Session;
 use crate::sorting::{sort_events, sortings};
 
@@ -25,13 +26,13 @@ const TIMESTAMP_WIDTH: f64 = 110.0;
 /// Draws the run so far. With a size, a conversation shows as much as a stage of that size would.
 #[must_use]
 pub fn whole_run(session: &Session, time_us: f64, size: Option<(f64, f64)>) -> Sheet {
-    draw(session, time_us, size, None, None)
+    (DiagramCode::get().space_time)(session, time_us, size, None, None)
 }
 
 /// Draws a conversation as it appears on a stage of this size, with two events selected or none.
 #[must_use]
 pub fn on_stage(session: &Session, size: (f64, f64), picked: Option<[u32; 2]>) -> Sheet {
-    draw(session, session.time_us() as f64, Some(size), picked, None)
+    (DiagramCode::get().space_time)(session, session.time_us() as f64, Some(size), picked, None)
 }
 
 /// Draws a conversation for a stage of this size, and returns the area above its panel too.
@@ -72,8 +73,11 @@ const fn has_panel(conversation: &Conversation) -> bool {
     !conversation.clocks.is_empty() || conversation.cut.is_some()
 }
 
+/// The type of [`draw`].
+pub(crate) type Draw = fn(&Session, f64, Option<(f64, f64)>, Option<[u32; 2]>, Option<&mut Vec<String>>) -> Sheet;
+
 /// `missing` receives one sentence for each essential part that has no room.
-fn draw(
+pub(crate) fn draw(
     session: &Session,
     time_us: f64,
     stage_size: Option<(f64, f64)>,

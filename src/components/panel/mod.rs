@@ -21,6 +21,7 @@ use super::icons::{Glyph, Icon};
 use super::lenses::story::Story;
 use super::lenses::wire::Wire;
 use sections::Section;
+pub use sections::prefetch_diagram_sections;
 use state::Tab;
 pub use state::{PanelState, use_panel};
 use status::STATUS_ID;

@@ -1,4 +1,4 @@
-//! The panel's sections that load with the workbench: all but the story and the list of messages, which screen readers always need.
+//! The panel's sections that load on demand: all but the story and the list of messages, which screen readers always need.
 
 use leptos::prelude::*;
 use view::lens::LensKind;
@@ -18,6 +18,12 @@ use crate::components::space_time::comparison::ComparisonLens;
 use crate::loader::split_point;
 
 split_point!(workbench: fn sections() -> fn(Section) -> AnyView = Section::content);
+split_point!(diagram_lenses: fn diagram_sections() -> fn(Section) -> AnyView = Section::diagram_content);
+
+/// Fetches the sections that use the space-time diagram. A failure is reported only when one is needed.
+pub async fn prefetch_diagram_sections() {
+    _ = diagram_sections().load().await;
+}
 
 #[derive(Clone, Copy)]
 pub(super) enum Section {
@@ -28,12 +34,26 @@ pub(super) enum Section {
 
 impl Section {
     pub(super) fn show(self) -> AnyView {
-        lazy(sections(), self)
+        match self {
+            Self::Explanation | Self::Lens(LensKind::SpaceTime | LensKind::Comparison) => {
+                lazy(diagram_sections(), self)
+            }
+            Self::Differences | Self::Lens(_) => lazy(sections(), self),
+        }
+    }
+
+    fn diagram_content(self) -> AnyView {
+        match self {
+            Self::Explanation => view! { <ExplanationLens /> }.into_any(),
+            Self::Lens(LensKind::SpaceTime) => view! { <SpaceTimeLens /> }.into_any(),
+            Self::Lens(LensKind::Comparison) => view! { <ComparisonLens /> }.into_any(),
+            Self::Differences | Self::Lens(_) => ().into_any(),
+        }
     }
 
     fn content(self) -> AnyView {
         match self {
-            Self::Explanation => view! { <ExplanationLens /> }.into_any(),
+            Self::Explanation => ().into_any(),
             Self::Differences => view! { <Differences /> }.into_any(),
             Self::Lens(kind) => lens_view(kind),
         }
@@ -48,9 +68,7 @@ fn lens_view(kind: LensKind) -> AnyView {
         LensKind::Code => view! { <CodeLens /> }.into_any(),
         LensKind::Script => view! { <ScriptLens /> }.into_any(),
         LensKind::System => view! { <SystemLens /> }.into_any(),
-        LensKind::SpaceTime => view! { <SpaceTimeLens /> }.into_any(),
-        LensKind::Comparison => view! { <ComparisonLens /> }.into_any(),
         LensKind::Pane(info) => view! { <PaneLens info /> }.into_any(),
-        LensKind::Wire | LensKind::Story => ().into_any(),
+        LensKind::Wire | LensKind::Story | LensKind::SpaceTime | LensKind::Comparison => ().into_any(),
     }
 }

@@ -16,7 +16,7 @@ use crate::platform::{clipboard, files, net};
 use crate::reactive::{Memo, RwSignal};
 
 use super::super::popover::Closer;
-use super::use_space_time;
+use super::{SpaceTimeState, use_space_time};
 
 /// Larger files are not read, in bytes.
 const FILE_BYTES_MAX: f64 = 64.0 * 1024.0 * 1024.0;
@@ -42,20 +42,32 @@ pub enum LogSource {
     Address,
 }
 
-split_point!(tools: fn log_import() -> fn(LogSource) -> AnyView = |source| match source {
-    LogSource::Form => view! { <LogForm /> }.into_any(),
-    LogSource::Address => view! { <LogLoader /> }.into_any(),
+/// The diagram that shows a log. The parser's chunk calls it through a pointer, which keeps the diagram's code in its own chunk.
+#[derive(Clone, Copy)]
+struct LogSink {
+    state: SpaceTimeState,
+    open_log: fn(SpaceTimeState, String, Vec<Recorded>),
+}
+
+impl LogSink {
+    fn open(self, name: String, executions: Vec<Recorded>) {
+        (self.open_log)(self.state, name, executions);
+    }
+}
+
+split_point!(tools: fn log_import() -> fn((LogSource, LogSink)) -> AnyView = |(source, sink)| match source {
+    LogSource::Form => view! { <LogForm sink /> }.into_any(),
+    LogSource::Address => view! { <LogLoader sink /> }.into_any(),
 });
 
 /// Loads the log parser, and then shows the form or fetches the address's log.
 pub fn open_log(source: LogSource) -> AnyView {
-    lazy(log_import(), source)
+    lazy(log_import(), (source, LogSink { state: use_space_time(), open_log: SpaceTimeState::open_log }))
 }
 
 /// Opens a log, from a file or as text, or copies the run's.
 #[component]
-fn LogForm() -> impl IntoView {
-    let state = use_space_time();
+fn LogForm(sink: LogSink) -> impl IntoView {
     let closer = expect_context::<Closer>();
     let (name, files) = (RwSignal::new(None::<String>), RwSignal::new(Vec::<LogFile>::new()));
     let encoding_warning = RwSignal::new(None::<String>);
@@ -81,7 +93,7 @@ fn LogForm() -> impl IntoView {
     });
     let show = move || {
         if let Some(Ok(Log { executions, .. })) = read.get_untracked() {
-            state.open_log(
+            sink.open(
                 name.get_untracked().unwrap_or_else(|| "Pasted log".into()),
                 files.with_untracked(|files| executions.iter().map(|execution| recorded(execution, files)).collect()),
             );
@@ -130,7 +142,7 @@ fn LogForm() -> impl IntoView {
         })
     };
     let copy = move |_| {
-        let log = state.playground.read(|session| {
+        let log = sink.state.playground.read(|session| {
             let mut export = Export::new(session.processes());
             let mut log = String::new();
             for step in 1..=session.step_count() {
@@ -218,8 +230,8 @@ fn LogForm() -> impl IntoView {
 
 /// Fetches the log that the address names, and shows it.
 #[component]
-fn LogLoader() -> impl IntoView {
-    let (app, state) = (use_app(), use_space_time());
+fn LogLoader(sink: LogSink) -> impl IntoView {
+    let app = use_app();
     let name = app.pending_log.get_untracked().unwrap_or_default();
     net::fetch_text(&name.clone(), move |text| {
         let executions = text.and_then(|text| {
@@ -228,7 +240,7 @@ fn LogLoader() -> impl IntoView {
             Ok(log.executions.iter().map(|execution| recorded(execution, &files)).collect())
         });
         match executions {
-            Ok(executions) => state.open_log(name, executions),
+            Ok(executions) => sink.open(name, executions),
             Err(problem) => app.notices.report(format!("log: {name}: {problem}")),
         }
         app.pending_log.set(None);
