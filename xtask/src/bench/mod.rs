@@ -11,8 +11,20 @@ use std::process::Command;
 use crate::{browser, build, files, paths, proc};
 use table::Table;
 
-const PARTS: [&str; 11] =
-    ["engine", "peers", "ledger", "wasm", "scrub", "checker", "transactions", "memory", "load", "scripts", "system"];
+const PARTS: [&str; 12] = [
+    "engine",
+    "peers",
+    "ledger",
+    "wasm",
+    "scrub",
+    "checker",
+    "transactions",
+    "memory",
+    "load",
+    "scripts",
+    "system",
+    "figures",
+];
 
 pub fn command(args: &[String]) -> Result<(), String> {
     let named: Vec<&str> = args.iter().map(String::as_str).filter(|&arg| arg != "--json").collect();
@@ -76,7 +88,7 @@ fn measure(part: &str, table: &mut Table) -> Result<(), String> {
             native.args(["--bench", "labs", "--", part]).arg(&inputs);
             table.read(&output(native, "the labs' benchmark")?)?;
             match part {
-                "ledger" | "transactions" | "system" => Ok(()),
+                "ledger" | "transactions" | "system" | "figures" => Ok(()),
                 "checker" => porcupine(&inputs, table),
                 _ => page(part, &inputs, table),
             }

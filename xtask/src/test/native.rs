@@ -43,6 +43,7 @@ const SLOW_PER_LAB: &[&str] = &[
 
 /// Name filters for the slow tests that repeat a check over all labs, tours or scenarios. They are the part `catalog`.
 const SLOW_CATALOG: &[&str] = &[
+    "animation::agreement::every_",
     "chaos::no_lab_panics_or_hangs",
     "goals::each_goal_comes_true",
     "labs::answers::every_random_move",

@@ -2,7 +2,7 @@
 
 use render::diagrams::ring::{Input, RingArranger};
 use render::output::animation::Frame;
-use render::{Arranger, Glide, Viewport, draw};
+use render::{Arranger, Glide, Viewport};
 use session::{Session, diagram_sheet, picture};
 use view::geometry::Size;
 use view::lens::ring;
@@ -27,6 +27,11 @@ pub struct Exposure {
 impl Camera {
     pub fn new(view: Picture, size: Size) -> Self {
         Self { view, size, arranger: Arranger::default(), ring: RingArranger::default(), glide: Glide::default() }
+    }
+
+    /// Whether nodes were on their way in the latest frame.
+    pub const fn is_gliding(&self) -> bool {
+        self.glide.is_active()
     }
 
     /// Draws a session's present moment, for which `stage` was made. Given the viewing time, nodes glide to their new places.
@@ -55,7 +60,7 @@ impl Camera {
         };
         let layout = self.glide.follow(&mut stage, layout, now_ms);
 
-        let mut frame = Frame::new(draw::all(&stage, &layout, time_us), layout.scale);
+        let mut frame = Frame::of_stage(&stage, &layout, time_us);
         frame.add_headlines(&headlines, width);
         Exposure { frame, height: layout.height_px() }
     }

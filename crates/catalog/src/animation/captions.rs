@@ -66,7 +66,7 @@ impl Captions {
             if !footer.figures.is_empty() {
                 height = height.max(footer.bottom());
             }
-            Frame::new(footer.figures, 1.0)
+            Frame::new(footer.figures)
         };
 
         let mut motion = Recorder::default();

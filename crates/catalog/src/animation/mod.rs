@@ -21,11 +21,14 @@ use std::ops::RangeInclusive;
 
 use lab::InputError;
 use render::output::animation::Document;
+pub use render::output::animation::FRAME_MS;
 use view::{Picture, Theme};
 
 pub use metadata::{FORMAT_VERSION, is_svg, source_of};
+pub use recording::REFRESH_FRAMES;
 use recording::Recording;
-pub use storyboard::Storyboard;
+use storyboard::check_duration;
+pub use storyboard::{Shot, Storyboard};
 
 /// The largest file, in bytes.
 pub const BYTES_MAX: usize = 2 * 1024 * 1024;
@@ -70,6 +73,8 @@ pub fn draw(storyboard: &Storyboard, source: &str, options: Options) -> Result<A
         let expected = format!("a number from {} to {}", WIDTHS.start(), WIDTHS.end());
         return Err(InputError::expected("width", expected, width));
     }
+    check_duration(storyboard.shots.iter().map(Shot::frame_count).sum())?;
+
     let width = options.width.map_or(WIDTH, |width| width as f64);
     let recording = Recording::of(storyboard, options.view, width)?;
 

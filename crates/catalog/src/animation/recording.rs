@@ -22,6 +22,12 @@ const MARGIN: f64 = 12.0;
 /// No track takes fewer bytes, so this many cannot fit into a file.
 const TRACKS_MAX: usize = BYTES_MAX / 80;
 
+/// A story is busy once it has more tracks than these allow.
+const QUIET_TRACKS: usize = 300;
+const QUIET_TRACKS_PER_FRAME: usize = 1;
+/// Every frame of a step whose index is a multiple of this is complete, even in a busy story.
+pub const REFRESH_FRAMES: usize = 6;
+
 /// The frames of a story, and the facts that its file states.
 pub struct Recording {
     pub picture: Recorder,
@@ -100,6 +106,7 @@ impl Take {
         let mut session = shot.end.play()?;
         let digest = session.digest();
 
+        let mut shown: Option<Frame> = None;
         for (index, &time_us) in shot.times_us.iter().enumerate() {
             let is_end = index + 1 == shot.times_us.len();
             let number = self.picture.frame_count();
@@ -111,6 +118,13 @@ impl Take {
             // The picture rests at the end, so a glide must be over by then.
             let now_ms = (!is_end).then_some(f64::from(number * FRAME_MS));
             let frame = self.camera.draw(&session, stage, now_ms).frame;
+            let frame = match shown.take() {
+                Some(mut shown) if !is_end && self.skips_refresh(index) => {
+                    shown.update_motion(frame);
+                    shown
+                }
+                _ => frame,
+            };
             self.picture.add(&frame);
             if self.picture.track_count() > TRACKS_MAX {
                 return Err(too_large());
@@ -120,12 +134,21 @@ impl Take {
             if is_end {
                 self.smallest_text = self.smallest_text.min(frame.smallest_text().unwrap_or(0.0));
             }
+            shown = Some(frame);
         }
 
         for _ in 0..shot.rest_frames {
             self.picture.repeat();
         }
         Ok(digest)
+    }
+
+    /// Whether the frame with this index in its step keeps the previous cards and counters. In a busy story, they would
+    /// otherwise change faster than anyone can read.
+    fn skips_refresh(&self, index: usize) -> bool {
+        let expected_tracks = QUIET_TRACKS + QUIET_TRACKS_PER_FRAME * self.picture.frame_count() as usize;
+        let is_busy = self.picture.track_count() > expected_tracks;
+        is_busy && !index.is_multiple_of(REFRESH_FRAMES) && !self.camera.is_gliding()
     }
 }
 
@@ -150,13 +173,24 @@ fn caption(storyboard: &Storyboard, step: &Still, session: &Session, stage: &Sta
     Caption { text: step.caption.clone(), detail, alert: Still::latest_violation(session) }
 }
 
-/// The captions in order, and then the stage of the still.
+/// The captions in order, and then the nodes in the still.
 fn description(storyboard: &Storyboard, stage: &Stage) -> String {
     let mut sentences = Vec::new();
     for caption in storyboard.shots.iter().map(|shot| shot.end.caption.trim()).filter(|caption| !caption.is_empty()) {
         let period = if caption.ends_with(char::is_alphanumeric) { "." } else { "" };
         sentences.push(format!("{caption}{period}"));
     }
-    sentences.push(view::description::describe(stage));
+
+    let mut nodes = Vec::new();
+    for index in stage.shown_nodes() {
+        // The reader knows a node by its name, and never sees its id.
+        let spoken = stage.spoken_node(index);
+        let id = &stage.nodes[index].id;
+        nodes.push(match spoken.strip_prefix(&format!("{id}, ")) {
+            Some(named) if stage.name(index) != id => named.to_owned(),
+            _ => spoken,
+        });
+    }
+    sentences.push(format!("At the end: {}.", nodes.join("; ")));
     sentences.join(" ")
 }

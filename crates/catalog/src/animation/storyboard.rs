@@ -50,7 +50,7 @@ impl Storyboard {
     ///
     /// # Errors
     ///
-    /// Fails if there is no such step, or if the story is too long.
+    /// Fails if there is no such step, or if one is too long.
     pub fn of_steps(tour: &Tour, plan: &Plan, number: Option<u64>) -> Result<Self, InputError> {
         let still = Still::of_step(tour, plan, number)?;
         let numbers = number.map_or(1..=tour.steps.len() as u64, |number| number..=number);
@@ -61,7 +61,6 @@ impl Storyboard {
             let index = number as usize - 1;
             let end = Still::of_step(tour, plan, Some(number))?;
             shots.push(Shot::new(end, plan.stops[index].start_us, tour.steps[index].speed, number == last)?);
-            check_duration(shots.iter().map(Shot::frame_count).sum())?;
         }
         let failures = tour.scenario.as_ref().map(|scenario| scenario.failures.clone()).unwrap_or_default();
         Ok(Self { title: tour.title.clone(), shots, still, has_callouts: false, failures })
@@ -147,7 +146,8 @@ fn paced_times(end: &Still, start_us: u64) -> Result<Vec<u64>, InputError> {
     Ok(times_us)
 }
 
-fn check_duration(frames: u64) -> Result<(), InputError> {
+/// Fails if an animation with this many frames is too long.
+pub fn check_duration(frames: u64) -> Result<(), InputError> {
     if frames > u64::from(DURATION_MS_MAX / FRAME_MS) {
         let problem =
             format!("would play for more than {} minutes; shorten the story, or split it", DURATION_MS_MAX / 60_000);

@@ -2,6 +2,7 @@
 
 extern crate netsplit_catalog as catalog;
 
+mod animation;
 mod annotated_explainers;
 mod by_hand;
 mod cases;

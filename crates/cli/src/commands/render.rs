@@ -121,7 +121,7 @@ pub struct Args {
     #[arg(long, value_name = "N", value_parser = values::within(1, 8))]
     scale: Option<u64>,
 
-    /// The colors; auto follows the reader's, in an animation [default: light, or auto with --animate]
+    /// The colors; an animation has auto, which follows the reader, unless this is given [default: light]
     #[arg(long, value_parser = values::choice(THEMES))]
     theme: Option<ThemeChoice>,
 

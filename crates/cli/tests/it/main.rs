@@ -1,5 +1,6 @@
 //! The command line as people call it, in one binary.
 
+mod animations;
 mod arguments;
 mod calls;
 mod cli;

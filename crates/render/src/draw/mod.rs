@@ -184,7 +184,7 @@ pub fn all(stage: &Stage, layout: &Layout, time_us: f64) -> Vec<Figure> {
 }
 
 /// The layers that stay the same between steps.
-fn resting(stage: &Stage, layout: &Layout) -> Vec<Figure> {
+pub(crate) fn resting(stage: &Stage, layout: &Layout) -> Vec<Figure> {
     let mut figures = sides(stage, layout);
     figures.extend(backdrop(stage, layout));
     figures.extend(stage.links.iter().flat_map(|it| link(stage, layout, it)));

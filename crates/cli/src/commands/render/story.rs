@@ -1,7 +1,9 @@
 //! Plays the steps of a scenario as a GIF, at the pace of the page and with their captions.
 
+use catalog::animation::{FRAME_MS, Shot, Storyboard};
 use catalog::still::Still;
-use formats::export::{FRAMES_MAX, Subject};
+use formats::export::Subject;
+
 use session::Session;
 use tours::{Plan, Tour};
 
@@ -10,40 +12,19 @@ use super::lens::Lens;
 use super::png::Rasterizer;
 use crate::exit::Failure;
 
-/// The times for which a frame is shown, in hundredths of a second: while a step plays, at its end, and at the end of the clip.
-const FRAME_CS: u16 = 8;
-const PAUSE_CS: u16 = 100;
-const LAST_PAUSE_CS: u16 = 300;
-/// The pause at a violation, or at a claim that is over by the end of its step.
-const EVIDENCE_CS: u16 = 200;
-/// A caption stays for at least this long for each of its characters.
-const READING_CS: usize = 6;
-
-/// A step as a part of the clip.
-struct Shot {
-    still: Still,
-    frames: Vec<Frame>,
-}
-
-#[derive(Clone, Copy)]
-struct Frame {
-    time_us: u64,
-    delay_cs: u16,
-}
+/// A GIF has one of this many of the storyboard's frames.
+const FRAME_STRIDE: usize = 2;
 
 /// The bytes of a GIF file with one step, counted from 1, or with all of them.
 pub fn animate(tour: &Tour, plan: &Plan, step: Option<u64>, lens: &Lens, scale: u64) -> Result<Vec<u8>, Failure> {
-    let numbers = step.map_or(1..=tour.steps.len() as u64, |step| step..=step);
-    let last = *numbers.end();
-    let shot = |number: u64| Shot::new(tour, plan, number, if number == last { LAST_PAUSE_CS } else { PAUSE_CS });
-    let shots = numbers.map(shot).collect::<Result<Vec<_>, _>>()?;
+    let shots = Storyboard::of_steps(tour, plan, step)?.shots;
 
     // All frames show the same area, so that the picture stays in place.
     let mut area = None;
     if let Subject::Stage(view) = lens.subject {
-        for Shot { still, frames } in &shots {
-            let mut session = still.play()?;
-            for frame in frames {
+        for shot in &shots {
+            let mut session = shot.end.play()?;
+            for frame in frames(shot) {
                 session.seek(frame.time_us);
                 let content = Still::canvas(&session, view).content();
                 area = Some(area.map_or(content, |area| content.union(&area)));
@@ -66,19 +47,19 @@ pub fn animate(tour: &Tour, plan: &Plan, step: Option<u64>, lens: &Lens, scale: 
 
     let mut rasterizer = Rasterizer::new(scale as f32);
     let (mut width, mut height) = (0, 0);
-    for Shot { still, .. } in &shots {
+    for Shot { end: still, .. } in &shots {
         let picture = rasterizer.draw(&draw(still, &still.play()?)?)?;
         width = picture.width().max(width);
         height = picture.height().max(height);
     }
 
     let mut clip = Animation::new(width, height)?;
-    for Shot { still, frames } in &shots {
-        let mut session = still.play()?;
+    for shot in &shots {
+        let mut session = shot.end.play()?;
         let mut pictures: Vec<(String, u16)> = Vec::new();
-        for frame in frames {
+        for frame in frames(shot) {
             session.seek(frame.time_us);
-            let picture = draw(still, &session)?;
+            let picture = draw(&shot.end, &session)?;
             match pictures.last_mut() {
                 Some((previous, delay_cs)) if *previous == picture => {
                     *delay_cs = delay_cs.saturating_add(frame.delay_cs)
@@ -93,36 +74,21 @@ pub fn animate(tour: &Tour, plan: &Plan, step: Option<u64>, lens: &Lens, scale: 
     clip.finish()
 }
 
-impl Shot {
-    /// Plans the frames of a step, counted from 1, which ends with a pause of at least `pause_cs`.
-    fn new(tour: &Tour, plan: &Plan, number: u64, pause_cs: u16) -> Result<Self, Failure> {
-        let mut still = Still::of_step(tour, plan, Some(number))?;
-        let mut session = still.play()?;
-        still.rewind_to_evidence(&mut session);
-        let evidence_us = session.time_us();
-        // The last frame stays, so it has to agree with its caption.
-        if pause_cs == LAST_PAUSE_CS && still.described_us == Some(evidence_us) {
-            still.time_us = evidence_us;
-        }
+struct Frame {
+    time_us: u64,
+    /// The time for which it is shown, in hundredths of a second.
+    delay_cs: u16,
+}
 
-        let index = number as usize - 1;
-        let start_us = plan.stops[index].start_us;
-        let length_us = still.time_us - start_us;
-        let speed = tour.steps[index].speed.unwrap_or(still.run.entry.info.speed);
+/// The frames of a step. The last one includes its rest.
+fn frames(shot: &Shot) -> Vec<Frame> {
+    let delay_cs = |frames: u32| u16::try_from(frames * FRAME_MS / 10).unwrap_or(u16::MAX);
+    let playing_us = &shot.times_us[..shot.times_us.len() - 1];
 
-        let playing_cs = length_us as f64 / speed / 10_000.0;
-        let count = ((playing_cs / f64::from(FRAME_CS)).ceil() as u64).min((FRAMES_MAX / tour.steps.len() - 1) as u64);
-        let frame = |index: u64| Frame { time_us: start_us + length_us * index / count, delay_cs: FRAME_CS };
-        let mut frames: Vec<Frame> = (0..count).map(frame).collect();
-
-        if evidence_us < still.time_us {
-            let place = frames.partition_point(|frame| frame.time_us <= evidence_us);
-            frames.insert(place, Frame { time_us: evidence_us, delay_cs: EVIDENCE_CS });
-        }
-
-        let unread_cs =
-            (READING_CS * still.caption.chars().count()).saturating_sub(frames.len() * usize::from(FRAME_CS));
-        frames.push(Frame { time_us: still.time_us, delay_cs: pause_cs.max(unread_cs as u16) });
-        Ok(Self { still, frames })
+    let mut frames = Vec::new();
+    for &time_us in playing_us.iter().step_by(FRAME_STRIDE) {
+        frames.push(Frame { time_us, delay_cs: delay_cs(FRAME_STRIDE as u32) });
     }
+    frames.push(Frame { time_us: shot.end.time_us, delay_cs: delay_cs(shot.rest_frames) });
+    frames
 }

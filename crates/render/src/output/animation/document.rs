@@ -6,7 +6,7 @@ use view::Theme;
 
 use super::frame::Frame;
 use super::recorder::Recorder;
-use super::smil;
+use super::{elements, smil};
 use crate::output::svg::{Escaped, TEXT_STYLE, color_rules};
 
 /// The namespace of the element `netsplit`, which holds the metadata.
@@ -43,9 +43,9 @@ impl Document {
             format!(
                 "<g class=\"stage\" transform=\"translate(0 {shift})\" stroke-linecap=\"round\" stroke-linejoin=\"round\">\n{}</g>\n\
                  <g class=\"captions\" transform=\"translate(0 {})\">{}</g>",
-                smil::markup(picture),
+                elements::markup(picture),
                 area.height,
-                smil::markup(captions),
+                elements::markup(captions),
             )
         };
         let still = still.map(|frame| {
@@ -57,7 +57,7 @@ impl Document {
         let body = format!(
             "{}\n<g class=\"still\" id=\"still\"><set attributeName=\"visibility\" to=\"hidden\"/>\n{}</g>\n\
              <g class=\"motion\"><g display=\"none\"><set attributeName=\"display\" to=\"inline\"/>\n{}</g></g>",
-            smil::clock(motion[0]),
+            smil::clock(motion[0].frame_count()),
             scene(still.each_ref()),
             scene(motion),
         );

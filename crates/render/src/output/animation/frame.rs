@@ -1,10 +1,12 @@
 //! The figures of one moment of an animation.
 
+use view::Stage;
 use view::geometry::Point;
 use view::scene::Headline;
 
 use crate::diagrams::space_time::Sheet;
 use crate::draw::{self, HEADLINE_HEIGHT};
+use crate::layout::Layout;
 use crate::output::export_header::HEADLINE_PITCH;
 use crate::shapes::bounds;
 use crate::shapes::figure::Figure;
@@ -15,17 +17,20 @@ pub const HEADLINES_HEIGHT: f64 = HEADLINE_HEIGHT + 4.0;
 /// The space before the first headline, and after each one, in pixels.
 const HEADLINE_GAP: f64 = 10.0;
 
-/// The layers of one moment, from the bottom to the top. The stage's top left corner is the origin.
-#[derive(Clone, Debug, Default)]
+/// The figures of one moment. The stage's top left corner is the origin.
+#[derive(Clone, Debug)]
 pub struct Frame {
-    pub layers: Vec<Layer>,
+    resting: Layer,
+    /// The timers and the messages.
+    moving: Layer,
+    headlines: Vec<Layer>,
 }
 
 /// Figures that share a coordinate system.
 #[derive(Clone, Debug)]
 pub struct Layer {
     pub figures: Vec<Figure>,
-    pub(super) transform: Transform,
+    pub transform: Transform,
 }
 
 /// Converts a layer's units to pixels.
@@ -38,7 +43,7 @@ pub struct Transform {
 impl Transform {
     pub const IDENTITY: Self = Self { origin: Point::new(0.0, 0.0), scale: 1.0 };
 
-    fn apply(self, rect: Rect) -> Rect {
+    pub fn apply(self, rect: Rect) -> Rect {
         let Self { origin, scale } = self;
         Rect::new(origin.x + rect.x * scale, origin.y + rect.y * scale, rect.width * scale, rect.height * scale)
     }
@@ -46,15 +51,41 @@ impl Transform {
 
 impl From<Sheet> for Frame {
     fn from(sheet: Sheet) -> Self {
-        Self::new(sheet.figures, 1.0)
+        Self::new(sheet.figures)
     }
 }
 
 impl Frame {
-    /// A frame of figures that have `scale` pixels per unit.
+    /// A frame of figures whose unit is the pixel.
     #[must_use]
-    pub fn new(figures: Vec<Figure>, scale: f64) -> Self {
-        Self { layers: vec![Layer { figures, transform: Transform { scale, ..Transform::IDENTITY } }] }
+    pub const fn new(figures: Vec<Figure>) -> Self {
+        let transform = Transform::IDENTITY;
+        Self {
+            resting: Layer { figures, transform },
+            moving: Layer { figures: Vec::new(), transform },
+            headlines: Vec::new(),
+        }
+    }
+
+    /// Draws a stage that is laid out.
+    #[must_use]
+    pub fn of_stage(stage: &Stage, layout: &Layout, time_us: f64) -> Self {
+        let transform = Transform { scale: layout.scale, ..Transform::IDENTITY };
+        Self {
+            resting: Layer { figures: draw::resting(stage, layout), transform },
+            moving: Layer { figures: draw::motion(stage, layout, time_us, false), transform },
+            headlines: Vec::new(),
+        }
+    }
+
+    /// Takes the timers and messages of a later frame, and keeps the rest.
+    pub fn update_motion(&mut self, later: Self) {
+        self.moving = later.moving;
+    }
+
+    /// The layers from the bottom to the top.
+    pub(super) fn layers(&self) -> impl Iterator<Item = &Layer> {
+        [&self.resting, &self.moving].into_iter().chain(&self.headlines)
     }
 
     /// Adds a centered row of headlines above a stage of this width.
@@ -66,7 +97,7 @@ impl Frame {
         for (index, headline) in headlines.iter().enumerate() {
             let origin = Point::new(left + pitch * index as f64, -HEADLINES_HEIGHT);
             let figures = draw::headline(headline, pitch - HEADLINE_GAP);
-            self.layers.push(Layer { figures, transform: Transform { origin, scale: 1.0 } });
+            self.headlines.push(Layer { figures, transform: Transform { origin, scale: 1.0 } });
         }
     }
 
@@ -74,14 +105,14 @@ impl Frame {
     #[must_use]
     pub fn bounds(&self) -> Option<Rect> {
         let of_layer = |layer: &Layer| Some(layer.transform.apply(bounds::bounding_box(&layer.figures)?));
-        self.layers.iter().filter_map(of_layer).reduce(|all, rect| all.union(&rect))
+        self.layers().filter_map(of_layer).reduce(|all, rect| all.union(&rect))
     }
 
     /// The size of the smallest text, in pixels.
     #[must_use]
     pub fn smallest_text(&self) -> Option<f64> {
         let mut sizes = Vec::new();
-        for layer in &self.layers {
+        for layer in self.layers() {
             for figure in &layer.figures {
                 if let Figure::Text { size, .. } = figure {
                     sizes.push(size * layer.transform.scale);

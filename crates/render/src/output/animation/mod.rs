@@ -8,10 +8,12 @@
 //! | `pose` | Splits a figure into its fixed form and the numbers that can change |
 //! | `recorder` | Follows each shape through the frames, as a track |
 //! | [`keyframes`] | Drops the samples that interpolation restores |
-//! | `smil` | Writes tracks as elements |
+//! | `elements` | Turns tracks into as few elements as it can |
+//! | `smil` | Writes elements and their animations |
 //! | `document` | Writes the file |
 
 mod document;
+mod elements;
 mod frame;
 pub mod keyframes;
 mod pose;
@@ -19,7 +21,7 @@ mod recorder;
 mod smil;
 
 pub use document::{Document, METADATA_NAMESPACE, PictureArea};
-pub use frame::{Frame, HEADLINES_HEIGHT, Layer};
+pub use frame::{Frame, HEADLINES_HEIGHT};
 pub use recorder::Recorder;
 
 /// The time between two frames, in ms. The browser interpolates in between.

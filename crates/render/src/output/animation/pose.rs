@@ -27,9 +27,9 @@ pub struct Form {
 pub enum Geometry {
     /// A text or an icon. The values are its x and y.
     Point,
-    /// A part of a circle, clockwise from the top, such as a timer. The value is its length. Interpolating the end point in place of the
-    /// length would bend the circle.
-    Sweep { top: Point, radius: f64 },
+    /// A part of a circle, clockwise from the top, such as a timer. The values are the x and y of the top, and the length.
+    /// Interpolating the end point in place of the length would bend the circle.
+    Sweep { radius: f64 },
     /// Any other path. The values are the arguments of its commands, which here keep only the flags of arcs.
     Path(Vec<Command>),
 }
@@ -89,7 +89,7 @@ impl Form {
         use Axis::{Neither, X, Y};
         let commands = match &self.geometry {
             Geometry::Point => return vec![X, Y],
-            Geometry::Sweep { .. } => return vec![Neither],
+            Geometry::Sweep { .. } => return vec![X, Y, Neither],
             Geometry::Path(commands) => commands,
         };
 
@@ -146,5 +146,5 @@ fn split_sweep(commands: &[Command]) -> Option<(Geometry, Vec<f64>)> {
     let is_this_circle = right.abs() <= ROUNDING || (right < 0.0) == (is_large > 0.0);
 
     let length = (angle * radius * 10.0).round() / 10.0;
-    (is_on_circle && is_this_circle).then(|| (Geometry::Sweep { top: Point::new(x, y), radius }, vec![length]))
+    (is_on_circle && is_this_circle).then(|| (Geometry::Sweep { radius }, vec![x, y, length]))
 }

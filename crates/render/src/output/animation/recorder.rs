@@ -65,7 +65,7 @@ impl Recorder {
     /// Appends a frame.
     pub fn add(&mut self, frame: &Frame) {
         let mut shapes = Vec::new();
-        for layer in &frame.layers {
+        for layer in frame.layers() {
             shapes.extend(layer.figures.iter().map(|figure| (figure, layer.transform)));
         }
         let ids = ShapeId::of_frame(shapes.iter().map(|(figure, _)| figure.key()));
