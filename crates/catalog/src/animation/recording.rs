@@ -17,6 +17,8 @@ use crate::still::Still;
 /// The least height of the layout, as a share of its width and in pixels. Empty space is cropped afterwards.
 const ASPECT_RATIO: f64 = 0.52;
 const HEIGHT_MIN: f64 = 340.0;
+/// A ring is as large as its height allows, so it gets more.
+const RING_HEIGHT_MIN: f64 = 420.0;
 /// The space above and below the picture's content, in pixels.
 const MARGIN: f64 = 12.0;
 /// No track takes fewer bytes, so this many cannot fit into a file.
@@ -154,7 +156,8 @@ impl Take {
 
 /// The size of a stage that has room for the end of every step.
 fn stage_size(storyboard: &Storyboard, view: Picture, width: f64) -> Result<Size, InputError> {
-    let least = Size::new(width, (width * ASPECT_RATIO).round().max(HEIGHT_MIN));
+    let height_min = if view == Picture::Ring { RING_HEIGHT_MIN } else { HEIGHT_MIN };
+    let least = Size::new(width, (width * ASPECT_RATIO).round().max(height_min));
     let mut camera = Camera::new(view, least);
     let mut height = least.height;
     for shot in &storyboard.shots {
