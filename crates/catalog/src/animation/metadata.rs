@@ -70,7 +70,8 @@ pub fn write(
         "failures": failures.collect::<Vec<_>>(),
         "colors": colors(document),
     });
-    metadata.to_string()
+    // XML forbids these two characters, and JSON has already escaped the others.
+    metadata.to_string().replace('\u{fffe}', "\\ufffe").replace('\u{ffff}', "\\uffff")
 }
 
 /// Pairs of viewing time in ms and simulated time in µs.

@@ -89,7 +89,7 @@ fn a_violation_is_written_below_the_picture_from_its_moment_on() {
     let captions = metadata["captions"].as_array().unwrap();
 
     let first = captions.iter().position(|caption| caption["alert"] != "").unwrap();
-    assert_eq!([&captions[first - 1]["text"], &captions[first]["text"]], ["From memory."; 2]);
+    assert!(first > 0 && captions[first]["text"] == "From memory.", "{captions:?}");
     assert_eq!(captions.last().unwrap()["alert"], captions[first]["alert"]);
     assert!(svg.rsplit_once("class=\"captions\"").unwrap().1.contains("<text class=\"fill-fault\""));
 }

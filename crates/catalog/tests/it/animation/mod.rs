@@ -27,7 +27,7 @@ fn metadata(svg: &str) -> Value {
 }
 
 /// The shapes of the `still` or of the `motion`.
-fn stage_group<'a>(document: &'a Document, state: &str) -> Node<'a, 'a> {
+fn stage_group<'a>(document: &'a Document<'_>, state: &str) -> Node<'a, 'a> {
     let find = |parent: Node<'a, 'a>, class| parent.descendants().find(|it| it.attribute("class") == Some(class));
     find(find(document.root(), state).unwrap(), "stage").unwrap()
 }

@@ -42,7 +42,7 @@ struct Transform {
 }
 
 /// The shapes within an element at a time in seconds, in painting order. The element's own transform does not count.
-pub fn shapes(parent: Node, time: f64) -> Vec<Shape> {
+pub fn shapes(parent: Node<'_, '_>, time: f64) -> Vec<Shape> {
     let mut shapes = Vec::new();
     for child in parent.children() {
         collect(child, time, Transform { x: 0.0, y: 0.0, scale: 1.0 }, &mut shapes);
@@ -50,7 +50,7 @@ pub fn shapes(parent: Node, time: f64) -> Vec<Shape> {
     shapes
 }
 
-fn collect(node: Node, time: f64, mut at: Transform, shapes: &mut Vec<Shape>) {
+fn collect(node: Node<'_, '_>, time: f64, mut at: Transform, shapes: &mut Vec<Shape>) {
     if animated(node, "display", time).as_deref().or(node.attribute("display")) == Some("none") {
         return;
     }
@@ -78,13 +78,13 @@ fn collect(node: Node, time: f64, mut at: Transform, shapes: &mut Vec<Shape>) {
     }
 }
 
-fn look(node: Node, at: Transform, ignored: &[&str]) -> String {
+fn look(node: Node<'_, '_>, at: Transform, ignored: &[&str]) -> String {
     let attributes = node.attributes().filter(|it| !ignored.contains(&it.name()));
     let attributes: Vec<String> = attributes.map(|it| format!("{}={}", it.name(), it.value())).collect();
     format!("{} scale={:.3}", attributes.join(" "), at.scale)
 }
 
-fn path(node: Node, time: f64, at: Transform) -> Shape {
+fn path(node: Node<'_, '_>, time: f64, at: Transform) -> Shape {
     let mut d = animated(node, "d", time).unwrap_or_else(|| node.attribute("d").unwrap().to_owned());
     let mut ignored = vec!["d", "transform"];
     if let Some(offset) = animated(node, "stroke-dashoffset", time) {
@@ -134,7 +134,7 @@ fn path(node: Node, time: f64, at: Transform) -> Shape {
 }
 
 /// The value that an active animation gives to an attribute of its parent.
-fn animated(parent: Node, attribute: &str, time: f64) -> Option<String> {
+fn animated(parent: Node<'_, '_>, attribute: &str, time: f64) -> Option<String> {
     let animation = parent.children().find(|child| match child.tag_name().name() {
         "animateMotion" => attribute == "motion",
         _ => child.attribute("attributeName") == Some(attribute),

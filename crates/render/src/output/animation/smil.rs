@@ -43,17 +43,19 @@ pub fn change(attribute: &str, changes: &[Sample], frames: &Range<u32>, format: 
 }
 
 fn animation(tag: &str, changes: &[Sample], frames: &Range<u32>, format: &dyn Fn(&[f64]) -> String) -> String {
-    let (mode, keyframes) = match Keyframes::fit(changes, frames, TOLERANCE) {
-        Keyframes::Discrete(keyframes) => ("discrete", keyframes),
-        Keyframes::Linear(keyframes) => ("linear", keyframes),
-    };
+    let fitted = Keyframes::fit(changes, frames, TOLERANCE);
+    let (Keyframes::Discrete(keyframes) | Keyframes::Linear(keyframes)) = &fitted;
     let values: Vec<String> = keyframes.iter().map(|keyframe| format(&keyframe.values)).collect();
     let mut out = format!("<{tag} values=\"{}\"", values.join(";"));
 
-    let is_one_line = mode == "linear" && keyframes.len() == 2;
-    if !is_one_line {
-        let times: Vec<String> = keyframes.iter().map(|keyframe| key_time(keyframe.frame, frames)).collect();
-        let _ = write!(out, " keyTimes=\"{}\" calcMode=\"{mode}\"", times.join(";"));
+    let mode = match fitted {
+        // One straight line needs no times.
+        Keyframes::Linear(_) if values.len() == 2 => None,
+        Keyframes::Linear(_) => Some("linear"),
+        Keyframes::Discrete(_) => Some("discrete"),
+    };
+    if let Some(mode) = mode {
+        let _ = write!(out, " keyTimes=\"{}\" calcMode=\"{mode}\"", key_times(&fitted, frames));
     }
     out + &timing(frames) + "/>"
 }
@@ -70,12 +72,22 @@ fn seconds(frames: u32) -> String {
     format!("{}s", f64::from(frames * FRAME_MS) / 1_000.0)
 }
 
-/// The share of the frames that have passed. It is rounded down, by less than a millisecond, so that a jump is never late.
-fn key_time(frame: u32, frames: &Range<u32>) -> String {
+/// The share of the frames that have passed at each keyframe, to within a millisecond.
+fn key_times(fitted: &Keyframes, frames: &Range<u32>) -> String {
+    let (Keyframes::Discrete(keyframes) | Keyframes::Linear(keyframes)) = fitted;
+    let is_linear = matches!(fitted, Keyframes::Linear(_));
     let length = u64::from(frames.end - frames.start);
     let unit = 10_u64.pow((length * u64::from(FRAME_MS)).ilog10() + 1);
-    let share = u64::from(frame - frames.start) * unit / length;
-    (share as f64 / unit as f64).to_string()
+
+    let mut times = Vec::new();
+    for (index, keyframe) in keyframes.iter().enumerate() {
+        // At the exact time of a frame, a jump has either not begun or is over.
+        let starts_jump = is_linear && keyframes.get(index + 1).is_some_and(|next| next.frame == keyframe.frame + 1);
+        let passed = u64::from(keyframe.frame - frames.start) * unit;
+        let share = if starts_jump { passed.div_ceil(length) } else { passed / length };
+        times.push((share as f64 / unit as f64).to_string());
+    }
+    times.join(";")
 }
 
 /// Numbers with at most one decimal, separated by spaces.
