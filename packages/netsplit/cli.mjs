@@ -20,8 +20,10 @@ Usage:
       Copy the page into a folder of your site, or update it there
   npx netsplit bundle [FILE.toml]... [--labs A,B] [-o FILE]
       Pack the page, with your tours and talks, into one HTML file that opens from disk
-  npx netsplit render FILE [-o FILE] [--step N] [--theme T] [--base URL] [--json]
+  npx netsplit render FILE [--animate] [-o FILE] [--step N] [--theme T] [--width N] [--base URL] [--json]
       Draw a scenario as SVG, or copy a Markdown file with pictures in place of its fences
+  npx netsplit render PATH... --into DIR [--theme T] [--width N] [--json]
+      Draw the fences of Markdown files and folders ahead, so that they play at once on your site
   npx netsplit check FILE... [--strict] [--json]
       Run scenarios and the fences in Markdown files, and report every error, false claim and warning
 
@@ -29,8 +31,11 @@ Options:
   -p, --port N       Default: ${DEFAULT_PORT}, or the next free port. 0 picks any free port
       --labs A,B     Include only these labs, named as in ?lab=. Default: all
   -o, --output FILE  Default: ${DEFAULT_BUNDLE}; stdout for a scenario; NAME.rendered.md for Markdown
+      --animate      Draw the whole story as an animated SVG, which also carries its source
+      --into DIR     The folder for the pictures. Name its address in data-figures on the script tag
       --step N       The step of a scenario, counted from 1. Default: the last
-      --theme T      light or dark. Default: light
+      --theme T      light, dark, or for an animation auto, which follows the reader. Default: auto, else light
+      --width N      The width in pixels for which an animation is laid out. Default: it fits a phone
       --base URL     Where netsplit is hosted. Each picture then links to its live run
       --strict       Exit with code 2 if a scenario has a warning or a false claim
       --json         Print a line of JSON for each figure, with its digest or its errors
@@ -42,17 +47,22 @@ Examples:
   npx netsplit copy public/netsplit --labs raft-election,hash-ring
   npx netsplit bundle talk.toml --labs paxos -o talk.html
   npx netsplit render outage.netsplit -o outage.svg
+  npx netsplit render outage.netsplit --animate -o outage.netsplit.svg
+  npx netsplit render docs --into public/figures
   npx netsplit render post.md -o README.md --base https://example.org/netsplit/
   npx netsplit check docs/*.md
 
-\`render\` and \`check\` read stdin if FILE is -.
-\`copy\` never overwrites or removes a file that you added or edited.
+\`render\` and \`check\` read stdin if FILE is -, and open an animated SVG as its source.
+\`copy\` and \`render --into\` never overwrite or remove a file that you added or edited.
 Commands such as \`run\`, \`explore\` and \`open\` belong to the Rust program of the same name (crate netsplit-cli).`;
 
 const OPTIONS = /** @type {const} */ ({
   port: { type: "string", short: "p" },
   labs: { type: "string", multiple: true },
   output: { type: "string", short: "o" },
+  animate: { type: "boolean" },
+  into: { type: "string" },
+  width: { type: "string" },
   step: { type: "string" },
   theme: { type: "string" },
   base: { type: "string" },
@@ -144,7 +154,7 @@ const COMMANDS = [
   { name: "serve", run: serve, options: ["port"] },
   { name: "copy", run: copy, options: ["labs"] },
   { name: "bundle", run: bundle, options: ["labs", "output"] },
-  { name: "render", run: lazy("./render.mjs"), options: ["output", "step", "theme", "base", "json"] },
+  { name: "render", run: lazy("./render.mjs"), options: ["output", "animate", "into", "step", "theme", "width", "base", "json"] },
   { name: "check", run: lazy("./check.mjs"), options: ["strict", "json"] },
 ];
 

@@ -1,8 +1,9 @@
 // Copies the built page into a site. A manifest in the target folder records the hash of every copied file, so that a later
 // copy replaces or removes only files that it wrote and that nobody has edited.
-import { existsSync, lstatSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, rmdirSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync, readdirSync, rmSync, rmdirSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { DIST, LICENSES, ROOT, VERSION, isHashed, plainName } from "./contents.mjs";
+import { inspect, writeAtomically } from "./disk.mjs";
 import { sha256 } from "./rewrite.mjs";
 import { readSubset } from "./subset.mjs";
 
@@ -63,21 +64,6 @@ function readManifest(folder) {
 }
 
 /**
- * Returns a file's hash, "absent" if the path is free, or "blocked" if a folder, a link or a file above it is in the way.
- * @param {string} path
- */
-function inspect(path) {
-  try {
-    return lstatSync(path).isFile() ? sha256(readFileSync(path), "hex") : "blocked";
-  } catch (error) {
-    const { code } = /** @type {NodeJS.ErrnoException} */ (error);
-    if (code === "ENOENT") return "absent";
-    if (code === "ENOTDIR") return "blocked";
-    throw error;
-  }
-}
-
-/**
  * @param {string} folder
  * @param {string[]} conflicts
  */
@@ -88,18 +74,6 @@ function conflictError(folder, conflicts) {
     `copying would overwrite files that netsplit did not write, or that were edited:\n${lines.join("\n")}\n` +
       `Nothing was changed. Move them away, or give netsplit a folder of its own, such as ${join(folder, "netsplit")}.`,
   );
-}
-
-/**
- * Writes through a temporary file, so that an interrupted copy leaves no partial file that looks like an edit.
- * @param {string} path
- * @param {Buffer | string} content
- */
-function writeAtomically(path, content) {
-  const temporary = `${path}.netsplit-tmp`;
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(temporary, content);
-  renameSync(temporary, path);
 }
 
 /**

@@ -70,6 +70,23 @@ export function findFences(text, isMdx) {
 }
 
 /**
+ * The fence that starts at an ignored line, if it is one in all but its place. MkDocs indents those in a note or a tab.
+ * @param {string} text
+ * @param {number} start
+ * @returns {Fence | undefined}
+ */
+export function looseFence(text, start) {
+  const lines = linesOf(text);
+  const [, marker, info = ""] = /^\s*(`{3,}|~{3,})(.*)/.exec(lines[start]) ?? [];
+  if (!isFigureLanguage(info)) return undefined;
+  const last = lines.findIndex((line, index) => index > start && line.trim() === marker);
+  if (last < 0) return undefined;
+  const indentation = lines[start].indexOf(marker);
+  const content = lines.slice(start + 1, last).map((line) => line.replace(new RegExp(`^[ \\t]{0,${indentation}}`), ""));
+  return { text: content.join("").replace(/\r\n?/g, "\n"), start, end: last + 1, isClosed: true };
+}
+
+/**
  * Puts a paragraph in the place of each fence, within the same quote or list item.
  * @param {string} text
  * @param {{ fence: Fence, paragraph: string }[]} replacements In the order of the text.

@@ -1,15 +1,22 @@
 // `npx netsplit render`: a scenario as SVG, or a copy of a Markdown file with pictures in place of its fences.
 import { existsSync, fstatSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, extname, join, parse } from "node:path";
-import { fragmentOf } from "../embed/still/draw.js";
+import { PICTURE_ENDING } from "../embed/fence/picture-name.js";
+import { figureAddress } from "../embed/still/address.js";
 import { UsageError } from "./errors.mjs";
-import { counted, readDocument, report, runFigures, unreadable } from "./figures.mjs";
+import { counted, readDocument, report, runFigures, unreadable, withPictureWarnings } from "./figures.mjs";
+import { renderInto } from "./into.mjs";
 import { decodeEntities, imageMarkdown, replaceFences } from "./markdown.mjs";
 import { STANDARD_STREAM } from "./text.mjs";
 
-/** @typedef {NonNullable<import("./figures.mjs").Result["drawn"]>} Drawn */
+/** @import { Result } from "./figures.mjs" */
+/** @typedef {NonNullable<Result["drawn"]>} Drawn */
 /** @typedef {Awaited<ReturnType<typeof readDocument>>} Document */
 /** @typedef {Map<string, string | Buffer>} Files */
+
+/** As in `catalog::animation::WIDTHS`. */
+const WIDTH_MIN = 280;
+const WIDTH_MAX = 1600;
 
 /** @param {Record<string, unknown>} values */
 function parseOptions(values) {
@@ -19,10 +26,19 @@ function parseOptions(values) {
     if (value === undefined || (typeof value === "string" && accepts(value))) return value;
     throw new UsageError(`--${name} needs ${expected}`);
   };
+  if (typeof values.animate === "string") throw new UsageError("--animate takes no value");
+  const animate = values.animate === true || values.into !== undefined;
+  if (!animate && values.width !== undefined) throw new UsageError("--width needs --animate");
+  if (animate && values.step !== undefined) throw new UsageError("--step is for a still; an animation has every step");
+  if (!animate && values.theme === "auto") throw new UsageError("--theme auto needs --animate; a still is light or dark");
+
   return {
+    animate,
+    into: read("into", "a folder, as in --into public/figures", (text) => /^[^-]/.test(text)),
+    width: Number(read("width", `a number of pixels from ${WIDTH_MIN} to ${WIDTH_MAX}`, (text) => /^\d+$/.test(text) && Number(text) >= WIDTH_MIN && Number(text) <= WIDTH_MAX)) || undefined,
     output: read("output", "a file name", (text) => /^(-$|[^-])/.test(text) && !/[/\\]$/.test(text) && !statSync(text, { throwIfNoEntry: false })?.isDirectory()),
     step: Number(read("step", "a whole number from 1", (text) => /^[1-9]\d{0,5}$/.test(text))) || undefined,
-    theme: read("theme", "light or dark", (text) => ["light", "dark"].includes(text)),
+    theme: read("theme", animate ? "auto, light or dark" : "light or dark", (text) => ["auto", "light", "dark"].includes(text)),
     base: read("base", "an address, as in https://example.org/netsplit/", (text) => /^https?:\/\/[^?#]+$/.test(text) && URL.canParse(text)),
   };
 }
@@ -48,16 +64,7 @@ function chooseOutput(path, { isMarkdown }, { output, step, base }) {
 /** @type {(base: string, drawn: Drawn) => string} */
 function liveAddress(base, { figure, still }) {
   const url = new URL(base.replace(/(?<!\/|\.html)$/, "/"));
-  if (figure.scenario) return url.href + still.link;
-  const { query, lab, tour, step, caption, loop, run } = figure.attributes;
-  url.search = query;
-  url.hash = fragmentOf(figure);
-  // Without a seed and a variant, a lab would have its own opening. Only a figure, which `guide` asks for, reads a system from the address.
-  const opening = tour || run ? {} : { seed: figure.query.seed ?? "1", variant: figure.query.variant ?? (still.lab === "own-node" ? "correct" : "") };
-  for (const [name, value] of Object.entries({ lab, tour: url.hash ? "" : tour, step, caption, loop, ...opening, guide: figure.system && "1" })) {
-    if (value) url.searchParams.set(name, value);
-  }
-  return url.href;
+  return figure.scenario ? url.href + still.link : figureAddress(url, figure, still.lab);
 }
 
 /** @type {(document: Document, figures: Drawn[], output: string, base?: string) => Files} */
@@ -65,8 +72,8 @@ function markdownFiles({ text, encode }, figures, output, base) {
   /** @type {Files} */
   const files = new Map();
   const replacements = figures.map((drawn, index) => {
-    const { svg, caption } = drawn.still;
-    const path = sibling(output, `-${index + 1}.svg`);
+    const { svg, caption, animated } = drawn.still;
+    const path = sibling(output, `-${index + 1}${animated ? PICTURE_ENDING : ".svg"}`);
     if (existsSync(path) && !readFileSync(path, "utf8").includes('class="netsplit-')) throw new Error(`${path} is not netsplit's picture; move it, or choose another name with -o`);
     files.set(path, svg);
     const alt = `${caption} ${decodeEntities(svg.match(/<desc>([^<]*)/)?.[1] ?? "")}`.trim();
@@ -88,18 +95,34 @@ function writeFiles(files, input) {
 }
 
 /**
+ * A figure that cannot be animated keeps its still in a Markdown file. On its own, that is an error.
+ * @type {(result: Result, document: Document) => Result}
+ */
+function withAnimationProblem(result, { isMarkdown }) {
+  const { line, notAnimated, warnings = [] } = result;
+  if (!notAnimated) return result;
+  if (isMarkdown) return { ...result, warnings: [...warnings, { line, message: `this figure is a still: ${notAnimated}` }] };
+  return { ...result, errors: [{ line, message: `this figure cannot be animated: ${notAnimated}` }] };
+}
+
+/**
  * Returns the exit code. It writes nothing if a figure has an error.
  * @type {(operands: string[], values: Record<string, unknown>) => Promise<number>}
  */
 export async function run(operands, values) {
   const options = parseOptions(values);
+  if (options.into) {
+    const misplaced = ["output", "base"].find((name) => name in values);
+    if (misplaced) throw new UsageError(`--into cannot be combined with --${misplaced}`);
+    return renderInto(operands, options.into, options, values.json);
+  }
+
   const [path = process.stdin.isTTY ? "" : STANDARD_STREAM, ...others] = operands;
-  if (!path || others.length > 0) throw new UsageError("`render` needs one file, as in `npx netsplit render outage.netsplit -o outage.svg`");
+  if (!path || others.length > 0) throw new UsageError("`render` needs one file, as in `npx netsplit render outage.netsplit -o outage.svg`; for several, add --into DIR");
   const document = await readDocument(path).catch((error) => void report(path, unreadable(error), values.json));
   if (!document) return 1;
   const output = chooseOutput(path, document, options);
-  const results = await runFigures(document, options);
-  for (const { warnings, stillWarnings = [] } of results) warnings?.push(...stillWarnings);
+  const results = (await runFigures(document, options)).map((result) => withAnimationProblem(withPictureWarnings(result), document));
   if (report(path, results, values.json) > 0) return 1;
 
   const figures = results.flatMap(({ drawn }) => drawn ?? []);

@@ -63,7 +63,16 @@ function requestFor(figure, { theme = figure.attributes.theme, step = Number(fig
  * Rejects if the figure or one of its actions has an invalid command.
  * @type {(engine: Engine, figure: Figure, options: Options) => Promise<Still>}
  */
-export const drawStill = (engine, figure, options) => engine(requestFor(figure, options));
+export async function drawStill(engine, figure, options) {
+  const text = options.text && isSvg(options.text) ? await readSource(engine, options.text) : options.text;
+  return engine(requestFor(figure, { ...options, text }));
+}
+
+/**
+ * Whether a text that is a scenario, TOML or an SVG is the last of these.
+ * @param {string} text
+ */
+export const isSvg = (text) => /^\s*<(\?xml|svg|!--|!DOCTYPE svg)/.test(text);
 
 /**
  * The scenario or fence that an animated SVG carries. Rejects if the file is damaged, foreign or too new.

@@ -1,0 +1,148 @@
+// `npx netsplit render --animate` and `--into`, on the page in dist/.
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, test } from "@playwright/test";
+import { pictureName } from "../packages/embed/fence/picture-name.js";
+import { ROOT } from "../packages/netsplit/contents.mjs";
+
+const STORY = "raft: Oslo, Paris, Tokyo\nelect Tokyo: Zoë’s <b> leads.\n";
+const OTHER = "clocks: A, B\nA -> B: hello\n";
+const TIMED = 'lab = "raft-election"\nat = "100ms"\nuntil = "300ms"\n';
+const ENDLESS = 'lab = "raft-election"\n';
+const MANIFEST = "netsplit-figures.json";
+
+const fence = (text) => `\`\`\`netsplit\n${text}\`\`\`\n`;
+const path = (name) => test.info().outputPath(name);
+const read = (name) => readFileSync(path(name), "utf8");
+const cli = (args, input) => spawnSync(process.execPath, [join(ROOT, "packages/netsplit/cli.mjs"), ...args.split(" ")], { cwd: path(""), input, encoding: "utf8" });
+const pictures = () => readdirSync(path("out")).filter((name) => name !== MANIFEST).sort();
+const namesOf = (...texts) => texts.map(pictureName).sort();
+
+function write(name, content) {
+  mkdirSync(dirname(path(name)), { recursive: true });
+  writeFileSync(path(name), content);
+}
+
+test("a picture's name is the FNV-1a hash of its text, whatever a generator does to the white space", () => {
+  expect(pictureName("foobar")).toBe("85944171f73967e8.netsplit.svg");
+  const forms = [STORY.trimEnd(), `\n \n${STORY}\n`, STORY.replaceAll("\n", "\r\n"), STORY.replaceAll("\n", "\r"), STORY.replaceAll(" ", "\u00a0"), STORY.replace(/^/gm, "    "), STORY.replace(" ", "\t")];
+  for (const form of forms) expect(pictureName(form), JSON.stringify(form)).toBe(pictureName(STORY));
+  for (const edited of [STORY.replace("Oslo", "oslo"), STORY.replace("\n", " "), STORY.replace("Oslo", "Os lo")]) expect(pictureName(edited)).not.toBe(pictureName(STORY));
+});
+
+test("an animation has the same bytes as the Rust program's, also from a Windows file", () => {
+  write("a.netsplit", STORY);
+  write("windows.netsplit", `\ufeff${STORY.replaceAll("\n", "\r\n")}`);
+  const drawn = ["a.netsplit", "windows.netsplit", "a.netsplit --theme dark", "a.netsplit --theme light --width 900"].map((args) => {
+    const { stdout, stderr } = cli(`render ${args} --animate`);
+    expect(stderr).toBe("");
+    expect(stdout).toContain('class="netsplit-animation"');
+    expect(stdout === execFileSync(process.env.NETSPLIT_CLI, `render ${args} --animate`.split(" "), { cwd: path(""), encoding: "utf8" }), args).toBe(true);
+    return stdout;
+  });
+  expect(new Set(drawn).size).toBe(3);
+});
+
+test("check and render open an animation as its source", () => {
+  for (const source of [STORY, TIMED]) {
+    write("a.netsplit", source);
+    expect(cli("render a.netsplit --animate -o a.netsplit.svg").status).toBe(0);
+    const digest = (file) => JSON.parse(cli(`check ${file} --json`).stdout).digest;
+    expect(digest("a.netsplit.svg")).toBe(digest("a.netsplit"));
+    expect(cli("render - --animate", read("a.netsplit.svg")).stdout).toBe(read("a.netsplit.svg"));
+  }
+});
+
+test("a damaged, a foreign and a newer SVG each get their own message", () => {
+  const svg = cli("render - --animate", STORY).stdout;
+  const files = [
+    [svg.slice(0, svg.indexOf("</netsplit>") - 20), /damaged/],
+    ['<svg xmlns="http://www.w3.org/2000/svg"/>', /--animate/],
+    [svg.replace(/"format": ?1/, '"format":2'), /newer/],
+  ];
+  for (const [text, message] of files) {
+    write("a.netsplit.svg", text);
+    expect(cli("check a.netsplit.svg")).toMatchObject({ status: 1, stderr: expect.stringMatching(message) });
+  }
+});
+
+test("a figure without an end is a still in Markdown, and an error on its own", () => {
+  write("a.md", [STORY, ENDLESS].map(fence).join("\n"));
+  expect(cli("render a.md --animate -o b.md")).toMatchObject({ status: 0, stderr: expect.stringContaining("a.md:6: warning: this figure is a still: it has no end") });
+  expect(read("b.md").match(/b-\d[\w.]+/g)).toEqual(["b-1.netsplit.svg", "b-2.svg"]);
+  expect(read("b-1.netsplit.svg")).toContain("<animate");
+  expect(cli("render - --animate", ENDLESS)).toMatchObject({ status: 1, stdout: "", stderr: expect.stringContaining("cannot be animated: it has no end") });
+});
+
+test("--into draws each fence of a folder once, and says which it skipped", () => {
+  write("docs/a.md", [STORY, ENDLESS, `${TIMED}guide = true\n`].map(fence).join("\n"));
+  write("docs/deep/b.mdx", [TIMED, STORY].map(fence).join("\n"));
+  write("docs/note.md", `!!! note\n\n${fence(OTHER).replace(/^(?=.)/gm, "    ")}`);
+  for (const file of ["docs/node_modules/c.md", "docs/.cache/c.md", "docs/c.txt"]) write(file, fence("broken\n"));
+  const { status, stdout, stderr } = cli("render docs --into out");
+  expect([status, stdout]).toEqual([0, "out: 3 pictures from 3 files: 3 written, 0 unchanged, 0 removed; 2 fences skipped\n"]);
+  expect(stderr).toMatch(/^docs.a.md:6: skipped: it has no end.*\ndocs.a.md:10: skipped: it has a guide.*\n$/);
+  expect(pictures()).toEqual(namesOf(STORY, TIMED, OTHER));
+  expect(read(`out/${pictureName(STORY)}`)).toBe(cli("render - --animate", STORY).stdout);
+  expect(cli("render docs --into out").stdout).toContain("0 written, 3 unchanged");
+});
+
+test("--into removes the picture of an edited or deleted fence, but not those of other inputs", () => {
+  write("docs/a.md", fence(STORY));
+  write("docs/b.md", fence(OTHER));
+  write("docs-old/c.md", fence(OTHER));
+  write("out/logo.svg", "mine");
+  cli("render docs-old --into out");
+  cli("render docs --into out");
+  write("docs/a.md", fence(TIMED));
+  rmSync(path("docs/b.md"));
+  expect(cli("render docs --into out").stdout).toContain("1 written, 0 unchanged, 1 removed");
+  expect(pictures()).toEqual([...namesOf(TIMED, OTHER), "logo.svg"]);
+});
+
+test("--into never overwrites or removes a file that it did not write, or that was edited", () => {
+  const picture = `out/${pictureName(OTHER)}`;
+  write("a.md", [STORY, OTHER].map(fence).join("\n"));
+  write("mine", "mine");
+  mkdirSync(path("out"));
+  for (const occupy of [() => write(picture, "mine"), () => symlinkSync(path("mine"), path(picture))]) {
+    occupy();
+    expect(cli("render a.md --into out")).toMatchObject({ status: 1, stderr: expect.stringContaining(pictureName(OTHER)) });
+    expect([readdirSync(path("out")), read(picture)]).toEqual([[pictureName(OTHER)], "mine"]);
+    rmSync(path(picture));
+  }
+
+  cli("render a.md --into out");
+  write(picture, "edited");
+  expect(cli("render a.md --into out --theme dark").status).toBe(1);
+  write("a.md", "No figures.\n");
+  expect(cli("render a.md --into out").status).toBe(0);
+  expect([pictures(), read(picture)]).toEqual([[pictureName(OTHER)], "edited"]);
+
+  write(`out/${MANIFEST}`, JSON.stringify({ pictures: { "../mine": { sha256: "", sources: ["../a.md"] } } }));
+  expect(cli("render a.md --into out")).toMatchObject({ status: 1, stderr: expect.stringContaining("cannot be used") });
+});
+
+test("--into writes nothing after an error in any file", () => {
+  write("docs/a.md", fence(STORY));
+  write("docs/b.md", fence(`${STORY}crash Madrid\n`));
+  expect(cli("render docs --into out")).toMatchObject({ status: 1, stderr: expect.stringMatching(/b\.md:4: .*Madrid[^]*nothing was written/) });
+  expect(cli("render docs/a.md missing --into out")).toMatchObject({ status: 1, stderr: expect.stringContaining("missing:1: there is no such file") });
+  expect(existsSync(path("out"))).toBe(false);
+});
+
+test("options that do not fit together are refused", () => {
+  write("a.netsplit", STORY);
+  const mistakes = [
+    ["a.netsplit --width 800", "--width needs --animate"],
+    ["a.netsplit --animate --step 1", "--step is for a still"],
+    ["a.netsplit --theme auto", "--theme auto needs --animate"],
+    ["a.netsplit --animate --width 80", "--width needs a number of pixels"],
+    ["a.netsplit --into out -o b.svg", "--into cannot be combined with --output"],
+    ["a.netsplit --into a.netsplit", "is not a folder"],
+    ["a.netsplit --into", "--into needs a folder"],
+    ["--into out", "--into needs files or folders"],
+  ];
+  for (const [args, message] of mistakes) expect(cli(`render ${args}`), args).toMatchObject({ status: 2, stderr: expect.stringContaining(message) });
+});

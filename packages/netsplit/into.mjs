@@ -1,0 +1,91 @@
+// `npx netsplit render --into`: draws the fences of Markdown files ahead, under the names by which fence.js finds them.
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { pictureName } from "../embed/fence/picture-name.js";
+import { UsageError } from "./errors.mjs";
+import { MARKDOWN_NAME, counted, readDocument, report, runFence, runFigures, unreadable, withPictureWarnings } from "./figures.mjs";
+import { looseFence } from "./markdown.mjs";
+import { updatePictures } from "./picture-folder.mjs";
+
+/** @import { DrawOptions, Result } from "./figures.mjs" */
+/** @import { Pictures } from "./picture-folder.mjs" */
+
+/** @param {string} path */
+const stat = (path) => statSync(path, { throwIfNoEntry: false });
+
+/**
+ * The Markdown files in a folder and below it. Hidden files, installed packages and links to folders are left out.
+ * @param {string} folder
+ * @returns {string[]}
+ */
+function markdownIn(folder) {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.name.startsWith(".") || entry.name === "node_modules") return [];
+    if (entry.isDirectory()) return markdownIn(path);
+    return MARKDOWN_NAME.test(entry.name) && stat(path)?.isFile() ? [path] : [];
+  });
+}
+
+/** @param {string} operand */
+function filesOf(operand) {
+  if (!stat(operand)?.isDirectory()) return [operand];
+  const files = markdownIn(operand).sort();
+  if (files.length === 0) throw new Error(`${operand} has no Markdown files`);
+  return files;
+}
+
+/** @type {(result: Result) => Result} */
+function withPictureName(result) {
+  const { line, drawn, notAnimated } = result;
+  if (notAnimated) return { line, errors: [], skipped: notAnimated };
+  return drawn ? { ...withPictureWarnings(result), picture: pictureName(drawn.fence.text) } : result;
+}
+
+/** @type {(path: string, options: DrawOptions) => Promise<Result[]>} */
+async function drawFile(path, options) {
+  const document = await readDocument(path);
+  const results = await runFigures(document, options);
+
+  // A spare picture does no harm, so a block that only some generators take for a fence gets one too, if it is valid.
+  for (const start of document.ignored) {
+    const fence = looseFence(document.text, start);
+    const result = fence && (await runFence(fence, options));
+    if (result?.drawn) results[results.findIndex(({ line }) => line === result.line)] = result;
+  }
+  return results.map(withPictureName);
+}
+
+/**
+ * Returns the exit code. It writes nothing if a figure has an error.
+ * @type {(operands: string[], folder: string, options: DrawOptions, json: unknown) => Promise<number>}
+ */
+export async function renderInto(operands, folder, options, json) {
+  if (operands.length === 0) throw new UsageError("--into needs files or folders to read, as in `npx netsplit render docs --into public/figures`");
+  if (stat(folder)?.isDirectory() === false) throw new UsageError(`--into: ${folder} is not a folder`);
+  const files = new Set(operands.flatMap(filesOf));
+
+  /** @type {Pictures} */
+  const pictures = new Map();
+  let errors = 0;
+  let skipped = 0;
+  for (const path of files) {
+    const results = await drawFile(path, options).catch(unreadable);
+    errors += report(path, results, json);
+    skipped += results.filter((result) => result.skipped).length;
+    for (const { picture, drawn } of results) {
+      if (!picture || !drawn) continue;
+      if (!pictures.has(picture)) pictures.set(picture, { svg: drawn.still.svg, sources: [] });
+      pictures.get(picture)?.sources.push(path);
+    }
+  }
+  if (errors > 0) {
+    console.error(`netsplit: ${counted(errors, "error")}, so nothing was written`);
+    return 1;
+  }
+
+  const { written, unchanged, removed } = updatePictures(folder, pictures, operands);
+  const changes = `${written} written, ${unchanged} unchanged, ${removed} removed${skipped > 0 ? `; ${counted(skipped, "fence")} skipped` : ""}`;
+  if (!json) console.log(`${folder}: ${counted(pictures.size, "picture")} from ${counted(files.size, "file")}: ${changes}`);
+  return 0;
+}
