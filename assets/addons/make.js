@@ -51,7 +51,7 @@ export async function start({ code }) {
   const text = draft?.source ?? (await firstText(language));
   if (panel) return;
   if (!isInAddress()) history.pushState(null, "", labAddress({ make: "1" }));
-  panel = new Panel(language, close);
+  panel = new Panel(language, code, close);
   root.setAttribute("data-making", "");
   document.body.prepend(panel.element);
   if (draft) panel.resume(draft);

@@ -18,9 +18,9 @@ const isBlack = () => document.querySelector(".black") !== null;
 const press = (key) => dispatchEvent(new KeyboardEvent("keydown", { key }));
 
 let started;
-export const start = () => (started ??= window.netsplit.ready.then(install));
+export const start = ({ code }) => (started ??= window.netsplit.ready.then((api) => install(api, code)));
 
-function install(api) {
+function install(api, code) {
   const deck = new Deck(api, { changed: render, failed: report });
   const pointer = new Pointer();
   const notes = new NotesWindow(() => ({ ...deck.cue(), black: isBlack(), theme: root.dataset.theme }), act);
@@ -79,14 +79,14 @@ function install(api) {
       key && make("kbd", { "aria-hidden": "true" }, key),
     ));
   const place = make("span", { class: "talk-place", role: "status" });
-  const chooser = make("input", { type: "file", accept: ".toml,.netsplit", hidden: true });
+  const chooser = make("input", { type: "file", accept: ".toml,.netsplit,.svg", hidden: true });
   chooser.onchange = () => {
     const [file] = chooser.files;
     if (!file) return;
     chooser.value = "";
     problem?.remove();
     buttons.open.blur();
-    deck.open(file.name, () => readFile(file));
+    deck.open(file.name, () => readFile(file, code));
   };
   const toolbar = make(
     "nav",
@@ -190,5 +190,5 @@ function install(api) {
   // After a reload. A hosted talk is fetched again, so that its author sees their edits.
   const kept = deck.kept();
   if (kept && kept.name !== path) deck.open(kept.name, () => kept.text, kept);
-  else if (path) deck.open(path, () => fetchTalk(path), kept);
+  else if (path) deck.open(path, () => fetchTalk(path, code), kept);
 }

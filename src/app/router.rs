@@ -60,6 +60,10 @@ impl Router {
                 this.tours.open_fragment(&fragment);
             }
         });
+        // In an embed, the host decides what is open.
+        if !this.embedded {
+            this.tours.open_dropped_files();
+        }
         dom::set_root_attribute(
             "data-chrome",
             match this.chrome {

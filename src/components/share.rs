@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use crate::app::tour::FILE_BYTES_MAX;
 use crate::app::use_router;
 use crate::platform::{clipboard, events, files, location};
 use crate::playground::{Event, use_playground};
@@ -22,9 +23,6 @@ pub fn Share() -> impl IntoView {
     }
     .into_any()
 }
-
-/// Larger files are no runs.
-const FILE_BYTES_MAX: f64 = 1_048_576.0;
 
 /// The link, and the line.
 #[component]
@@ -113,7 +111,7 @@ pub fn Links() -> impl IntoView {
         <p class="small" aria-live="polite">{move || said.get()}</p>
         <label class="entry">
             <span>"Open a saved run or a scenario"</span>
-            <input type="file" accept=".json,.netsplit,.txt,application/json,text/plain" on:change=choose />
+            <input type="file" accept=".json,.netsplit,.svg,.txt,application/json,text/plain" on:change=choose />
         </label>
     }
     .into_any()

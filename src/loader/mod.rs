@@ -5,6 +5,7 @@
 
 mod split;
 
+use lab::InputError;
 use leptos::task::spawn_local;
 use session::{Catalog, DiagramCode, LabListing, LoadError, TourEntry};
 use tours::{Tour, TourError};
@@ -20,6 +21,13 @@ const SLOW_MS: f64 = 250.0;
 
 split_point!(scenarios: fn scenario_reader() -> fn(&Catalog, &str) -> Result<Tour, TourError> = scenario::read_tour);
 split_point!(diagram: fn diagram_code() -> DiagramCode = DiagramCode::ALL);
+split_point!(still: fn picture_reader() -> fn(&str) -> Result<String, InputError> = catalog::animation::source_of);
+
+/// The source that an animated SVG carries, once [`Resource::PictureReader`] is loaded.
+pub fn read_picture(svg: &str) -> Result<String, InputError> {
+    let read = picture_reader().get().expect("the caller has loaded the reader");
+    read(svg)
+}
 
 /// Reads a tour or a scenario, once its [resource](Resource::of_tour) is loaded.
 pub fn read_tour(text: &str) -> Result<Tour, TourError> {
@@ -45,6 +53,8 @@ pub enum Resource {
     Tour { tour: &'static TourEntry, lab: &'static LabListing },
     /// The scenario compiler, and the code of the scenario's lab if it names one.
     Scenario(Option<&'static LabListing>),
+    /// The code that finds the source in an animated SVG.
+    PictureReader,
 }
 
 impl Resource {
@@ -58,7 +68,7 @@ impl Resource {
         match self {
             Self::Lab(lab) => lab.card.title,
             Self::Tour { tour, .. } => tour.title,
-            Self::Scenario(_) => "Scenarios",
+            Self::Scenario(_) | Self::PictureReader => "Scenarios",
         }
     }
 }
@@ -181,6 +191,7 @@ impl Loader {
                 }
                 load_compiler().await
             }
+            Resource::PictureReader => picture_reader().load().await.map(drop),
             Resource::Tour { tour, lab } => {
                 chunks::fetch_tour(tour).await.map_err(LoadError)?;
                 self.load_lab(lab).await

@@ -9,8 +9,17 @@ use super::window;
 
 /// Has `assets/boot.js` fetch and start an add-on, and report it if that fails.
 pub fn start_addon(name: &str) {
+    call_addon(name, &JsValue::UNDEFINED);
+}
+
+/// Like [`start_addon`], for an add-on that takes a text.
+pub fn start_addon_with(name: &str, text: &str) {
+    call_addon(name, &text.into());
+}
+
+fn call_addon(name: &str, options: &JsValue) {
     if let Ok(start) = Reflect::get(&window(), &"netsplitAddon".into()) {
-        let _ = start.unchecked_into::<js_sys::Function>().call1(&JsValue::NULL, &name.into());
+        let _ = start.unchecked_into::<js_sys::Function>().call2(&JsValue::NULL, &name.into(), options);
     }
 }
 

@@ -1,8 +1,10 @@
 // The editor beside the picture. The text is the only state: typing, the form and moves on the picture all change it.
 import { Editor } from "../kit/code-editor.js";
 import { make } from "../kit/dom.js";
+import { showAnimation } from "./animation.js";
 import { showExamples, showSetup } from "./dialogs.js";
 import { beginDraft, saveDraft } from "./draft.js";
+import { onScenarioDrop } from "./drop.js";
 import { scenarioMode } from "./mode.js";
 import { outcomes, setReport } from "./outcomes.js";
 import { failures, preview, stepAt, stepLines } from "./preview.js";
@@ -25,12 +27,14 @@ export class Panel {
   #timer = 0;
   #queue = Promise.resolve();
   #unsubscribe = netsplit.on("tour", (/** @type {any} */ tour) => this.#follow(tour));
+  #stopDrops;
 
   /**
    * @param {import("./language.js").Language} language
+   * @param {import("../kit/animation.js").Code} code
    * @param {() => void} onClose
    */
-  constructor(language, onClose) {
+  constructor(language, code, onClose) {
     this.#language = language;
     this.#editor = new Editor({
       name: "Scenario",
@@ -50,7 +54,8 @@ export class Panel {
       button("Close", onClose),
     ];
     const buttons = [
-      button("Copy as Markdown", () => this.#share(copyMarkdown, button("Show the script tag", showScriptTag)), "primary"),
+      button("Animated SVG", () => this.#share(() => this.#animate(code)), "primary"),
+      button("Copy as Markdown", () => this.#share(copyMarkdown, button("Show the script tag", showScriptTag))),
       button("Link", () => this.#share(copyLink)),
       button("Picture", () => this.#share(copyPicture)),
       button("Present", () => this.#share(present)),
@@ -58,6 +63,7 @@ export class Panel {
     const columnHead = make("div", { class: "make-column" }, "What happened");
     const parts = [make("div", { class: "make-head" }, ...head), columnHead, this.#editor.element, this.#errors, this.#remarks, this.#status, make("div", { class: "make-buttons" }, ...buttons)];
     this.element = make("section", { class: "make", "aria-label": "Make your own", tabindex: -1 }, ...parts);
+    this.#stopDrops = onScenarioDrop(code, (read) => this.#enqueue(async () => this.open(await read())));
   }
 
   /** Begins with another text, and plays it. @param {string} text */
@@ -78,6 +84,7 @@ export class Panel {
   remove() {
     clearTimeout(this.#timer);
     this.#unsubscribe();
+    this.#stopDrops();
     this.element.remove();
   }
 
@@ -172,6 +179,15 @@ export class Panel {
     await this.#show(added.line);
     const advice = this.#isCurrent ? "For a caption, add a colon and your words." : "To see it, change or delete the marked line.";
     this.#say(`Added line ${added.line}. ${advice}`);
+  }
+
+  /** @param {import("../kit/animation.js").Code} code */
+  async #animate(code) {
+    this.#say("Drawing the animation…");
+    // Drawing blocks the page, so the message must be painted first.
+    await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
+    await showAnimation(code, this.#editor.text);
+    return "";
   }
 
   /**

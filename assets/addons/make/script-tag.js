@@ -2,22 +2,12 @@
 import { isLocal } from "../kit/address.js";
 import { dialog, make } from "../kit/dom.js";
 import { newestRelease, ownAddress } from "../kit/release.js";
+import { copyField } from "./copy-field.js";
 
 /** @type {(title: string, address: string, button: string) => HTMLElement} */
 function tagBlock(title, address, button) {
   const tag = `<script src="${address.replace(/index\.html$/, "")}fence.js" defer></script>`;
-  const area = make("textarea", { readonly: true, rows: 3, spellcheck: "false", onfocus: () => area.select() }, tag);
-  const status = make("p", { role: "status" });
-  const copy = async () => {
-    try {
-      await navigator.clipboard.writeText(tag);
-      status.textContent = "Copied.";
-    } catch {
-      area.focus();
-      status.textContent = "The browser blocked copying. The text is selected, so you can copy it yourself.";
-    }
-  };
-  return make("div", {}, make("label", {}, title, area), make("button", { onclick: copy }, button), status);
+  return copyField(title, tag, button);
 }
 
 export function showScriptTag() {

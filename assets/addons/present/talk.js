@@ -1,6 +1,8 @@
 // Reads a talk file and checks its shape. Whether its labs and tours work is for the page to say; see deck.js.
 import { parse } from "smol-toml";
 import { isScenario } from "../../../packages/embed/fence/parse.js";
+import { isSvg } from "../../../packages/embed/still/draw.js";
+import { PICTURE_BYTES_MAX, scenarioIn } from "../kit/animation.js";
 import { decodeBlob } from "../kit/text.js";
 
 const BYTES_MAX = 1 << 20;
@@ -76,16 +78,18 @@ export function readTalk(text) {
   return { ...about, parts: parts.map(asTour) };
 }
 
-export function readFile(blob) {
+export async function readFile(blob, code) {
+  const text = blob.size > PICTURE_BYTES_MAX ? "" : (await decodeBlob(blob)).text;
+  if (isSvg(text)) return scenarioIn(code, text);
   if (blob.size > BYTES_MAX) throw new Error("is larger than 1 MiB");
-  return decodeBlob(blob).then(({ text }) => text);
+  return text;
 }
 
-export async function fetchTalk(path) {
-  if (location.protocol === "file:") return readFile(await (await fetch(window.netsplitFile(path))).blob());
+export async function fetchTalk(path, code) {
+  if (location.protocol === "file:") return readFile(await (await fetch(window.netsplitFile(path))).blob(), code);
   const url = new URL(path, document.baseURI);
-  if (url.origin !== location.origin || !/\.(toml|netsplit)$/.test(url.pathname)) throw new Error("expected a .toml file on this site, or a .netsplit file");
+  if (url.origin !== location.origin || !/\.(toml|netsplit|svg)$/.test(url.pathname)) throw new Error("expected a .toml file on this site, or a .netsplit file");
   const response = await fetch(url, { mode: "same-origin", cache: "no-cache" }).catch(() => undefined);
   if (!response?.ok) throw new Error(`could not be loaded (${response ? `HTTP ${response.status}` : "no connection"})`);
-  return readFile(await response.blob());
+  return readFile(await response.blob(), code);
 }

@@ -18,6 +18,7 @@ use crate::reactive::{Effect, RwSignal, StoredValue};
 
 use address::TourAddress;
 pub use player::tour::{Ending, StepAction, StepContent, TourEvent};
+pub use start::FILE_BYTES_MAX;
 
 /// Element ids through which a tour moves the focus. The tour's components assign them.
 pub mod ids {

@@ -7,8 +7,15 @@ use tours::{Player, TourError, link};
 
 use super::address::{self, Origin};
 use super::{TourEvent, Tours, ids};
-use crate::loader::{LoadFailure, Resource, read_tour};
-use crate::platform::{focus, location, net};
+use crate::loader::{LoadFailure, Resource, read_picture, read_tour};
+use crate::platform::{files, focus, hooks, location, net};
+
+/// The largest file that the page opens. An animated SVG is far larger than a run or a scenario.
+pub const FILE_BYTES_MAX: f64 = 4.0 * 1024.0 * 1024.0;
+
+fn is_picture(name: &str, text: &str) -> bool {
+    name.ends_with(".svg") || catalog::animation::is_svg(text)
+}
 
 impl Tours {
     /// Starts the tour that the page's address names, if it names one.
@@ -17,12 +24,13 @@ impl Tours {
             return self.start_from_link(fragment);
         }
         let Some(name) = name else { return };
-        if ![".toml", ".netsplit"].iter().any(|ending| name.ends_with(ending)) {
+        if ![".toml", ".netsplit", ".svg"].iter().any(|ending| name.ends_with(ending)) {
             return self.start_built_in(name, |_| Origin::Address);
         }
 
         let path = name.to_owned();
         net::fetch_text(name, move |text| match text {
+            Ok(text) if is_picture(&path, &text) => self.open_picture(path, text, Origin::Address),
             Ok(text) => self.load_and_start(&path, text, Origin::Address),
             Err(problem) => self.app.notices.report(format!("tour: {path} {problem}")),
         });
@@ -38,8 +46,21 @@ impl Tours {
         true
     }
 
-    /// Opens a file with a scenario or a run. `name` is for error messages.
+    /// From now on, opens a file that is dropped on the page.
+    pub(in crate::app) fn open_dropped_files(self) {
+        files::on_drop(FILE_BYTES_MAX, move |file| match file {
+            Ok((name, text)) => self.open_file(name, text),
+            Err(problem) => self.app.notices.report(problem),
+        });
+    }
+
+    /// Opens a file with a scenario, an animated SVG or a run. `name` is for error messages.
     pub fn open_file(self, name: String, text: String) {
+        if is_picture(&name, &text) {
+            self.app.notices.clear();
+            return self.open_picture(name, text, Origin::Text);
+        }
+
         // A file with a link to a run is plain text too.
         let names_lab = scenario::is_scenario(&text) && scenario::lab_of(catalog::catalog(), &text).is_some();
         if names_lab || name.ends_with(".netsplit") {
@@ -65,6 +86,16 @@ impl Tours {
             self.open(reader, text, Origin::Text, index, Autoplay::Off);
         }
         Ok(())
+    }
+
+    /// Opens the source of an animated SVG. Only JavaScript can read a TOML fence, so an add-on opens that.
+    fn open_picture(self, name: String, svg: String, origin: Origin) {
+        let open = move || match read_picture(&svg) {
+            Ok(source) if scenario::is_scenario(&source) => self.load_and_start(&name, source, origin),
+            Ok(source) => hooks::start_addon_with("open-fence", &source),
+            Err(error) => self.app.notices.report(format!("{name}: {error}")),
+        };
+        self.app.loader.request(Resource::PictureReader, open, drop);
     }
 
     fn start_from_link(self, fragment: &str) {

@@ -167,7 +167,7 @@ pub const FEATURES: &[Feature] = &[
     },
     Feature {
         name: "scenarios",
-        suite: Suite::Specs(&["scenario", "make"]),
+        suite: Suite::Specs(&["scenario", "make", "open-animation"]),
         sources: &[
             "assets/addons/make",
             "crates/scenario/",
@@ -292,7 +292,7 @@ pub const FEATURES: &[Feature] = &[
     },
     Feature {
         name: "publishing",
-        suite: Suite::Specs(&["publishing", "render"]),
+        suite: Suite::Specs(&["publishing", "render", "render-animated"]),
         sources: &[
             "packages/embed/fence",
             "packages/embed/still",
