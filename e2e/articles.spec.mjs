@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { expect, test } from "@playwright/test";
 import { parseTime } from "../packages/embed/fence/time.js";
-import { articleHtml, articleStills, parseArticle, readArticles } from "../xtask/src/site/articles.mjs";
+import { articleAnimations, articleHtml, articleStills, parseArticle, readArticles } from "../xtask/src/site/articles.mjs";
 import { source } from "../xtask/src/site/built.mjs";
 import { toursHtml } from "../xtask/src/site/tours.mjs";
 import { native } from "./native.mjs";
@@ -98,8 +98,8 @@ for (const { id, explainer, prose, figures } of readArticles()) {
 
   test(`${id}: has an explainer, and every timed figure plays for a second before its first command`, () => {
     expect(explainer).toBeDefined();
-    for (const { id: name, startFile, scenario, commands, query, at_us, until_us } of figures) {
-      expect.soft(startFile, name).toBeDefined();
+    for (const { id: name, isAnimated, scenario, commands, query, at_us, until_us } of figures) {
+      expect.soft(isAnimated, name).toBe(true);
       if (scenario) continue;
       const action_us = commands.length > 0 ? commands.find((command) => command.at_us >= at_us)?.at_us : until_us;
       expect.soft((action_us - at_us) / query.speed, name).toBeGreaterThanOrEqual(1e6);
@@ -109,22 +109,28 @@ for (const { id, explainer, prose, figures } of readArticles()) {
 
 const [, EXAMPLE] = source("docs/WRITING-A-LAB.md").match(/````markdown\n(.*)````/s);
 const STILLS = { text: () => '<svg width="880" height="500"><desc>A "leader"</desc></svg>' };
-const render = (text) => articleHtml(STILLS, parseArticle("mine", text));
 
-test("the documented example gives stills of its first and last moments, also with a BOM and CRLF", () => {
-  const query = { lab: "raft-election", "name.n3": "Paris" };
-  const commands = [{ at_us: 300_000, do: "crash", node: "n3" }];
-  expect(articleStills(parseArticle("mine", EXAMPLE))).toEqual([
-    { file: "articles/mine/crash.start", query, commands, at_us: 240_000 },
-    { file: "articles/mine/crash", query, commands, at_us: 660_000 },
-  ]);
-  expect(render(EXAMPLE)).toContain('<img src="crash.svg" width="880" height="500" fetchpriority="high" alt="A &#34;leader&#34;">');
+function render(text) {
+  const article = parseArticle("mine", text);
+  return articleHtml(STILLS, new Map(articleAnimations(article).map(({ file }) => [file, STILLS.text()])), article);
+}
+
+test("the documented example is drawn ahead, also with a BOM and CRLF", () => {
+  const article = parseArticle("mine", EXAMPLE);
+  expect(articleAnimations(article)).toEqual([{ file: "articles/mine/crash.netsplit.svg", source: expect.stringMatching(/^id = "crash"\n/), place: "assets/articles/mine.md:9" }]);
+  expect(articleStills(article)).toEqual([]);
+  expect(render(EXAMPLE)).toContain('<img src="crash.netsplit.svg" id="crash" width="880" height="500" fetchpriority="high" alt="A &#34;leader&#34;">');
   expect(render(`\uFEFF${EXAMPLE.replaceAll("\n", "\r\n")}`)).toBe(render(EXAMPLE));
 });
 
 test("a figure that asks to wait for the reader shows only its result", () => {
-  expect(render(EXAMPLE)).toContain("crash.start.svg");
-  for (const field of ["paused = true", 'loading = "click"']) expect(render(EXAMPLE.replace("until", `${field}\nuntil`))).not.toContain("crash.start.svg");
+  const query = { lab: "raft-election", "name.n3": "Paris" };
+  const commands = [{ at_us: 300_000, do: "crash", node: "n3" }];
+  for (const field of ["paused = true", 'loading = "click"']) {
+    const text = EXAMPLE.replace("until", `${field}\nuntil`);
+    expect(articleStills(parseArticle("mine", text))).toEqual([{ file: "articles/mine/crash", query, commands, at_us: 660_000 }]);
+    expect(render(text)).toContain('<img src="crash.svg" width="880" height="500" fetchpriority="high" alt="A &#34;leader&#34;">');
+  }
 });
 
 test("a mistake in an article names its file and line", () => {

@@ -1,12 +1,7 @@
-// Turns an article's stills into live figures, on request or when they come into view.
+// Turns the stills of a lab's page or an article into live figures, on request.
 // fence.js defines the element and runs the buttons in the prose.
 
 /** @typedef {import("../../packages/embed/index.js").Lab} Lab */
-
-/** The share of a figure that is visible when it starts to play; or of the window, if that is smaller. */
-const IN_VIEW = 0.75;
-const THRESHOLDS = Array.from({ length: 21 }, (_, index) => index / 20);
-const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** @param {HTMLElement} figure */
 const labOf = (figure) => /** @type {Lab} */ (figure.querySelector("netsplit-lab"));
@@ -36,35 +31,8 @@ function onPress(event) {
   if (event instanceof KeyboardEvent && !(link && [" ", "Enter"].includes(event.key))) return;
   const anchor = decodeURIComponent(link?.getAttribute("href")?.slice(1) ?? "");
   const target = link ? document.getElementById(anchor) : event.target.closest("picture, figcaption button");
-  const figure = target?.closest("figure");
+  const figure = /** @type {HTMLElement | null | undefined} */ (target?.closest("figure.still"));
   if (figure) goLive(figure, !link);
-}
-
-/**
- * Shows the paused lab in place of the still. Their layouts differ, so this is best done out of sight.
- * @param {HTMLElement} figure
- */
-async function preload(figure) {
-  const lab = labOf(figure);
-  // If the lab cannot start, going live shows why.
-  await lab.pause().catch(() => {});
-  figure.classList.toggle("preloaded", lab.status === "ready");
-}
-
-/**
- * Loads a figure's lab as the reader gets near, and plays it once it is in view.
- * @param {HTMLElement} figure
- */
-function autoplay(figure) {
-  const isWaiting = () => !reducedMotion.matches && !figure.dataset.state;
-  /** @param {IntersectionObserverEntry} entry */
-  const isInView = (entry) => entry.intersectionRect.height >= IN_VIEW * Math.min(figure.offsetHeight, innerHeight);
-  new IntersectionObserver((entries) => isWaiting() && entries.at(-1)?.isIntersecting && preload(figure), { rootMargin: "50% 0px" }).observe(figure);
-  new IntersectionObserver((entries) => isWaiting() && entries.some(isInView) && goLive(figure, true), { threshold: THRESHOLDS }).observe(figure);
-}
-
-for (const figure of document.querySelectorAll("figure")) {
-  if (figure.querySelector(".start")) autoplay(figure);
 }
 
 // In the capture phase, because fence.js stops the events that it handles.

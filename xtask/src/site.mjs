@@ -1,16 +1,16 @@
 // Adds to a published page what a web site needs: a static page and a link preview for each lab, explainer and article, a sitemap, icons, a manifest
 // and the service worker. `node site.mjs FOLDER LABS.json`; docs/HOSTING.md explains the variables that it reads.
 import { readFileSync } from "node:fs";
+import { drawAnimations } from "./site/animations.mjs";
 import { articleStills } from "./site/articles.mjs";
 import { built, escaped, replaced, source } from "./site/built.mjs";
 import { writeExplainers } from "./site/explainers.mjs";
 import { writeInventory } from "./site/inventory.mjs";
 import { FIGURE_SCRIPTS, HOME, article, issues, lines, openGraph, repository, shelf, site, writeAssets, writePage } from "./site/layout.mjs";
-import { manualChecks } from "./site/manual.mjs";
 import { writeOembed } from "./site/oembed.mjs";
 import { writeWorker } from "./site/offline.mjs";
 import { icon, preview } from "./site/pictures.mjs";
-import { articles, courses, manual, writeReading } from "./site/reading.mjs";
+import { animationJobs, articles, courses, manual, writeReading } from "./site/reading.mjs";
 import { drawStills } from "./site/stills.mjs";
 import { tourStills, toursForPage, toursHtml } from "./site/tours.mjs";
 
@@ -19,7 +19,8 @@ const labs = JSON.parse(readFileSync(process.argv[3], "utf8"));
 const tours = new Map(labs.map(({ id }) => [id, toursForPage(id)]));
 const card = (lab, theme) => page.named(`${lab.id}-card-${theme}.svg`);
 
-await drawStills([manualChecks(), ...articles.map(articleStills), ...[...tours.values()].flat().map(tourStills)], process.argv[2]);
+await drawStills([...articles.map(articleStills), ...[...tours.values()].flat().map(tourStills)], process.argv[2]);
+const animations = await drawAnimations(animationJobs, process.argv[2]);
 
 for (const lab of labs) {
   const { id, title, summary, family } = lab;
@@ -49,7 +50,7 @@ for (const lab of labs) {
 }
 
 for (const entry of articles) page.write(`articles/${entry.id}/preview.png`, preview(entry, page.text(card({ id: entry.labs[0] }, "light"))));
-writeReading(page, { labs, hasPictures: true });
+writeReading(page, { labs, hasPictures: true, animations });
 const explainers = writeExplainers(page, labs);
 
 const families = [...new Set(labs.map(({ family }) => family))];

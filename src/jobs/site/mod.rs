@@ -12,8 +12,7 @@ use crate::platform::chunks;
 /// The texts of files, by their paths.
 type Files = Map<String, Value>;
 
-split_point!(tools: fn site_runner() -> fn(&str, stills::Compile) -> Result<String, String> = answer);
-split_point!(scenarios: fn strict_compiler() -> stills::Compile = stills::compile_strictly);
+split_point!(tools: fn site_runner() -> fn(&str) -> Result<String, String> = answer);
 
 /// Loads every lab and tour, and then draws. The request is `"posters"` or a list of stills, and the answer is [`Files`].
 pub async fn run(request: &str) -> Result<String, String> {
@@ -26,13 +25,12 @@ pub async fn run(request: &str) -> Result<String, String> {
     }
     load_diagrams().await.map_err(not_loaded)?;
 
-    let compile = strict_compiler().load().await.map_err(not_loaded)?;
-    site_runner().load().await.map_err(not_loaded)?(request, compile)
+    site_runner().load().await.map_err(not_loaded)?(request)
 }
 
-fn answer(request: &str, compile: stills::Compile) -> Result<String, String> {
+fn answer(request: &str) -> Result<String, String> {
     let files = match lab::input::json::parse(request.as_bytes(), "not JSON").map_err(text)? {
-        Value::Array(jobs) => stills::draw_all(&jobs, compile)?,
+        Value::Array(jobs) => stills::draw_all(&jobs)?,
         request if request == "posters" => posters::draw_all()?,
         request => return Err(format!("expected \"posters\" or a list of stills, found {request}")),
     };

@@ -16,9 +16,6 @@ use super::{Files, text};
 /// The suffix and size of each file, in pixels.
 const SIZES: [(&str, (f64, f64)); 2] = [("", (880.0, 500.0)), ("-narrow", (360.0, 480.0))];
 
-/// The type of [`compile_strictly`], which is in another chunk.
-pub type Compile = fn(&str) -> Result<Tour, String>;
-
 /// A moment to draw. Without a time, it is the lab's opening.
 struct Moment {
     run: Run,
@@ -27,26 +24,18 @@ struct Moment {
 }
 
 struct Batch {
-    compile: Compile,
     /// The latest built-in tour, which the next job probably needs too.
     planned: Option<(Tour, Plan)>,
     files: Files,
 }
 
-pub fn draw_all(jobs: &[Value], compile: Compile) -> Result<Files, String> {
-    let mut batch = Batch { compile, planned: None, files: Files::new() };
+pub fn draw_all(jobs: &[Value]) -> Result<Files, String> {
+    let mut batch = Batch { planned: None, files: Files::new() };
     for job in jobs {
         let file = job["file"].as_str().ok_or("a still needs a file name")?;
         batch.draw(job, file).map_err(|error| format!("{file}: {error}"))?;
     }
     Ok(batch.files)
-}
-
-/// The site publishes no story with a false claim or a warning.
-pub fn compile_strictly(source: &str) -> Result<Tour, String> {
-    let report = scenario::check(catalog::catalog(), source);
-    let problems: Vec<_> = report.diagnostics.iter().map(|it| format!("line {}: {}", it.line, it.message)).collect();
-    if problems.is_empty() { report.into_tour().map_err(text) } else { Err(problems.join("; ")) }
 }
 
 impl Batch {
@@ -59,12 +48,6 @@ impl Batch {
 
         let moment = if let Some(tour) = job["tour"].as_str() {
             self.in_tour(tour, job, &query)?
-        } else if let Some(source) = job["scenario"].as_str() {
-            let tour = (self.compile)(source)?;
-            if job["is_check_only"] == true {
-                return Ok(());
-            }
-            in_scenario(&tour, job)?
         } else {
             let mut run = options.read_run().map_err(text)?;
             if !job["commands"].is_null() {
@@ -111,13 +94,4 @@ fn plan_tour(id: &str) -> Result<(Tour, Plan), String> {
     let tour = Tour::read(catalog::catalog(), source).map_err(text)?;
     let plan = Plan::of(&tour).map_err(text)?;
     Ok((tour, plan))
-}
-
-/// The start or the end of a scenario.
-fn in_scenario(tour: &Tour, job: &Value) -> Result<Moment, String> {
-    let is_start = job["at_start"] == true;
-    let index = if is_start { 0 } else { tour.steps.len() - 1 };
-    let stop = Plan::of(tour).map_err(text)?.stops.swap_remove(index);
-    let at_us = if is_start { stop.start_us } else { stop.end_us };
-    Ok(Moment { run: stop.run, at_us: Some(at_us), reveal: tour.steps[index].reveal.clone() })
 }

@@ -3,14 +3,15 @@ import { existsSync, readdirSync } from "node:fs";
 import MarkdownIt from "markdown-it";
 import { TomlError, parse } from "smol-toml";
 import { BUILT_IN_ACTIONS, FenceError, parseFence } from "../../../packages/embed/fence/parse.js";
+import { PICTURE_ENDING } from "../../../packages/embed/fence/picture-name.js";
 import { labs as allLabs } from "../labs.mjs";
 import { escaped, source } from "./built.mjs";
-import { figureHtml, liveFigureHtml } from "./figure.mjs";
+import { animatedFigureHtml, figureHtml, liveFigureHtml } from "./figure.mjs";
 import { readTours } from "./tours.mjs";
 
 /** @typedef {ReturnType<typeof markdown.parse>[number]} Token */
 /** @typedef {ReturnType<typeof parseArticle>} Article */
-/** @typedef {ReturnType<typeof parseFence> & { token: Token, file: string, startFile?: string }} ArticleFigure */
+/** @typedef {ReturnType<typeof parseFence> & { token: Token, file: string, isAnimated: boolean }} ArticleFigure */
 
 const FOLDER = "assets/articles/";
 const markdown = new MarkdownIt({ typographer: true });
@@ -37,6 +38,16 @@ function parseFrontMatter(id, text) {
   }
 }
 
+/**
+ * Whether a figure plays to an end without its reader, and shows only its stage.
+ * @param {ReturnType<typeof parseFence>} figure
+ */
+function playsByItself({ scenario, until_us, loop, query, attributes }) {
+  if (scenario) return true;
+  const waits = attributes.paused === "true" || attributes.loading === "click" || attributes.guide === "true";
+  return Boolean(until_us ?? loop ?? query.step) && !waits && !query.lens && !attributes.controls;
+}
+
 /** @type {(id: string, tokens: Token[]) => ArticleFigure[]} */
 function parseFigures(id, tokens) {
   /** @type {ArticleFigure[]} */
@@ -49,9 +60,7 @@ function parseFigures(id, tokens) {
       if (!figure.id || !figure.caption) throw new FenceError("a figure in an article needs an id and a caption", 0);
       if (figures.some((other) => other.id === figure.id)) throw new FenceError(`id: "${figure.id}" is used twice`, 0);
       if (figure.attributes.run) throw new FenceError("run: a still needs a lab or a tour", 0);
-      const file = `articles/${id}/${figure.id}`;
-      const autoplays = (figure.scenario || figure.at_us !== undefined) && figure.attributes.paused !== "true" && figure.attributes.loading !== "click";
-      figures.push({ ...figure, token, file, startFile: autoplays ? `${file}.start` : undefined });
+      figures.push({ ...figure, token, file: `articles/${id}/${figure.id}`, isAnimated: playsByItself(figure) });
     } catch (error) {
       throw error instanceof FenceError ? errorAt(id, lineOf(token) + error.line, error.message) : error;
     }
@@ -94,13 +103,18 @@ export function readArticles() {
   return files.sort().map((file) => parseArticle(file.replace(/\.md$/, ""), source(FOLDER + file)));
 }
 
-/** @param {Article} article */
+/** @type {(article: Article) => import("./animations.mjs").AnimationJob[]} */
+export function articleAnimations({ id, figures }) {
+  const animated = figures.filter(({ isAnimated }) => isAnimated);
+  return animated.map(({ file, token }) => ({ file: file + PICTURE_ENDING, source: token.content, place: `${FOLDER}${id}.md:${lineOf(token)}` }));
+}
+
+/** @type {(article: Article) => import("./stills.mjs").StillJob[]} */
 export function articleStills({ figures }) {
-  return figures.flatMap(/** @returns {import("./stills.mjs").StillJob[]} */ ({ file, startFile, scenario, query: { tour, step = 1, ...query }, commands, still_us, until_us, loop, at_us }) => {
-    if (scenario) return [{ scenario, file: `${file}.start`, at_start: true }, { scenario, file }];
+  const waiting = figures.filter(({ isAnimated }) => !isAnimated);
+  return waiting.map(({ file, query: { tour, step = 1, ...query }, commands, still_us, until_us, loop, at_us }) => {
     const run = tour ? { query, tour, step: Number(step) } : { query, commands };
-    const result = { ...run, file, at_us: still_us ?? until_us ?? loop?.to_us ?? at_us };
-    return startFile ? [{ ...run, file: startFile, at_us }, result] : [result];
+    return { ...run, file, at_us: still_us ?? until_us ?? loop?.to_us ?? at_us };
   });
 }
 
@@ -113,22 +127,26 @@ function appAddress({ query, commands, scenario, at_us = 0 }) {
 
 /**
  * @param {import("./figure.mjs").Files | undefined} files The folder with the stills. A draft has none.
+ * @param {import("./animations.mjs").Animations} animations
  * @param {Article} article
  */
-export function articleHtml(files, { title, explainer, tokens, figures }) {
+export function articleHtml(files, animations, { title, explainer, tokens, figures }) {
   const { renderer, options } = new MarkdownIt();
   const { fence: codeBlock } = renderer.rules;
   renderer.rules.fence = (all, index, ...rest) => {
     const figure = figures.find(({ token }) => token === all[index]);
     // A block that scrolls sideways must be reachable by keyboard.
     if (!figure) return codeBlock(all, index, ...rest).replace("<pre", '<pre tabindex="0"');
-    const { file, startFile, caption = "", token } = figure;
+    const { file, caption = "", token } = figure;
     // Without JavaScript, a button is a link to its figure.
     const anchors = buttonTargets(figure);
     const isFirst = !explainer && figure === figures[0];
     const attributes = { figure: token.content, ...(figure.scenario && { id: figure.id, label: caption }) };
-    if (!files) return liveFigureHtml(attributes);
-    return figureHtml(files, { file, startFile, caption, anchors, address: appAddress(figure), attributes, isFirst });
+    const address = appAddress(figure);
+    const svg = animations.get(file + PICTURE_ENDING);
+    if (svg) return animatedFigureHtml(svg, { file: file + PICTURE_ENDING, id: figure.id, caption: figure.scenario && caption, anchors, address, isFirst });
+    if (!files || figure.isAnimated) return liveFigureHtml(attributes);
+    return figureHtml(files, { file, caption, anchors, address, attributes, isFirst });
   };
   renderer.rules.heading_open = (all, index) => {
     const slug = all[index + 1].content.toLowerCase().match(/[\p{L}\p{N}]+/gu)?.join("-");

@@ -6,7 +6,9 @@ import Slugger from "github-slugger";
 import MarkdownIt from "markdown-it";
 import { parse } from "smol-toml";
 import { isScenario, parseFence } from "../../../packages/embed/fence/parse.js";
+import { pictureName } from "../../../packages/embed/fence/picture-name.js";
 import { escaped, source } from "./built.mjs";
+import { animationHtml } from "./figure.mjs";
 
 /** @typedef {{ id: string, file: string, title: string, summary: string }} ManualPage */
 /**
@@ -14,6 +16,7 @@ import { escaped, source } from "./built.mjs";
  * @property {ManualPage[]} pages
  * @property {string} [address] The site's own address, which replaces the placeholder in examples.
  * @property {string} [repository] The repository's address on GitHub.
+ * @property {import("./animations.mjs").Animations} [animations] A draft has none.
  */
 
 const PLACEHOLDER = "https://example.org/netsplit/";
@@ -27,15 +30,16 @@ export function readManual() {
   return rows.map(([, title, file, name, summary]) => ({ id: name.toLowerCase(), file, title, summary: summary.replaceAll("`", "") }));
 }
 
+/** @type {(page: ManualPage, source: string) => string} */
+const pictureFile = ({ id }, source) => `docs/${id}/${pictureName(source)}`;
+
 /**
- * Jobs that check the manual's scenarios.
- * @returns {import("./stills.mjs").StillJob[]}
+ * The jobs that draw and check a page's scenarios.
+ * @type {(page: ManualPage) => import("./animations.mjs").AnimationJob[]}
  */
-export function manualChecks() {
-  return readManual().flatMap(({ file }) => {
-    const fences = [...source(file).matchAll(/^```netsplit\b.*\n([^]*?)^```/gm)].map(([, text]) => text);
-    return fences.filter(isScenario).map((scenario) => ({ file: `${file}, "${scenario.split("\n")[0]}"`, scenario, is_check_only: true }));
-  });
+export function manualAnimations(page) {
+  const fences = [...source(page.file).matchAll(/^```netsplit\b.*\n([^]*?)^```/gm)].map(([, text]) => text);
+  return fences.filter(isScenario).map((text) => ({ file: pictureFile(page, text), source: text, place: `${page.file}, "${text.split("\n")[0]}"` }));
 }
 
 /**
@@ -58,17 +62,26 @@ function resolve(link, page, { pages, repository }) {
 }
 
 /**
- * The live form of a code block that holds a fence or a whole tour.
- * @type {(language: string, code: string) => string | undefined}
+ * A fence's animation, or else its live figure.
+ * @type {(text: string, page: ManualPage, site: Site) => string}
  */
-function liveHtml(language, code) {
+function fenceHtml(text, page, { animations }) {
+  // A mistake in an example stops the build.
+  parseFence(text);
+  const file = pictureFile(page, text);
+  const svg = animations?.get(file);
+  return svg ? animationHtml(svg, { file }) : `<netsplit-lab figure="${escaped(text)}"></netsplit-lab>`;
+}
+
+/**
+ * The figure for a code block that is a fence, or holds fences or a whole tour.
+ * @type {(language: string, code: string, page: ManualPage, site: Site) => string | undefined}
+ */
+function liveHtml(language, code, page, site) {
+  if (language === "netsplit") return fenceHtml(code, page, site);
   if (language === "markdown" && code.startsWith("```netsplit")) {
     const markdown = new MarkdownIt();
-    markdown.renderer.rules.fence = (tokens, index) => {
-      // A mistake in an example stops the build.
-      parseFence(tokens[index].content);
-      return `<netsplit-lab figure="${escaped(tokens[index].content)}"></netsplit-lab>`;
-    };
+    markdown.renderer.rules.fence = (tokens, index) => fenceHtml(tokens[index].content, page, site);
     return markdown.render(code);
   }
   if (language === "toml" && code.startsWith("format") && code.includes("[[step]]")) {
@@ -100,7 +113,7 @@ export function renderManualPage(page, site) {
     const { info, content } = tokens[index];
     const code = escaped(content.replaceAll(PLACEHOLDER, site.address ?? PLACEHOLDER));
     const block = `<div class="code"><pre tabindex="0"><code>${code}</code></pre><button type="button" aria-live="polite">Copy</button></div>`;
-    const live = liveHtml(info.trim(), content);
+    const live = liveHtml(info.trim(), content, page, site);
     return live ? `<div class="example">${block}<div>${live}</div></div>` : block;
   };
   return { html: markdown.render(source(page.file).replace(/^<!--.*-->$/gm, "")), attachments };

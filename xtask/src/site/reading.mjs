@@ -1,10 +1,10 @@
 // Writes the pages that drafts and published builds both have: the articles, the course guides and the manual.
-import { articleHtml, readArticles } from "./articles.mjs";
+import { articleAnimations, articleHtml, readArticles } from "./articles.mjs";
 import { source } from "./built.mjs";
 import { courseHtml, readCourses } from "./courses.mjs";
 import { FIGURE_SCRIPTS, HOME, article, lines, repository, shelf, site, writePage } from "./layout.mjs";
 import { manualSections } from "./manual-index.mjs";
-import { readManual, renderManualPage } from "./manual.mjs";
+import { manualAnimations, readManual, renderManualPage } from "./manual.mjs";
 
 /** @import { Entry, Page } from "./layout.mjs" */
 /** @typedef {Entry & { family: string }} Lab */
@@ -14,19 +14,20 @@ const MANUAL_SEARCH = '<search><input type="search" aria-label="Search the manua
 export const articles = readArticles();
 export const courses = readCourses();
 export const manual = readManual();
+export const animationJobs = [...articles.flatMap(articleAnimations), ...manual.flatMap(manualAnimations)];
 
 /**
  * Writes all three kinds of page. A draft has no pictures, so its figures have no stills and its pages no link previews.
- * @type {(page: Page, build: { labs: Lab[], hasPictures: boolean }) => void}
+ * @type {(page: Page, build: { labs: Lab[], hasPictures: boolean, animations: import("./animations.mjs").Animations }) => void}
  */
-export function writeReading(page, { labs, hasPictures }) {
+export function writeReading(page, { labs, hasPictures, animations }) {
   const image = (/** @type {string} */ path) => (hasPictures ? `${path}preview.png` : undefined);
 
   for (const entry of articles) {
     const path = `articles/${entry.id}/`;
     const own = entry.labs.flatMap((id) => labs.filter((lab) => lab.id === id));
     const related = [shelf("Related labs", own, "../../labs/"), shelf("More articles", articles.filter((other) => other !== entry), "../")];
-    const main = article(own[0]?.family ?? "Article", entry.title, articleHtml(hasPictures ? page : undefined, entry), related);
+    const main = article(own[0]?.family ?? "Article", entry.title, articleHtml(hasPictures ? page : undefined, animations, entry), related);
     writePage(page, { path, about: entry, image: image(path), main, script: lines(FIGURE_SCRIPTS) });
   }
 
@@ -39,7 +40,7 @@ export function writeReading(page, { labs, hasPictures }) {
   const manualScript = (/** @type {string} */ root) => `<script type="module" src="${root}labs/manual.js"></script>`;
   const sections = [];
   for (const entry of manual) {
-    const { html, attachments } = renderManualPage(entry, { pages: manual, address: site, repository });
+    const { html, attachments } = renderManualPage(entry, { pages: manual, address: site, repository, animations });
     for (const file of attachments) page.write(file, source(file));
     sections.push(...manualSections(entry, html));
     const others = shelf("More in the manual", manual.filter((other) => other !== entry), "../");

@@ -5,9 +5,18 @@ import { startJobs } from "../../../packages/embed/still/engine.js";
 import { fetchFrom } from "../../../packages/netsplit/engine.mjs";
 
 /**
- * A moment to draw, as `FILE.svg` and `FILE-narrow.svg`. A scenario with a false claim or a warning fails.
- * @typedef {{ file: string, tour?: string, scenario?: string, at_start?: boolean, is_check_only?: boolean, step?: number, query?: object, commands?: object[], at_us?: number }} StillJob
+ * A moment to draw, as `FILE.svg` and `FILE-narrow.svg`.
+ * @typedef {{ file: string, tour?: string, step?: number, query?: object, commands?: object[], at_us?: number }} StillJob
  */
+
+/** @type {ReturnType<typeof startJobs> | undefined} */
+let started;
+
+/**
+ * Starts the wasm of the built page, once.
+ * @param {string} folder
+ */
+export const jobsOf = (folder) => (started ??= startJobs(fetchFrom(folder)));
 
 /**
  * Does nothing in a finished build, which has all its stills.
@@ -15,9 +24,9 @@ import { fetchFrom } from "../../../packages/netsplit/engine.mjs";
  * @param {string} folder The built page.
  */
 export async function drawStills(groups, folder) {
-  if (groups.flat().every(({ file, is_check_only }) => is_check_only || existsSync(join(folder, `${file}.svg`)))) return;
+  if (groups.flat().every(({ file }) => existsSync(join(folder, `${file}.svg`)))) return;
 
-  const run = await startJobs(fetchFrom(folder));
+  const run = await jobsOf(folder);
   for (const jobs of groups) writeFiles(folder, await run("site", jobs));
 }
 
