@@ -14,7 +14,7 @@ const DURATION_MS_MAX: u32 = 240_000;
 
 /// The shortest time for which a step plays, in ms.
 const PLAYING_MS_MIN: f64 = 1_000.0;
-/// The rest at the end of a step, and at the end of the story, in ms.
+/// The rest before the first step and after each, and the one at the end of the story, in ms.
 const REST_MS: u32 = 800;
 const LAST_REST_MS: u32 = 3_000;
 /// The pause at a violation, or at a claim that is over by the end of its step, in ms.
@@ -62,6 +62,10 @@ impl Storyboard {
             let end = Still::of_step(tour, plan, Some(number))?;
             shots.push(Shot::new(end, plan.stops[index].start_us, tour.steps[index].speed, number == last)?);
         }
+        if number.is_none() && !tour.steps[0].commands.is_empty() {
+            shots[0].add_lead_in();
+        }
+
         let failures = tour.scenario.as_ref().map(|scenario| scenario.failures.clone()).unwrap_or_default();
         Ok(Self { title: tour.title.clone(), shots, still, has_callouts: false, failures })
     }
@@ -104,6 +108,13 @@ impl Shot {
         let unread_ms = reading_ms.saturating_sub(times_us.len() as u32 * FRAME_MS);
         let rest_ms = unread_ms.max(if is_last { LAST_REST_MS } else { REST_MS });
         Ok(Self { end, times_us, rest_frames: rest_ms / FRAME_MS })
+    }
+
+    /// Begins just before the step, so that the reader sees what its first command changes.
+    fn add_lead_in(&mut self) {
+        if let Some(before_us) = self.times_us[0].checked_sub(1) {
+            self.times_us.splice(0..0, std::iter::repeat_n(before_us, (REST_MS / FRAME_MS) as usize));
+        }
     }
 
     /// The number of its frames, including the rest.

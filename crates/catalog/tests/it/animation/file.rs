@@ -95,6 +95,17 @@ fn a_violation_is_written_below_the_picture_from_its_moment_on() {
 }
 
 #[test]
+fn a_story_opens_with_the_state_before_its_first_line() {
+    let shot = &storyboard("hash-ring: a, b, c\ncrash b\n").shots[0];
+    let mut session = shot.end.play().unwrap();
+    let is_b_up = [shot.times_us[0], shot.end.time_us].map(|time_us| {
+        session.seek(time_us);
+        session.stage().nodes[1].condition == view::Condition::Up
+    });
+    assert_eq!(is_b_up, [true, false]);
+}
+
+#[test]
 fn a_false_claim_is_listed() {
     let failures = &metadata(&svg("raft: A, B, C\nelect A\nexpect B is leader\n"))["failures"];
     assert_eq!((failures.as_array().unwrap().len(), failures[0]["line"].as_u64()), (1, Some(3)));

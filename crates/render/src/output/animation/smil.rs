@@ -7,15 +7,19 @@ use super::FRAME_MS;
 use super::keyframes::{Keyframes, Sample};
 use crate::shapes::figure::push_number;
 
-/// The id of the animation that lasts as long as the story, and then starts again. All others begin relative to it.
+/// The id of the animation that begins with each round of the story. All others begin relative to it.
 const CLOCK: &str = "t";
+/// The clock ends this long before its round does, while the story rests. Its end schedules the next round, and WebKit never
+/// removes a shape that should vanish at that same moment.
+const CLOCK_LEAD_FRAMES: u32 = 35;
 
 /// The most that an interpolated shape strays from its recorded place, in the units of its layer.
 const TOLERANCE: f64 = 0.5;
 
 /// The element that times an animation of this many frames, and repeats it.
 pub fn clock(frame_count: u32) -> String {
-    let timing = format!("begin=\"0s;{CLOCK}.end\" dur=\"{}\"", seconds(frame_count));
+    let lead = CLOCK_LEAD_FRAMES.min(frame_count / 2);
+    let timing = format!("begin=\"0s;{CLOCK}.end+{}\" dur=\"{}\"", seconds(lead), seconds(frame_count - lead));
     format!("<animate id=\"{CLOCK}\" attributeName=\"opacity\" from=\"1\" to=\"1\" {timing}/>")
 }
 
