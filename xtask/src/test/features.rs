@@ -292,13 +292,15 @@ pub const FEATURES: &[Feature] = &[
     },
     Feature {
         name: "publishing",
-        suite: Suite::Specs(&["publishing", "render", "render-animated"]),
+        suite: Suite::Specs(&["publishing", "render", "render-animated", "animation-pixels"]),
         sources: &[
             "packages/embed/fence",
             "packages/embed/still",
             "packages/netsplit/",
             "src/jobs/still",
             "crates/catalog/src/still",
+            "crates/catalog/src/animation/",
+            "crates/render/src/output/animation/",
         ],
     },
     Feature {
