@@ -47,7 +47,8 @@
     const place = document.body.appendChild(document.getElementById("boot") ?? document.createElement("p"));
     clear();
     place.setAttribute("role", "alert");
-    place.textContent = `netsplit could not start: ${error?.message ?? error}. Please reload the page.`;
+    const retry = Object.assign(document.createElement("button"), { textContent: "Try again", onclick: () => location.reload() });
+    place.replaceChildren(`netsplit could not start: ${error?.message ?? error}. `, retry);
   };
 
   /** The files of add-ons by their plain names, which are all that `trunk serve` has. */
@@ -141,7 +142,7 @@
   opened.catch(explain);
   const look = document.documentElement.style;
   // The page itself resumes a step that it has written to the address; see src/app/tour/address.rs.
-  const figureParams = history.state === "tour-step" ? /[?&](caption|loop|guide|at|until|do|try)=/ : /[?&](step|caption|loop|guide|at|until|do|try)=/;
+  const figureParams = history.state === "tour-step" ? /[?&](caption|loop|guide|at|until|do|try)=/ : /[?&](step|caption|loop|guide|at|until|do|try|picture)=/;
   const figure = figureParams.test(location.search) && ((look.opacity = 0), addon("figure").finally(() => (look.opacity = "")));
   if (parent !== window && new URLSearchParams(location.search).get("embed") === "1") addon("bridge", figure);
   if (new URLSearchParams(location.search).get("edit") === "1") addon("editor");

@@ -1,5 +1,6 @@
 // Does the page start at all, as a stranger's strict host would serve it?
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
+import { letThrough } from "./routes.mjs";
 
 const WASM = /\.wasm$/;
 
@@ -44,7 +45,11 @@ test("a start that fails is said in words", async ({ page, complaints }) => {
   await page.goto("./");
   const failure = await page.evaluate(() => window.netsplit.ready.then(() => "started", (error) => error.message));
   expect(failure).not.toBe("started");
-  await expect(page.getByRole("alert")).toHaveText(/^netsplit could not start: .+\. Please reload the page\.$/);
+  await expect(page.getByRole("alert")).toHaveText(/^netsplit could not start: .+\. Try again$/);
+
+  await letThrough(page, WASM);
+  await page.getByRole("button", { name: "Try again" }).click();
+  await expect(page.getByRole("button", { name: "Pause", exact: true })).toBeVisible();
 });
 
 for (const theme of ["light", "dark"]) {

@@ -2,4 +2,10 @@
 declare var netsplit: Record<string, any>;
 declare var netsplitAddon: (name: string, options?: unknown) => Promise<void>;
 /** From src/platform/api/mod.rs, once the page is ready. */
-declare var netsplitFigure: { open(options: object): Promise<boolean>; act(name: string): Promise<void> };
+declare var netsplitFigure: {
+  open(options: object): Promise<boolean>;
+  act(name: string): Promise<void>;
+  caption(): object;
+  save(): object;
+  restore(saved: string): void;
+};

@@ -3,6 +3,7 @@
 import { shownProblem, tourOpened } from "./bridge/watch.js";
 import { cancelAutoplay, playWhenInView } from "./figure/autoplay.js";
 import { readOptions } from "./figure/options.js";
+import { PICTURE_METHODS, showOnlyPicture } from "./figure/picture.js";
 import { addRow } from "./figure/row.js";
 import { holdStep } from "./figure/step.js";
 import { make } from "./kit/dom.js";
@@ -21,14 +22,16 @@ async function open() {
   root.classList.toggle("figure-slim", options.slim);
   root.classList.toggle("figure-hosted", options.slim && options.hosted);
   root.classList.toggle("figure-lens", options.slim && options.lens);
+  if (options.picture) showOnlyPicture(options.picture);
   await netsplit.ready;
   await tourOpened();
   // An error starts with its place. A remark, such as that a link is from an older release, does not.
   const problem = shownProblem();
   if (problem && /^\S+: /.test(problem)) return { problem: problem.split(" · ")[0] };
 
-  if (await netsplitFigure.open(options)) playWhenInView();
-  addRow(options, () => act("replay"));
+  const plays = await netsplitFigure.open(options);
+  if (plays && !options.picture) playWhenInView();
+  if (!options.picture) addRow(options, () => act("replay"));
   const isOneStep = options.embedded && netsplit.getTour() && (options.step || !options.guide);
   addEventListener("click", cancelAutoplay, true);
   const pausing = ["pause", "seek", "step", "load", "loadTour", "explain"].map((name) => {
@@ -38,7 +41,7 @@ async function open() {
     };
     return [name, method];
   });
-  return { methods: { ...Object.fromEntries(pausing), act, ...(isOneStep && holdStep()) } };
+  return { methods: { ...Object.fromEntries(pausing), act, ...(isOneStep && holdStep()), ...(options.picture && PICTURE_METHODS) } };
 }
 
 /** @param {string} problem */

@@ -2,11 +2,11 @@
 
 use lab::InputError;
 use leptos::prelude::untrack;
-use player::Player;
-use serde_json::Value;
+use player::{HostCaption, Player};
+use serde_json::{Value, json};
 use session::Session;
-use tours::StepStatus;
 use tours::figure::{FigureAction, FigurePlan, FigureSpec, FigureSubject};
+use tours::{StepStatus, words};
 
 use super::state::AppState;
 use super::tour::{TourEvent, Tours};
@@ -43,6 +43,8 @@ pub struct Figure {
     app: AppState,
     tours: Tours,
     step: StoredValue<Option<FigureStep>>,
+    /// The field `caption`.
+    own_caption: StoredValue<String>,
 }
 
 impl FigureApi for Figure {
@@ -50,6 +52,7 @@ impl FigureApi for Figure {
         let playground = self.app.require_run()?;
         let spec = FigureSpec::from_json(fields);
         let options = PlaybackOptions::from_json(fields);
+        self.own_caption.set_value(fields["caption"].as_str().unwrap_or_default().to_owned());
         self.step.set_value(self.choose_step(&spec, &options)?);
 
         let subject = if self.step.with_value(Option::is_some) {
@@ -96,11 +99,42 @@ impl FigureApi for Figure {
         playground.try_send(Event::ActOnFigure(name.to_owned()))?;
         self.play()
     }
+
+    fn caption(&self) -> Value {
+        let Some(playground) = self.app.current_run() else { return Value::Null };
+        playground.revision.track();
+        playground.caption.track();
+
+        let line = if self.tours.is_scenario() {
+            self.tours.step.with(|step| step.as_ref().map(|step| words::plain(&step.words))).unwrap_or_default()
+        } else {
+            self.own_caption.get_value()
+        };
+        let HostCaption { text, detail, alert } = playground.query(|player| player.host_caption(&line));
+        json!({"text": text, "detail": detail, "alert": alert, "playing": playground.playing.get()})
+    }
+
+    fn save(&self) -> Option<String> {
+        self.app.snapshot()
+    }
+
+    fn restore(&self, saved: &str) -> Result<(), InputError> {
+        let saved = lab::input::json::parse(saved.as_bytes(), "the saved run is damaged")?;
+        self.app.require_run()?.try_send(Event::Restore(saved))
+    }
 }
 
 impl Figure {
     pub fn new(app: AppState, tours: Tours) -> Self {
-        Self { app, tours, step: StoredValue::new(None) }
+        Self { app, tours, step: StoredValue::new(None), own_caption: StoredValue::new(String::new()) }
+    }
+
+    /// Whether the reader has left the author's run. Tracked.
+    pub fn is_touched(self) -> bool {
+        let Some(playground) = self.app.current_run() else { return false };
+        playground.revision.track();
+        let is_away = self.tours.is_running() && self.tours.standing.get() == StepStatus::Away;
+        is_away || playground.query(Player::has_reader_moved)
     }
 
     /// Checks the figure's `step` against the open tour. Returns `None` without a tour.

@@ -13,7 +13,7 @@ use view::pane::RunAt;
 
 use super::state::AppState;
 use crate::loader::{LoadFailure, Resource};
-use crate::platform::{dom, media, net};
+use crate::platform::{dom, hooks, media, net};
 use crate::playground::Event;
 
 /// How long a bug's recording plays before it reaches the violation, in real seconds.
@@ -48,7 +48,10 @@ impl AppState {
             if opening.problems.len() != known {
                 show_problems(&opening);
             }
-            let playground = self.show(&run, opening.time_us);
+            // The home page's run goes on from where its animation is.
+            let animation = hooks::take_opening_animation().filter(|_| opening.home);
+            self.opening_size.set_value(animation.map(|(_, size)| size));
+            let playground = self.show(&run, opening.time_us.or(animation.map(|(time_us, _)| time_us)));
             playground.send(Event::SetSpeed(opening.speed));
             playground.send(Event::ShowPicture(opening.picture.unwrap_or(run.entry.info.picture)));
             if opening.log.is_some() {

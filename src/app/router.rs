@@ -3,6 +3,7 @@
 use catalog::address::{self, Chrome, StartupOptions};
 use catalog::{Destination, Page};
 use leptos::prelude::*;
+use view::geometry::Size;
 
 use super::state::AppState;
 use super::tour::{TourEvent, Tours};
@@ -26,6 +27,8 @@ pub struct Router {
     pub embedded: bool,
     /// False for a figure that hides the guide and a tour's words.
     pub has_guide: bool,
+    /// Set if the page takes the place of a figure's picture: the viewport of that picture's layout, in pixels.
+    pub picture: Option<Size>,
     /// Whether to show engine statistics.
     pub debug: bool,
 }
@@ -47,6 +50,7 @@ impl Router {
                 .iter()
                 .rfind(|(key, _)| key == "guide")
                 .is_some_and(|(_, value)| value == "0" || value == "false"),
+            picture: picture_size(),
             debug: opening.debug,
         };
         location::on_history_change(move || {
@@ -91,7 +95,10 @@ impl Router {
         Effect::new(move |_| {
             dom::set_root_attribute("data-home", this.page().map(|page| page.id().unwrap_or_default()))
         });
-        Effect::new(move |_| dom::set_root_attribute("data-present", this.present.get().then_some("")));
+        // A picture looks the same on a slide.
+        Effect::new(move |_| {
+            dom::set_root_attribute("data-present", (this.present.get() && this.picture.is_none()).then_some(""))
+        });
         Effect::new(move |_| {
             let is_recording = app.playground.get().is_some_and(|playground| playground.is_recording());
             dom::set_root_attribute("data-recording", is_recording.then_some(""));
@@ -240,6 +247,13 @@ impl Router {
             None => self.tours.open_address(opening.tour.as_deref(), &location::fragment()),
         }
     }
+}
+
+/// The first two numbers of the parameter `picture`. The figure add-on validates it.
+fn picture_size() -> Option<Size> {
+    let (_, text) = location::query().into_iter().rfind(|(key, _)| key == "picture")?;
+    let mut numbers = text.split(',').map(|number| number.parse::<u16>().ok().filter(|&px| px > 0).map(f64::from));
+    Some(Size::new(numbers.next()??, numbers.next()??))
 }
 
 /// The page's router, from the context.

@@ -38,6 +38,8 @@ pub struct AppState {
     pub script_loads: RwSignal<u32>,
     /// Incremented whenever the theme changes.
     pub theme_version: RwSignal<u32>,
+    /// The size that the home page's animation was laid out for, until the stage has taken it over.
+    pub opening_size: StoredValue<Option<view::geometry::Size>>,
     /// The tab's saved state, while it is being restored.
     pub(super) restoring: StoredValue<Option<String>>,
     /// The reactive owner of the playground.
@@ -56,6 +58,7 @@ impl AppState {
             pending_log: RwSignal::new(None),
             script_loads: RwSignal::new(0),
             theme_version: RwSignal::new(0),
+            opening_size: StoredValue::new(None),
             restoring: StoredValue::new(None),
             owner: StoredValue::new(Owner::current()),
         }

@@ -34,7 +34,9 @@ pub fn App() -> impl IntoView {
     provide_context(tours);
     tours.emit_events();
     api::install(app, tours);
-    api::install_figure(crate::app::Figure::new(app, tours));
+    let figure = crate::app::Figure::new(app, tours);
+    provide_context(figure);
+    api::install_figure(figure);
     theme::on_system_change(move || app.theme_changed());
     router.start(opening);
     location::on_fragment_change(move || {
@@ -165,7 +167,7 @@ fn Loading() -> impl IntoView {
             view! { <button class="quiet" on:click=move |_| app.loader.cancel()>"Dismiss"</button> }
         });
         view! {
-            <div class="problem" role="alert">
+            <div class="problem download" role="alert">
                 <span>{format!("{title} could not be loaded: {problem}.")}</span>
                 <span class="space"></span>
                 <button class="quiet" on:click=move |_| app.loader.retry()>"Try again"</button>

@@ -51,7 +51,7 @@ pub fn LazyLoadNotice() -> impl IntoView {
     move || {
         loads.problem.get().map(|problem| {
             view! {
-                <div class="problem" role="alert">
+                <div class="problem download" role="alert">
                     <span>{format!("A part of the page could not be loaded: {problem}.")}</span>
                     <span class="space"></span>
                     <button class="quiet" on:click=retry>"Try again"</button>

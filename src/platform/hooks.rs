@@ -1,6 +1,7 @@
 //! Calls to functions that the page's scripts put on `window`.
 
 use js_sys::Reflect;
+use view::geometry::Size;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
@@ -32,6 +33,15 @@ pub fn card_picture(lab: &str) -> Option<String> {
 /// Whether this copy of the page has the articles and the manual. `assets/first.js` knows.
 pub fn has_articles() -> bool {
     Reflect::get(&window(), &"netsplitArticles".into()).is_ok_and(|it| it.is_truthy())
+}
+
+/// Stops the animation that `assets/first.js` plays on the home page. Returns its simulated time in µs and the size of its layout,
+/// once.
+pub fn take_opening_animation() -> Option<(u64, Size)> {
+    let take = Reflect::get(&window(), &"netsplitTakeOpening".into()).ok()?.dyn_into::<js_sys::Function>().ok()?;
+    let opening = take.call0(&JsValue::NULL).ok()?;
+    let number = |name: &str| Reflect::get(&opening, &name.into()).ok()?.as_f64();
+    Some((number("time_us")? as u64, Size::new(number("width")?, number("height")?)))
 }
 
 /// The repository's address, if the build was given one.

@@ -1,4 +1,5 @@
 // Answers a connected host: checks each message, runs calls in order against `window.netsplit`, and sends the events it asked for.
+import { failedDownload } from "../figure/picture.js";
 import { captionsAt, png } from "../kit/frames.js";
 import { onHeight, onNavigate, shownProblem, tourOpened } from "./watch.js";
 
@@ -8,7 +9,7 @@ export const ENVELOPE = { ns: "netsplit", v: 1 };
 const ARGS_LENGTH_MAX = 1024 * 1024;
 const ARGS_MAX = 2;
 const WAITING_MAX = 1000;
-const EVENTS = ["step", "note", "verdict", "branch", "tour", "error", "navigate"];
+const EVENTS = ["step", "note", "verdict", "branch", "tour", "error", "navigate", "caption"];
 const PASSED_ON =
   "load play pause step seek setSpeed apply undo setBranch getState shareUrl setTheme export exportable explain " +
   "loadTour getTour tourUrl goToStep nextStep previousStep endTour";
@@ -53,12 +54,19 @@ function readArguments(text) {
   return args.map((value) => value ?? undefined);
 }
 
+/** Resolves with the result of the add-on `figure`, once the page is ready. */
+async function opened(figure) {
+  await netsplit.ready.catch(({ message }) => Promise.reject(new Error(`the download of the simulator failed (${message})`)));
+  await tourOpened();
+  return (await figure) || {};
+}
+
 /** Serves a host for as long as the page lives. Rejects if the page cannot start. */
 export async function serve(port, figure) {
-  await netsplit.ready;
-  await tourOpened();
-  const { problem, methods = {} } = (await figure) || {};
+  const isPicture = Boolean(new URLSearchParams(location.search).get("picture"));
+  const { problem, methods = {} } = await Promise.race(isPicture ? [failedDownload(), opened(figure)] : [opened(figure)]);
   if (problem) throw new Error(problem);
+  if (isPicture && !methods.resume) throw new Error("a download failed");
   openingRun = netsplit.run();
   for (const [name, method] of Object.entries(methods)) METHODS.set(name, method);
 
@@ -75,7 +83,9 @@ export async function serve(port, figure) {
     subscriptions = events.map((event) => (event === "navigate" ? onNavigate(tell(event)) : netsplit.on(event, tell(event))));
   };
 
-  let queue = Promise.resolve();
+  // In place of a picture, the run first goes to the picture's moment. Other calls wait for that, even if they came earlier.
+  let onResumed;
+  let queue = isPicture ? new Promise((done) => (onResumed = done)) : Promise.resolve();
   let waiting = 0;
   const call = (id, { method, args }) => {
     if (id === undefined) throw new Error("id: expected a whole number");
@@ -83,10 +93,13 @@ export async function serve(port, figure) {
     if (waiting >= WAITING_MAX) throw new Error(`call: ${WAITING_MAX} calls are already waiting`);
     const values = readArguments(args);
     waiting += 1;
-    queue = queue
-      .then(async () => send("result", { id, value: encode(await METHODS.get(method)(...values)) }))
-      .catch(({ message }) => send("error", { id, message }))
-      .finally(() => (waiting -= 1));
+    const answer = (turn) =>
+      turn
+        .then(async () => send("result", { id, value: encode(await METHODS.get(method)(...values)) }))
+        .catch(({ message }) => send("error", { id, message }))
+        .finally(() => (waiting -= 1));
+    if (method === "resume") answer(Promise.resolve()).then(onResumed);
+    else queue = answer(queue);
   };
 
   port.onmessageerror = () => send("error", { message: "message: cannot be read" });

@@ -17,6 +17,14 @@ function parseGuide(text) {
   return text === "1" || text === "true";
 }
 
+/** @param {string} text */
+function parsePicture(text) {
+  const [, ...numbers] = /^([1-9]\d{1,3}),([1-9]\d{1,3}),(-?\d{1,4})$/.exec(text) ?? [];
+  if (numbers.length === 0) throw new Error(`picture: expected a width, a height and a top edge in pixels, like 420,340,-12, found "${text}"`);
+  const [width, height, top] = numbers.map(Number);
+  return { width, height, top };
+}
+
 /**
  * @param {URLSearchParams} query
  * @param {URLSearchParams} fragment It has the texts that are too long for a query.
@@ -30,6 +38,7 @@ export function readOptions(query, fragment) {
   const embedded = read("embed", String) === "1";
   const guide = read("guide", parseGuide) ?? true;
   const loop = read("loop", parseLoop);
+  const picture = read("picture", parsePicture);
   const compared = query.has("compare");
   if (compared && (query.has("do") || query.has("try"))) throw new Error("compare: cannot be combined with do or try");
   return {
@@ -37,10 +46,11 @@ export function readOptions(query, fragment) {
     guide,
     loop,
     compared,
+    picture,
     linked: location.hash.startsWith("#v1."),
     system: fragment.get("system"),
     /** Whether the figure's own row replaces the page's controls. */
-    slim: embedded && !guide && !query.has("chrome"),
+    slim: embedded && !picture && !guide && !query.has("chrome"),
     hosted: query.has("host"),
     lens: query.has("lens"),
     step: read("step", parseStep),

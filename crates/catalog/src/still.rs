@@ -104,13 +104,7 @@ impl Still {
     /// Writes the caption below a picture of the session. A scenario also gets its latest violation there.
     #[must_use]
     pub fn with_caption(&self, picture: &str, session: &Session) -> String {
-        let alert = if self.base_step.is_some() { Self::latest_violation(session) } else { String::new() };
+        let alert = if self.base_step.is_some() { session.latest_violation() } else { String::new() };
         export_footer::append(picture, &alert, &self.caption)
-    }
-
-    /// The sentence for the latest violation up to the session's present moment. It is empty if there is none.
-    pub(crate) fn latest_violation(session: &Session) -> String {
-        let past = session.violations().into_iter().filter(|violation| violation.step <= session.step_count());
-        past.max_by_key(|violation| violation.step).map(|violation| violation.text).unwrap_or_default()
     }
 }

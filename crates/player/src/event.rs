@@ -206,6 +206,8 @@ pub enum Event {
 
     // The sender's stage.
     SetViewport(Viewport),
+    /// Lays the stage out as an animated figure with a stage of this size is, and so without the board's buttons.
+    MatchPicture(view::geometry::Size),
     /// Nothing is simulated while no stage is visible.
     SetVisible(bool),
     Ring(RingEvent),

@@ -33,7 +33,7 @@ pub use comparison::{Comparison, Side};
 pub use display::{Display, Selection};
 pub use event::{Event, Host, Output, Timer, Update};
 pub use playback::Playback;
-pub use player::Player;
+pub use player::{HostCaption, Player};
 pub use pointer::{HoveredMessage, PressKind};
 pub use quick_request::{QuickField, QuickRequest};
 pub use run_view::{Changes, RunView, StageChange};

@@ -47,6 +47,8 @@ pub(crate) struct DraggedNode {
 /// The place on screen where one side is drawn. It outlives the runs that it shows.
 pub(crate) struct Surface {
     pub viewport: Viewport,
+    /// Whether the stage has the parts that exist only to be pressed.
+    pub has_controls: bool,
     pub is_visible: bool,
     pub dragged: Option<DraggedNode>,
     /// The lengths of the links, while a drag stretches them.
@@ -69,6 +71,7 @@ impl Default for Surface {
         Self {
             // The stage measures itself before it is first painted.
             viewport: Viewport::new(WIDTH.into(), HEIGHT.into()),
+            has_controls: true,
             is_visible: true,
             dragged: None,
             drag_spread: None,
@@ -117,6 +120,9 @@ impl Surface {
     /// Builds and lays out a session's stage. A moment that is only inspected, and not shown, has no `emphasis`.
     pub fn build(&mut self, session: &Session, emphasis: Option<&mut Emphasis>) -> (Stage, Option<Rc<Layout>>) {
         let (mut stage, viewport) = (session.revealed_stage(), self.viewport.for_reveal(session.reveal()));
+        if !self.has_controls {
+            session::picture::remove_controls(&mut stage);
+        }
         self.arranger.held = self.place_dragged(&mut stage);
         self.arranger.selected = self.selected.as_ref().and_then(|it| it.node_on(&stage));
         self.arranger.held_peer = self.held_peer;

@@ -69,6 +69,13 @@ pub fn explainer(
     })
 }
 
+/// The start and the length of a window that shows a whole plot, with margins.
+#[must_use]
+pub fn whole_window(plot: &Plot<'_>) -> (f64, f64) {
+    let (first, last) = plot.extent();
+    (first - (last - first) * 0.04, (last - first).max(1.0) * 1.08)
+}
+
 const fn has_panel(conversation: &Conversation) -> bool {
     !conversation.clocks.is_empty() || conversation.cut.is_some()
 }
@@ -126,9 +133,8 @@ pub(crate) fn draw(
         }
         return drawn.sheet;
     }
-    let (first, last) = plot.extent();
-    let whole = (first - (last - first) * 0.04, (last - first).max(1.0) * 1.08);
-    let (from, span) = stage_size.and_then(|_| plot.conversation_window(&viewport)).unwrap_or(whole);
+    let (from, span) =
+        stage_size.and_then(|_| plot.conversation_window(&viewport)).unwrap_or_else(|| whole_window(&plot));
 
     let content = panel.map(|panel| match picked.and_then(|[first, second]| compare(&diagram, first, second)) {
         Some(comparison) => Content::Comparison(comparison),

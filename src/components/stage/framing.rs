@@ -2,16 +2,17 @@
 
 use leptos::html::Div;
 use leptos::prelude::*;
-use render::{Layout, Rect};
+use render::{Layout, Rect, Viewport};
 use view::Stage;
 use view::geometry::{Point, Size};
 use view::zoom::Zoom;
 
 use crate::app::tour::Tours;
+use crate::app::{use_app, use_router};
 use crate::components::icons::{Glyph, Icon};
 use crate::platform::{events, measure};
 use crate::playground::{Event, Playground};
-use crate::reactive::{Effect, Memo, RwSignal};
+use crate::reactive::{Effect, Memo, RwSignal, StoredValue};
 
 /// The space around the nodes that a step zooms to, in stage units.
 const ZOOM_MARGIN: f64 = 36.0;
@@ -35,12 +36,25 @@ impl Framing {
     pub fn new(playground: Playground) -> Self {
         let element = NodeRef::<Div>::new();
         let height = RwSignal::new(f64::from(u16::MAX));
+        // A picture's layout does not depend on the window, and it never scrolls.
+        let is_picture = use_router().picture.is_some();
+        let opening_size = use_app().opening_size.try_update_value(Option::take).flatten();
+        let first_room = StoredValue::new(None);
         Effect::new(move |_| {
-            if let Some(element) = element.get() {
+            if let Some(element) = element.get()
+                && !is_picture
+            {
                 let measured = element.clone();
                 let measure = move || {
                     if let Some(viewport) = measure::viewport(&measured) {
-                        playground.send(Event::SetViewport(viewport));
+                        // The layout of the home page's animation stays until the room changes.
+                        let is_same_room =
+                            first_room.try_update_value(|it| *it.get_or_insert(viewport)) == Some(viewport);
+                        let shown = match opening_size {
+                            Some(size) if is_same_room => Viewport::figure(size.width, size.height),
+                            _ => viewport,
+                        };
+                        playground.send(Event::SetViewport(shown));
                         height.set(viewport.height);
                     }
                 };

@@ -7,6 +7,7 @@ pub mod framing;
 pub mod gesture;
 pub mod ghost;
 mod headlines;
+mod host_picture;
 mod links;
 mod live_controls;
 mod lookup_field;
@@ -42,7 +43,8 @@ use super::sites;
 use super::space_time::{self, diagram::Diagram};
 
 split_point!(diagram: fn diagram() -> fn(RwSignal<bool>) -> AnyView = |narrow| {
-    view! { <Diagram upright=move || narrow.get() /> }.into_any()
+    let is_picture = use_router().picture.is_some();
+    view! { <Diagram upright=move || narrow.get() && !is_picture /> }.into_any()
 });
 
 split_point!(diagram: fn sequence_diagram() -> fn(()) -> AnyView = |()| view! { <sequence::SequenceDiagram /> }.into_any());
@@ -95,6 +97,7 @@ pub fn StageView() -> impl IntoView {
     let has_sequence = Memo::new(move |_| {
         let is_wide = || playground.with_scene(|it| !it.shelves.is_empty() || !it.board.is_empty()) == Some(true);
         is_by_hand.get()
+            && router.picture.is_none()
             && !router.in_explainer()
             && playground.picture.get() == Picture::Network
             && width.get() >= if is_wide() { WIDE_SEQUENCE_WIDTH_MIN } else { SEQUENCE_WIDTH_MIN }
@@ -102,6 +105,7 @@ pub fn StageView() -> impl IntoView {
     let has_sites = Memo::new(move |_| playground.stage.with(|stage| !stage.sites.is_empty()));
     let has_table = Memo::new(move |_| {
         has_sites.get()
+            && router.picture.is_none()
             && playground.reveal.with(|reveal| reveal.shows(Part::SurvivalTable))
             && playground.contrast.with(Option::is_none)
             && !has_sequence.get()
@@ -131,7 +135,7 @@ pub fn StageView() -> impl IntoView {
 
     let framing = framing::Framing::new(playground);
     provide_context(framing);
-    if !second {
+    if !second && router.picture.is_none() {
         framing.follow_tour(playground);
     }
     let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
@@ -139,6 +143,21 @@ pub fn StageView() -> impl IntoView {
         move || if paired.get() { view! { <side::Side /> }.into_any() } else { view! { <Guide /> }.into_any() };
     // A lesson's caption takes the whole head.
     let in_lesson = Memo::new(move |_| router.in_lesson() && !paired.get());
+    let head = match router.picture {
+        Some(size) => view! { <host_picture::HostPicture size /> }.into_any(),
+        None => view! {
+            <div class="stage-head">
+                {caption}
+                {move || (!in_lesson.get()).then(headlines::Headlines)}
+            </div>
+        }
+        .into_any(),
+    };
+    // In place of a picture, the style sheet sizes the layers by this.
+    let layout_height = Memo::new(move |_| {
+        router.picture?;
+        playground.with_layout(|_, layout| format!("{:.2}", layout.height_px()))
+    });
 
     let zooming = zoom::Zooming::new(playground, layers);
     let zoomed = Memo::new(move |_| playground.zoom.get().scale > 1.0);
@@ -155,10 +174,7 @@ pub fn StageView() -> impl IntoView {
     let view_box = move || size.with(|Size { width, height }| format!("0 0 {width} {height}"));
     view! {
         <section class="stage" class:with-sequence=move || has_sequence.get() class:with-table=move || has_table.get() class:touring=move || in_lesson.get() && !router.in_explainer() class:free-play=move || router.tours().is_free_play() class:scenario=move || router.in_explainer() && router.tours().is_scenario() class:ring=move || ring.shown.get() class:space-time=move || space_time.shown.get() class:logged=move || space_time.is_logged() aria-label=if second { "Second stage" } else { "Stage" } node_ref=section>
-            <div class="stage-head">
-                {caption}
-                {move || (!in_lesson.get()).then(headlines::Headlines)}
-            </div>
+            {head}
             {(!second).then(|| view! { <picture::PictureBar /> })}
             {move || space_time.shown.get().then(|| lazy(diagram(), narrow))}
             <div class="viewport" class:scrolls=move || framing.scroll_height.get().is_some() node_ref=framing.element on:scroll=move |_| framing.scrolled()>
@@ -172,6 +188,7 @@ pub fn StageView() -> impl IntoView {
                     class:zoomed=move || zoomed.get()
                     class:pans=move || zooming.pans.get()
                     style:min-height=move || framing.scroll_height.get().map(|px| format!("{px}px"))
+                    style=("--layout-height", move || layout_height.get())
                     data-placement=move || placement.get()
                     node_ref=layers
                     on:wheel=move |event| zooming.wheel(&event)
@@ -229,7 +246,7 @@ pub fn StageView() -> impl IntoView {
             {move || has_table.get().then(sites::table)}
             <scene::Description />
             <div class="stage-foot">
-                {move || in_lesson.get().then(headlines::Headlines)}
+                {move || (in_lesson.get() && router.picture.is_none()).then(headlines::Headlines)}
                 {(!second).then(|| view! { <live_controls::LiveControls /><tools::Tools /> })}
             </div>
         </section>

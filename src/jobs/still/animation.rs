@@ -20,7 +20,7 @@ pub fn draw(
     let Some(storyboard) = storyboard(request, tour, still, start_us)? else { return Ok(None) };
 
     let theme = options.theme.map(|name| if name == "dark" { Theme::Dark } else { Theme::Light });
-    let options = Options { theme, width: fields["width"].as_u64(), view: options.picture };
+    let options = Options { theme, width: fields["width"].as_u64(), height: None, view: options.picture };
     animation::draw(&storyboard, fields["source"].as_str().unwrap_or_default(), options).map(Some)
 }
 

@@ -51,6 +51,8 @@ pub enum Topic {
     Tour,
     /// The page reported an error.
     Error,
+    /// The words for the host have changed, or playback has started or stopped. Only in place of a figure's picture.
+    Caption,
 }
 
 impl Topic {
@@ -62,6 +64,7 @@ impl Topic {
             "branch" => Self::Branch,
             "tour" => Self::Tour,
             "error" => Self::Error,
+            "caption" => Self::Caption,
             _ => return None,
         })
     }

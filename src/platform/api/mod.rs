@@ -80,6 +80,12 @@ pub trait FigureApi: Copy + 'static {
     fn open(&self, fields: &Value) -> Result<bool, InputError>;
     /// Performs `replay`, or one of the figure's own actions.
     fn act(&self, name: &str) -> Result<(), InputError>;
+    /// The payload of [`Topic::Caption`].
+    fn caption(&self) -> Value;
+    /// The run with its branches, as JSON text.
+    fn save(&self) -> Option<String>;
+    /// Shows a run that was saved, and keeps the figure and its tour.
+    fn restore(&self, saved: &str) -> Result<(), InputError>;
 }
 
 /// A call to the running tour.
@@ -193,8 +199,15 @@ pub fn install_figure(figure: impl FigureApi) {
     }));
 
     let methods = js_sys::Object::new();
-    let _ = Reflect::set(&methods, &"open".into(), &open);
-    let _ = Reflect::set(&methods, &"act".into(), &act);
+    for (name, function) in [
+        ("open", open),
+        ("act", act),
+        ("caption", answer(move || to_js(&leptos::prelude::untrack(|| figure.caption())))),
+        ("save", answer(move || figure.save().into())),
+        ("restore", act_on(move |saved| figure.restore(&text(&saved, "saved")?))),
+    ] {
+        let _ = Reflect::set(&methods, &name.into(), &function);
+    }
     let _ = Reflect::set(&js_sys::global(), &"netsplitFigure".into(), &methods);
 }
 

@@ -51,6 +51,8 @@ pub struct Options {
     pub theme: Option<Theme>,
     /// The width of the layout, in pixels. The default is readable on a phone.
     pub width: Option<u64>,
+    /// The height of the layout, in pixels. The default has room for every step.
+    pub height: Option<f64>,
     /// The default is the lab's own view.
     pub view: Option<Picture>,
 }
@@ -76,7 +78,7 @@ pub fn draw(storyboard: &Storyboard, source: &str, options: Options) -> Result<A
     check_duration(storyboard.shots.iter().map(Shot::frame_count).sum())?;
 
     let width = options.width.map_or(WIDTH, |width| width as f64);
-    let recording = Recording::of(storyboard, options.view, width)?;
+    let recording = Recording::of(storyboard, options.view, width, options.height)?;
 
     let captions = recording.captions.draw(width, recording.picture.frame_count());
     let document = Document::new(

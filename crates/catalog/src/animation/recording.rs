@@ -49,9 +49,17 @@ pub struct Recording {
 }
 
 impl Recording {
-    pub fn of(storyboard: &Storyboard, view: Option<Picture>, width: f64) -> Result<Self, InputError> {
+    pub fn of(
+        storyboard: &Storyboard,
+        view: Option<Picture>,
+        width: f64,
+        height: Option<f64>,
+    ) -> Result<Self, InputError> {
         let view = view.unwrap_or(storyboard.still.run.entry.info.picture);
-        let stage_size = stage_size(storyboard, view, width)?;
+        let stage_size = match height {
+            Some(height) => Size::new(width, height),
+            None => stage_size(storyboard, view, width)?,
+        };
 
         let mut session = storyboard.still.play()?;
         storyboard.still.rewind_to_evidence(&mut session);
@@ -173,7 +181,7 @@ fn caption(storyboard: &Storyboard, step: &Still, session: &Session, stage: &Sta
         Some(callout) if storyboard.has_callouts => callout.title.clone(),
         _ => String::new(),
     };
-    Caption { text: step.caption.clone(), detail, alert: Still::latest_violation(session) }
+    Caption { text: step.caption.clone(), detail, alert: session.latest_violation() }
 }
 
 /// The captions in order, and then the nodes in the still.

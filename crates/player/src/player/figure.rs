@@ -27,6 +27,11 @@ impl Player {
         self.figure.as_ref().filter(|figure| figure.is_untouched)?.end_us
     }
 
+    /// Whether the run differs from the scene's own. The steps of a tour differ anyway, and the tour control knows more.
+    pub(super) fn is_figure_touched(&self) -> bool {
+        self.figure.as_ref().is_some_and(|it| !it.is_untouched && it.plan.subject != FigureSubject::TourStep)
+    }
+
     pub(super) fn open_figure(&mut self, plan: FigurePlan) -> Result<(), InputError> {
         self.figure = Some(Figure { run: plan.opening.run.clone(), plan, end_us: None, is_untouched: false });
         self.rewind_figure()

@@ -7,6 +7,7 @@ mod commands;
 mod compare;
 mod drag;
 mod figure;
+mod host_caption;
 mod open;
 mod ring;
 mod ring_input;
@@ -19,6 +20,8 @@ use lab::{InputError, LabInfo};
 use session::explanation::Explanation;
 use session::retime::retime;
 use session::{Catalog, Contrast, Run};
+
+pub use host_caption::HostCaption;
 
 use crate::branch_preview::BranchPreview;
 use crate::caption::{CaptionMode, remark};
@@ -212,6 +215,7 @@ impl Player {
             Event::DropExplanation => self.explanation = None,
 
             Event::SetViewport(viewport) => self.set_viewport(side, viewport),
+            Event::MatchPicture(size) => self.match_picture(side, size),
             Event::SetVisible(is_visible) => self.set_visible(side, is_visible),
             Event::Reveal(reveal) => self.set_reveal(reveal),
             Event::Ring(event) => self.on_ring_event(side, event)?,

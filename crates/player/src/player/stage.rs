@@ -3,7 +3,7 @@
 use render::Viewport;
 use render::interaction::hit::Messages;
 use render::layout::reveal::Reveal;
-use view::geometry::Point;
+use view::geometry::{Point, Size};
 
 use super::Player;
 use crate::comparison::Side;
@@ -19,6 +19,13 @@ impl Player {
         if std::mem::replace(&mut self.surfaces[side as usize].viewport, viewport) != viewport {
             self.rebuild_stage(side);
         }
+    }
+
+    pub(super) fn match_picture(&mut self, side: Side, Size { width, height }: Size) {
+        let surface = &mut self.surfaces[side as usize];
+        surface.viewport = Viewport::figure(width, height);
+        surface.has_controls = false;
+        self.rebuild_stage(side);
     }
 
     pub(super) fn set_visible(&mut self, side: Side, is_visible: bool) {

@@ -47,6 +47,13 @@ impl Session {
         self.named_violations().iter().map(Violation::sentence).collect()
     }
 
+    /// The sentence for the latest violation up to the present moment. It is empty if there is none.
+    #[must_use]
+    pub fn latest_violation(&self) -> String {
+        let past = self.violations().into_iter().filter(|violation| violation.step <= self.step_count());
+        past.max_by_key(|violation| violation.step).map(|violation| violation.text).unwrap_or_default()
+    }
+
     /// The first violation of this branch, as far as it has been simulated.
     #[must_use]
     pub fn violation(&self) -> Option<Violation> {

@@ -45,7 +45,9 @@ pub(super) fn ExplainerView() -> impl IntoView {
     let sheet_size = Memo::new(move |_| drawn.with(|it| it.sheet.size()));
     let extent = move || {
         let (Size { width, height }, scale) = (sheet_size.get(), picture.scale.get());
-        [width, height].map(|length| if scrolls.get() { format!("{}px", length * scale) } else { "100%".to_owned() })
+        [width, height].map(|length| {
+            if scrolls.get() || picture.is_picture { format!("{}px", length * scale) } else { "100%".to_owned() }
+        })
     };
     follow_focus(picture, drawn);
     // Words that quote timestamps would be wrong after a message that they do not expect.

@@ -37,6 +37,8 @@ struct DiagramView {
     state: SpaceTimeState,
     /// Whether the view is in the panel, where fingers and the wheel scroll the lenses.
     in_panel: bool,
+    /// Whether it takes the place of a figure's picture, and so has to show the same window.
+    is_picture: bool,
     area: NodeRef<Div>,
     /// The area's size in pixels, divided by `scale`.
     size: RwSignal<Size>,
@@ -65,6 +67,7 @@ impl DiagramView {
         Self {
             state,
             in_panel,
+            is_picture: crate::app::use_router().picture.is_some(),
             area: NodeRef::new(),
             size: RwSignal::new(Size::new(0.0, 0.0)),
             scale: RwSignal::new(1.0),

@@ -44,6 +44,12 @@ impl DiagramView {
     /// Updates `scale`, and returns an element's size in the diagram's units.
     fn measure(self, element: NodeRef<Div>, router: Router) -> Option<Size> {
         let element = element.get_untracked()?;
+        if let Some(Size { width, .. }) = router.picture {
+            let scale = (f64::from(element.client_width()) / width).max(0.01);
+            self.scale.set(scale);
+            return Some(Size::new(width, (measure::client_box(&element).height / scale).round()));
+        }
+
         let scale = if router.present.get_untracked() && !self.in_panel { measure::slide_scale() } else { 1.0 };
         self.scale.set(scale);
         Some(Size::new(f64::from(element.client_width()) / scale, f64::from(element.client_height()) / scale))

@@ -1,6 +1,7 @@
 //! The visible range of the diagram. It scrolls with the run until the user pans or zooms.
 
-use render::diagrams::space_time::{Axis, Now, SPAN_MIN, Viewport};
+use render::diagrams::space_time::{Axis, Now, Plot, SPAN_MIN, Viewport};
+use session::diagram_sheet;
 use view::geometry::Size;
 use view::lens::space_time::DotId;
 
@@ -172,8 +173,11 @@ impl DiagramView {
             return;
         }
         let viewport = self.viewport_now();
+        let own_window = |plot: &Plot<'_>| {
+            plot.conversation_window(&viewport).or_else(|| self.is_picture.then(|| diagram_sheet::whole_window(plot)))
+        };
         if self.whole.get_untracked()
-            && let Some(window) = self.state.with_plot(&viewport, |plot| plot.conversation_window(&viewport))
+            && let Some(window) = self.state.with_plot(&viewport, own_window)
         {
             if window != self.window.get_untracked() {
                 self.window.set(window);

@@ -72,7 +72,7 @@ fn may_float(playground: Playground) -> Memo<bool> {
     Memo::new(move |_| {
         !diagram.shown.get()
             && playground.contrast.with(Option::is_none)
-            && !router.present.get()
+            && (!router.present.get() || router.picture.is_some())
             && !playground.lab.get().takes_system()
     })
 }

@@ -34,7 +34,7 @@ pub fn draw(args: &Args) -> Result<String, Failure> {
     let in_file = |error| input::in_file(&args.run, &error);
     let storyboard = Storyboard::of_steps(&tour, &plan, None).map_err(in_file)?;
     check_horizon(args, "--animate", storyboard.still.time_us)?;
-    let options = Options { theme, width: args.width, view: Some(view) };
+    let options = Options { theme, width: args.width, height: None, view: Some(view) };
     let drawn = animation::draw(&storyboard, &source, options).map_err(in_file)?;
 
     for warning in &drawn.warnings {

@@ -49,6 +49,15 @@ impl Transform {
     }
 }
 
+/// The places of a centered row of headlines above a stage of this width. The live figure uses them too.
+pub fn headline_row(count: usize, width: f64) -> impl Iterator<Item = Rect> {
+    let pitch = HEADLINE_PITCH.min(((width - HEADLINE_GAP) / count as f64).floor());
+    let left = ((width + HEADLINE_GAP - pitch * count as f64) / 2.0).round();
+    (0..count).map(move |index| {
+        Rect::new(left + pitch * index as f64, -HEADLINES_HEIGHT, pitch - HEADLINE_GAP, HEADLINE_HEIGHT)
+    })
+}
+
 impl From<Sheet> for Frame {
     fn from(sheet: Sheet) -> Self {
         Self::new(sheet.figures)
@@ -90,13 +99,9 @@ impl Frame {
 
     /// Adds a centered row of headlines above a stage of this width.
     pub fn add_headlines(&mut self, headlines: &[Headline], width: f64) {
-        let count = headlines.len() as f64;
-        let pitch = HEADLINE_PITCH.min(((width - HEADLINE_GAP) / count).floor());
-        let left = ((width + HEADLINE_GAP - pitch * count) / 2.0).round();
-
-        for (index, headline) in headlines.iter().enumerate() {
-            let origin = Point::new(left + pitch * index as f64, -HEADLINES_HEIGHT);
-            let figures = draw::headline(headline, pitch - HEADLINE_GAP);
+        for (headline, place) in headlines.iter().zip(headline_row(headlines.len(), width)) {
+            let origin = Point::new(place.x, place.y);
+            let figures = draw::headline(headline, place.width);
             self.headlines.push(Layer { figures, transform: Transform { origin, scale: 1.0 } });
         }
     }

@@ -21,7 +21,7 @@ mod recorder;
 mod smil;
 
 pub use document::{Document, METADATA_NAMESPACE, PictureArea};
-pub use frame::{Frame, HEADLINES_HEIGHT};
+pub use frame::{Frame, HEADLINES_HEIGHT, headline_row};
 pub use recorder::Recorder;
 
 /// The time between two frames, in ms. The browser interpolates in between.

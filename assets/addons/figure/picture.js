@@ -1,0 +1,128 @@
+// The page in place of a figure's picture: only the stage, where the picture had it. The other end is packages/embed/player/live.js.
+
+/**
+ * @typedef {object} Moment
+ * @property {number} step A scenario's step, counted from 0.
+ * @property {number} time_us
+ * @property {boolean} plays
+ */
+/** @typedef {Moment & { state: string }} Saved `state` is JSON, which may be nested more deeply than an argument. */
+/** @typedef {Moment & { digest: string, end_us: number, ground?: string, saved?: Saved }} Request The step has `digest` at `end_us`. */
+
+/** Leaves room for the rest of the call that brings a saved run back. */
+const SAVED_LENGTH_MAX = 700_000;
+/** A frame that is off screen is never painted. */
+const PAINT_MS_MAX = 200;
+
+const root = document.documentElement;
+
+/**
+ * Resolves once the page has an element that matches.
+ * @param {string} selector
+ * @returns {Promise<Element>}
+ */
+function appeared(selector) {
+  return new Promise((done) => {
+    const check = () => {
+      const element = document.querySelector(selector);
+      if (!element) return;
+      observer.disconnect();
+      done(element);
+    };
+    const observer = new MutationObserver(check);
+    observer.observe(document.body, { childList: true, subtree: true });
+    check();
+  });
+}
+
+/** Rejects when a download fails. The page's own notice is of no use, because the host shows the page only once it is live. */
+export async function failedDownload() {
+  const notice = await appeared(".problem.download > span");
+  throw new Error(`a download failed (${notice.textContent?.replace(/\.$/, "")})`);
+}
+
+const painted = () =>
+  new Promise((done) => {
+    requestAnimationFrame(() => requestAnimationFrame(done));
+    setTimeout(done, PAINT_MS_MAX);
+  });
+
+/**
+ * Opens a step at its start. Only a scenario has more than one.
+ * @param {number} step
+ */
+async function enter(step) {
+  const tour = netsplit.getTour();
+  if (tour?.scenario) netsplit.goToStep(Math.min(step, tour.steps.length - 1));
+  else await netsplitFigure.act("replay");
+  netsplit.pause();
+}
+
+/** Whether a scenario has played to its end, where Play would start it over. */
+function isOver() {
+  const tour = netsplit.getTour();
+  return Boolean(tour?.scenario) && tour.standing === "reached" && tour.index === tour.steps.length - 1;
+}
+
+/** @param {string | undefined} color */
+function setGround(color) {
+  if (typeof color !== "string" || !CSS.supports("color", color)) return;
+  root.style.setProperty("--ground", color);
+  // The canvas reads its colors when the theme is set.
+  netsplit.setTheme(root.dataset.theme ?? "auto");
+}
+
+/**
+ * Goes to the picture's moment, or to the start of its step if this version plays that step differently. Returns whether it does not.
+ * @param {Request} request
+ */
+async function goToMoment({ step, time_us, digest, end_us }) {
+  await enter(step);
+  netsplit.seek(end_us);
+  const matches = netsplit.getState().digest === digest;
+
+  // The run would remember a violation that it has seen ahead.
+  await enter(step);
+  if (matches) netsplit.seek(time_us);
+  return matches;
+}
+
+/** @param {Saved} saved */
+async function restore({ step, time_us, state }) {
+  await enter(step);
+  const { run, player } = JSON.parse(state);
+  // The story goes on only in its own run.
+  if (JSON.stringify(netsplit.run().commands) !== JSON.stringify(run.commands)) netsplitFigure.restore(JSON.stringify(player));
+  netsplit.seek(time_us);
+  return true;
+}
+
+/** @param {Request} request */
+async function resume(request) {
+  const { saved, ground } = request;
+  setGround(ground);
+  const matches = await (saved ? restore(saved) : goToMoment(request));
+
+  if (document.querySelector(".stage.space-time")) await Promise.race([appeared(".stage > .st"), failedDownload()]);
+  for (const copy of document.querySelectorAll(".fading")) copy.remove();
+  await painted();
+
+  if ((saved ?? request).plays && !isOver()) netsplit.play();
+  return { matches, version: netsplit.version, caption: netsplitFigure.caption() };
+}
+
+/** @returns {Saved | undefined} Nothing if the run is too large. */
+function save() {
+  const { time_us, playing } = netsplit.getState();
+  const state = JSON.stringify({ run: netsplit.run(), player: netsplitFigure.save() });
+  return state.length <= SAVED_LENGTH_MAX ? { step: netsplit.getTour()?.index ?? 0, time_us, plays: playing, state } : undefined;
+}
+
+/** The methods that a host gets besides the usual ones. */
+export const PICTURE_METHODS = { resume, save };
+
+/** @param {{ width: number, height: number, top: number }} stage The viewport of the picture's layout, in the picture's pixels. */
+export function showOnlyPicture(stage) {
+  root.classList.add("figure-picture");
+  for (const [name, value] of Object.entries(stage)) root.style.setProperty(`--stage-${name}`, String(value));
+}
