@@ -291,6 +291,11 @@ pub const FEATURES: &[Feature] = &[
         sources: &["packages/embed/fence", "assets/addons/figure", "crates/tours/src/figure", "src/app/figure.rs"],
     },
     Feature {
+        name: "player",
+        suite: Suite::Specs(&["player", "player-decks", "player-fences", "player-file"]),
+        sources: &["packages/embed/player", "packages/embed/fence", "packages/embed/deck", "e2e/player-helpers"],
+    },
+    Feature {
         name: "publishing",
         suite: Suite::Specs(&["publishing", "render", "render-animated", "animation-pixels"]),
         sources: &[
