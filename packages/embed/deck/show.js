@@ -1,5 +1,5 @@
 // One deck while it is presented: its clicker, and what happens to the labs when the slide changes.
-import { hasLoadingImage } from "../fence/images.js";
+import { loadingImages } from "../fence/images.js";
 import { storyOf } from "../fence/stories.js";
 import { Clicker, hasStory } from "./clicker.js";
 import { mirrorSteps } from "./mirror.js";
@@ -47,7 +47,7 @@ export class Show {
     this.#clicker = new Clicker({
       shownLabs: this.#shownLabs,
       isBusy: () => adapter.isBusy(deck),
-      isLoading: () => hasLoadingImage(this.#current),
+      isLoading: () => loadingImages().some((image) => this.#current?.contains(image)),
       turn: adapter.turn,
       hasLetterKeys: adapter.hasLetterKeys,
       onStep: mirrorSteps(this.#shownLabs, this.#stopped.signal),

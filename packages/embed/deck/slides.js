@@ -1,5 +1,6 @@
 // Finds the labs that are on slides, sizes their figures, and keeps a `Show` for each deck.
 import { figureOf } from "../fence/figure.js";
+import { loadingImages } from "../fence/images.js";
 import { findSlide } from "./adapters.js";
 import { fitFigures } from "./fit.js";
 import { Show } from "./show.js";
@@ -56,8 +57,8 @@ function place(lab) {
 function updateShows() {
   /** @type {Map<Element, import("./adapters.js").Adapter>} */
   const decks = new Map();
-  for (const lab of allLabs()) {
-    const { adapter, slide } = findSlide(lab) ?? {};
+  for (const figure of [...allLabs(), ...loadingImages()]) {
+    const { adapter, slide } = findSlide(figure) ?? {};
     const deck = adapter && slide && !adapter.isStatic(slide) && slide.closest(adapter.deck);
     if (deck && !deck.hasAttribute("data-netsplit-plugin")) decks.set(deck, adapter);
   }
@@ -85,7 +86,7 @@ function observeDecks() {
 }
 
 export function updateSlides() {
-  const hasSlides = allLabs().filter(place).length > 0;
+  const hasSlides = allLabs().filter(place).length > 0 || loadingImages().some(findSlide);
   if (hasSlides && !observer) observeDecks();
   if (observer) updateShows();
 }

@@ -5,7 +5,7 @@ import { readAnimation } from "../player/animation.js";
 import { make, makeIsolated } from "../player/dom.js";
 import { DownloadError, downloadAnimation } from "../player/download.js";
 import { textButton } from "../player/notices.js";
-import { FROM_DISK } from "../player/plain-image.js";
+import { companionOf } from "../player/plain-image.js";
 import { PLAYER_SHEET } from "../player/style.js";
 import { parseFence } from "./parse.js";
 import { downloads } from "./turns.js";
@@ -28,6 +28,8 @@ const INLINE = "data:image/svg+xml;base64,";
 const INLINE_HEAD_LENGTH = 200;
 /** The fragments of the links that `render --base` puts around a picture. */
 const LINK_TO_RUN = /#(v1\.|tour1\.|scenario=)/;
+/** Marks an image whose still is printed in its place. */
+const UNPRINTED = "data-netsplit-unprinted";
 
 /** @type {Map<HTMLImageElement, Entry>} */
 const entries = new Map();
@@ -37,8 +39,8 @@ const replaced = new WeakMap();
 /** @param {Element} lab */
 export const replacedBy = (lab) => replaced.get(lab);
 
-/** @param {Element | undefined} slide */
-export const hasLoadingImage = (slide) => [...entries].some(([image, { isLoading }]) => isLoading && slide?.contains(image));
+/** The images that are about to become figures. */
+export const loadingImages = () => [...entries.keys()].filter((image) => entries.get(image)?.isLoading);
 
 /** @param {string} address */
 export const isPictureAddress = (address) => PICTURE_PATH.test(address.split(/[?#]/)[0]);
@@ -124,7 +126,10 @@ async function read(image, address) {
 
 /** @type {(image: HTMLImageElement, entry: Entry) => Promise<void>} */
 async function load(image, entry) {
-  if (entry.address.startsWith("file:")) return addRemark(entry, FROM_DISK);
+  if (entry.address.startsWith("file:")) {
+    entry.outer.toggleAttribute(UNPRINTED, true);
+    return add(entry, companionOf(image, entry.address));
+  }
   entry.isLoading = true;
   try {
     const animation = await read(image, entry.address);
@@ -142,6 +147,7 @@ export function updateImages() {
   for (const [image, { address, outer, added }] of entries) {
     if (image.isConnected && addressOf(image) === address) continue;
     if (added?.matches("netsplit-lab")) outer.style.removeProperty("display");
+    outer.removeAttribute(UNPRINTED);
     added?.remove();
     entries.delete(image);
   }

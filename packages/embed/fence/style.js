@@ -80,5 +80,6 @@ a:where([href*="#netsplit:"], [href*="#/netsplit:"]):where([role=button]) {
   -webkit-box-decoration-break: clone; box-decoration-break: clone;
 }
 a:where([href*="#netsplit:"], [href*="#/netsplit:"]):where([role=button]:hover) { background: #8882 }
+@media print { [data-netsplit-unprinted] { display: none !important } }
 [data-netsplit-error]::after { content: " (" attr(data-netsplit-error) ")"; color: #d9453b; font-weight: 400 }
 :where(netsplit-lab > [slot=poster]) img { width: 100%; height: 100%; object-fit: contain }`;
