@@ -133,7 +133,10 @@ impl Figure {
     pub fn is_touched(self) -> bool {
         let Some(playground) = self.app.current_run() else { return false };
         playground.revision.track();
-        let is_away = self.tours.is_running() && self.tours.standing.get() == StepStatus::Away;
+        // A picture may begin just before its first step, where the tour does not recognize its run yet.
+        let has_begun =
+            self.tours.step.with(|step| step.as_ref().is_some_and(|it| playground.time_us.get() >= it.span_us.start));
+        let is_away = has_begun && self.tours.standing.get() == StepStatus::Away;
         is_away || playground.query(Player::has_reader_moved)
     }
 

@@ -64,6 +64,14 @@ function isOver() {
   return Boolean(tour?.scenario) && tour.standing === "reached" && tour.index === tour.steps.length - 1;
 }
 
+/** A picture may begin just before its first step. A scenario would play from there to the end of that step only. */
+function play() {
+  const tour = netsplit.getTour();
+  const start_us = tour?.scenario ? tour.steps[tour.index].start_us : 0;
+  if (netsplit.getState().time_us === start_us - 1) netsplit.seek(start_us);
+  netsplit.play();
+}
+
 /** @param {string | undefined} color */
 function setGround(color) {
   if (typeof color !== "string" || !CSS.supports("color", color)) return;
@@ -107,7 +115,7 @@ async function resume(request) {
   for (const copy of document.querySelectorAll(".fading")) copy.remove();
   await painted();
 
-  if ((saved ?? request).plays && !isOver()) netsplit.play();
+  if ((saved ?? request).plays && !isOver()) play();
   return { matches, version: netsplit.version, caption: netsplitFigure.caption() };
 }
 
@@ -118,8 +126,8 @@ function save() {
   return state.length <= SAVED_LENGTH_MAX ? { step: netsplit.getTour()?.index ?? 0, time_us, plays: playing, state } : undefined;
 }
 
-/** The methods that a host gets besides the usual ones. */
-export const PICTURE_METHODS = { resume, save };
+/** The methods that a host gets besides the usual ones, or in their place. */
+export const PICTURE_METHODS = { resume, save, play };
 
 /** @param {{ width: number, height: number, top: number }} stage The viewport of the picture's layout, in the picture's pixels. */
 export function showOnlyPicture(stage) {

@@ -256,7 +256,7 @@ impl CaptionSelector {
     }
 
     fn follow_selection(&mut self, moment: Moment<'_>) {
-        let Some(selection) = moment.selected.filter(|_| self.mode.has_guide()) else {
+        let Some(selection) = moment.selected else {
             if self.question.take().is_some_and(|question| question.is_open) {
                 self.interrupt();
             }
@@ -270,7 +270,8 @@ impl CaptionSelector {
         }
         let asked = || Question { selection: selection.clone(), asked_at: now, is_open: true, answer: None };
         let question = self.question.get_or_insert_with(asked);
-        question.is_open &= question.asked_at == now;
+        // A figure gets its guide with the reader's move, and a selection from before that move must not hide the answer.
+        question.is_open &= question.asked_at == now && self.mode.has_guide();
         if question.is_open && question.answer.is_none() {
             question.answer = selection::explain(selection, moment.session, moment.stage);
         }
