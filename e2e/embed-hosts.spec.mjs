@@ -215,16 +215,16 @@ test("fences in reveal.js share their slide, follow the clicker from a focused s
   const labs = [labOf(page, 1), labOf(page, 2)];
   for (const part of [page.locator("h2"), ...labs, page.locator(".fragment")]) await expect(part).toBeInViewport({ ratio: 1 });
   expect((await labs[0].boundingBox()).height).toBeGreaterThan(250);
-  await Promise.all(labs.map(ready));
-  for (const lab of labs) await expect.poll(async () => (await call(lab, "getTour")).standing).toBe("reached");
+  for (const lab of labs) await expect(button(lab, "Play")).toBeVisible({ timeout: 60_000 });
   for (const [key, lines] of [["PageDown", [1, 0]], ["PageDown", [1, 1]], ["PageUp", [1, 0]]]) {
     await page.keyboard.press(key);
-    await expect.poll(() => Promise.all(labs.map(async (lab) => (await call(lab, "getTour")).index))).toEqual(lines);
+    await expect.poll(() => Promise.all(labs.map(async (lab) => (await lab.getByRole("slider").getAttribute("aria-valuenow")) - 1))).toEqual(lines);
   }
 
   await page.goto(`${host.url}?print-pdf`);
   await expect(page.locator(".pdf-page")).toHaveCount(3);
-  await expect(page.locator(".pdf-page").last().locator(".printed svg")).toContainText(["A is down.", "B is down."]);
+  await expect(page.locator(".pdf-page").last().locator(".captions .current")).toHaveText(["A is down.", "B is down."], { timeout: 60_000 });
+  await expect(page.locator(".pdf-page").last().locator("svg.still:visible")).toHaveCount(2);
   await expect(page.locator("netsplit-lab")).toHaveCount(5);
 });
 

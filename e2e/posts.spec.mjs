@@ -14,9 +14,12 @@ for (const generator of (process.env.NETSPLIT_GENERATORS ?? "vitepress").split("
     for (const screen of SCREENS) {
       await page.setViewportSize(screen);
       await page.goto(`${host.url}post/`);
-      await expect(page.locator(".printed svg")).toContainText(CAPTIONS, { timeout: 60_000 });
+      // The scenarios have a player, and the TOML fence has none.
+      const printed = page.locator(".captions .of-still, .printed svg");
+      await expect(printed).toHaveCount(CAPTIONS.length, { timeout: 60_000 });
       await page.emulateMedia({ media: "print" });
-      await expect(page.locator("netsplit-lab svg:visible")).toContainText(CAPTIONS);
+      await expect(page.locator("netsplit-lab svg:visible")).toHaveCount(CAPTIONS.length);
+      await expect(printed.filter({ visible: true })).toContainText(CAPTIONS);
       await page.emulateMedia({ media: null });
       for (const lab of await page.locator("netsplit-lab").all()) {
         await scrollTo(lab);

@@ -64,8 +64,7 @@ test("a fence and a talk show the notice of a false claim too", async ({ page, h
 
   await host.open(fence(FALSE_CLAIM), `${baseURL}fence.js`);
   await scrollTo(labOf(page));
-  await ready(labOf(page));
-  await expect(inside(labOf(page)).getByText(NOTICE)).toBeInViewport(PLAYING);
+  await expect(labOf(page).getByText(NOTICE)).toBeInViewport(PLAYING);
 });
 
 test("a chosen file opens, or lists all of its errors", async ({ page }) => {

@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { POST, slides } from "./content.mjs";
-import { readSetup } from "./manual.mjs";
+import { FIRST_FENCE, readSetup } from "./manual.mjs";
 
 const HERE = fileURLToPath(new URL(".", import.meta.url));
 const NETSPLIT = `"${process.execPath}" "${join(HERE, "../../packages/netsplit/cli.mjs")}"`;
@@ -79,6 +79,19 @@ export async function buildMarp(app) {
   await run(command);
   const exportPdf = () => run(`${command.trim()} ${span(/^--pdf --/)}${browserOption("--browser-path")}`).then(() => join(folder, "slides.pdf"));
   return { root: folder, page: "slides.html", exportPdf };
+}
+
+/**
+ * A deck with an animated SVG, and a copy of the app beside it.
+ * @returns {Promise<Built>}
+ */
+export async function buildMarpWithImage() {
+  const deck = '---\nmarp: true\n---\n\n<script src="netsplit/fence.js" defer></script>\n\n## Story\n\n![An outage](outage.netsplit.svg)\n';
+  const { folder, run } = project("marp-image", { "slides.md": deck, "outage.netsplit": FIRST_FENCE.replace(/^```.*\n/gm, "") });
+  await run("npx netsplit copy netsplit");
+  await run("npx netsplit render outage.netsplit --animate --width 900 -o outage.netsplit.svg");
+  await run(readSetup("Marp").blocks[1]);
+  return { root: folder, page: "slides.html" };
 }
 
 /** @returns {Promise<Built>} */

@@ -10,7 +10,7 @@ import serveStatic from "serve-static";
 import { call, expectPlaying, inside, ready, scrollTo } from "../../e2e/embed-helpers.mjs";
 import { DIST } from "../../packages/netsplit/contents.mjs";
 import { servePage } from "../../packages/netsplit/serve.mjs";
-import { buildHugo, buildMarp, buildQuarto, buildSlidev } from "./build.mjs";
+import { buildHugo, buildMarp, buildMarpWithImage, buildQuarto, buildSlidev } from "./build.mjs";
 
 const LAST_LINE = 3;
 /** A code block, and the frames and buttons that the tools give it. */
@@ -44,8 +44,7 @@ const TOOLS = {
     presenter: async (page) => {
       const [window] = await Promise.all([page.waitForEvent("popup"), page.keyboard.press("p")]);
       await expect(window.locator(".bespoke-marp-active h1")).toBeVisible();
-      // This view loads the deck twice, and the clicker skips a story that is still loading after three seconds.
-      await expect(window.locator("netsplit-lab").first()).toHaveJSProperty("status", "ready");
+      await expectLine(window.locator("netsplit-lab").first(), 0);
       return window;
     },
   },
@@ -78,6 +77,10 @@ const test = base.extend({
   },
 });
 
+/** Reads the player, because a call would make the figure live. */
+const expectLine = (lab, line) => expect(lab.locator("[role=slider]")).toHaveAttribute("aria-valuenow", String(line + 1), { timeout: 60_000 });
+const expectResting = (lab) => expect(lab.getByRole("button", { name: "Play" })).toBeVisible();
+
 /** Opens a deck, and returns what the tests do with it. */
 async function openDeck(page, name) {
   const { url } = await siteOf(name);
@@ -90,7 +93,7 @@ async function openDeck(page, name) {
   async function press(key, heading, line, window = page) {
     await window.keyboard.press(key);
     await expect(slide.locator("h1, h2")).toHaveText([heading]);
-    if (line !== undefined) await expect.poll(async () => (await call(lab, "getTour")).index, `${key} to line ${line}`).toBe(line);
+    if (line !== undefined) await expectLine(lab, line);
   }
   return { url, slide, lab, press };
 }
@@ -109,12 +112,13 @@ async function expectWaiting(lab) {
 
 /** Expects the slide's content to be within the window, and its figure to be large and whole. */
 async function expectFit(slide, lab) {
-  await ready(lab);
-  for (const part of await slide.locator("h2, p, netsplit-lab, iframe").all()) await expect(part).toBeInViewport({ ratio: 0.995 });
+  const hasPlayer = (await lab.getAttribute("data-player")) !== null;
+  if (!hasPlayer) await ready(lab);
+  for (const part of await slide.locator("h2, p:visible:not(.announcer), netsplit-lab, iframe, .picture, .controls").all()) await expect(part).toBeInViewport({ ratio: 0.995 });
   const [figure, { width, height }] = [await lab.boundingBox(), lab.page().viewportSize()];
   expect(figure.height / Math.min(height, (width * 9) / 16)).toBeGreaterThan(0.45);
   expect(figure.width).toBeGreaterThan(figure.height);
-  expect(await inside(lab).locator("html").evaluate((root) => root.scrollHeight - innerHeight)).toBeLessThanOrEqual(1);
+  if (!hasPlayer) expect(await inside(lab).locator("html").evaluate((root) => root.scrollHeight - innerHeight)).toBeLessThanOrEqual(1);
   await expect(slide.locator(CODE).filter({ visible: true })).toHaveCount(0);
   await lab.page().screenshot({ path: test.info().outputPath(`${await slide.locator("h2").textContent()}-${width}.png`) });
 }
@@ -132,7 +136,7 @@ async function printDeck(page, url) {
   await page.goto(url);
   await expect(page.locator(".reveal.ready")).toBeVisible();
   await page.keyboard.press("e");
-  await expect(page.locator(".pdf-page .printed.finished")).toHaveCount(4);
+  await expect(page.locator(".pdf-page .finished")).toHaveCount(4);
   const path = test.info().outputPath("slides.pdf");
   await page.pdf({ path, preferCSSPageSize: true, printBackground: true });
   return path;
@@ -144,20 +148,19 @@ for (const name of ["Slidev", "Marp", "Quarto"]) {
       const { slide, lab, press } = await openDeck(page, name);
       // The next figure is loaded ahead of its slide, and has not begun.
       const upcoming = page.locator("netsplit-lab").first();
-      await expect(upcoming).toHaveJSProperty("status", "ready");
+      await expectLine(upcoming, 0);
       await page.waitForTimeout(700);
-      expect(await timeOf(upcoming)).toBe((await call(upcoming, "getTour")).steps[0].start_us);
+      await expect(upcoming.locator(".played")).toHaveCSS("scale", "0 1");
       await press("PageDown", "Story", 0);
       // The first line plays by itself, and then the story waits for the speaker.
-      await expect.poll(() => call(lab, "getTour")).toMatchObject({ index: 0, standing: "reached" });
+      await expectResting(lab);
       for (let line = 1; line <= LAST_LINE; line++) await press("PageDown", "Story", line);
       await press("PageDown", "Button");
       await expectPlaying(lab);
-      await press("PageDown", "Fragment");
-      await ready(lab);
+      await press("PageDown", "Fragment", 0);
       await expect(lab).not.toBeInViewport();
       await press("PageDown", "Fragment", 0);
-      await expect.poll(() => call(lab, "getTour")).toMatchObject({ index: 0, standing: "reached" });
+      await expectResting(lab);
       await press("PageDown", "Fragment", 1);
       await press("PageDown", "Broken");
       await expect(slide.getByRole("alert").filter({ visible: true })).toContainText(/line 2: .*Madrid/);
@@ -181,9 +184,10 @@ for (const name of ["Slidev", "Marp", "Quarto"]) {
         await expect(lab).toBeFocused();
       };
       await press("PageDown", "Story", 0);
-      await click(".progress-line > span");
-      await call(lab, "goToStep", 0);
+      await lab.locator(".mark").first().click();
       for (let line = 1; line <= LAST_LINE; line++) await press("PageDown", "Story", line);
+      await lab.locator(".picture").click();
+      await expect(lab.getByRole("button", { name: "Back to the story" })).toBeVisible({ timeout: 60_000 });
       await click("[aria-label*=Oslo][role=button]");
       await press("PageDown", "Button");
       await expectPlaying(lab);
@@ -209,12 +213,12 @@ for (const name of ["Slidev", "Marp", "Quarto"]) {
     test("the deck's overview keeps its keys", async ({ page }) => {
       const { lab, press } = await openDeck(page, name);
       await press("PageDown", "Story", 0);
-      const story = await lab.elementHandle();
+      const slider = await lab.getByRole("slider").elementHandle();
       await page.keyboard.press("o");
       await expect(page.locator(".z-modal .slidev-page, .bespoke-marp-overview:not([inert]), .reveal.overview").first()).toBeVisible();
       await page.keyboard.press("ArrowRight");
       await page.waitForTimeout(1000);
-      expect((await call(story, "getTour")).index).toBe(0);
+      expect(await slider.getAttribute("aria-valuenow")).toBe("1");
     });
 
     for (const viewport of [{ width: 1366, height: 650 }, { width: 1920, height: 1080 }]) {
@@ -251,6 +255,19 @@ for (const name of ["Slidev", "Marp", "Quarto"]) {
   });
 }
 
+test("a Marp deck from disk plays its image without any server, says why that is all, and prints its still", async ({ page }) => {
+  const { root } = await buildMarpWithImage();
+  await page.goto(pathToFileURL(join(root, "slides.html")).href);
+  const slide = page.locator(TOOLS.Marp.current);
+  await expect(slide.getByRole("status")).toContainText("Opened from disk");
+  await expect(slide.getByRole("status")).toBeInViewport({ ratio: 1 });
+  const before = await page.screenshot({ path: test.info().outputPath("from-disk.png") });
+  await expect.poll(async () => before.equals(await page.screenshot())).toBe(false);
+
+  await page.emulateMedia({ media: "print" });
+  await expect(slide.locator("img:visible")).toHaveAttribute("src", /#still$/);
+});
+
 test("Marp's way of printing has the pictures also with a published netsplit", async ({ page, context }) => {
   // Marp's own browser cannot be given a stand-in for the published site, so this repeats its steps.
   const { root } = await siteOf("Marp");
@@ -275,14 +292,14 @@ for (const [name, path] of [["Hugo", ""], ["Quarto", "post.html"]]) {
       await expect(page.locator("netsplit-lab")).toHaveCount(2);
       await expect(page.locator(CODE).filter({ visible: true })).toHaveCount(0);
       await scrollTo(story);
-      await expect.poll(async () => (await call(story, "getTour")).index).toBeGreaterThan(0);
+      await expectLine(story, 1);
       await page.screenshot({ path: test.info().outputPath(`post-${viewport.width}.png`) });
       await page.getByRole("button", { name: "restart it" }).click();
       await expect.poll(async () => (await call(outage, "getRun")).commands.at(-1).do).toBe("restart");
       expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(viewport.width);
     }
     await page.emulateMedia({ media: "print" });
-    await expect(page.locator(".printed svg:visible")).toContainText(PICTURES.slice(0, 2));
+    await expect(page.locator(".of-still:visible, .printed svg:visible")).toContainText(PICTURES.slice(0, 2));
   });
 }
 

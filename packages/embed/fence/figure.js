@@ -35,14 +35,17 @@ function showErrors(lab, { text, report }, errors) {
 export function reportErrors(lab, message) {
   const entry = entries.get(lab);
   const errors = entry?.figure && entry.text ? locateAll(entry.text, message) : [];
-  if (entry && errors.length > 0) showErrors(lab, entry, errors);
-  return errors.length > 0;
+  if (!entry || errors.length === 0) return false;
+  showErrors(lab, entry, errors);
+  // A deck's export waits for this class.
+  entry.report.classList.add("finished");
+  return true;
 }
 
 /** @param {Lab} lab */
 function extend(lab) {
   /** @type {Entry} */
-  const entry = { text: null, report: make("section", { className: "finished" }) };
+  const entry = { text: null, report: make("section", {}) };
   entries.set(lab, entry);
   lab.shadowRoot?.adoptedStyleSheets.push(sheet);
   lab.shadowRoot?.append(make("slot", { name: "poster" }), entry.report);

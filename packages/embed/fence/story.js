@@ -143,6 +143,10 @@ export class Story {
     return this.#player?.mode === "live" && isScripted(this.#lab);
   }
 
+  get #layout() {
+    return { isFitted: !this.#lab.hasAttribute("data-own-height"), isOnSlide: Boolean(this.#place) };
+  }
+
   get #captions() {
     const { scenario, caption } = this.#figure;
     if (scenario) return captionsOf(scenario);
@@ -157,13 +161,14 @@ export class Story {
 
   #load() {
     if (!this.#standIn) {
-      if (!this.#sources.fallback) this.#placeholder = new Placeholder(this.#captions, { isOnSlide: Boolean(this.#place) });
+      if (!this.#sources.fallback) this.#placeholder = new Placeholder(this.#captions, this.#layout);
       this.#showStandIn(this.#placeholder?.element ?? make("slot", { className: "fallback" }));
     }
     this.#placeholder?.showLoading();
     this.#isLoading = true;
     this.#loaded = this.#findPicture().finally(() => (this.#isLoading = false));
-    if (this.#place) holdExport(this.#lab, this.#loaded, this.#home);
+    // The figure has yet to be placed on its slide.
+    if (this.#place) queueMicrotask(() => holdExport(this.#lab, this.#loaded, this.#home));
   }
 
   async #findPicture() {
@@ -172,7 +177,7 @@ export class Story {
     try {
       const animation = (await fetch?.()) ?? (await draw?.(signal, (share) => this.#placeholder?.showProgress(share)));
       if (signal.aborted) return;
-      if (animation) this.#show(animation, this.#sources.fallback?.offsetHeight ? this.#lab.parentElement?.offsetHeight : undefined);
+      if (animation) this.#show(animation, this.#lab.offsetHeight && this.#lab.parentElement?.offsetHeight);
       else this.#release();
     } catch (error) {
       if (signal.aborted) return;
@@ -185,7 +190,7 @@ export class Story {
 
   /**
    * @param {Animation} animation
-   * @param {number} [parentHeight] The height of the figure's parent with the image, if the reader could see one.
+   * @param {number} [parentHeight] The height of the figure's parent so far, if the figure had its space in it.
    */
   #show(animation, parentHeight) {
     const lab = this.#lab;
@@ -201,8 +206,7 @@ export class Story {
     this.#player = new Player(lab, animation, {
       pace: isPresented ? "steps" : ownPace,
       autoplays: attributes.paused !== "true" && attributes.loading !== "click",
-      isFitted: !lab.hasAttribute("data-own-height"),
-      isOnSlide: Boolean(place),
+      ...this.#layout,
       isStatic,
       isAppOnDisk: this.#home.startsWith("file:"),
       width: this.#sources.image?.width,

@@ -16,12 +16,13 @@ export class Placeholder {
 
   /**
    * @param {string[]} captions
-   * @param {{ isOnSlide: boolean }} options
+   * @param {{ isFitted: boolean, isOnSlide: boolean }} options
    */
-  constructor(captions, { isOnSlide }) {
+  constructor(captions, { isFitted, isOnSlide }) {
     const shown = captions.length > CAPTIONS_MAX ? [...captions.slice(0, CAPTIONS_MAX - 1), "…"] : captions;
     if (shown.length > 0) this.#body.append(make("ol", {}, ...shown.map((caption) => make("li", { dir: "auto" }, caption))));
     this.#body.append(this.#status);
+    this.#body.classList.toggle("fitted", isFitted);
     this.#body.classList.toggle("on-slide", isOnSlide);
     this.element = makeIsolated("player", [PLAYER_SHEET], this.#probe.element, this.#body);
   }

@@ -26,6 +26,7 @@ import { watchVisibility } from "./viewport.js";
 
 /** A picture is laid out for a phone. In a post, it is enlarged as much as its file is. */
 const ENLARGEMENT_MAX = 1.25;
+const PADDING_MAX_PX = 60;
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 export class Player {
@@ -139,15 +140,15 @@ export class Player {
   }
 
   /**
-   * Makes the player as tall as the image that it has replaced, unless its text would then be smaller than it was drawn.
+   * Makes the player as tall as what it has replaced, unless that would leave a gap or make its text smaller than it was drawn.
    * @param {number} excess How many pixels taller it is.
    */
   absorb(excess) {
     const { width, picture_height } = this.#metadata;
     const narrower = this.#picture.box.offsetWidth - (excess * width) / picture_height;
     const captions = this.#captions.element;
-    if (excess < 0) captions.style.minHeight = `${captions.offsetHeight - excess}px`;
-    else if (narrower >= width) this.#body.style.setProperty("--width-max", `${narrower}px`);
+    if (excess < 0 && -excess <= PADDING_MAX_PX) captions.style.minHeight = `${captions.offsetHeight - excess}px`;
+    if (excess > 0 && narrower >= width) this.#body.style.setProperty("--width-max", `${narrower}px`);
   }
 
   dispose() {

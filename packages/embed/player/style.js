@@ -56,7 +56,8 @@ button { height: 36px; padding: 0 4px; border: 0; background: none; color: inher
 .played { height: 100%; border-radius: inherit; background: var(--accent); transform-origin: 0 }
 .mark { position: absolute; top: -3px; width: 9px; height: 9px; margin-left: -4.5px; border: 1.5px solid var(--accent); border-radius: 50%; background: var(--page) }
 
-.problem { display: flex; flex-wrap: wrap; align-items: center; justify-content: center; gap: 0 10px; font-size: var(--small); line-height: 1.35; text-align: center; overflow-wrap: anywhere }
+.problem button { height: 24px; margin-inline-start: 6px; font-size: inherit }
+.problem { font-size: var(--small); line-height: 1.35; text-align: center; overflow-wrap: anywhere }
 .room > .problem { position: absolute; bottom: 0; z-index: 2; max-width: 100%; padding: 6px 12px; border: 1px solid #8888; border-radius: 8px; background: var(--page) }
 .false-claims { flex: none; font-size: var(--small); text-align: start }
 .false-claims summary { padding: 3px 0; color: var(--alert); cursor: pointer }
@@ -68,9 +69,11 @@ button { height: 36px; padding: 0 4px; border: 0; background: none; color: inher
 .plain { text-align: center }
 .plain img { flex: 1 1 auto; width: 100%; min-height: 0; object-fit: scale-down }
 
-.placeholder { justify-content: center; gap: 12px; min-height: var(--placeholder-height, 360px); text-align: center }
+/* About as tall as a typical player, which can then take its place exactly. */
+.placeholder { justify-content: center; gap: 12px; min-height: min(80vw + 80px, 520px); text-align: center }
 .placeholder ol { display: grid; gap: .4em; max-height: 280px; min-height: 0; margin: 0; padding: 0; overflow: hidden; list-style: none; line-height: 1.35; overflow-wrap: anywhere }
-.placeholder.on-slide { min-height: 0; font-size: min(1em, 22px) }
+.placeholder.fitted { min-height: 0 }
+.placeholder.on-slide { font-size: min(1em, 22px) }
 .placeholder label { display: grid; justify-items: center; gap: 4px; font-size: var(--small) }
 progress { width: min(100%, 240px); accent-color: var(--accent) }
 
