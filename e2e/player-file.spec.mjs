@@ -7,8 +7,11 @@ import { CAPTIONS, STORY, animate, metadataOf, withMetadata } from "./player-hel
 
 const inStage = (markup) => animate().replace(/<g class="stage"[^>]*>/, (tag) => tag + markup);
 
-test("a picture gives its source and captions, also with a prolog, a comment and CRLF", () => {
-  const rewritten = `<?xml version="1.0"?>\n<!-- <svg> -->\n${animate()}`.replaceAll("\n", "\r\n");
+test("a picture gives its source and captions, also after an editor has rewritten its XML", () => {
+  const rewritten = `<?xml version="1.0"?>\n<!DOCTYPE svg>\n<!-- <svg> -->\n${animate()}`
+    .replaceAll("\n", "\r\n")
+    .replace("<netsplit xmlns=", "<n:netsplit xmlns:n=")
+    .replace("</netsplit>", "</n:netsplit>");
   for (const svg of [animate(), rewritten]) {
     const { source, captions } = readAnimation(svg).metadata;
     expect(source).toBe(STORY);
@@ -24,7 +27,7 @@ test("whatever could run or load is refused", () => {
     ['<g><g><use href="x.svg#a"/></g></g>', "<use> is not allowed"],
     ['<text><a href="x">x</a></text>', "<a> is not allowed"],
     ["<style>* { fill: url(x) }</style>", "<style> is not allowed"],
-    ['<h:g xmlns:h="http://www.w3.org/1999/xhtml"/>', "<h:g> is not allowed"],
+    ['<h:script xmlns:h="http://www.w3.org/1999/xhtml"/>', "<script> is not allowed"],
     ['<g onclick="alert(1)"/>', 'onclick="alert(1)" is not allowed on <g>'],
     ['<set onbegin="alert(1)"/>', "onbegin="],
     ['<g style="position: fixed"/>', "style="],
@@ -35,8 +38,9 @@ test("whatever could run or load is refused", () => {
     ['<set attributeName="href" to="x"/>', "attributeName="],
     ['<set attributeName="d" to="&#117;rl(x)"/>', 'to="url(x)"'],
     ['<set begin="t.begin+1s;click"/>', "begin="],
-    ["<text>&file;</text>", "unknown entity &file;"],
-    [`${"<g>".repeat(50)}${"</g>".repeat(50)}`, "nested more than 32 deep"],
+    ["<text>&file;</text>", "isn't defined: &file;"],
+    [`${"<g>".repeat(50)}${"</g>".repeat(50)}`, "nested too deeply"],
+    ["<g>".repeat(200_000), "nested too deeply"],
     ["<g/>".repeat(100_000), "more than 100000 elements"],
   ]) {
     expect(() => readAnimation(inStage(markup)), markup.slice(0, 50)).toThrow(cause);
@@ -50,9 +54,9 @@ test("a damaged, foreign, newer or huge file is named as such", () => {
   for (const [text, cause] of [
     ["", "not a netsplit animation"],
     ['<svg xmlns="http://www.w3.org/2000/svg"/>', "not a netsplit animation"],
-    [svg.slice(0, svg.lastIndexOf("</g>")), "damaged: the file ends too early"],
-    [svg.replace("</title>", "</titel>"), "damaged: invalid XML on line 2"],
-    [`<!DOCTYPE svg [<!ENTITY a "b">]>${svg}`, "damaged: invalid XML on line 1"],
+    [svg.slice(0, svg.lastIndexOf("</g>")), "damaged: invalid XML: Missing end tag"],
+    [svg.replace("</title>", "</titel>"), /damaged: invalid XML: .*line 2/],
+    [`<!DOCTYPE svg [<!ENTITY a "b">]>${svg.replace("<title>", "<title>&a;")}`, "isn't defined: &a;"],
     [svg.replace('{"format"', "{format"), /damaged: .*JSON/],
     [svg.replace('class="motion"', ""), "damaged: it has no motion stage"],
     [withMetadata(svg, { format: 2, version: "9.0.0", steps: "new" }), "from a newer netsplit (9.0.0)"],
@@ -62,7 +66,7 @@ test("a damaged, foreign, newer or huge file is named as such", () => {
     [withMetadata(svg, { captions: [{ start_ms: 0, text: {} }] }), "metadata.captions[0].text: expected a text"],
     [withMetadata(svg, { colors: { ink: ["#000", "red; background: url(x)"] } }), "metadata.colors.ink[1]: expected a color"],
     [withMetadata(svg, { colors: { "a{} *": ["#000", "#fff"] } }), "expected a color's name"],
-    [svg + " ".repeat(4_000_000), "larger than 4 MB"],
+    [svg + " ".repeat(2 ** 21), "larger than 2 MiB"],
   ]) {
     expect(() => readAnimation(text), String(cause)).toThrow(cause);
   }

@@ -163,7 +163,7 @@ test("a hostile picture runs nothing and loads nothing, and a bad one stays an i
     foreign: '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"/>',
     newer: withMetadata(animate(), { format: 2, version: markup }),
     source: withMetadata(animate(), { source: "lab = " }),
-    huge: animate() + " ".repeat(4_000_000),
+    huge: animate() + " ".repeat(2 ** 21),
   };
   for (const [name, svg] of Object.entries(files)) host.put(`${name}.netsplit.svg`, svg);
   const images = Object.keys(files).map((name) => `<p id="${name}"><img src="${name}.netsplit.svg"></p>`);
@@ -173,7 +173,7 @@ test("a hostile picture runs nothing and loads nothing, and a bad one stays an i
 
   await expect(captionOf(page.locator("#outside"))).toHaveText(markup);
   await expect(page.locator("#outside .false-claims p")).toHaveText(`Line 1: ${markup}`);
-  const reasons = { inside: "damaged: the element <script> is not allowed", foreign: "not a netsplit animation", newer: "newer netsplit (<img", source: "its source is invalid", huge: "larger than 4 MB" };
+  const reasons = { inside: "damaged: the element <script> is not allowed", foreign: "not a netsplit animation", newer: "newer netsplit (<img", source: "its source is invalid", huge: "larger than 2 MiB" };
   for (const [name, reason] of Object.entries(reasons)) {
     await expect(page.locator(`#${name}`).getByRole("status")).toContainText(reason);
     await expect(page.locator(`#${name} > img`)).toBeVisible();
@@ -202,7 +202,7 @@ test("from disk an image keeps playing and says why that is all, unless it is in
   writeFileSync(info.outputPath("post.html"), `<!doctype html><meta charset="utf-8"><script src="fence.js" defer></script>${inline}${image()}`);
   await page.goto(pathToFileURL(info.outputPath("post.html")).href);
   await expect(page.getByRole("status")).toContainText("Opened from disk");
-  await expect(page.getByAltText("An outage")).toBeVisible();
+  await expect(page.getByRole("img", { name: "An outage" })).toBeVisible();
 
   const lab = labOf(page);
   await control(lab, "Try it yourself").click();

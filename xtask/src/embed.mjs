@@ -43,7 +43,7 @@ await build({
   format: "iife",
   target,
   legalComments: "none",
-  footer: { js: `/*! smol-toml\n${readFileSync("node_modules/smol-toml/LICENSE", "utf8")}*/` },
+  footer: { js: ["smol-toml", "@rgrove/parse-xml"].map((name) => `/*! ${name}\n${readFileSync(`node_modules/${name}/LICENSE`, "utf8")}*/`).join("\n") },
   outfile: join(dist, "fence.js"),
   logLevel: "warning",
 });

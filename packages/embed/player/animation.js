@@ -13,9 +13,10 @@ import { attributeOf, findElement, parseXml, textOf } from "./xml.js";
  * @property {XmlElement} motion
  */
 
-export const NAMESPACE = "urn:netsplit:animation";
-export const BYTES_MAX = 4_000_000;
-export const TOO_LARGE = `the picture is larger than ${BYTES_MAX / 1e6} MB`;
+const NAMESPACE = "urn:netsplit:animation";
+/** The same limit as in `crates/catalog/src/animation/`. */
+export const BYTES_MAX = 2 * 2 ** 20;
+export const TOO_LARGE = `the picture is larger than ${BYTES_MAX / 2 ** 20} MiB`;
 
 /** @type {(name: string) => (element: XmlElement) => boolean} */
 const hasClass = (name) => (element) => Boolean(attributeOf(element, "class")?.split(" ").includes(name));

@@ -1,72 +1,46 @@
 // Reads the XML of a picture into plain data. DOMParser is no option: a host's policy may demand trusted types, and reports the
-// picture's <style> as a violation. There is no DOCTYPE here, and so no entity of the file's own.
+// picture's <style> as a violation. The library ignores a DOCTYPE, so a file has no entities of its own.
+import * as xml from "@rgrove/parse-xml";
 
-/** @typedef {{ name: string, attributes: [string, string][], children: (XmlElement | string)[] }} XmlElement */
+/** @typedef {{ name: string, attributes: [string, string][], children: (XmlElement | string)[] }} XmlElement `name` has no prefix. */
 
 const ELEMENTS_MAX = 100_000;
 const DEPTH_MAX = 32;
-/** @type {Record<string, string>} */
-const ENTITIES = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
-const ATTRIBUTE = /([\w:.-]+)\s*=\s*(?:"([^"<]*)"|'([^'<]*)')/g;
-const TOKENS = [
-  /(?<text>[^<]+)/,
-  /<(?<opened>[\w:.-]+)(?<attributes>(?:\s+[\w:.-]+\s*=\s*(?:"[^"<]*"|'[^'<]*'))*)\s*(?<empty>\/)?>/,
-  /<\/(?<closed>[\w:.-]+)\s*>/,
-  /<!\[CDATA\[(?<literal>[^]*?)\]\]>/,
-  /<!--[^]*?-->|<\?xml\s[^>]*>/,
-];
 
-/** @param {string} text */
-function decodeEntities(text) {
-  return text.replace(/&(?:(\w+)|#(\d+)|#x([\da-f]+));/gi, (entity, name, decimal, hex) => {
-    if (name && Object.hasOwn(ENTITIES, name)) return ENTITIES[name];
-    const code = decimal ? Number(decimal) : parseInt(hex, 16);
-    if (code <= 0x10ffff) return String.fromCodePoint(code);
-    throw new Error(`unknown entity ${entity.slice(0, 20)}`);
-  });
+/** @param {string} source */
+function parseDocument(source) {
+  try {
+    return xml.parseXml(source);
+  } catch (cause) {
+    // The parser is recursive, so anything else is a stack overflow.
+    const problem = cause instanceof xml.XmlError ? `invalid XML: ${cause.message.split("\n")[0]}` : "its elements are nested too deeply";
+    throw new Error(problem, { cause });
+  }
 }
-
-/** @type {(text: string) => [string, string][]} */
-const readAttributes = (text) => [...text.matchAll(ATTRIBUTE)].map(([, name, double, single]) => [name, decodeEntities(double ?? single)]);
 
 /**
  * Returns the root element.
  * @param {string} source
  */
 export function parseXml(source) {
-  const token = new RegExp(TOKENS.map((pattern) => pattern.source).join("|"), "y");
-  /** @type {XmlElement[]} The document, and then the elements that are open. */
-  const open = [{ name: "", attributes: [], children: [] }];
   let count = 0;
 
-  while (token.lastIndex < source.length) {
-    const position = token.lastIndex;
-    const parent = open[open.length - 1];
-    const found = token.exec(source)?.groups;
-    if (!found || (found.closed && found.closed !== parent.name)) {
-      throw new Error(`invalid XML on line ${source.slice(0, position).split("\n").length}`);
-    }
-
-    if (found.text) parent.children.push(decodeEntities(found.text));
-    if (found.literal) parent.children.push(found.literal);
-    if (found.closed) open.pop();
-    if (!found.opened) continue;
-
-    const element = { name: found.opened, attributes: readAttributes(found.attributes), children: [] };
-    parent.children.push(element);
-    if (!found.empty) open.push(element);
+  /** @type {(element: xml.XmlElement, depth: number) => XmlElement} */
+  function simplify({ name, attributes, children: nodes }, depth) {
     count += 1;
     if (count > ELEMENTS_MAX) throw new Error(`it has more than ${ELEMENTS_MAX} elements`);
-    if (open.length > DEPTH_MAX) throw new Error(`its elements are nested more than ${DEPTH_MAX} deep`);
+    if (depth > DEPTH_MAX) throw new Error("its elements are nested too deeply");
+
+    const children = [];
+    for (const node of nodes) {
+      if (node instanceof xml.XmlElement) children.push(simplify(node, depth + 1));
+      else if (node instanceof xml.XmlText) children.push(node.text);
+    }
+    return { name: name.slice(name.indexOf(":") + 1), attributes: Object.entries(attributes), children };
   }
 
-  const [root] = childElements(open[0]);
-  if (open.length > 1 || !root) throw new Error("the file ends too early");
-  return root;
+  return simplify(/** @type {xml.XmlElement} */ (parseDocument(source).root), 0);
 }
-
-/** @type {(element: XmlElement) => XmlElement[]} */
-export const childElements = ({ children }) => children.filter((child) => typeof child !== "string");
 
 /** @type {(element: XmlElement, name: string) => string | undefined} */
 export const attributeOf = ({ attributes }, name) => attributes.find(([key]) => key === name)?.[1];
@@ -78,8 +52,9 @@ export const textOf = (element) => element?.children.filter((child) => typeof ch
  * The first descendant that passes a test.
  * @type {(element: XmlElement, test: (element: XmlElement) => boolean) => XmlElement | undefined}
  */
-export function findElement(element, test) {
-  for (const child of childElements(element)) {
+export function findElement({ children }, test) {
+  for (const child of children) {
+    if (typeof child === "string") continue;
     const found = test(child) ? child : findElement(child, test);
     if (found) return found;
   }
