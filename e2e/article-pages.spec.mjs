@@ -1,4 +1,4 @@
-// Reading the published articles and lab pages: stills that go live, anchors, print, and no JavaScript.
+// Reading the published articles and lab pages: animations, stills that go live, anchors, print, and no JavaScript.
 import { expect, expectAccessible, test } from "./fixtures.mjs";
 
 const leadersOf = (figure) =>
@@ -8,11 +8,8 @@ const leadersOf = (figure) =>
   });
 const pageHeight = (page) => page.evaluate(() => document.body.offsetHeight);
 
-async function expectResultStill(figure) {
-  await expect(figure.locator(".start")).toBeHidden();
-  await expect(figure.locator(".result")).toBeVisible();
-  await expect(figure.locator(".result")).toHaveCSS("opacity", "1");
-}
+const figureOf = (page, id) => page.locator("figure", { has: page.locator(`img#${id}`) });
+const control = (figure, name) => figure.getByRole("button", { name, exact: true });
 
 test("an article opens with its explainer, which leads from step to step", async ({ page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
@@ -27,46 +24,50 @@ test("an article opens with its explainer, which leads from step to step", async
   }).toPass();
 });
 
-test("a figure waits before its action, plays to its result in view, replays, and prints the result", async ({ page }) => {
+test("an article's figures are drawn ahead, play in view without the simulator, and print as stills", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "no-preference" });
   await page.goto("articles/leader-election/");
+  await expect(page.locator("figure").getByRole("button", { name: "Try it yourself" })).toHaveCount(6);
   const height = await pageHeight(page);
-  const figure = page.locator("figure", { has: page.locator("#first") });
-  await expect(page.locator(".start").last()).toBeVisible();
-  await figure.evaluate((element) => scrollBy(0, element.getBoundingClientRect().top + element.offsetHeight / 2 - innerHeight));
-  await expect(figure.locator("netsplit-lab")).toHaveCSS("opacity", "1");
-  await expect(figure.locator(".result")).toHaveCSS("opacity", "0");
-  expect(await leadersOf(figure)).toEqual({ playing: false, leaders: [] });
+  const figure = figureOf(page, "crash");
+  const position = () => figure.locator("svg:visible").evaluate((svg) => svg.getCurrentTime());
+  const before = await position();
 
   await figure.evaluate((element) => element.scrollIntoView());
-  await expect.poll(() => leadersOf(figure), { timeout: 30_000 }).toEqual({ playing: false, leaders: ["Paris"] });
+  await expect.poll(position).not.toBe(before);
+  await expect(page.locator("figure iframe")).toHaveCount(0);
   await expect(page.locator("body")).toBeFocused();
   expect(await pageHeight(page)).toBe(height);
-  await figure.frameLocator("iframe").getByRole("button", { name: "Replay" }).click();
-  await expect.poll(() => leadersOf(figure)).toEqual({ playing: true, leaders: [] });
 
   await page.emulateMedia({ media: "print" });
-  await expectResultStill(figure);
-  await expect(page.locator("netsplit-lab:visible")).toHaveCount(0);
+  await expect(figure.locator("svg:visible")).toHaveCount(1);
+  await expect(figure.locator("svg:visible").locator("animate, set, animateMotion")).toHaveCount(0);
+  await expect(page.locator("iframe:visible")).toHaveCount(0);
 });
 
-test("with reduced motion, a figure shows its result and loads only when a button is pressed", async ({ page }) => {
+test("with reduced motion, a figure waits, and loads only when a button needs the simulator", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
-  await page.goto("labs/");
-  await page.locator('a[href$="articles/leader-election/"]').click();
-  await page.waitForURL("**/articles/leader-election/");
+  await page.goto("articles/leader-election/");
+  await expect(page.locator("figure").getByRole("button", { name: "Try it yourself" })).toHaveCount(6);
   await expectAccessible(page);
   const height = await pageHeight(page);
-  const figure = page.locator("figure", { has: page.locator("#tie") });
+  const figure = figureOf(page, "tie");
   await figure.scrollIntoViewIfNeeded();
-  await expectResultStill(figure);
+  await expect(control(figure, "Play")).toBeVisible();
   await expect(page.locator("figure iframe")).toHaveCount(0);
 
   await page.getByRole("button", { name: "let Oslo go early" }).press("Space");
-  await expect(figure.locator(".result")).toBeHidden();
+  await expect(control(figure, "Back to the story")).toBeVisible();
   await expect.poll(() => leadersOf(figure), { timeout: 30_000 }).toEqual({ playing: false, leaders: ["Oslo"] });
   await expect(page.locator("figure iframe")).toHaveCount(1);
   expect(await pageHeight(page)).toBe(height);
+});
+
+test("the list of labs leads to the articles", async ({ page }) => {
+  await page.goto("labs/");
+  await page.locator('a[href$="articles/leader-election/"]').click();
+  await page.waitForURL("**/articles/leader-election/");
+  await expect(page.getByRole("heading", { level: 1 })).toBeVisible();
 });
 
 test("a link to a step stays on the lab's page, and its still goes live on a click", async ({ page }) => {
@@ -83,9 +84,13 @@ test("a link to a step stays on the lab's page, and its still goes live on a cli
 test.describe("on a phone without JavaScript", () => {
   test.use({ javaScriptEnabled: false, viewport: { width: 390, height: 664 } });
 
-  test("an article shows results, and leaves no gap for its explainer", async ({ page }) => {
+  test("an article shows its animations, and leaves no gap for its explainer", async ({ page }) => {
     await page.goto("articles/leader-election/");
-    await expectResultStill(page.locator("figure").first());
+    const image = page.locator("figure img").first();
+    await image.scrollIntoViewIfNeeded();
+    await expect(image).toHaveAttribute("src", "first.netsplit.svg");
+    await expect(image).toHaveJSProperty("naturalWidth", Number(await image.getAttribute("width")));
+    await expect(page.locator("html")).toHaveJSProperty("scrollWidth", 390);
     await expect(page.locator(".explainer")).toBeHidden();
   });
 

@@ -87,9 +87,11 @@ test("Make your own takes a dropped animation, and saves the same bytes with the
 
   await expect(page.locator(".make-buttons button").first()).toHaveText("Animated SVG");
   await button(page, "Animated SVG").click();
-  const [download] = await Promise.all([page.waitForEvent("download"), button(page, /^Save .*\.netsplit\.svg$/).click()]);
+  await page.getByLabel("Name it").fill("my (first) story.svg");
+  const [download] = await Promise.all([page.waitForEvent("download"), button(page, /^Save$/).click()]);
   expect(readFileSync(await download.path(), "utf8") === svg).toBe(true);
+  expect(download.suggestedFilename()).toBe("my-first-story.netsplit.svg");
   await button(page, "Copy the line").click();
-  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(`![Quito \\[leads\\].](${download.suggestedFilename()})`);
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe("![Quito \\[leads\\].](./my-first-story.netsplit.svg)");
   await expectAccessible(page);
 });

@@ -1,7 +1,8 @@
 // The manual on the published site.
 import { searchManual } from "../assets/site/manual-search.js";
+import { escaped } from "../xtask/src/site/built.mjs";
 import { manualSections } from "../xtask/src/site/manual-index.mjs";
-import { readManual, renderManualPage } from "../xtask/src/site/manual.mjs";
+import { manualAnimations, readManual, renderManualPage } from "../xtask/src/site/manual.mjs";
 import { expect, expectAccessible, open, test } from "./fixtures.mjs";
 
 const pages = readManual();
@@ -37,13 +38,41 @@ test("the home page leads to the manual, whose examples run beside their source"
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("Manual");
   for (const id of ["embedding", "tours"]) {
     await page.goto(`docs/${id}/`);
-    const labs = await page.locator(".example netsplit-lab").all();
+    // A scenario's picture may be drawn ahead, and then needs no frame.
+    const labs = await page.locator(".example netsplit-lab:not([data-image])").all();
     expect(labs.length).toBeGreaterThan(1);
     for (const lab of labs) {
       await lab.scrollIntoViewIfNeeded();
       await expect(lab.frameLocator("iframe").locator(id === "tours" ? ".tour-words" : ".figure-row, .scenario-controls")).toBeVisible();
     }
   }
+});
+
+test("every scenario in the manual is a figure beside its source, live if it has no picture", () => {
+  let count = 0;
+  for (const page of pages) {
+    const jobs = manualAnimations(page);
+    const animations = new Map(jobs.map(({ file }) => [file, '<svg width="525" height="400"><desc>A story</desc></svg>']));
+    const [drawn, live] = [{ pages, animations }, { pages }].map((site) => renderManualPage(page, site).html);
+    for (const { file, source } of jobs) {
+      expect(drawn, file).toContain(`</div><div><img src="${file.split("/").at(-1)}" width="525" height="400" loading="lazy" alt="A story">`);
+      expect(live, file).toContain(`<netsplit-lab figure="${escaped(source)}">`);
+      count += 1;
+    }
+  }
+  expect(count).toBeGreaterThanOrEqual(10);
+});
+
+test("the manual's scenarios play without the simulator", async ({ page }) => {
+  const downloads = [];
+  page.on("request", (request) => request.url().endsWith(".wasm") && downloads.push(request.url()));
+  await page.goto("docs/scenarios/");
+  const examples = page.locator(".example");
+  await expect(examples.getByRole("button", { name: "Try it yourself" })).toHaveCount(await examples.count());
+  await examples.last().scrollIntoViewIfNeeded();
+  await expect(examples.last().locator("svg:visible").getByText("Node #2").first()).toBeAttached();
+  expect(downloads).toEqual([]);
+  await expectAccessible(page);
 });
 
 test("the search finds each page by its title, and its sections lead to their anchors", () => {

@@ -7,7 +7,7 @@ export function copyField(title, text, button) {
   const status = make("p", { role: "status" });
   const copy = async () => {
     try {
-      await navigator.clipboard.writeText(text);
+      await navigator.clipboard.writeText(area.value);
       status.textContent = "Copied.";
     } catch {
       area.focus();

@@ -53,9 +53,11 @@ export class Panel {
       button("Examples", () => showExamples(language, (text) => this.open(text))),
       button("Close", onClose),
     ];
+    const markdown = button("Markdown", () => this.#share(copyMarkdown, button("Show the script tag", showScriptTag)));
+    markdown.title = markdown.ariaLabel = "Copy as Markdown";
     const buttons = [
       button("Animated SVG", () => this.#share(() => this.#animate(code)), "primary"),
-      button("Copy as Markdown", () => this.#share(copyMarkdown, button("Show the script tag", showScriptTag))),
+      markdown,
       button("Link", () => this.#share(copyLink)),
       button("Picture", () => this.#share(copyPicture)),
       button("Present", () => this.#share(present)),
