@@ -260,7 +260,7 @@ test("a Marp deck from disk plays its image without any server, says why that is
   await page.goto(pathToFileURL(join(root, "slides.html")).href);
   const slide = page.locator(TOOLS.Marp.current);
   await expect(slide.getByRole("status")).toContainText("Opened from disk");
-  await expect(slide.getByRole("status")).toBeInViewport({ ratio: 1 });
+  for (const part of [slide.locator("h2"), slide.getByRole("img"), slide.getByRole("status")]) await expect(part).toBeInViewport({ ratio: 0.995 });
   const before = await page.screenshot({ path: test.info().outputPath("from-disk.png") });
   await expect.poll(async () => before.equals(await page.screenshot())).toBe(false);
 

@@ -18,17 +18,21 @@ const placed = new WeakMap();
 let observer;
 
 const allLabs = () => [...document.querySelectorAll("netsplit-lab")];
+/** @type {(root: ParentNode) => HTMLElement[]} Those that replace the images of a deck from disk. */
+const plainImagesIn = (root) => [.../** @type {NodeListOf<HTMLElement>} */ (root.querySelectorAll(".netsplit-plain"))];
 
 /** @param {Element} element */
 function fitSlideOf(element) {
   const { adapter, slide } = findSlide(element) ?? {};
   if (!adapter || !slide) return;
-  const figures = [...slide.querySelectorAll("netsplit-lab")].filter(figureOf);
-  if (figures.length > 0) fitFigures(slide, new Map(figures.map((lab) => [lab, figureOf(lab)?.height])), adapter.heightOf);
+  /** @type {Map<HTMLElement, number | undefined>} */
+  const figures = new Map([...slide.querySelectorAll("netsplit-lab")].filter(figureOf).map((lab) => [lab, figureOf(lab)?.height]));
+  for (const image of plainImagesIn(slide)) figures.set(image, undefined);
+  if (figures.size > 0) fitFigures(slide, figures, adapter.heightOf);
 }
 
 function fitAll() {
-  for (const lab of allLabs()) fitSlideOf(lab);
+  for (const figure of [...allLabs(), ...plainImagesIn(document)]) fitSlideOf(figure);
 }
 
 /**
@@ -86,7 +90,11 @@ function observeDecks() {
 }
 
 export function updateSlides() {
-  const hasSlides = allLabs().filter(place).length > 0 || loadingImages().some(findSlide);
+  const plainImages = plainImagesIn(document).filter(findSlide);
+  for (const image of plainImages) {
+    if (!image.style.height) fitSlideOf(image);
+  }
+  const hasSlides = allLabs().filter(place).length > 0 || plainImages.length > 0 || loadingImages().some(findSlide);
   if (hasSlides && !observer) observeDecks();
   if (observer) updateShows();
 }

@@ -1,11 +1,11 @@
 // Finds the page's own images of animations, and keeps a <netsplit-lab figure> after each. An image is hidden and never removed,
-// because a framework may own it. One that cannot be read stays as it is, with the reason below it.
+// because a framework may own it. One that is damaged or cannot be fetched stays as it is, with the reason below it.
 import { findSlide } from "../deck/adapters.js";
 import { readAnimation } from "../player/animation.js";
 import { make, makeIsolated } from "../player/dom.js";
 import { DownloadError, downloadAnimation } from "../player/download.js";
 import { textButton } from "../player/notices.js";
-import { companionOf } from "../player/plain-image.js";
+import { plainImage } from "../player/plain-image.js";
 import { PLAYER_SHEET } from "../player/style.js";
 import { parseFence } from "./parse.js";
 import { downloads } from "./turns.js";
@@ -28,8 +28,6 @@ const INLINE = "data:image/svg+xml;base64,";
 const INLINE_HEAD_LENGTH = 200;
 /** The fragments of the links that `render --base` puts around a picture. */
 const LINK_TO_RUN = /#(v1\.|tour1\.|scenario=)/;
-/** Marks an image whose still is printed in its place. */
-const UNPRINTED = "data-netsplit-unprinted";
 
 /** @type {Map<HTMLImageElement, Entry>} */
 const entries = new Map();
@@ -86,6 +84,18 @@ function add(entry, element) {
   entry.outer.after(element);
 }
 
+/** @type {(entry: Entry, element: HTMLElement) => void} */
+function replace(entry, element) {
+  entry.outer.style.setProperty("display", "none", "important");
+  add(entry, element);
+}
+
+/**
+ * The width that the author has given an image, if it is in pixels.
+ * @param {HTMLImageElement} image
+ */
+const widthOf = (image) => Number((image.style.width || image.getAttribute("width"))?.replace(/px$/, "")) || undefined;
+
 /**
  * @param {Entry} entry
  * @param {(string | Node)[]} content
@@ -98,19 +108,16 @@ function addRemark(entry, ...content) {
 function addLab(image, entry, animation) {
   const { source, theme } = animation.metadata;
   const lab = document.createElement("netsplit-lab");
-  const width = Number((image.style.width || image.getAttribute("width"))?.replace(/px$/, "")) || undefined;
   const hasSpace = image.offsetHeight > 0 && (image.complete || image.hasAttribute("height"));
   entry.added?.remove();
-  replaced.set(lab, { animation, width, parentHeight: hasSpace ? entry.outer.parentElement?.offsetHeight : undefined });
+  replaced.set(lab, { animation, width: widthOf(image), parentHeight: hasSpace ? entry.outer.parentElement?.offsetHeight : undefined });
   lab.setAttribute("figure", source);
   if (theme !== "auto") lab.setAttribute("theme", theme);
   if (image.alt) lab.setAttribute("label", image.alt);
   // For buttons in the prose.
   if (image.id) lab.id = image.id;
   lab.style.marginBlock = findSlide(image) ? "0.4em" : "0";
-
-  entry.outer.style.setProperty("display", "none", "important");
-  add(entry, lab);
+  replace(entry, lab);
 }
 
 /** @type {(image: HTMLImageElement, address: string) => Promise<Animation>} */
@@ -127,8 +134,9 @@ async function read(image, address) {
 /** @type {(image: HTMLImageElement, entry: Entry) => Promise<void>} */
 async function load(image, entry) {
   if (entry.address.startsWith("file:")) {
-    entry.outer.toggleAttribute(UNPRINTED, true);
-    return add(entry, companionOf(image, entry.address));
+    const plain = plainImage(entry.address, image.alt);
+    if (widthOf(image)) plain.style.maxWidth = `${widthOf(image)}px`;
+    return replace(entry, plain);
   }
   entry.isLoading = true;
   try {
@@ -146,8 +154,7 @@ async function load(image, entry) {
 export function updateImages() {
   for (const [image, { address, outer, added }] of entries) {
     if (image.isConnected && addressOf(image) === address) continue;
-    if (added?.matches("netsplit-lab")) outer.style.removeProperty("display");
-    outer.removeAttribute(UNPRINTED);
+    if (added?.matches("netsplit-lab, .netsplit-plain")) outer.style.removeProperty("display");
     added?.remove();
     entries.delete(image);
   }

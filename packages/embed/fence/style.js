@@ -45,7 +45,7 @@ iframe { color-scheme: light }
 :host([data-player]) > div { display: none }
 :host([data-player]) div > :not(iframe), :host([data-player]) [name=poster], :host([data-invalid]) .player { display: none }
 :host([data-player]) iframe { --netsplit-scale: 1 }
-.player { height: 100% }
+.player, .netsplit-plain { height: 100% }
 .fallback { display: block; text-align: center }
 .fallback::slotted(img) { max-width: 100%; height: auto }
 @media print { :host([data-player]) div { display: none } }
@@ -80,6 +80,5 @@ a:where([href*="#netsplit:"], [href*="#/netsplit:"]):where([role=button]) {
   -webkit-box-decoration-break: clone; box-decoration-break: clone;
 }
 a:where([href*="#netsplit:"], [href*="#/netsplit:"]):where([role=button]:hover) { background: #8882 }
-@media print { [data-netsplit-unprinted] { display: none !important } }
 [data-netsplit-error]::after { content: " (" attr(data-netsplit-error) ")"; color: #d9453b; font-weight: 400 }
 :where(netsplit-lab > [slot=poster]) img { width: 100%; height: 100%; object-fit: contain }`;

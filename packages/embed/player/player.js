@@ -190,7 +190,8 @@ export class Player {
 
     if (this.#autoplays) this.#playback.play();
     signal.addEventListener("abort", watchVisibility(this.element, (visibility) => this.#setVisibility(visibility)));
-    // Otherwise the still would flash before the observer's first report.
+    // Otherwise the still would flash before the observer's first report. A slide that is hidden may still have a place in the window.
+    if (this.#options.isOnSlide) return;
     const { top, height } = this.element.getBoundingClientRect();
     if (height > 0 && top >= 0 && top + height / 2 < innerHeight) this.#setVisibility("well");
   }

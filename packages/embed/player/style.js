@@ -65,7 +65,6 @@ button { height: 36px; padding: 0 4px; border: 0; background: none; color: inher
 
 .remark { padding: 4px 0; font-size: clamp(13px, .5em, 16px); line-height: 1.35; overflow-wrap: anywhere }
 .remark button { height: 24px; color: inherit; font-size: inherit; text-decoration: underline }
-.printed { max-width: 100% }
 .plain { text-align: center }
 .plain img { flex: 1 1 auto; width: 100%; min-height: 0; object-fit: scale-down }
 

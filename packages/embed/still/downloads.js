@@ -8,6 +8,9 @@ const SHARE_MAX = 0.97;
 const realFetch = globalThis.fetch;
 let received = 0;
 
+/** @param {number} bytes */
+const percentOf = (bytes) => Math.floor((100 * bytes) / EXPECTED_BYTES);
+
 /**
  * Reports the share that has arrived, until the next call.
  * @param {(share: number) => void} onProgress
@@ -21,8 +24,9 @@ export function watchDownloads(onProgress) {
   async function count(body) {
     const reader = body.getReader();
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
+      const before = percentOf(received);
       received += part.value.length;
-      onProgress(Math.min(SHARE_MAX, received / EXPECTED_BYTES));
+      if (percentOf(received) > before) onProgress(Math.min(SHARE_MAX, received / EXPECTED_BYTES));
     }
   }
 
