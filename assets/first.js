@@ -12,12 +12,17 @@
   const EDITORS = [];
   /** The lists that the header leads to, as `[id, title]`. */
   const PAGES = [];
+  /** The stages that the home page's animation is laid out for, as `[width, height]`. */
+  const HOME_STAGES = [];
   /** The hash in the names of the pictures' files. */
   const PICTURES_HASH = "";
   /** The lab that opens when the address names none; `crates/catalog/src/address.rs` decides. */
   const LAB_DEFAULT = "raft-election";
   /** Parameters that say how to look and not at what; `crates/catalog/src/address.rs` has the same. */
   const LOOKS = ["theme", "paused", "embed", "chrome", "present", "debug"];
+
+  /** After this long without the page's code, the visitor is offered another attempt. */
+  const SLOW_MS = 30_000;
 
   /** What netsplit is, as `src/components/home/introduction.rs` says it. */
   const INTRODUCTION = "Real algorithms, running in this tab. Cut links, crash servers, rewind.";
@@ -84,7 +89,64 @@
   };
 
   // The picture comes while the rest of the document does.
-  const stage = lab && !other && image({ class: "layer", fetchpriority: "high", src: picture(lab.id, plain ? "plain" : "opening", isDark) });
+  const poster = () => image({ class: "layer", fetchpriority: "high", src: picture(lab.id, plain ? "plain" : "opening", isDark) });
+  const moves =
+    home && plain && !window.netsplitFile && [...query.keys()].every((key) => key === "theme" || key.startsWith("utm_")) &&
+    !matchMedia("(prefers-reduced-motion: reduce)").matches;
+  const stage = lab && !other && (moves || poster());
+
+  /** Of the layouts that fit a room without shrinking their text, the one that fills most of it. */
+  const homeStageFor = (roomWidth, roomHeight) => {
+    const scaleOf = ([width, height]) => Math.min(roomWidth / width, roomHeight / height);
+    const areaOf = (size) => size[0] * size[1] * scaleOf(size) ** 2;
+    return HOME_STAGES.filter((size) => scaleOf(size) >= 1).sort((a, b) => areaOf(b) - areaOf(a))[0];
+  };
+  const fetchAnimation = (size) =>
+    size && fetch(`./${lab.id}-plain-${size.join("x")}-${PICTURES_HASH}.svg`).then((response) => response.ok && response.text()).catch(() => {});
+  // The room can be measured only once the styles have come. Guessing it from `style/home.css` saves a round trip on most screens.
+  const guessedStage =
+    moves && (innerWidth < 560 ? homeStageFor(innerWidth, Math.min(430, innerHeight - 346)) : homeStageFor(Math.min(886, innerWidth * 0.685), Math.min(436, innerHeight - 304)));
+  const guessedAnimation = fetchAnimation(guessedStage);
+
+  /** The simulated time at a viewing time, from an animation's pairs of both. */
+  const simulatedTime = (moments, ms) => {
+    const next = moments.findIndex(([at]) => at > ms);
+    if (next < 0) return moments.at(-1)[1];
+    const [[from, fromUs], [to, toUs]] = [moments[next - 1], moments[next]];
+    return Math.round(fromUs + ((toUs - fromUs) * (ms - from)) / (to - from));
+  };
+
+  /** Plays the beginning of the home page's run in `room`, until the page takes over; see `src/platform/hooks.rs`. */
+  const animate = async (room) => {
+    let take;
+    window.netsplitTakeOpening = () => delete window.netsplitTakeOpening && take?.();
+
+    const size = homeStageFor(room.clientWidth, room.clientHeight);
+    const text = await (size === guessedStage ? guessedAnimation : fetchAnimation(size));
+    if (!text) throw new Error("there is no animation for this stage");
+
+    // The page has the same classes, and its policy forbids even parsing an inline style.
+    const file = new DOMParser().parseFromString(text.replace(/<style>[^]*<\/style>/, ""), "image/svg+xml");
+    const { duration_ms, steps } = JSON.parse(file.querySelector("netsplit").textContent);
+    const [width, height] = size;
+    const svg = (attributes, ...inside) => {
+      const element = document.createElementNS(file.documentElement.namespaceURI, "svg");
+      for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
+      element.append(...inside);
+      return element;
+    };
+    const shapes = file.querySelector(".motion .stage");
+    shapes.removeAttribute("class");
+    shapes.removeAttribute("transform");
+    // The inner element cuts off the headlines, which the home page does without.
+    const layer = svg({ class: "layer", viewBox: `0 0 ${width} ${height}`, "aria-hidden": "true" }, svg({ width, height }, file.getElementById("t"), shapes));
+    room.append(layer);
+
+    take = () => {
+      layer.pauseAnimations();
+      return { width, height, time_us: simulatedTime(steps[0].moments, (layer.getCurrentTime() * 1000) % duration_ms) };
+    };
+  };
 
   const families = () =>
     [...new Set(LABS.map(({ family }) => family))].map((family) => {
@@ -155,7 +217,7 @@
         "div",
         { class: stage ? `stage ${lab.stage}` : "stage" },
         make("div", { class: "stage-head" }, make("div", { class: "guide" }, heading && (chrome === "none" ? hint(make("span", { class: "unseen" }, lab.title)) : hint(heading, words))), headlines(lab?.headlines)),
-        make("div", { class: "opening" }, stage),
+        make("div", { class: "opening" }, !moves && stage),
         make("div", { class: "stage-foot" }, liveControls(lab?.controls), boot),
       ),
     );
@@ -174,6 +236,24 @@
       );
     }
   };
-  if (document.readyState === "loading") document.addEventListener("DOMContentLoaded", show, { once: true });
-  else show();
+
+  /** Adds a button that reloads the page to its status line. */
+  const offerRetry = (words) => {
+    const retry = Object.assign(make("button", {}, "Try again"), { onclick: () => location.reload() });
+    const boot = document.getElementById("boot");
+    if (boot?.role !== "status") return;
+    boot.role = "alert";
+    boot.replaceChildren(`${words} `, retry);
+  };
+
+  const start = () => {
+    show();
+    const room = document.querySelector("[data-first] .opening");
+    if (moves && room) animate(room).catch(() => room.append(poster()));
+    // `boot.js` has run by now, unless its download has failed. It reports all later failures itself.
+    if (window.netsplit) setTimeout(offerRetry, SLOW_MS, "netsplit is still loading.");
+    else offerRetry("netsplit could not start: a download failed.");
+  };
+  if (document.readyState === "loading") document.addEventListener("DOMContentLoaded", start, { once: true });
+  else start();
 })();

@@ -50,6 +50,76 @@ for (const [name, viewport] of Object.entries(WINDOWS)) {
   }
 }
 
+/** The centers of the names on the stage. */
+const namesOn = (page) =>
+  page.locator("main:visible svg text").evaluateAll((texts) => {
+    const names = texts.filter((text) => /^(Paris|Tokyo|Oslo|Rome|Lima)$/.test(text.textContent) && text.getBoundingClientRect().width > 0);
+    const centerOf = (text) => new DOMPoint(Number(text.getAttribute("x")), Number(text.getAttribute("y"))).matrixTransform(text.getScreenCTM());
+    return Object.fromEntries(names.map((text) => [text.textContent, [centerOf(text).x, centerOf(text).y]]));
+  });
+
+for (const [name, viewport] of Object.entries({ ...WINDOWS, laptop: { width: 1366, height: 650 }, "small phone": { width: 390, height: 664 } })) {
+  test(`the home page's election moves before the code is there, and the live run goes on from it: ${name}`, async ({ page }) => {
+    await page.setViewportSize(viewport);
+    const release = await hold(page, MAIN);
+    await page.goto("./");
+    const animation = page.locator(".opening > svg");
+    await expect(animation.getByText("term 1").filter({ visible: true })).toHaveCount(5);
+    const before = await namesOn(page);
+    expect(Object.keys(before)).toHaveLength(5);
+
+    await page.evaluate(() => {
+      const take = window.netsplitTakeOpening;
+      window.netsplitTakeOpening = () => (window.taken = take());
+      window.firstState = window.netsplit.ready.then((api) => api.getState());
+    });
+    release();
+    await ready(page);
+    const [taken, state] = await page.evaluate(async () => [window.taken, await window.firstState]);
+    expect(state.playing).toBe(true);
+    expect(state.nodes.filter((node) => node.detail?.term === 1), "the election does not start over").toHaveLength(5);
+    expect(state.time_us).toBeGreaterThanOrEqual(taken.time_us);
+    const after = await namesOn(page);
+    for (const [name, [x, y]] of Object.entries(before)) expect(Math.hypot(after[name][0] - x, after[name][1] - y), name).toBeLessThan(1.5);
+  });
+}
+
+test("the home page has a still picture with reduced motion, and if its animation does not come", async ({ page, complaints }) => {
+  complaints.allow(/Failed to load resource/);
+  await hold(page, MAIN);
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await page.goto("./");
+  expect(await isDrawn(page.locator(".opening img"))).toBe(true);
+
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await page.route(/-plain-\d+x\d+-/, (route) => route.fulfill({ status: 503, body: "later" }));
+  await page.reload();
+  expect(await isDrawn(page.locator(".opening img"))).toBe(true);
+  await expect(page.locator(".opening > svg")).toHaveCount(0);
+});
+
+test("a start-up script that does not come is reported, and Try again fetches it", async ({ page, complaints }) => {
+  complaints.allow(/Failed to load resource|ERR_FAILED/);
+  await page.route(/boot\.js$/, (route) => route.abort());
+  await page.goto("./");
+  await expect(page.getByRole("alert")).toHaveText("netsplit could not start: a download failed. Try again");
+  await letThrough(page, /boot\.js$/);
+  await page.getByRole("button", { name: "Try again" }).click();
+  await expect(page.getByRole("button", { name: "Pause", exact: true })).toBeVisible();
+});
+
+test("a download that stalls offers Try again after half a minute, and may still arrive", async ({ page }) => {
+  await page.clock.install();
+  const release = await hold(page, MAIN);
+  await page.goto("./?paused=1");
+  await expect(page.getByRole("status")).toHaveText("Loading netsplit…");
+  await page.clock.fastForward(30_000);
+  await expect(page.getByRole("alert")).toHaveText("netsplit is still loading. Try again");
+  release();
+  await ready(page);
+  await expect(page.getByRole("alert")).toHaveCount(0);
+});
+
 test("at home the labs are links before the code is there", async ({ page }) => {
   const release = await hold(page, MAIN);
   await page.goto("./?paused=1&theme=dark");

@@ -342,9 +342,13 @@ impl Page {
             self.named.push(name);
         }
         let mut text = files::read_text(&paths::root().join("assets/first.js"))?;
-        for (name, file) in
-            [("LABS", "labs.json"), ("SUBJECTS", "subjects.json"), ("EDITORS", "editors.json"), ("PAGES", "pages.json")]
-        {
+        for (name, file) in [
+            ("LABS", "labs.json"),
+            ("SUBJECTS", "subjects.json"),
+            ("EDITORS", "editors.json"),
+            ("PAGES", "pages.json"),
+            ("HOME_STAGES", "home-stages.json"),
+        ] {
             let json = files::read_text(&drawn.join(file))?;
             fill_in(&mut text, &format!("const {name} = [];"), &format!("const {name} = {json};"))?;
         }

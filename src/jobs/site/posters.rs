@@ -1,6 +1,8 @@
 //! The files that the published page shows before its code arrives: each lab's posters, and the home page's lists.
 
 use catalog::Destination;
+use catalog::animation::{self, Options, Storyboard};
+use catalog::still::Still;
 use lab::input::params::Shape;
 use lab::{Entry, InputError, LabInfo};
 use serde_json::{Value, json};
@@ -9,6 +11,12 @@ use view::Theme;
 use view::lens::LensKind;
 
 use super::{Files, text};
+
+/// The stages that the home page's animation is laid out for, in pixels: those of common laptops, tablets and phones.
+const HOME_STAGES: [(u16, u16); 9] =
+    [(860, 425), (860, 385), (860, 335), (690, 390), (590, 240), (390, 420), (390, 360), (390, 305), (360, 290)];
+/// Its length at the lab's speed. It is longer than a slow download.
+const HOME_SECONDS: f64 = 12.0;
 
 pub fn draw_all() -> Result<Files, String> {
     let mut files = Files::new();
@@ -20,6 +28,7 @@ pub fn draw_all() -> Result<Files, String> {
         labs.push(describe(entry).map_err(in_lab)?);
     }
 
+    add_home_animations(&mut files).map_err(|error| format!("the home page's animation: {error}"))?;
     files.insert("labs.json".into(), Value::Array(labs).to_string().into());
     add_home_lists(&mut files);
     Ok(files)
@@ -39,6 +48,22 @@ fn add_posters(files: &mut Files, entry: &'static Entry) -> Result<(), InputErro
             files.insert(name("plain"), picture::plain_opening(entry, theme)?.into());
         }
     }
+    Ok(())
+}
+
+/// Adds the beginning of the home page's run as an animation for each stage, such as `raft-election-plain-860x425.svg`.
+fn add_home_animations(files: &mut Files) -> Result<(), InputError> {
+    let run = catalog::address::read(&[], "").read_run()?;
+    let id = run.entry.info.id;
+    let start_us = run.open()?.opening_us();
+    let end_us = start_us + (HOME_SECONDS * run.entry.info.speed * 1e6) as u64;
+    let storyboard = Storyboard::of_range(Still::of_run(run, end_us), start_us..end_us, None)?;
+
+    for (width, height) in HOME_STAGES {
+        let options = Options { width: Some(width.into()), height: Some(height.into()), ..Options::default() };
+        files.insert(format!("{id}-plain-{width}x{height}.svg"), animation::draw(&storyboard, "", options)?.svg.into());
+    }
+    files.insert("home-stages.json".into(), json!(HOME_STAGES).to_string().into());
     Ok(())
 }
 
