@@ -5,7 +5,7 @@ import { PER_LAB, selectedLabs } from "./selection.mjs";
 import { builtFile, builtFiles, weight } from "./sizes.mjs";
 
 /** Alarms for accidents such as a lab linked into the player, in bytes after brotli. Raise one if honest work crosses it. */
-const LIMITS = { home: 1_250_000, lab: 1_375_000, labWithEditor: 2_250_000 };
+const LIMITS = { home: 1_250_000, lab: 1_375_000, labWithEditor: 2_250_000, fence: 1_900_000 };
 const WITH_EDITOR = ["own-node", "own-system"];
 /** The labs closest to their limits. They are measured whichever labs are selected, because shared code pushes them over first. */
 const HEAVIEST = ["vector-clocks", ...WITH_EDITOR];
@@ -88,6 +88,33 @@ test("the compiler loads only with a scenario, and a scenario does without the w
   const withScenario = await chunksOf("#scenario=raft%0Asay:%20Mine", () => expect(page.locator(".tour-words")).toHaveText("Mine"));
   expect(withScenario).toContain("scenarios");
   expect(withScenario).not.toContain("workbench");
+});
+
+test("a fence fetches only what it plays", async ({ page, context }) => {
+  test.slow();
+  const chunksOf = async (story) => {
+    // The context also sees the requests of the worker that draws the figure.
+    const asked = new Set();
+    const note = (request) => asked.add(new URL(request.url()).pathname.slice(1));
+    context.on("request", note);
+    await page.route("**/post.html", (route) =>
+      route.fulfill({ contentType: "text/html", body: `<script src="fence.js" defer></script><pre><code class="language-netsplit">${story}</code></pre>` }));
+    await page.goto("post.html");
+    await page.getByRole("button", { name: "Try it yourself" }).click();
+    await expect(page.getByRole("button", { name: "Back to the story" })).toBeVisible();
+    context.off("request", note);
+
+    const files = [...asked].filter((file) => file !== "post.html" && !file.includes("icon"));
+    return { chunks: files.map(stemOf), bytes: files.reduce((sum, file) => sum + weight(file), 0) };
+  };
+
+  const raft = await chunksOf("raft: A, B, C\nelect A\ncrash A");
+  console.log(`a Raft fence, drawn and live: ${Math.round(raft.bytes / 1000)} KB`);
+  expect(raft.chunks).toEqual(expect.arrayContaining(["still", "scenarios"]));
+  expect(raft.chunks.filter((chunk) => ["tools", "workbench", "diagram"].includes(chunk))).toEqual([]);
+  expect(raft.bytes).toBeLessThanOrEqual(LIMITS.fence);
+
+  expect((await chunksOf("clocks: P1, P2\nP1 -> P2: m1")).chunks).toContain("diagram");
 });
 
 for (const { id } of selectedLabs.filter(({ id }) => id !== "raft-election")) {

@@ -6,6 +6,6 @@ declare var netsplitFigure: {
   open(options: object): Promise<boolean>;
   act(name: string): Promise<void>;
   caption(): object;
-  save(): object;
+  save(): string | undefined;
   restore(saved: string): void;
 };

@@ -6,7 +6,7 @@
  * @property {number} time_us
  * @property {boolean} plays
  */
-/** @typedef {Moment & { state: string }} Saved `state` is JSON, which may be nested more deeply than an argument. */
+/** @typedef {Moment & { commands: string, state: string }} Saved The texts are JSON. */
 /** @typedef {Moment & { digest: string, end_us: number, ground?: string, saved?: Saved }} Request The step has `digest` at `end_us`. */
 
 /** Leaves room for the rest of the call that brings a saved run back. */
@@ -64,12 +64,20 @@ function isOver() {
   return Boolean(tour?.scenario) && tour.standing === "reached" && tour.index === tour.steps.length - 1;
 }
 
-/** A picture may begin just before its first step. A scenario would play from there to the end of that step only. */
-function play() {
+/** A picture may begin one microsecond before its first step, where the scenario does not follow the run yet. */
+function isBeforeStory() {
   const tour = netsplit.getTour();
-  const start_us = tour?.scenario ? tour.steps[tour.index].start_us : 0;
-  if (netsplit.getState().time_us === start_us - 1) netsplit.seek(start_us);
+  return Boolean(tour?.scenario) && netsplit.getState().time_us === tour.steps[tour.index].start_us - 1;
+}
+
+function play() {
+  if (isBeforeStory()) netsplit.seek(netsplit.getState().time_us + 1);
   netsplit.play();
+}
+
+/** Within a step, the scenario itself plays the consequences of a move. */
+function playMoveBeforeStory() {
+  if (root.hasAttribute("data-touched") && isBeforeStory() && !matchMedia("(prefers-reduced-motion: reduce)").matches) play();
 }
 
 /** @param {string | undefined} color */
@@ -95,12 +103,15 @@ async function goToMoment({ step, time_us, digest, end_us }) {
   return matches;
 }
 
+const currentCommands = () => JSON.stringify(netsplit.run().commands);
+
 /** @param {Saved} saved */
-async function restore({ step, time_us, state }) {
+async function restore({ step, time_us, commands, state }) {
   await enter(step);
-  const { run, player } = JSON.parse(state);
-  // The story goes on only in its own run.
-  if (JSON.stringify(netsplit.run().commands) !== JSON.stringify(run.commands)) netsplitFigure.restore(JSON.stringify(player));
+  // The story goes on only in its own run, so that one is not replaced.
+  if (currentCommands() !== commands) netsplitFigure.restore(state);
+  // A scenario starts to play when it notices the reader's move.
+  await new Promise((done) => setTimeout(done));
   netsplit.seek(time_us);
   return true;
 }
@@ -122,8 +133,8 @@ async function resume(request) {
 /** @returns {Saved | undefined} Nothing if the run is too large. */
 function save() {
   const { time_us, playing } = netsplit.getState();
-  const state = JSON.stringify({ run: netsplit.run(), player: netsplitFigure.save() });
-  return state.length <= SAVED_LENGTH_MAX ? { step: netsplit.getTour()?.index ?? 0, time_us, plays: playing, state } : undefined;
+  const saved = { step: netsplit.getTour()?.index ?? 0, time_us, plays: playing, commands: currentCommands(), state: netsplitFigure.save() ?? "" };
+  return saved.state && JSON.stringify(saved).length <= SAVED_LENGTH_MAX ? saved : undefined;
 }
 
 /** The methods that a host gets besides the usual ones, or in their place. */
@@ -132,5 +143,6 @@ export const PICTURE_METHODS = { resume, save, play };
 /** @param {{ width: number, height: number, top: number }} stage The viewport of the picture's layout, in the picture's pixels. */
 export function showOnlyPicture(stage) {
   root.classList.add("figure-picture");
+  new MutationObserver(playMoveBeforeStory).observe(root, { attributeFilter: ["data-touched"] });
   for (const [name, value] of Object.entries(stage)) root.style.setProperty(`--stage-${name}`, String(value));
 }

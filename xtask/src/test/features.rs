@@ -287,7 +287,7 @@ pub const FEATURES: &[Feature] = &[
     },
     Feature {
         name: "figures",
-        suite: Suite::Specs(&["fence", "figure"]),
+        suite: Suite::Specs(&["fence", "figure", "live"]),
         sources: &["packages/embed/fence", "assets/addons/figure", "crates/tours/src/figure", "src/app/figure.rs"],
     },
     Feature {
