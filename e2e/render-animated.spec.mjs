@@ -75,6 +75,18 @@ test("a figure without an end is a still in Markdown, and an error on its own", 
   expect(cli("render - --animate", ENDLESS)).toMatchObject({ status: 1, stdout: "", stderr: expect.stringContaining("cannot be animated: it has no end") });
 });
 
+test("a story past the limit is an error on its own, and skipped by --into", () => {
+  const long = 'lab = "raft-election"\nuntil = "10s"\nspeed = 0.001\n';
+  expect(cli("render - --animate", long)).toMatchObject({ status: 1, stdout: "", stderr: expect.stringContaining("more than 4 minutes") });
+  write("a.md", [long, OTHER].map(fence).join("\n"));
+  expect(cli("render a.md --into out")).toMatchObject({ status: 0, stderr: expect.stringMatching(/a\.md:1: skipped: .*more than 4 minutes/) });
+  expect(pictures()).toEqual(namesOf(OTHER));
+});
+
+test("a still under an animation's name gets a warning", () => {
+  expect(cli("render - -o a.netsplit.svg", OTHER)).toMatchObject({ status: 0, stderr: expect.stringContaining("add --animate") });
+});
+
 test("--into draws each fence of a folder once, and says which it skipped", () => {
   write("docs/a.md", [STORY, ENDLESS, `${TIMED}guide = true\n`].map(fence).join("\n"));
   write("docs/deep/b.mdx", [TIMED, STORY].map(fence).join("\n"));

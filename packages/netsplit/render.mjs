@@ -132,6 +132,7 @@ export async function run(operands, values) {
     return 0;
   }
   if (figures.length === 0) return 1;
+  if (output.endsWith(PICTURE_ENDING) && !options.animate) console.error(`${output}: warning: this is a still, which carries no source; add --animate`);
   if (output !== STANDARD_STREAM) writeFiles(new Map([[output, figures[0].still.svg]]), path);
   else if (!values.json) process.stdout.write(figures[0].still.svg);
   return 0;
