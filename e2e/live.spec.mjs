@@ -186,6 +186,24 @@ for (const viewport of [{ width: 390, height: 664 }, { width: 1366, height: 650 
   });
 }
 
+test("a partition that needs more room than the story stays in sight, and a menu leaves its node uncovered", async ({ page, host, baseURL }) => {
+  const svg = animate("raft: Oslo, Paris, Tokyo\nelect Oslo\n", "--width", "360");
+  const { picture_height, stage } = metadataOf(svg);
+  expect(picture_height).toBeLessThan(stage.height);
+  const lab = await openImage({ page, host, baseURL }, svg);
+  await goToEnd(lab);
+  await goLive(lab);
+
+  await node(lab, "Paris").click();
+  const [menu, paris] = [await inside(lab).locator(".selection").boundingBox(), await node(lab, "Paris").boundingBox()];
+  expect(menu.y + menu.height).toBeLessThan(paris.y);
+  await inside(lab).getByRole("button", { name: "More actions" }).click();
+  await inside(lab).getByRole("button", { name: "Cut off", exact: true }).click();
+  const overflow = (sides) => Math.max(-sides.getBoundingClientRect().top, sides.getBoundingClientRect().bottom - innerHeight);
+  await expect(inside(lab).locator(".sides")).toContainText("Majority");
+  await expect.poll(() => inside(lab).locator(".sides").evaluate(overflow)).toBeLessThanOrEqual(2);
+});
+
 test("a picture that the simulator plays differently starts its step over, and says why", async ({ page, host, baseURL }) => {
   const { steps } = metadataOf(animate(RAFT));
   const lab = await openImage({ page, host, baseURL }, withMetadata(animate(RAFT), { version: "0.0.1", steps: steps.map((step) => ({ ...step, digest: "0" })) }));

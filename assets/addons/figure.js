@@ -4,6 +4,7 @@ import { shownProblem, tourOpened } from "./bridge/watch.js";
 import { cancelAutoplay, playWhenInView } from "./figure/autoplay.js";
 import { readOptions } from "./figure/options.js";
 import { PICTURE_METHODS, showOnlyPicture } from "./figure/picture.js";
+import { keepInSight } from "./figure/picture-room.js";
 import { addRow } from "./figure/row.js";
 import { holdStep } from "./figure/step.js";
 import { make } from "./kit/dom.js";
@@ -31,7 +32,8 @@ async function open() {
 
   const plays = await netsplitFigure.open(options);
   if (plays && !options.picture) playWhenInView();
-  if (!options.picture) addRow(options, () => act("replay"));
+  if (options.picture) keepInSight();
+  else addRow(options, () => act("replay"));
   const isOneStep = options.embedded && netsplit.getTour() && (options.step || !options.guide);
   addEventListener("click", cancelAutoplay, true);
   const pausing = ["pause", "seek", "step", "load", "loadTour", "explain"].map((name) => {

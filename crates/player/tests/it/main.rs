@@ -10,6 +10,7 @@ mod figure;
 mod gestures;
 mod glide;
 mod history;
+mod host_caption;
 mod labs;
 mod page;
 mod playback;
