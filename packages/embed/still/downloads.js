@@ -30,8 +30,8 @@ export function watchDownloads(onProgress) {
     }
   }
 
-  globalThis.fetch = async (...request) => {
-    const response = await realFetch(...request).catch((error) => {
+  globalThis.fetch = async (input, options) => {
+    const response = await realFetch(input, options).catch((error) => {
       failure = "the server cannot be reached";
       throw error;
     });
