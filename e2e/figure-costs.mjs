@@ -38,7 +38,7 @@ function post(figures) {
 }
 
 const files = new Map([
-  ["/empty.html", post(sources.map(() => ""))],
+  ["/empty.html", post(sources.map(() => '<div class="box" style="height: 520px; border: 1px solid"></div>'))],
   ["/images.html", post(sources.map((source) => `<p><img src="/figures/${pictureName(source)}" alt=""></p>`))],
   ["/fences.html", post(sources.map(fence))],
   ...sources.map((source, index) => [`/figures/${pictureName(source)}`, pictures[index]]),
@@ -103,10 +103,10 @@ async function scrollThrough(speed) {
   return frames / seconds;
 }
 
-/** The proportional set size of the browser's renderers, in MB. */
+/** The proportional set size of the browser's renderers, in MB. It leaves out their code, whose share depends on other browsers. */
 async function rendererMemory(browser) {
   const { processInfo } = await (await browser.newBrowserCDPSession()).send("SystemInfo.getProcessInfo");
-  const sizes = processInfo.filter(({ type }) => type === "renderer").map(({ id }) => readFileSync(`/proc/${id}/smaps_rollup`, "utf8").match(/^Pss: +(\d+)/m)[1]);
+  const sizes = processInfo.filter(({ type }) => type === "renderer").map(({ id }) => readFileSync(`/proc/${id}/smaps_rollup`, "utf8").match(/^Pss_Dirty: +(\d+)/m)[1]);
   return sizes.reduce((sum, kilobytes) => sum + kilobytes / 1000, 0);
 }
 
@@ -116,14 +116,16 @@ async function visit(name) {
   const hasFigures = name !== "empty";
   if (hasFigures) await page.addInitScript(watchFirstFigure);
   await page.goto(`${origin}/${name}.html`);
-  if (hasFigures) await page.locator("svg.still").nth(pictures.length - 1).waitFor({ state: "attached" });
+  await page.locator("svg.still, .box").nth(pictures.length - 1).waitFor({ state: "attached" });
 
   const { imageAt, playerAt } = await page.evaluate(() => ({ imageAt: window.imageAt, playerAt: window.playerAt }));
-  const loaded = await rendererMemory(browser);
   const fps = await page.evaluate(scrollThrough, SCROLL_PX_PER_S);
   const scrolled = await rendererMemory(browser);
+  await (await page.context().newCDPSession(page)).send("HeapProfiler.collectGarbage");
+  await delay(1000);
+  const collected = await rendererMemory(browser);
   await browser.close();
-  return { imageAt, playerAt, loaded, scrolled, fps };
+  return { imageAt, playerAt, scrolled, collected, fps };
 }
 
 async function medians(name) {
@@ -137,14 +139,15 @@ const empty = await medians("empty");
 const table = {};
 for (const name of ["images", "fences"]) {
   wasmRequests = 0;
-  const { imageAt, playerAt, loaded, scrolled, fps } = await medians(name);
+  const { imageAt, playerAt, scrolled, collected, fps } = await medians(name);
   table[`${pictures.length} ${name}`] = {
     "image moves, ms": imageAt && Math.round(imageAt),
     "player moves, ms": Math.round(playerAt),
     "wasm requests": wasmRequests,
-    "added MB, loaded": Math.round(loaded - empty.loaded),
-    "added MB, scrolled": Math.round(scrolled - empty.scrolled),
+    "added MB": Math.round(scrolled - empty.scrolled),
+    "after collecting garbage": Math.round(collected - empty.collected),
     "frames/s": Math.round(fps),
+    "frames/s without figures": Math.round(empty.fps),
   };
 }
 console.table(table);

@@ -148,7 +148,8 @@ test("images are found under the names that generators give them, and others are
   await expect(page.locator("#left [data-image]")).toHaveCount(0);
 
   // As a framework would on navigation.
-  await page.locator("#taken > img").nth(0).evaluate((picture) => picture.remove());
+  const removed = await page.locator("#taken > img").nth(0).evaluateHandle((picture) => picture.parentNode.removeChild(picture));
+  expect(await removed.evaluate((picture) => [picture.getAttribute("src"), picture.style.display])).toEqual([names[0], ""]);
   await page.locator("#taken > img").nth(0).evaluate((picture) => (picture.src = "plain.svg"));
   await expect(page.locator("#taken > netsplit-lab")).toHaveCount(3);
   await expect(page.locator("#taken > img:visible")).toHaveCount(1);

@@ -28,6 +28,8 @@ const INLINE = "data:image/svg+xml;base64,";
 const INLINE_HEAD_LENGTH = 200;
 /** The fragments of the links that `render --base` puts around a picture. */
 const LINK_TO_RUN = /#(v1\.|tour1\.|scenario=)/;
+/** Holds the `src` of an image that has a player. A hidden animation would still take 3 MB. */
+const PUT_ASIDE = "data-netsplit-src";
 
 /** @type {Map<HTMLImageElement, Entry>} */
 const entries = new Map();
@@ -52,7 +54,7 @@ const decodeBase64 = (base64) => new TextDecoder().decode(Uint8Array.from(atob(b
  */
 function addressOf(image) {
   // reveal.js loads an image when its slide gets near.
-  const written = image.getAttribute("src") || image.dataset.src || "";
+  const written = image.getAttribute("src") || image.getAttribute(PUT_ASIDE) || image.dataset.src || "";
   if (written.startsWith(INLINE)) {
     const head = written.slice(INLINE.length, INLINE.length + INLINE_HEAD_LENGTH);
     return /^[\w+/]{200}$/.test(head) && decodeBase64(head).includes("netsplit-animation") ? written : undefined;
@@ -74,6 +76,13 @@ function outerOf(image, address) {
   if (!(link instanceof HTMLAnchorElement)) return image.closest("picture") ?? image;
   const isRedundant = link.href === address || LINK_TO_RUN.test(link.hash);
   return isRedundant && !link.textContent.trim() && link.querySelectorAll("img").length === 1 ? link : undefined;
+}
+
+/** @type {(element: Element, from: string, to: string) => void} */
+function moveAttribute(element, from, to) {
+  const value = element.getAttribute(from);
+  if (value !== null) element.setAttribute(to, value);
+  element.removeAttribute(from);
 }
 
 /** @type {(entry: Entry, element: HTMLElement) => void} */
@@ -118,6 +127,7 @@ function addLab(image, entry, animation) {
   if (image.id) lab.id = image.id;
   lab.style.marginBlock = findSlide(image) ? "0.4em" : "0";
   replace(entry, lab);
+  moveAttribute(image, "src", PUT_ASIDE);
 }
 
 /** @type {(image: HTMLImageElement, address: string) => Promise<Animation>} */
@@ -155,6 +165,8 @@ export function updateImages() {
   for (const [image, { address, outer, added }] of entries) {
     if (image.isConnected && addressOf(image) === address) continue;
     if (added?.matches("netsplit-lab, .netsplit-plain")) outer.style.removeProperty("display");
+    if (image.hasAttribute("src")) image.removeAttribute(PUT_ASIDE);
+    else moveAttribute(image, PUT_ASIDE, "src");
     added?.remove();
     entries.delete(image);
   }

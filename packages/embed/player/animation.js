@@ -10,7 +10,7 @@ import { attributeOf, findElement, parseXml, textOf } from "./xml.js";
  * @property {string} title
  * @property {string} description
  * @property {XmlElement} still
- * @property {XmlElement} motion
+ * @property {() => XmlElement} motion
  */
 
 const NAMESPACE = "urn:netsplit:animation";
@@ -31,6 +31,15 @@ function readStage(root, layer) {
   if (!stage) throw new Error(`it has no ${layer} stage`);
   checkShapes(stage);
   return stage;
+}
+
+/**
+ * As JSON, the shapes take a fraction of the memory until a player needs them.
+ * @param {XmlElement} element
+ */
+function packed(element) {
+  const json = JSON.stringify(element);
+  return () => JSON.parse(json);
 }
 
 /**
@@ -63,6 +72,6 @@ export function readAnimation(text) {
     title: textIn(root, "title"),
     description: textIn(root, "desc"),
     still: readStage(root, "still"),
-    motion: readStage(root, "motion"),
+    motion: packed(readStage(root, "motion")),
   }));
 }

@@ -75,7 +75,7 @@ export class Picture {
   showMoment(time_ms) {
     if (!this.#motion) {
       const { motion, metadata } = this.#animation;
-      this.#motion = buildSvg(motion, metadata.width, metadata.picture_height);
+      this.#motion = buildSvg(motion(), metadata.width, metadata.picture_height);
       this.#motion.classList.add("motion");
       this.#drawing.prepend(this.#motion);
     }
