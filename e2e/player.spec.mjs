@@ -49,6 +49,13 @@ test("the player takes the height of the image that the reader has seen", async 
   expect(Math.abs((await page.locator("#after").boundingBox()).y - before.y)).toBeLessThanOrEqual(1);
 });
 
+test("the figure takes over its image's id, for buttons in the prose", async ({ page, post }) => {
+  await post(`<a href="#netsplit:outage:pause">stop it</a>${image('id="outage"')}`);
+  await expectMoving(page.locator("#outage"));
+  await control(page, "stop it").click();
+  await expect(control(page.locator("#outage"), "Play")).toBeVisible();
+});
+
 test("keys and a pointer pause, step and scrub", async ({ page, post }) => {
   await post();
   const lab = labOf(page);

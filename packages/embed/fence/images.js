@@ -29,7 +29,8 @@ const INLINE_HEAD_LENGTH = 200;
 /** The fragments of the links that `render --base` puts around a picture. */
 const LINK_TO_RUN = /#(v1\.|tour1\.|scenario=)/;
 /** Holds the `src` of an image that has a player. A hidden animation would still take 3 MB. */
-const PUT_ASIDE = "data-netsplit-src";
+const SRC_ASIDE = "data-netsplit-src";
+const ID_ASIDE = "data-netsplit-id";
 
 /** @type {Map<HTMLImageElement, Entry>} */
 const entries = new Map();
@@ -54,7 +55,7 @@ const decodeBase64 = (base64) => new TextDecoder().decode(Uint8Array.from(atob(b
  */
 function addressOf(image) {
   // reveal.js loads an image when its slide gets near.
-  const written = image.getAttribute("src") || image.getAttribute(PUT_ASIDE) || image.dataset.src || "";
+  const written = image.getAttribute("src") || image.getAttribute(SRC_ASIDE) || image.dataset.src || "";
   if (written.startsWith(INLINE)) {
     const head = written.slice(INLINE.length, INLINE.length + INLINE_HEAD_LENGTH);
     return /^[\w+/]{200}$/.test(head) && decodeBase64(head).includes("netsplit-animation") ? written : undefined;
@@ -123,11 +124,12 @@ function addLab(image, entry, animation) {
   lab.setAttribute("figure", source);
   if (theme !== "auto") lab.setAttribute("theme", theme);
   if (image.alt) lab.setAttribute("label", image.alt);
-  // For buttons in the prose.
+  // For links and buttons in the prose.
   if (image.id) lab.id = image.id;
+  moveAttribute(image, "id", ID_ASIDE);
   lab.style.marginBlock = findSlide(image) ? "0.4em" : "0";
   replace(entry, lab);
-  moveAttribute(image, "src", PUT_ASIDE);
+  moveAttribute(image, "src", SRC_ASIDE);
 }
 
 /** @type {(image: HTMLImageElement, address: string) => Promise<Animation>} */
@@ -165,8 +167,9 @@ export function updateImages() {
   for (const [image, { address, outer, added }] of entries) {
     if (image.isConnected && addressOf(image) === address) continue;
     if (added?.matches("netsplit-lab, .netsplit-plain")) outer.style.removeProperty("display");
-    if (image.hasAttribute("src")) image.removeAttribute(PUT_ASIDE);
-    else moveAttribute(image, PUT_ASIDE, "src");
+    if (image.hasAttribute("src")) image.removeAttribute(SRC_ASIDE);
+    else moveAttribute(image, SRC_ASIDE, "src");
+    moveAttribute(image, ID_ASIDE, "id");
     added?.remove();
     entries.delete(image);
   }
