@@ -1,6 +1,9 @@
 //! Draws a session's space-time diagram without a page, for exports, thumbnails and layout tests.
 
+use std::sync::OnceLock;
+
 use render::Rect;
+use render::diagrams::sequence;
 use render::diagrams::space_time::panel::{Content, Panel};
 use render::diagrams::space_time::{
     CutSum, ExplainerDiagram, Header, Highlight, Now, Plot, Sheet, TimeScale, Viewport,
@@ -8,11 +11,11 @@ use render::diagrams::space_time::{
 use render::layout::reveal::Reveal;
 use view::geometry::Size;
 use view::lens::comparison::Clock;
+use view::lens::sequence::Sequence;
 use view::lens::sorting::CLOCKS;
 use view::scene::Conversation;
 
 use crate::comparison::compare;
-use crate::diagram_code::DiagramCode;
 use crate::session::Session;
 use crate::sorting::{sort_events, sortings};
 
@@ -22,6 +25,38 @@ const CONVERSATION_SIZE: (f64, f64) = (960.0, 520.0);
 /// An exported conversation with up to this many timestamps shows them all, and grows to this width for each, in pixels.
 const TIMESTAMPS_MAX: usize = 90;
 const TIMESTAMP_WIDTH: f64 = 110.0;
+
+static LINKED: OnceLock<DiagramCode> = OnceLock::new();
+
+/// The code that draws space-time and sequence diagrams, behind function pointers.
+///
+/// The page downloads that code on demand. A direct call would add it to the download of every picture, so in wasm the page has to
+/// [link](DiagramCode::link) it before it draws a diagram.
+#[derive(Clone, Copy)]
+pub struct DiagramCode {
+    space_time: Draw,
+    pub(crate) sequence: fn(&Sequence, Option<Size>) -> Sheet,
+}
+
+impl DiagramCode {
+    /// Whatever mentions this constant contains the code.
+    pub const ALL: Self = Self { space_time: draw, sequence: sequence::draw };
+
+    /// Makes the code available to this crate. Native programs need not call it.
+    pub fn link(self) {
+        LINKED.get_or_init(|| self);
+    }
+
+    #[cfg(target_family = "wasm")]
+    pub(crate) fn get() -> Self {
+        *LINKED.get().expect("the page links the diagrams' code before it draws one")
+    }
+
+    #[cfg(not(target_family = "wasm"))]
+    pub(crate) const fn get() -> Self {
+        Self::ALL
+    }
+}
 
 /// Draws the run so far. With a size, a conversation shows as much as a stage of that size would.
 #[must_use]
@@ -81,10 +116,10 @@ const fn has_panel(conversation: &Conversation) -> bool {
 }
 
 /// The type of [`draw`].
-pub(crate) type Draw = fn(&Session, f64, Option<(f64, f64)>, Option<[u32; 2]>, Option<&mut Vec<String>>) -> Sheet;
+type Draw = fn(&Session, f64, Option<(f64, f64)>, Option<[u32; 2]>, Option<&mut Vec<String>>) -> Sheet;
 
 /// `missing` receives one sentence for each essential part that has no room.
-pub(crate) fn draw(
+fn draw(
     session: &Session,
     time_us: f64,
     stage_size: Option<(f64, f64)>,

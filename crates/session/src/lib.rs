@@ -10,7 +10,6 @@ pub mod causes;
 pub mod comparison;
 pub mod contrast;
 pub mod custom_names;
-mod diagram_code;
 pub mod diagram_sheet;
 pub mod explanation;
 mod given;
@@ -31,7 +30,7 @@ mod system;
 
 pub use catalog::{Catalog, Code, Family, LabListing, Lazy, LoadError, Loading, TourEntry, TourText};
 pub use contrast::Contrast;
-pub use diagram_code::DiagramCode;
+pub use diagram_sheet::DiagramCode;
 pub use run::{ENGINE_VERSION, End, FORMAT_VERSION, Run};
 #[cfg(not(target_family = "wasm"))]
 pub use session::diff;

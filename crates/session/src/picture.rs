@@ -154,7 +154,7 @@ pub fn diagram(session: &Session, time_us: f64, theme: Theme, size: Size) -> Str
 #[must_use]
 pub fn sequence(session: &Session, theme: Theme, size: Size) -> String {
     let size = size.map(|(width, height)| view::geometry::Size::new(width, height));
-    let sheet = (crate::DiagramCode::get().sequence)(&session.sequence(), size);
+    let sheet = (crate::diagram_sheet::DiagramCode::get().sequence)(&session.sequence(), size);
     sheet.svg(theme, &title(session, session.time_us() as f64))
 }
 
