@@ -16,6 +16,8 @@ const DIRECTIONS: u32 = 24;
 const OVERSHOOT: f64 = 85.0;
 /// The distance that a stroke keeps from the edge of the stage, and a loop from its nodes.
 const MARGIN: f64 = 16.0;
+/// The number of points in a suggested stroke.
+const STROKE_POINTS: usize = 32;
 
 /// A gesture on the picture. Nodes go by their ids.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,16 +78,17 @@ fn cut_stroke(stage: &Stage, layout: &Layout, ids: &[String]) -> Option<Vec<Poin
         [&inside, &outside].map(|nodes| nodes.iter().map(|&it| layout.plan.seats[it].body).collect::<Vec<_>>());
     let around = near.iter().copied().reduce(|all, body| all.union(&body))?.grown(MARGIN);
     let angles = (0..DIRECTIONS).map(|step| TAU * f64::from(step) / f64::from(DIRECTIONS));
-    let mut lines: Vec<(f64, [Point; 2])> = angles.filter_map(|angle| dividing_line(&near, &far, angle)).collect();
-    lines.sort_by(|a, b| b.0.total_cmp(&a.0));
+    let mut lines: Vec<DividingLine> = angles.filter_map(|angle| dividing_line(&near, &far, angle)).collect();
+    lines.sort_by(|a, b| b.gap_width.total_cmp(&a.gap_width));
 
     let mut lasso = around.corners().to_vec();
     lasso.push(lasso[0]);
     let bounds = layout.plan.bounds.grown(-MARGIN);
-    for corners in lines.into_iter().map(|(_, line)| line.to_vec()).chain([lasso]) {
+    for corners in lines.into_iter().map(|line| line.ends.to_vec()).chain([lasso]) {
         let corners: Vec<Point> = corners.into_iter().map(|corner| bounds.nearest(corner)).collect();
-        let stroke = evenly_spaced(&corners, 32);
-        let cut = CutPreview::of_stroke(stage, &stroke, true).nodes;
+        let stroke = evenly_spaced(&corners, STROKE_POINTS);
+        let links_drawn = true;
+        let cut = CutPreview::of_stroke(stage, &stroke, links_drawn).nodes;
         if cut == inside || cut == outside {
             return Some(stroke);
         }
@@ -93,8 +96,14 @@ fn cut_stroke(stage: &Stage, layout: &Layout, ids: &[String]) -> Option<Vec<Poin
     None
 }
 
-/// The width of the gap between two groups in one direction, and a line down its middle that crosses every link between them.
-fn dividing_line(near: &[Rect], far: &[Rect], angle: f64) -> Option<(f64, [Point; 2])> {
+/// A line down the middle of the gap between two groups, which crosses every link between them.
+struct DividingLine {
+    gap_width: f64,
+    ends: [Point; 2],
+}
+
+/// The line across a direction, if the groups have a gap in that direction.
+fn dividing_line(near: &[Rect], far: &[Rect], angle: f64) -> Option<DividingLine> {
     let (sin, cos) = angle.sin_cos();
     let across = |Point { x, y }: Point| x * cos + y * sin;
     let along = |Point { x, y }: Point| y * cos - x * sin;
@@ -112,5 +121,5 @@ fn dividing_line(near: &[Rect], far: &[Rect], angle: f64) -> Option<(f64, [Point
     let mut line = ends.map(|end| Point::new(middle * cos - end * sin, middle * sin + end * cos));
     // People draw downward and to the right.
     line.sort_by(|a, b| (a.x + a.y).total_cmp(&(b.x + b.y)));
-    Some((far_edge - near_edge, line))
+    Some(DividingLine { gap_width: far_edge - near_edge, ends: line })
 }

@@ -39,6 +39,8 @@ const SMALL_TEXT_COST: f64 = 28.0;
 const SCROLL_STEP: f64 = 16.0;
 /// The most such steps.
 const SCROLL_STEPS_MAX: u32 = 128;
+/// The ratio of one scale to the previous, while nothing fits.
+const SHRINK_FACTOR: f64 = 0.8;
 
 pub struct ScaledPlan {
     pub plan: Plan,
@@ -50,7 +52,7 @@ pub struct ScaledPlan {
 /// is taller than a viewport that scrolls. The scale is below 1 only if nothing else fits.
 pub fn best_plan(spec: &Spec, split: Option<&SplitSpec>, viewport: Viewport) -> ScaledPlan {
     let unit = viewport.scale_min;
-    let mut best = best_enlarged_plan(spec, split, viewport);
+    let best = best_enlarged_plan(spec, split, viewport);
     let lacking = best.as_ref().map_or(usize::MAX, |best| essentials::missing(spec, &best.plan).len());
     // A drag between sites needs all of them in view.
     if viewport.scrolls
@@ -61,14 +63,17 @@ pub fn best_plan(spec: &Spec, split: Option<&SplitSpec>, viewport: Viewport) -> 
         return ScaledPlan { plan, scale: unit };
     }
 
+    best.unwrap_or_else(|| shrunken_plan(spec, split, viewport))
+}
+
+/// The largest plan that fits below the viewport's smallest scale.
+fn shrunken_plan(spec: &Spec, split: Option<&SplitSpec>, viewport: Viewport) -> ScaledPlan {
     let mut zoom = 1.0;
     loop {
-        if let Some(best) = best {
-            return best;
+        zoom *= SHRINK_FACTOR;
+        if let Some(plan) = plan_stage(spec, split, stage_bounds(viewport, zoom)) {
+            return ScaledPlan { plan, scale: viewport.scale_min * zoom };
         }
-        zoom *= 0.8;
-        best =
-            plan_stage(spec, split, stage_bounds(viewport, zoom)).map(|plan| ScaledPlan { plan, scale: unit * zoom });
     }
 }
 

@@ -6,7 +6,11 @@ use super::stems::is_noun;
 use crate::story::request::phrases;
 use crate::words;
 
-/// Replaces a list of names by their number. Other lines may name the story's only job, since nothing else can be meant.
+/// The default of a phrase whose argument is a number.
+const COUNT_PLACEHOLDER: &str = "#";
+
+/// Rewrites `enqueue a, b` as a count of jobs. If the story has one request with one named job, this also replaces that name with
+/// the lab's noun on every line.
 pub fn replace(info: &LabInfo, statements: &mut [String]) {
     let Some(noun) = info.scenario.nouns.split('|').find(|noun| !noun.is_empty()) else { return };
     let (mut names, mut requests) = (Vec::new(), 0);
@@ -21,7 +25,7 @@ pub fn replace(info: &LabInfo, statements: &mut [String]) {
                 && words::count(item).is_none()
                 && !is_noun(&info.scenario, item)
         };
-        if phrase.defaults == ["#"] && !items.is_empty() && items.iter().all(is_name) {
+        if phrase.defaults == [COUNT_PLACEHOLDER] && !items.is_empty() && items.iter().all(is_name) {
             *statement = format!("{}{}", &text[..text.len() - list.len()], view::lens::ring::count(items.len(), noun));
             names.extend(items.into_iter().map(str::to_owned));
         }

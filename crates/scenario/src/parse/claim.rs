@@ -42,17 +42,17 @@ fn term(mut words: Words<'_>) -> Option<Term<'_>> {
 }
 
 fn request<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
-    let quantifier = opt(alt((
-        keyword(&["no"]).value((Selection::Any, true)),
-        keyword(&["any"]).value((Selection::Any, false)),
-        keyword(&["all"]).value((Selection::Recent, false)),
-    )))
-    .parse_next(input)?;
+    let is_negated = flag(&["no"]).parse_next(input)?;
+    let quantifier = if is_negated {
+        Some(Selection::Any)
+    } else {
+        opt(alt((keyword(&["any"]).value(Selection::Any), keyword(&["all"]).value(Selection::Recent))))
+            .parse_next(input)?
+    };
 
     let read_noun = request_noun.verify(|&(kind, _)| kind == Some(Kind::Read));
     if let Some((_, is_plural)) = opt(preceded(keyword(&["stale"]), read_noun)).parse_next(input)? {
-        let (selection, is_negated) =
-            quantifier.unwrap_or((if is_plural { Selection::Any } else { Selection::Last }, false));
+        let selection = quantifier.unwrap_or(if is_plural { Selection::Any } else { Selection::Last });
         return Ok(Form::Request {
             kind: Some(Kind::Read),
             selection,
@@ -64,8 +64,7 @@ fn request<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
 
     let (kind, is_plural) = request_noun(input)?;
     let node = opt(preceded(keyword(&["to", "from"]), until(answer))).parse_next(input)?;
-    let (selection, is_negated) =
-        quantifier.unwrap_or((if is_plural { Selection::Recent } else { Selection::Last }, false));
+    let selection = quantifier.unwrap_or(if is_plural { Selection::Recent } else { Selection::Last });
     Ok(Form::Request { kind, selection, is_negated, node, test: answer(input)? })
 }
 
@@ -112,20 +111,20 @@ fn subject<'a>(input: &mut Words<'a>) -> Parsed<Subject<'a>> {
     Ok(Subject { quantifier, is_negated, nodes })
 }
 
-fn verb<'a>(
-    choices: &'static [&'static str],
-    tense: Tense,
-    is_negated: bool,
-) -> impl Parser<Words<'a>, Verb, EmptyError> {
-    keyword(choices).value(Verb { tense, is_negated })
+fn verb<'a>(choices: &'static [&'static str], tense: Tense) -> impl Parser<Words<'a>, Verb, EmptyError> {
+    keyword(choices).value(Verb { tense, is_negated: false })
+}
+
+fn negated_verb<'a>(choices: &'static [&'static str], tense: Tense) -> impl Parser<Words<'a>, Verb, EmptyError> {
+    keyword(choices).value(Verb { tense, is_negated: true })
 }
 
 fn to_be(input: &mut Words<'_>) -> Parsed<Verb> {
     alt((
-        verb(&["was never", "were never", "is never", "are never"], Tense::Ever, true),
-        verb(&["was ever", "were ever"], Tense::Ever, false),
-        verb(&["is not", "are not"], Tense::Now, true),
-        verb(&["is", "are"], Tense::Now, false),
+        negated_verb(&["was never", "were never", "is never", "are never"], Tense::Ever),
+        verb(&["was ever", "were ever"], Tense::Ever),
+        negated_verb(&["is not", "are not"], Tense::Now),
+        verb(&["is", "are"], Tense::Now),
     ))
     .parse_next(input)
 }
@@ -136,10 +135,10 @@ fn node_is<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
 
 fn node_has<'a>(input: &mut Words<'a>) -> Parsed<Form<'a>> {
     let to_have = alt((
-        verb(&["has", "have"], Tense::Now, false),
-        verb(&["lacks", "lack"], Tense::Now, true),
-        verb(&["never had"], Tense::Ever, true),
-        verb(&["had"], Tense::Ever, false),
+        verb(&["has", "have"], Tense::Now),
+        negated_verb(&["lacks", "lack"], Tense::Now),
+        negated_verb(&["never had"], Tense::Ever),
+        verb(&["had"], Tense::Ever),
     ));
     let order = alt((keyword(&["the fewest"]).value(Ordering::Less), keyword(&["the most"]).value(Ordering::Greater)));
     let object = alt((

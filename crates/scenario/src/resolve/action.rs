@@ -180,7 +180,7 @@ pub fn choose(
     match (lab_action, common) {
         (_, Some(Ok(Action::Elect(node)))) => Some(Ok(Action::Elect(node))),
         // `add 2 servers` does not add 2 to the key "servers".
-        (_, Some(Ok(add @ Action::Add(..)))) if add.added().iter().all(String::is_empty) => Some(Ok(add)),
+        (_, Some(Ok(add @ Action::Add(..)))) if !add.names_an_added_server() => Some(Ok(add)),
         (Some(Ok(lab_action)), Some(Ok(Action::Recover { nodes, .. }))) => {
             Some(Ok(Action::Recover { nodes, otherwise: Box::new(lab_action) }))
         }

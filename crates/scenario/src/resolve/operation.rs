@@ -32,35 +32,54 @@ pub fn action(scope: &Scope, words: Words<'_>) -> Option<Result<Action, Problem>
 
 fn from_verb(scope: &Scope, subject: Option<&Node>, words: Words<'_>) -> Option<Result<Action, Problem>> {
     let written = text(words);
-    let tokens_of = |rest: &str| &words[written[..written.len() - rest.len()].split_whitespace().count()..];
     if scope.info.scenario.store.is_some_and(|store| store.read.is_empty())
         && let Some(rest) = after_verbs(&written, READ)
     {
-        return Some(look(scope, subject, tokens_of(rest)));
+        return Some(look(scope, subject, tokens_of_suffix(words, rest)));
     }
 
-    let read = |(phrase, rest): (Phrase, &str)| match op_with_id(scope.info, phrase.op) {
-        // A clock exercise has its own lines for these.
-        Some(op) if scope.dialect == Dialect::Clocks && ["local", "event", "send"].contains(&op.id) => None,
-        Some(op) => {
-            let request = arguments(scope, Request::new(op, phrase, subject.cloned()), tokens_of(rest));
-            Some(
-                request
-                    .map_err(|problem| with_example(problem, op, &scope.cast).advising(scope.info.scenario.advice))
-                    .and_then(|it| finish(scope, it)),
-            )
-        }
-        None if rest.is_empty() => arrange(scope, phrase, subject?),
-        None if subject.is_none() => arrange(scope, phrase, &scope.find(rest).ok()?),
-        None => None,
+    let phrases = request::phrases(scope.info, &written).into_iter();
+    phrases.filter_map(|(phrase, rest)| from_phrase(scope, subject, phrase, words, rest)).reduce(first_valid)
+}
+
+/// Reads a statement that begins with a phrase. `rest` is the text after that phrase.
+fn from_phrase(
+    scope: &Scope,
+    subject: Option<&Node>,
+    phrase: Phrase,
+    words: Words<'_>,
+    rest: &str,
+) -> Option<Result<Action, Problem>> {
+    let Some(op) = op_with_id(scope.info, phrase.op) else {
+        return match subject {
+            Some(subject) if rest.is_empty() => arrange(scope, phrase, subject),
+            None if !rest.is_empty() => arrange(scope, phrase, &scope.find(rest).ok()?),
+            _ => None,
+        };
     };
-    request::phrases(scope.info, &written).into_iter().filter_map(read).reduce(first_valid)
+    // A clock exercise has its own lines for these.
+    if scope.dialect == Dialect::Clocks && ["local", "event", "send"].contains(&op.id) {
+        return None;
+    }
+
+    let request = Request::new(op, phrase, subject.cloned());
+    Some(match arguments(scope, request, tokens_of_suffix(words, rest)) {
+        Ok(request) => finish(scope, request),
+        Err(problem) => Err(with_example(problem, op, &scope.cast).advising(scope.info.scenario.advice)),
+    })
+}
+
+/// The tokens whose text is this suffix of the words' text.
+fn tokens_of_suffix<'a>(words: Words<'a>, suffix: &str) -> Words<'a> {
+    let written = text(words);
+    let before = &written[..written.len() - suffix.len()];
+    &words[before.split_whitespace().count()..]
 }
 
 /// `read x from A`, in a lab without a read operation.
 fn look(scope: &Scope, subject: Option<&Node>, words: Words<'_>) -> Result<Action, Problem> {
     let (rest, target) = split_target(scope, words, true)?;
-    let node = target.or(subject.cloned()).map_or_else(|| scope.find(""), Ok)?;
+    let node = target.or(subject.cloned()).ok_or_else(|| scope.missing_node())?;
     match rest {
         [] => Ok(Action::Look(node, String::new())),
         [key] => Ok(Action::Look(node, key.text.clone())),

@@ -200,9 +200,13 @@ impl Scope {
         cast.with_alias(&role).map(Node::Named).ok_or_else(|| self.unknown_node(text))
     }
 
+    pub fn missing_node(&self) -> Problem {
+        Problem::new(format!("a node is missing, such as {}", self.cast[0].name))
+    }
+
     fn unknown_node(&self, text: &str) -> Problem {
         if text.is_empty() {
-            return Problem::new(format!("a node is missing, such as {}", self.cast[0].name));
+            return self.missing_node();
         }
         let has_sites = !self.cast.sites.is_empty();
         let sites = self.cast.sites.iter().map(|(name, _)| name.as_str());

@@ -119,6 +119,10 @@ impl Action {
         }
     }
 
+    pub fn names_an_added_server(&self) -> bool {
+        self.added().iter().any(|name| !name.is_empty())
+    }
+
     /// Registers the servers that it adds in a cast, so that later steps can name them.
     pub fn plan_servers(&self, cast: &mut Cast) {
         match self {

@@ -44,10 +44,11 @@ impl Edge {
 }
 
 impl Graph {
-    pub fn new(stage: &Stage, tops: &[usize]) -> Self {
-        let mut graph = Self { card_of: vec![0; tops.len()], ..Self::default() };
+    /// `stack_tops` has, for each node, the node whose card stands for it.
+    pub fn new(stage: &Stage, stack_tops: &[usize]) -> Self {
+        let mut graph = Self { card_of: vec![0; stack_tops.len()], ..Self::default() };
         let Some((scene, architecture)) = stage.scene.as_ref().zip(stage.architecture()) else { return graph };
-        let drawn = scene.cards.iter().filter(|card| tops[card.node] == card.node);
+        let drawn = scene.cards.iter().filter(|card| stack_tops[card.node] == card.node);
         let (clients, servers): (Vec<_>, Vec<_>) = drawn.partition(|card| stage.nodes[card.node].small);
         for card in clients.into_iter().chain(servers) {
             let title = card_title(stage, card.node);
@@ -64,6 +65,8 @@ impl Graph {
         }
 
         graph.add_calls(architecture);
+
+        // A primary's link to its standby is no call, so it has an edge of its own.
         for wire in &scene.wires {
             let (from, to) = (graph.card_of[wire.from], graph.card_of[wire.to]);
             let is_pair = || architecture.components.iter().any(|it| it.nodes == [wire.from, wire.to]);

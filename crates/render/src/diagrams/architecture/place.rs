@@ -25,6 +25,12 @@ const LABEL_GAP: f64 = 5.0;
 const TIP: f64 = 8.0;
 /// The most that edges are apart where they meet a card.
 const PORT_PITCH: f64 = 14.0;
+/// The indexes of a segment's two ends.
+const START: usize = 0;
+const END: usize = 1;
+/// The share of a row's slack on each side of a card, and of a lane for an edge.
+const CARD_SLACK_SHARE: f64 = 0.5;
+const LANE_SLACK_SHARE: f64 = 0.125;
 /// The most spare room that goes into each gap, and around each card.
 const GAP_SLACK_MAX: f64 = 110.0;
 const CARD_SLACK_MAX: f64 = 64.0;
@@ -260,14 +266,15 @@ impl<'a> Sizes<'a> {
                 let count = others().count();
                 let center = if count == 0 { centers[vertex] } else { others().sum::<f64>() / count as f64 };
                 let span = self.spans[vertex];
-                let extra = slack / if vertex < self.bodies.len() { 2.0 } else { 8.0 };
-                (center, Span { before: span.before + extra, after: span.after + extra })
+                let is_card = vertex < self.bodies.len();
+                let extra = slack * if is_card { CARD_SLACK_SHARE } else { LANE_SLACK_SHARE };
+                Target { center, span: Span { before: span.before + extra, after: span.after + extra } }
             };
-            let mut targets: Vec<(f64, Span)> = row.iter().map(target).collect();
+            let mut targets: Vec<Target> = row.iter().map(target).collect();
             // Slack toward the picture's edges would only bend arrows.
             if let Some((&first, &last)) = row.first().zip(row.last()) {
-                targets[0].1.before = self.spans[first].before;
-                targets[row.len() - 1].1.after = self.spans[last].after;
+                targets[0].span.before = self.spans[first].before;
+                targets[row.len() - 1].span.after = self.spans[last].after;
             }
             for (&vertex, center) in row.iter().zip(spread(&targets, length)) {
                 centers[vertex] = center;
@@ -281,9 +288,9 @@ impl<'a> Sizes<'a> {
 
     /// The place where a segment meets one of its ends. The edges of a card are in the order of their other ends.
     fn port(&self, segment: &Segment, end: usize, centers: &[f64]) -> f64 {
-        let (vertex, other) = (segment.ends[end], segment.ends[1 - end]);
+        let (vertex, other) = (segment.ends[end], segment.ends[opposite(end)]);
         let Some(body) = self.bodies.get(vertex) else { return centers[vertex] };
-        let siblings = &self.layers.neighbors[vertex][1 - end];
+        let siblings = &self.layers.neighbors[vertex][opposite(end)];
         let rank = siblings.iter().filter(|&&it| centers[it] < centers[other]).count();
         let count = siblings.len() as f64;
         centers[vertex] + (rank as f64 - (count - 1.0) / 2.0) * ((body.cross - 4.0) / count).min(PORT_PITCH)
@@ -292,42 +299,66 @@ impl<'a> Sizes<'a> {
     /// Extends the routes through the gap after a layer.
     fn route_gap(&self, layer: usize, starts: &[f64], centers: &[f64], length: f64, routes: &mut [Route]) {
         let gap = &self.gaps[layer];
-        let ports = |segment| [0, 1].map(|end| self.port(segment, end, centers));
-        let mut segments: Vec<(&Segment, [f64; 2])> = gap.segments.iter().map(|it| (it, ports(it))).collect();
+        let mut segments = Vec::new();
+        for segment in &gap.segments {
+            segments.push(PortedSegment { segment, ports: [START, END].map(|end| self.port(segment, end, centers)) });
+        }
+
         // Labels line up at the side of the gap where fewer edges share a card.
-        let labeled = || gap.segments.iter().filter(|it| it.label.is_some());
-        let crowding =
-            |end: usize| labeled().map(|it| self.layers.neighbors[it.ends[end]][1 - end].len()).sum::<usize>();
-        let side = usize::from(crowding(1) <= crowding(0));
-        segments.sort_by(|a, b| a.1[side].total_cmp(&b.1[side]));
-        let lanes = spread(&segments.iter().map(|(it, ports)| (ports[side], it.span())).collect::<Vec<_>>(), length);
+        let label_side = if self.crowding(gap, END) <= self.crowding(gap, START) { END } else { START };
+        segments.sort_by(|a, b| a.ports[label_side].total_cmp(&b.ports[label_side]));
+        let targets = segments.iter().map(|it| Target { center: it.ports[label_side], span: it.segment.span() });
+        let lanes = spread(&targets.collect::<Vec<_>>(), length);
 
         // The bends before and after the straight part share the gap. The one that moves farther sideways gets more.
-        let travel = |end: usize| {
-            segments.iter().zip(&lanes).map(|(it, lane)| (it.1[end] - lane).abs()).fold(4.0, f64::max).sqrt()
-        };
-        let (start, end) = (starts[layer] + self.depths[layer], starts[layer + 1] - TIP);
-        let straight_from = start + (end - start - gap.straight) * travel(0) / (travel(0) + travel(1));
+        let [first_bend, second_bend] = [START, END].map(|end| {
+            segments.iter().zip(&lanes).map(|(it, lane)| (it.ports[end] - lane).abs()).fold(4.0, f64::max).sqrt()
+        });
+        let gap_start = starts[layer] + self.depths[layer];
+        let gap_end = starts[layer + 1] - TIP;
+        let straight_from = gap_start + (gap_end - gap_start - gap.straight) * first_bend / (first_bend + second_bend);
 
-        for (&(segment, [from, to]), &lane) in segments.iter().zip(&lanes) {
+        for (&PortedSegment { segment, ports: [from, to] }, &lane) in segments.iter().zip(&lanes) {
             let route = &mut routes[segment.edge];
             route
                 .points
-                .extend(self.bodies.get(segment.ends[0]).map(|body| Point::new(starts[layer] + body.main, from)));
+                .extend(self.bodies.get(segment.ends[START]).map(|body| Point::new(starts[layer] + body.main, from)));
             if gap.straight > 0.0 {
-                route.points.extend(s_curve(Point::new(start, from), Point::new(straight_from, lane)));
-                route.points.extend(s_curve(Point::new(straight_from + gap.straight, lane), Point::new(end, to)));
+                route.points.extend(s_curve(Point::new(gap_start, from), Point::new(straight_from, lane)));
+                route.points.extend(s_curve(Point::new(straight_from + gap.straight, lane), Point::new(gap_end, to)));
                 route.label = Some(Point::new(straight_from + gap.straight / 2.0, lane));
             } else {
-                route.points.extend(s_curve(Point::new(start, from), Point::new(end, to)));
+                route.points.extend(s_curve(Point::new(gap_start, from), Point::new(gap_end, to)));
             }
-            route.points.push(Point::new(end + TIP, to));
+            route.points.push(Point::new(gap_end + TIP, to));
         }
+    }
+
+    /// The number of edges that share a card with a labeled segment, at one end of a gap.
+    fn crowding(&self, gap: &Gap, end: usize) -> usize {
+        let labeled = gap.segments.iter().filter(|segment| segment.label.is_some());
+        labeled.map(|segment| self.layers.neighbors[segment.ends[end]][opposite(end)].len()).sum()
     }
 }
 
+/// A segment, with the places on the cross axis at which it meets its ends.
+struct PortedSegment<'a> {
+    segment: &'a Segment,
+    ports: [f64; 2],
+}
+
+/// The place that an item wants, and the room that it needs around it.
+struct Target {
+    center: f64,
+    span: Span,
+}
+
+const fn opposite(end: usize) -> usize {
+    if end == START { END } else { START }
+}
+
 /// Places items in order and without overlap, with the least squared distance from their targets (pool adjacent violators).
-fn spread(targets: &[(f64, Span)], length: f64) -> Vec<f64> {
+fn spread(targets: &[Target], length: f64) -> Vec<f64> {
     /// A run of touching items, with the sum of the shifts that they want from a tight packing.
     struct Block {
         sum: f64,
@@ -338,9 +369,9 @@ fn spread(targets: &[(f64, Span)], length: f64) -> Vec<f64> {
     let mut blocks = Vec::new();
     let mut packed = Vec::new();
     let mut used = 0.0;
-    for &(target, span) in targets {
+    for Target { center, span } in targets {
         packed.push(used + span.before);
-        let mut block = Block { sum: target - used - span.before, count: 1 };
+        let mut block = Block { sum: center - used - span.before, count: 1 };
         used += span.width();
         while let Some(last) = blocks.pop_if(|last| mean(last) > mean(&block)) {
             block = Block { sum: block.sum + last.sum, count: block.count + last.count };

@@ -19,30 +19,31 @@ impl Plot<'_> {
 
     /// Draws the line of a process, dotted while it is down.
     pub(super) fn draw_line(&self, out: &mut Drawing, viewport: &Viewport, process: u32) {
-        let (begin, end) = (viewport.line_start(), viewport.line_end());
-        let place = |moment: f64| viewport.place(moment).max(begin).min(end);
-        let last = if self.is_conversation { end } else { place(self.now.moment) };
+        let line_start = viewport.line_start();
+        let line_end = viewport.line_end();
+        let place = |moment: f64| viewport.place(moment).max(line_start).min(line_end);
         let lane = self.lane(process);
-        let up = if self.is_conversation { stroke(Color::Hue(process), 3.0) } else { stroke(Color::Cut, 1.8) };
-        let mut segment = |start: Option<u32>, until: f64, is_down: bool| {
-            let from = start.map_or(begin, |event| place(self.moment(event)));
+        let up_style = if self.is_conversation { stroke(Color::Hue(process), 3.0) } else { stroke(Color::Cut, 1.8) };
+        let mut segment = |start_event: Option<u32>, until: f64, is_down: bool| {
+            let from = start_event.map_or(line_start, |event| place(self.moment(event)));
             if until > from {
-                let style = if is_down { stroke(Color::Fault, 1.8).dotted() } else { up };
-                let out = &mut out.scope((self.name(process), start.map(|event| self.event(event).step)));
+                let style = if is_down { stroke(Color::Fault, 1.8).dotted() } else { up_style };
+                let out = &mut out.scope((self.name(process), start_event.map(|event| self.event(event).step)));
                 out.line(&[viewport.spot(from, lane), viewport.spot(until, lane)], style);
             }
         };
 
-        let mut start = None;
+        let mut start_event = None;
         let mut is_down = false;
         for &event in &self.index.transitions[process as usize] {
-            if is_down != (self.event(event).process_change == ProcessChange::Down) {
-                segment(start, place(self.moment(event)), is_down);
-                start = Some(event);
-                is_down = !is_down;
+            let goes_down = self.event(event).process_change == ProcessChange::Down;
+            if goes_down != is_down {
+                segment(start_event, place(self.moment(event)), is_down);
+                start_event = Some(event);
+                is_down = goes_down;
             }
         }
-        segment(start, last, is_down);
+        segment(start_event, if self.is_conversation { line_end } else { place(self.now.moment) }, is_down);
     }
 
     /// Draws each outage as a barrier between the lines that it separates. Logical steps have no place for one.
