@@ -80,7 +80,7 @@ pub fn StageView() -> impl IntoView {
     let ring = use_ring();
     let space_time = space_time::Place::of_lab();
     // Of two stages, the first has the controls that they share.
-    let second = playground.is_second();
+    let is_second = playground.is_second();
     let narrow = RwSignal::new(media::is_narrow());
     if let Some(guard) = media::on_narrow_change(move |now| narrow.set(now)) {
         guard.keep();
@@ -91,8 +91,8 @@ pub fn StageView() -> impl IntoView {
     provide_context(waiting::GivenFormOpen(RwSignal::new(false)));
     Effect::new(move |_| playground.is_dragging.set(gestures.dragging.get()));
 
-    let has_preview = Memo::new(move |_| !second && playground.branch_preview.with(Option::is_some));
-    let is_by_hand = Memo::new(move |_| !second && playground.is_by_hand());
+    let has_preview = Memo::new(move |_| !is_second && playground.branch_preview.with(Option::is_some));
+    let is_by_hand = Memo::new(move |_| !is_second && playground.is_by_hand());
     let width = RwSignal::new(0);
     let has_sequence = Memo::new(move |_| {
         let is_wide = || playground.with_scene(|it| !it.shelves.is_empty() || !it.board.is_empty()) == Some(true);
@@ -111,7 +111,7 @@ pub fn StageView() -> impl IntoView {
             && !has_sequence.get()
     });
 
-    let reaching = Memo::new(move |_| playground.hovered.with(Option::is_some));
+    let is_message_hovered = Memo::new(move |_| playground.hovered.with(Option::is_some));
     let fit = RwSignal::new(1.0);
     provide_context(Fit(fit));
     let size = Memo::new(move |_| playground.stage.with(Stage::size));
@@ -135,14 +135,14 @@ pub fn StageView() -> impl IntoView {
 
     let framing = framing::Framing::new(playground);
     provide_context(framing);
-    if !second && router.picture.is_none() {
+    if !is_second && router.picture.is_none() {
         framing.follow_tour(playground);
     }
-    let paired = Memo::new(move |_| playground.contrast.with(Option::is_some));
+    let is_comparing = Memo::new(move |_| playground.contrast.with(Option::is_some));
     let caption =
-        move || if paired.get() { view! { <side::Side /> }.into_any() } else { view! { <Guide /> }.into_any() };
+        move || if is_comparing.get() { view! { <side::Side /> }.into_any() } else { view! { <Guide /> }.into_any() };
     // A lesson's caption takes the whole head.
-    let in_lesson = Memo::new(move |_| router.in_lesson() && !paired.get());
+    let in_lesson = Memo::new(move |_| router.in_lesson() && !is_comparing.get());
     let head = match router.picture {
         Some(size) => view! { <host_picture::HostPicture size /> }.into_any(),
         None => view! {
@@ -173,9 +173,21 @@ pub fn StageView() -> impl IntoView {
 
     let view_box = move || size.with(|Size { width, height }| format!("0 0 {width} {height}"));
     view! {
-        <section class="stage" class:with-sequence=move || has_sequence.get() class:with-table=move || has_table.get() class:touring=move || in_lesson.get() && !router.in_explainer() class:free-play=move || router.tours().is_free_play() class:scenario=move || router.in_explainer() && router.tours().is_scenario() class:ring=move || ring.shown.get() class:space-time=move || space_time.shown.get() class:logged=move || space_time.is_logged() aria-label=if second { "Second stage" } else { "Stage" } node_ref=section>
+        <section
+            class="stage"
+            class:with-sequence=move || has_sequence.get()
+            class:with-table=move || has_table.get()
+            class:touring=move || in_lesson.get() && !router.in_explainer()
+            class:free-play=move || router.tours().is_free_play()
+            class:scenario=move || router.in_explainer() && router.tours().is_scenario()
+            class:ring=move || ring.shown.get()
+            class:space-time=move || space_time.shown.get()
+            class:logged=move || space_time.is_logged()
+            aria-label=if is_second { "Second stage" } else { "Stage" }
+            node_ref=section
+        >
             {head}
-            {(!second).then(|| view! { <picture::PictureBar /> })}
+            {(!is_second).then(|| view! { <picture::PictureBar /> })}
             {move || space_time.shown.get().then(|| lazy(diagram(), narrow))}
             <div class="viewport" class:scrolls=move || framing.scroll_height.get().is_some() node_ref=framing.element on:scroll=move |_| framing.scrolled()>
                 <div
@@ -184,7 +196,7 @@ pub fn StageView() -> impl IntoView {
                     class:on-wire=move || gestures.wire.get().is_some()
                     class:dragging=move || gestures.dragging.get()
                     class:ringed=move || ring.shown.get()
-                    class:reaching=move || reaching.get()
+                    class:reaching=move || is_message_hovered.get()
                     class:zoomed=move || zoomed.get()
                     class:pans=move || zooming.pans.get()
                     style:min-height=move || framing.scroll_height.get().map(|px| format!("{px}px"))
@@ -247,7 +259,7 @@ pub fn StageView() -> impl IntoView {
             <scene::Description />
             <div class="stage-foot">
                 {move || (in_lesson.get() && router.picture.is_none()).then(headlines::Headlines)}
-                {(!second).then(|| view! { <live_controls::LiveControls /><tools::Tools /> })}
+                {(!is_second).then(|| view! { <live_controls::LiveControls /><tools::Tools /> })}
             </div>
         </section>
     }

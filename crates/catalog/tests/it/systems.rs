@@ -109,7 +109,8 @@ fn lacks(entry: &'static Entry, folder: &Path) -> Vec<String> {
     let expected: Value = serde_json::from_str(&text).unwrap_or_default();
     let keys = expected.as_object().into_iter().flat_map(|fields| fields.keys());
     need(
-        keys.filter(|key| *key != "failures").eq(["sweep", "settings", "bugs"].iter()),
+        keys.filter(|key| !["failures", "never_refused"].contains(&key.as_str()))
+            .eq(["sweep", "settings", "bugs"].iter()),
         "expect.json needs `sweep`, `settings` and `bugs`, in this order",
     );
     for key in ["seeds", "steps_min"] {
