@@ -95,7 +95,7 @@ test("a fence fetches only what it plays", async ({ page, context }) => {
   const chunksOf = async (story) => {
     // The context also sees the requests of the worker that draws the figure.
     const asked = new Set();
-    const note = (request) => asked.add(new URL(request.url()).pathname.slice(1));
+    const note = (request) => asked.add(new URL(request.url()).pathname.slice(1) || "index.html");
     context.on("request", note);
     await page.route("**/post.html", (route) =>
       route.fulfill({ contentType: "text/html", body: `<script src="fence.js" defer></script><pre><code class="language-netsplit">${story}</code></pre>` }));

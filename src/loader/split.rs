@@ -8,6 +8,7 @@ use crate::platform::chunks;
 /// through that value is in the named chunk. A build without chunks has nothing to fetch.
 macro_rules! split_point {
     // The splitter reads the order of loading from these names.
+    (kit: $($item:tt)*) => { split_point!(@ "kit" kit $($item)*); };
     (diagram: $($item:tt)*) => { split_point!(@ "diagram" diagram_on_kit $($item)*); };
     (diagram_lenses: $($item:tt)*) => { split_point!(@ "diagram_lenses" diagram_lenses_on_diagram_on_kit $($item)*); };
     // `shared` has no split point. It takes the code that several of its branches need, which would otherwise go into `kit`, a

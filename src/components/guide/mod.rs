@@ -14,8 +14,12 @@ use leptos::prelude::*;
 use player::CaptionMode;
 
 use crate::app::{use_app, use_router};
+use crate::components::lazy::lazy;
+use crate::loader::split_point;
 use crate::playground::{Event, use_playground};
 use crate::reactive::{Effect, Memo};
+
+split_point!(kit: fn challenge_card() -> fn(()) -> AnyView = |()| view! { <challenge::ChallengeCard /> }.into_any());
 
 pub use caption::CAPTION_ID;
 pub use causes::Causes;
@@ -35,7 +39,7 @@ pub fn Guide() -> impl IntoView {
     Effect::new(move |_| playground.send(Event::SetCaptionMode(mode.get())));
     let in_challenge = Memo::new(move |_| app.in_challenge());
     let content = move || match mode.get() {
-        CaptionMode::Lesson if in_challenge.get() => view! { <challenge::ChallengeCard /> }.into_any(),
+        CaptionMode::Lesson if in_challenge.get() => lazy(challenge_card(), ()),
         CaptionMode::Lesson => view! { <tour::TourCard /> }.into_any(),
         mode => view! { <caption::CaptionView has_actions={mode != CaptionMode::Callouts} /> }.into_any(),
     };

@@ -42,6 +42,9 @@ use super::ring::use_ring;
 use super::sites;
 use super::space_time::{self, diagram::Diagram};
 
+// The labs that have these have loaded the kit already, and the home page does without them.
+split_point!(kit: fn ring_controls() -> fn(()) -> AnyView = |()| view! { <RingControls /> }.into_any());
+split_point!(kit: fn board_controls() -> fn(()) -> AnyView = |()| view! { <board::BoardControls /> }.into_any());
 split_point!(diagram: fn diagram() -> fn(RwSignal<bool>) -> AnyView = |narrow| {
     let is_picture = use_router().picture.is_some();
     view! { <Diagram upright=move || narrow.get() && !is_picture /> }.into_any()
@@ -241,8 +244,8 @@ pub fn StageView() -> impl IntoView {
                         <scene::Cards />
                         {move || is_by_hand.get().then(|| view! { <waiting::WaitingButtons /> })}
                     </svg>
-                    {move || ring.shown.get().then(|| view! { <RingControls /> })}
-                    {move || board_lab.get().map(|_| view! { <board::BoardControls /> })}
+                    {move || ring.shown.get().then(|| lazy(ring_controls(), ()))}
+                    {move || board_lab.get().map(|_| lazy(board_controls(), ()))}
                     <svg class="layer top" viewBox=view_box aria-hidden="true">
                         <g class="motion" node_ref=motion></g>
                         <scene::Annotations />

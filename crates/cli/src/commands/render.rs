@@ -52,7 +52,10 @@ button has an `ask` field; `--ask` presses that button.";
 
 const EXAMPLES: &[(&str, &str)] = &[
     ("The cluster after one second", "netsplit render raft-election --at 1s -o raft.png"),
-    ("A story as an animated SVG", "netsplit render outage.netsplit --animate -o outage.netsplit.svg"),
+    (
+        "A story as an animated SVG",
+        "printf 'raft: A, B, C\\ncrash A' | netsplit render - --animate -o crash.netsplit.svg",
+    ),
     ("A dark space-time diagram", "netsplit render paxos --at 500ms --lens space-time --theme dark > paxos.svg"),
     ("Raft's logs as data", "netsplit render raft-log --at 2s --lens log --json"),
     ("The frames of a clip", "netsplit render raft-election --frames 150ms..200ms@200 -o frames"),
@@ -101,7 +104,7 @@ pub struct Args {
     #[arg(long, conflicts_with_all = ["at_us", "frames", "step", "json", "scale", "ask"])]
     animate: bool,
 
-    /// The width of an animation in pixels, such as 900 for a slide [default: fits a phone]
+    /// The width of an animation in pixels, such as 720 for a slide [default: fits a phone]
     #[arg(long, value_name = "N", requires = "animate", value_parser = values::within(*WIDTHS.start(), *WIDTHS.end()))]
     width: Option<u64>,
 

@@ -22,7 +22,7 @@ fn an_animation_stands_for_its_scenario_in_other_commands() {
     fs::write(folder.join("utf16.svg"), utf16).unwrap();
 
     for file in ["a.netsplit.svg", "copy.svg", "utf16.svg"] {
-        for command in ["run FILE --json", "tour FILE --check --json", "render FILE", "render FILE --animate"] {
+        for command in ["run FILE --json", "tour FILE --check", "render FILE", "render FILE --animate"] {
             let [ours, theirs] =
                 [file, "a.netsplit"].map(|file| call(&command.replace("FILE", &format!("animated/{file}"))));
             assert_eq!((ours.0, ours.1.replace(file, "a.netsplit")), (0, theirs.1), "{command}: {file}");
