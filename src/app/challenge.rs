@@ -69,7 +69,7 @@ fn start(router: Router, id: &str, entrance: Entrance) {
             focus::when_rendered(ids::TEXT);
         }
     };
-    app.loader.request(Resource::Lab(lab), open, drop);
+    app.loader.request(Resource::Challenge(lab), open, drop);
 }
 
 impl AppState {

@@ -20,6 +20,7 @@ pub(crate) use split::split_point;
 const SLOW_MS: f64 = 250.0;
 
 split_point!(scenarios: fn scenario_reader() -> fn(&Catalog, &str) -> Result<Tour, TourError> = scenario::read_tour);
+split_point!(kit: fn kit_chunk() -> () = ());
 split_point!(diagram: fn diagram_code() -> DiagramCode = DiagramCode::ALL);
 split_point!(still: fn picture_reader() -> fn(&str) -> Result<String, InputError> = catalog::animation::source_of);
 
@@ -49,6 +50,8 @@ pub async fn load_diagrams() -> Result<(), LoadError> {
 pub enum Resource {
     /// A lab's code.
     Lab(&'static LabListing),
+    /// The code of a challenge's lab, and of its card, which takes the focus as the challenge opens.
+    Challenge(&'static LabListing),
     /// A built-in tour's text, and its lab's code.
     Tour { tour: &'static TourEntry, lab: &'static LabListing },
     /// The scenario compiler, and the code of the scenario's lab if it names one.
@@ -66,7 +69,7 @@ impl Resource {
 
     const fn title(self) -> &'static str {
         match self {
-            Self::Lab(lab) => lab.card.title,
+            Self::Lab(lab) | Self::Challenge(lab) => lab.card.title,
             Self::Tour { tour, .. } => tour.title,
             Self::Scenario(_) | Self::PictureReader => "Scenarios",
         }
@@ -185,6 +188,10 @@ impl Loader {
     async fn load(self, resource: Resource) -> Result<(), LoadError> {
         match resource {
             Resource::Lab(lab) => self.load_lab(lab).await,
+            Resource::Challenge(lab) => {
+                self.load_lab(lab).await?;
+                kit_chunk().load().await
+            }
             Resource::Scenario(lab) => {
                 if let Some(lab) = lab {
                     self.load_lab(lab).await?;
