@@ -100,10 +100,10 @@ test("the home page has a still picture with reduced motion, and if its animatio
 
 test("a start-up script that does not come is reported, and Try again fetches it", async ({ page, complaints }) => {
   complaints.allow(/Failed to load resource|ERR_FAILED/);
-  await page.route(/boot\.js$/, (route) => route.abort());
+  await page.route(/boot\.js(\?|$)/, (route) => route.abort());
   await page.goto("./");
   await expect(page.getByRole("alert")).toHaveText("netsplit could not start: a download failed. Try again");
-  await letThrough(page, /boot\.js$/);
+  await letThrough(page, /boot\.js(\?|$)/);
   await page.getByRole("button", { name: "Try again" }).click();
   await expect(page.getByRole("button", { name: "Pause", exact: true })).toBeVisible();
 });
