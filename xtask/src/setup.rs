@@ -39,8 +39,13 @@ pub fn check_tools() -> Result<(), String> {
 
 /// Installs the tools that build the sites in `docs/examples/`, and returns the path of mdBook.
 pub fn example_tools() -> Result<PathBuf, String> {
-    npm_packages(&paths::root().join("docs/examples"), NpmScope::All)?;
+    example_packages()?;
     mdbook()
+}
+
+/// Installs the npm packages of the example sites, among them reveal.js.
+pub fn example_packages() -> Result<(), String> {
+    npm_packages(&paths::root().join("docs/examples"), NpmScope::All)
 }
 
 /// Fails unless npm and a recent Node.js are installed.

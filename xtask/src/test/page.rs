@@ -59,6 +59,9 @@ pub fn feature_journeys(report: &mut Report, specs: &[&str]) {
         if specs.contains(&"embed-hosts") {
             node.env("NETSPLIT_MDBOOK", setup::example_tools()?);
         }
+        if specs.contains(&"player-decks") {
+            setup::example_packages()?;
+        }
         node.args(["--grep-invert", PER_LAB]);
         Ok(node)
     });
