@@ -8,7 +8,7 @@ const leadersOf = (figure) =>
   });
 const pageHeight = (page) => page.evaluate(() => document.body.offsetHeight);
 
-const figureOf = (page, id) => page.locator("figure", { has: page.locator(`img#${id}`) });
+const figureOf = (page, id) => page.locator("figure", { has: page.locator(`netsplit-lab#${id}`) });
 const control = (figure, name) => figure.getByRole("button", { name, exact: true });
 
 test("an article opens with its explainer, which leads from step to step", async ({ page }) => {
