@@ -3,7 +3,7 @@
 (() => {
   // The table in docs/PAGE-API.md. `page` is left out: it means nothing beside a lab, and other software adds it too.
   const PARAMETERS = `lab variant seed sites set.KEY name.KEY t paused speed theme lens stage compare tour step challenge guide caption at until
-    loop do try make edit embed host chrome present talk experiment history log recording debug`.split(/\s+/);
+    loop do try make edit embed host chrome present talk experiment history log recording picture debug`.split(/\s+/);
   const FRAGMENT = /^#(v\d+\.|tour\d+\.|scenario=|system=)/;
   // A draft has no text for a lab, so its page always forwards.
   const { lab, tour, always } = document.currentScript.dataset;

@@ -15,6 +15,8 @@ const SHARED_CHUNK = "tools";
 const SCRIPTING = { lab: "own-node", files: ["sandbox.wasm", "script.js", "script.css", "recording.js", "recording.css"] };
 /** The editor of the lab that runs a visitor's system. */
 const SYSTEM_EDITOR = { lab: "own-system", files: ["system.js", "system.css", "system-text.js"] };
+/** The thumbnails and the animations of the home page, which a copy of chosen labs does not have. */
+const HOME_PICTURES = /-(card-\w+|plain-\d+x\d+)\.svg$/;
 /** Top-level files that neither the page nor an embed requests. */
 const FULL_SITE_ONLY = [INVENTORY, "builds.txt", "preview.png", "sandbox.wasm", "sitemap.xml"];
 
@@ -65,8 +67,8 @@ export async function writeInventory(page, catalog) {
     return { id, aliases, files: optional.filter((file) => owners.get(file) === id || code.includes(file)) };
   });
   const tools = optional.filter((file) => TOOL_ADDONS.test(file));
-  const thumbnails = optional.filter((file) => /-card-\w+\.svg$/.test(plainName(file)));
-  const assigned = new Set([...labs.flatMap(({ files }) => files), ...tools, ...thumbnails]);
+  const homePictures = optional.filter((file) => HOME_PICTURES.test(plainName(file)));
+  const assigned = new Set([...labs.flatMap(({ files }) => files), ...tools, ...homePictures]);
   /** @type {Inventory} */
   const inventory = { app: page.files, shared: all.filter((file) => !assigned.has(file)), tools, labs };
   page.write(INVENTORY, JSON.stringify(inventory));
