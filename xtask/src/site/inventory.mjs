@@ -46,7 +46,7 @@ function labOf(page, file) {
   if (/^tour-.+\.toml$/.test(name)) return parse(page.text(file)).lab;
   const editor = [SCRIPTING, SYSTEM_EDITOR].find(({ files }) => files.includes(name));
   if (editor) return editor.lab;
-  const patterns = [/^source-(.+)\.json$/, /^bugs\/(.+)\//, /^(.+)-(?:opening|plain)-\w+\.svg$/, /^posters\/(.+)-\w+\.svg$/];
+  const patterns = [/^source-(.+)\.json$/, /^bugs\/(.+)\//, /^(.+)-(?:opening|plain)-(?:light|dark)\.svg$/, /^posters\/(.+)-\w+\.svg$/];
   return patterns.map((pattern) => pattern.exec(name)?.[1]).find(Boolean);
 }
 
