@@ -21,4 +21,5 @@ export const MOVED_SECTIONS = {
   },
   scripts: { "a-first-script": "guides/test-your-code.md#write-a-node-in-the-page" },
   talks: { "giving-a-talk": "guides/give-a-talk.md" },
+  tours: { assertions: "#fields" },
 };
