@@ -270,7 +270,7 @@ export interface Tour {
   built_in: boolean;
   /** Whether it reveals its picture step by step. */
   explainer?: boolean;
-  /** If it is a scenario: the line of each step, counted from 1, the warnings about its text, and its false claims. */
+  /** If it is a scenario: the line of each step, counted from 1, the warnings about its text, and its false claims. Each warning and failure has a `line` and a `message`. */
   scenario?: { lines: number[]; warnings?: { line: number; message: string }[]; failures?: { line: number; message: string }[] } | null;
   /** The current step, counted from 0. */
   index: number;

@@ -85,7 +85,7 @@ export interface Netsplit {
   explain(): Promise<Explanation>;
   /**
    * Opens a tour, given as an id, TOML text or a link. It opens paused at `step` (from 0, clamped) and does not take the focus. An error names the line
-   * and field.
+   * and field. A scenario's rejection has a line for each error.
    */
   loadTour(textOrId: string, step?: number): Promise<void>;
   /** The open tour and its current step. */
