@@ -29,13 +29,19 @@ export interface LabOptions {
   names?: Record<string, string>;
   /** Plain text below the picture, up to 300 characters. */
   caption?: string;
-  /** A time range to play over and over, such as `"1s..5s"`. */
+  /**
+   * A time range to play over and over, such as `"1s..5s"`. A loop stays within one run, and each action of a scenario starts another. To loop a part of a
+   * scenario, also set `step`. Without it, a `loop` or an `until` that ends after the first step gets a warning, and the scenario plays on.
+   */
   loop?: string;
   /** `false` hides the guide. Unless you also set `controls`, a row with Play, Replay and the caption replaces the timeline. */
   guide?: boolean;
   /** More address parameters, such as `"at=1s"`. */
   query?: string;
-  /** The text of a `netsplit` fence. Needs the app's `fence.js`. */
+  /**
+   * The text of a `netsplit` fence. Needs the app's `fence.js`. A child `<img>` that is the figure's animated SVG shows until its player is there.
+   * Such an element is as tall as its content.
+   */
   figure?: string;
   /** Opens paused at this time, such as `"3.2s"`. */
   t?: string;
