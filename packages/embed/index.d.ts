@@ -111,9 +111,15 @@ export interface Verdict {
   name: string;
   /** A stable id, such as `election-safety`. */
   property: string;
-  /** `always`, `eventually` or `sometimes`. */
+  /**
+   * `always` checks that something holds at every step (safety). `eventually` checks that something happens before a deadline (liveness).
+   * `sometimes` checks that the run has reached an interesting situation.
+   */
   kind: string;
-  /** `holds`, `met`, `pending`, `unseen` or `violated`, depending on the kind. */
+  /**
+   * For `always`, it is `holds` or `violated`, or `pending` while suspended. For `eventually`, it is `met`, `pending` while waiting or suspended, or
+   * `violated` after the deadline. For `sometimes`, it is `unseen` or `met`.
+   */
   status: string;
   /** The property in one sentence. */
   claim: string;
