@@ -1,6 +1,7 @@
 //! Turns a series of frames into one animated SVG.
 //!
 //! The file uses SMIL. Unlike CSS animations, SMIL can change a path in every browser, and has one clock that a player can pause and set.
+//! The frames come from the page's renderer, 25 a second, and the animated shapes stay within half a pixel of them.
 //!
 //! | Module | Job |
 //! | --- | --- |
