@@ -160,6 +160,16 @@
 //! # assert!((ENTRY.open)(run, 1, &[]).is_ok());
 //! ```
 //!
+//! A first lab implements these:
+//!
+//! | Trait | Items |
+//! | --- | --- |
+//! | `Protocol` | its types and four handlers |
+//! | `Observer`, `Oracle` | `observe`, `board` |
+//! | `Lab` | three types, `setup`, `scene_model`, and one line of `lab::derived!` |
+//! | `SceneModel` | `identity`, `scene` |
+//! | `ClientModel` | `can_serve` |
+//!
 //! From here, [`SceneModel::callout`] explains a state, a [`ClientModel`] checks that clients are served, and [`hint`]s guide the reader.
 //! `cargo xtask new-lab` generates a lab with tests and a tour, and `docs/WRITING-A-LAB.md` walks through it.
 

@@ -221,6 +221,17 @@ pub(crate) type DrawCounters = Vec<(u32, u64)>;
 ///
 /// Effects are buffered, and applied in order after the handler returns.
 ///
+/// | To | Call |
+/// | --- | --- |
+/// | send a message, or reply to an operation | `fx.send`, `fx.reply` |
+/// | do so only after earlier writes are on disk | `fx.send_durable`, `fx.reply_durable` |
+/// | write to disk, and read it at boot | `fx.save(Cell::Value(v))`, `cell!(disk, Cell::Value)`; `fx.append` for a log |
+/// | keep numbered, write-once files | `fx.save`, with `Protocol::storage`; read `disk.files()` |
+/// | continue once earlier writes are on disk | `fx.set_timer`, with `Protocol::waits_for_disk` |
+/// | set or cancel a timer | `fx.set_timer`, `fx.cancel_timer` |
+/// | read the time | `fx.monotonic_us`, `fx.wall_us` |
+/// | draw a random number | `fx.draw(STREAM, low, high)` |
+///
 /// # Examples
 ///
 /// `Replica` is the example protocol from [`Protocol`].

@@ -1,4 +1,15 @@
 //! The systems' folders, and what each says that it expects: `expect.json`.
+//!
+//! | Field | Meaning |
+//! | --- | --- |
+//! | `sweep.seeds` | the number of seeds that `correct` must survive; `test lab` runs at most 200 |
+//! | `sweep.steps_min` | a lower bound on the mean number of steps per seed, which catches a sweep that does nothing |
+//! | `sweep.slow` | `true` for a lab that runs an interpreter; the other sweeps and searches of the tests then get a twentieth of their seeds and steps |
+//! | `failures` | optional: trace events that mean failed work, such as `{"note": "aborted"}`. The status must not be green after one |
+//! | `never_refused` | the operations that a running node always accepts. Random requests must find a refusal of each other one |
+//! | `settings` | other settings to sweep, at least one line |
+//! | `bugs.VARIANT.property`, `.story` | the id of the property that the bug's run violates, and a sentence on how |
+//! | `bugs.VARIANT.found_within` | the number of seeds within which a sweep finds the bug, about 15 times the mean; omit it if random faults cannot. `netsplit explore ID --variant VARIANT --keep-going` counts the hits |
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

@@ -19,6 +19,9 @@
 //! the operation, return `Waiting`: the method is called again for each step of that node.
 //!
 //! A session follows the latest 16 requests.
+//!
+//! A test sends random requests to every lab. Each operation must show a refusal, or be listed under `never_refused` in
+//! `expect.json`.
 
 use sim::{NodeId, Outcome, Protocol, Record, RequestId, World};
 

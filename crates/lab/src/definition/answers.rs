@@ -1,5 +1,13 @@
 //! The [`Answers`] trait, with which a lab answers a reader's moves in its own terms.
 //!
+//! Implement it for the lab's scene model, and return `Some(self)` from `SceneModel::answers`. A finding looks like
+//! this:
+//!
+//! ```text
+//! let explanation = Explanation::new("No leader can be elected.", "Only 2 of 5 servers can reach each other.");
+//! Finding::new("no-majority", Rank::Service, explanation).in_past("For a while, no leader could be elected.")
+//! ```
+//!
 //! # Wording a finding
 //!
 //! - A finding describes the run, not the move. List good news too, because a repair's answer is a finding that only
@@ -39,7 +47,8 @@ pub trait Answers<L: Lab> {
         None
     }
 
-    /// Gives the reason for an effect that the twin has shown a move to have. The reason must be true now.
+    /// Gives the reason for an effect that the twin has shown a move to have: it changed nothing, or made clients wait longer or
+    /// less. The reason must be true now.
     fn explain_move(
         &self,
         _move: UserMove<'_, <L::Protocol as Protocol>::Op>,

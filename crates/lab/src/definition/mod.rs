@@ -5,6 +5,16 @@
 //! - [`ClientModel`] feeds the client ledger.
 //!
 //! The public modules hold code that several labs share.
+//!
+//! # Writing the oracle
+//!
+//! - `record.sent` includes the duplicates that the network makes. To count a node's sends, look only at its own steps
+//!   (`record.event.node()`), and count each message once.
+//! - Limit a premise to the nodes and links that the property depends on.
+//! - At each step, an *eventually* property calls one of the board's `excuse`, `meet` and `wait_for`.
+//! - An oracle and `Lab::setup` use `check::Names`. The prelude's `Names` dereferences to it.
+//! - Derive deadlines from the run's settings (`Bounds::configured`).
+//! - If the workload keeps making new keys, call `ClientHistory::forget_keys_below`.
 
 mod answers;
 mod client_model;

@@ -16,6 +16,10 @@ use crate::input::names::Names;
 /// keyframes, so it is correct after a seek, and it must stay small and bounded. It has no effect on the run, and sweeps do
 /// not create one.
 ///
+/// Take requests from `context.ledger`, and display times from `Pace` and `LastSeen`. A bug flag may choose words,
+/// units and controls, but numbers, states and whether a callout appears must come from the nodes, the disks or the
+/// oracle.
+///
 /// | Job | Methods |
 /// | --- | --- |
 /// | Required | `identity`, `scene` |
@@ -34,7 +38,8 @@ pub trait SceneModel<L: Lab>: CloneModel<L> {
     /// lack the nodes that were added later.
     fn observe(&mut self, _record: &Record<L::Protocol>, _context: LabContext<'_, L>) {}
 
-    /// Returns a message's label. Routine traffic has none, and is drawn as a dot.
+    /// Returns a message's label: its text, and the cells that its value leaves and lands in. Routine traffic has none, and is
+    /// drawn as a dot.
     fn label(&self, _msg: &<L::Protocol as Protocol>::Msg, _names: &Names) -> Option<MessageLabel> {
         None
     }

@@ -33,6 +33,13 @@ use crate::input::positions::Positions;
 use crate::input::sites::SiteProbe;
 
 /// The static description of a lab.
+///
+/// - A variant is a `bug` if a check catches it, and a `cost` if it only performs worse.
+/// - Restrict an operation with `.sent_to(&["n1"])` and `at_most`. Other nodes then never get it. Mark a harmful one
+///   with `.fault()`, so that it counts against a challenge's budget.
+/// - `hints` lead on from the first action, and need a way through them in `crates/catalog/tests/it/goals.rs`. Any
+///   command that a hint does not offer or list with `allowing` leads to free play. `within_ms` gives a slow hint more
+///   time.
 #[derive(Clone, Copy, Debug)]
 pub struct LabInfo {
     /// Stable kebab-case identifier.

@@ -2,6 +2,26 @@
 //!
 //! A purpose is help for a selected node or a control, and the reason in an answer for which the lab has no finding. It is static,
 //! so each of its sentences must be true in every state of a run.
+//!
+//! A lab lists them in `LabInfo::purposes`:
+//!
+//! ```text
+//! const PURPOSES: &[Purpose] = &[
+//!     role("monitor", "The monitor promotes a replica when the primary fails.", "Nothing can replace a failed primary now.")
+//!         .shown_by(action("Crash the primary", || vec![cmd::crash(cmd::LEADER)])),
+//!     link(["primary", "replica"], "The primary streams its log to each replica.", "That replica gets no new writes from now on."),
+//!     setting("async-delay-ms", "A replica applies each write this long after the primary.", "The delay decides how much a failover can lose."),
+//! ];
+//! ```
+//!
+//! - Both sentences must be true under every setting and variant. Use no node ids, and no numbers that a setting can
+//!   change.
+//! - The first purpose that matches counts.
+//! - A lab that is idle until the reader acts sets `LabInfo::workload` to harmless work, which an answer without a
+//!   result then offers.
+//!
+//! The player's test `labs::purposes` fails if a role, a link or a live setting has no purpose, or if the caption after
+//! a move on one of them only names that move.
 
 use sim::ParamKey;
 

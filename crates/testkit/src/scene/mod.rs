@@ -1,4 +1,12 @@
 //! Checks that a lab's scene can be drawn well, and saves pictures of it.
+//!
+//! ```text
+//! testkit::scene::check(&mut scenario.session_at_ms(0), 5_000_000);
+//! testkit::scene::save(&scenario.session_at_ms(1_200), "blocked");
+//! ```
+//!
+//! `check` plays on at five stage sizes, and fails on overlap, clipping, missing or shortened text, or a layout that
+//! moves. The catalog also audits every tour step, at the sizes in `fixtures/stage-sizes.json`.
 
 mod blank;
 mod queries;
