@@ -2,6 +2,20 @@
 //! what it holds, because a name with a hash in it is cached for ever.
 //!
 //! `index.html` says what the page needs in lines with `data-trunk`, so that `trunk serve` works from the same file.
+//!
+//! A published build has these steps:
+//!
+//! 1. cargo compiles the page with `--cfg split`.
+//! 2. `tools/split` cuts the wasm into chunks and generates the JavaScript bindings. The tool is built once into a
+//!    per-user cache, keyed by its source. For a draft it is built without the splitter, or not at all if a matching
+//!    wasm-bindgen is on the PATH or comes from cargo-binstall.
+//! 3. Binaryen shrinks the wasm, and esbuild the scripts and styles, for the browsers in `xtask/browsers.json`. Similar
+//!    functions are put next to each other, which compresses better.
+//! 4. Files are named by their content hash. `dist/` keeps the last three builds (`builds.txt`) for tabs that are still
+//!    open.
+//! 5. `xtask/src/notices.mjs` adds the third-party licenses, and `site.mjs` the static pages, the manual with its
+//!    search index, the manifest and the service worker. The page's own wasm draws all posters, stills and animations,
+//!    in Node.js (`src/jobs/site/` and `xtask/src/site/animations.mjs`).
 
 use std::fs;
 use std::path::{Path, PathBuf};

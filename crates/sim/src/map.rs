@@ -4,6 +4,8 @@
 //! changes no digest. Each instantiation adds a few hundred bytes to the wasm bundle, compared with 5 to 10 KB for a
 //! B-tree, and a clone takes one allocation.
 //!
+//! Existing crates of this kind instantiate a sort for each type, and `litemap` has no ranges.
+//!
 //! # Performance
 //!
 //! Lookup is a binary search. Insertion and removal shift all later elements. Collecting n unsorted elements takes
