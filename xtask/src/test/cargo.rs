@@ -1,4 +1,10 @@
 //! The `cargo test` commands of the native suites.
+//!
+//! | Symptom | What to check |
+//! | --- | --- |
+//! | A slow binary in `family tests` | Most families are compiled without optimization, which saves more than it costs. Add the family to `OPTIMIZED_FOR_UNIT_TESTS` once its tests take half a minute. |
+//! | A long build before `lab sweeps` | For more than one lab, all families are compiled a second time, with optimization. Later selections share that build. |
+//! | A dependency is compiled twice | A `--package` selection gives it other features than the workspace does. A test in this file names it, for Linux, Apple silicon and Windows, from any host. |
 
 use std::process::Command;
 

@@ -1,4 +1,14 @@
 //! `cargo xtask test ci`: runs the required parts, and then a selection for the changes since a base commit, while time remains.
+//!
+//! After `lints` and `published`, it runs these parts in order:
+//!
+//! 1. The lab and the two features with the most changed lines.
+//! 2. `catalog`.
+//! 3. One lab and one feature from a rotation that advances with each commit.
+//! 4. `plain`.
+//!
+//! A file belongs to its lab, or else to its whole family, and to the features that list the longest prefix of its
+//! path.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};

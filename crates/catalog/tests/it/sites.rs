@@ -1,4 +1,12 @@
 //! Runs with sites: the survival table against arithmetic, edits, sweeps and the run format.
+//!
+//! The survival table is compared with majority arithmetic for every placement of up to seven voters in three sites.
+//! Its data column is compared with quorum arithmetic for 25 random clusters in each of Raft, `quorum` and `hash-ring`,
+//! with latencies from 0.1 to 100 ms. For more:
+//!
+//! ```text
+//! NETSPLIT_SITE_SEEDS=1000 cargo test -p netsplit-catalog --test it exactly_with    # about a processor minute
+//! ```
 
 use std::collections::BTreeSet;
 

@@ -1,6 +1,10 @@
 //! In seeded random systems, each single-fault verdict agrees with a count from the trace of a run that holds the fault for ten minutes.
 //!
 //! `NETSPLIT_SYSTEMS=200` checks that many systems, and `NETSPLIT_SYSTEMS=50..60` a range of them. With `--nocapture`, it prints totals.
+//!
+//! ```text
+//! NETSPLIT_SYSTEMS=200 cargo test --release -p netsplit-custom --lib each_verdict_agrees -- --nocapture    # 9 processor minutes
+//! ```
 
 use std::collections::BTreeMap;
 use std::ops::Range;
