@@ -1,5 +1,12 @@
 //! Shrinks a hit by reducing its commands, nodes, parameters and duration until nothing gets
 //! smaller.
+//!
+//! It tries these changes, and keeps each one after which the same property is still violated:
+//!
+//! - removing commands, first by delta debugging and then in pairs;
+//! - removing nodes;
+//! - restoring default settings;
+//! - shortening the gaps between commands.
 
 use crate::replay::{Hit, horizon_us, replay};
 use crate::space::{SIZE_PARAMS, free_params};
