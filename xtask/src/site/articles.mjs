@@ -1,4 +1,12 @@
-// Reads and renders the articles in assets/articles/. docs/WRITING-A-LAB.md describes their format.
+// Reads and renders the articles in assets/articles/. docs/WRITING-A-LAB.md has an example.
+//
+// - The first of the header's `labs` gives the topic and the preview picture. `explainer = "ID"` opens the article with a tour of one of them.
+// - Each figure needs an `id`, a `caption`, and a `lab` or a built-in `tour`. A scenario has the first two after its fence's language:
+//   `netsplit ID: CAPTION`. A false claim or a warning in a scenario stops the site's build.
+// - A scenario, or a figure with `until`, `loop` or `step`, is drawn ahead as an animation (docs/FIGURES.md). It starts at `at`, so leave
+//   a second of playback before the action.
+// - Any other figure waits for Play, and so does one with `paused`, `loading = "click"`, `guide`, `lens` or `controls`. Until then it
+//   shows the moment `still`: by default `until`, the end of `loop`, or `at`.
 import { existsSync, readdirSync } from "node:fs";
 import MarkdownIt from "markdown-it";
 import { TomlError, parse } from "smol-toml";

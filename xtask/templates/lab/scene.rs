@@ -1,4 +1,4 @@
-//! The stage: each replica's value, and the values on their way. docs/WRITING-A-LAB.md lists all the parts that a scene can have.
+//! The stage: each replica's value, and the values on their way. The module `view::scene` lists all the parts that a scene can have.
 
 use lab::prelude::*;
 
