@@ -27,6 +27,8 @@ pub enum Cause {
 impl Cause {
     /// Work waits for the user, who delivers its messages. That is no fault.
     pub const BY_HAND: Self = Self::Other("messages are delivered by hand");
+    /// Threads wait for the user's next step. That suspends their deadline, but is not reported as trouble.
+    pub const USER_SCHEDULES: Self = Self::Other("you are the scheduler");
 
     /// The node that has the fault. It is `None` for a link's fault and for a clause.
     #[must_use]

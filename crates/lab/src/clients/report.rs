@@ -54,6 +54,7 @@ impl ServiceReport {
     ) -> Self {
         let trouble = Survey { ledger, now_us, unit, find_cause }.worst_trouble();
         let cause = trouble.as_ref().and_then(|trouble| find_cause(trouble.flow));
+        let trouble = if cause == Some(Cause::USER_SCHEDULES) { None } else { trouble };
         Self { trouble, totals: *ledger.totals(), unit, cause, faults: Faults::default(), miss }
     }
 
@@ -65,6 +66,10 @@ impl ServiceReport {
     /// Gives trouble that has no cause so far the one that `find_cause` returns.
     pub(crate) fn or_cause(self, find_cause: FindCause<'_>) -> Self {
         Self { cause: self.cause.or_else(|| find_cause(self.trouble.as_ref()?.flow)), ..self }
+    }
+
+    pub(crate) const fn unit(&self) -> &'static str {
+        self.unit
     }
 
     fn condition(&self) -> Option<&Condition> {

@@ -56,7 +56,7 @@ impl Sources<'_> {
         findings.extend(self.request());
         if let Some(service) = self.service {
             let recovery_rank = if has_own { Rank::Figure } else { Rank::Service };
-            let mut finding = self.trouble(service).unwrap_or_else(|| serving(recovery_rank));
+            let mut finding = self.trouble(service).unwrap_or_else(|| serving(service.unit(), recovery_rank));
             // The common reason names a fault that may be another than the one at work. The lab's own findings know better.
             if has_own {
                 finding.explanation.text.clear();
@@ -195,8 +195,9 @@ pub fn explain_request(request: RequestState, info: &LabInfo, names: &Names, net
     Some(offer_repair(Explanation::new(title, sentence(&reason)).at(node), stopped(net, node).as_slice()))
 }
 
-fn serving(rank: Rank) -> Finding {
-    Finding::new(SERVING, rank, Explanation::new("Clients are served as usual.", ""))
+/// It names the work, because many labs draw no client.
+fn serving(unit: &str, rank: Rank) -> Finding {
+    Finding::new(SERVING, rank, Explanation::new(format!("{}s succeed as usual.", capital(unit)), ""))
 }
 
 /// Turns a clause into a sentence. Node ids such as `n1` keep their case.

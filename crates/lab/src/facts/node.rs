@@ -50,7 +50,6 @@ impl NodeSources<'_> {
             Some(status) if matches!(status.kind, StatusKind::Trouble | StatusKind::Blocked) => {
                 format!("{name}: {}.", status.text)
             }
-            _ if self.client.is_some() => format!("No fault is known to block {name}."),
             _ => format!("{name} is running."),
         };
         Explanation::new(title, self.describe_work())
@@ -61,7 +60,7 @@ impl NodeSources<'_> {
         let kind = client.kind;
         let title = match (client.waited_us, client.cause) {
             (Some(waited_us), _) => format!("{name} has waited {} for its {kind}.", duration(waited_us)),
-            (None, Some(_)) => format!("The next {kind} of {name} may fail."),
+            (None, Some(_)) => format!("{name}’s next {kind} may fail."),
             (None, None) => return None,
         };
 
@@ -69,7 +68,7 @@ impl NodeSources<'_> {
             (Some(Cause::Consequence(effect)), Some(faults)) => sentence(&format!("{faults}, so {effect}")),
             (Some(cause), _) => sentence(&cause.describe(self.names)) + &self.remedy(cause),
             (None, Some(faults)) => sentence(&faults),
-            (None, None) => "No fault is in its way.".to_owned(),
+            (None, None) => self.describe_work(),
         };
         Some(Explanation::new(title, text))
     }

@@ -60,7 +60,7 @@ impl<L: RunsRounds> ClientModel<L> for ThreadClients {
             Some(machine) if machine.is_finished(program) => Ok(()),
             // The lab's own check reports the deadlock as a violation.
             Some(machine) if machine.is_deadlocked(program) => Err(Cause::Other("the threads are deadlocked")),
-            _ if *scheduler == Scheduler::ByHand => Err(Cause::Other("you are the scheduler")),
+            _ if *scheduler == Scheduler::ByHand => Err(Cause::USER_SCHEDULES),
             _ => Ok(()),
         }
     }

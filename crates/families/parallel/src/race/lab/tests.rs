@@ -105,8 +105,5 @@ fn the_ledger_counts_each_increment() {
 fn threads_wait_for_a_user_who_is_the_scheduler() {
     let run = Scenario::<RaceLab>::new(&ENTRY).set("scheduler=by-hand").run_until_ms(2_000);
     let figures = run.metrics(["client-served", "client-failed", "client-waiting"]);
-    assert_eq!(
-        (figures, run.service_text().as_str()),
-        ([0, 0, 2], "No increment has succeeded for 2 s: you are the scheduler")
-    );
+    assert_eq!((figures, run.service_text().as_str()), ([0, 0, 2], "No increment has finished yet"));
 }
