@@ -92,6 +92,12 @@ impl Answers {
         self.facts = Some(facts);
     }
 
+    /// The smaller line for a violation, if the reader's move has caused it.
+    pub fn explain_violation(&self, session: &Session, evidence: &str) -> Option<String> {
+        let latest = self.latest.as_ref().filter(|latest| latest.is_own)?;
+        session.explain_violation(latest, self.effects()?, self.facts.as_ref()?, evidence)
+    }
+
     /// The least factor on `speed` that reaches the move's result in time, while that is still ahead.
     pub fn hurry_factor(&self, shown_us: f64, speed: f64) -> Option<f64> {
         let result = self.answer.as_ref()?.hurries_to.filter(|result| shown_us < result.latest_us as f64)?;

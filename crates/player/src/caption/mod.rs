@@ -9,6 +9,7 @@
 //! - A stroke that cuts nothing and a setting that restarts the run have no twin, so the caption only reports them.
 //! - A reader who does only part of what a guide's button does gets the answer to that move, and not the guide's conclusion.
 //! - An answer stays until the next move. If it stops being true, it leaves or turns into the past tense.
+//! - A violation that the reader's move has caused is explained by that move. *Causes* has the check's own reason.
 //! - While a button is pending, pacing is at most twice the lab's speed, so that an idle run does not race ahead.
 //! - A caption stays until it can have been read, at three words a second. A command, a seek or a violation replaces it at once,
 //!   and so does the end of the predicate that makes it true.

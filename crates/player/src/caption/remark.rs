@@ -19,6 +19,11 @@ pub(crate) fn restarted(text: String, run: &Run) -> Caption {
     remark(title, text)
 }
 
+/// The notice of an older fault that follows the reader's latest move. `sentence` names that fault.
+pub(crate) fn repeated_fault(sentence: &str) -> Caption {
+    remark("An earlier fault is repeated.", format!("It was: {sentence} Reset removes all faults."))
+}
+
 /// The answer to a setting with which the run so far was played again.
 pub(crate) fn replayed(text: String) -> Caption {
     remark("The run was replayed from the start.", text)

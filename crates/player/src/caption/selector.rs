@@ -26,6 +26,7 @@ const HOLD_MS: f64 = 1_200.0;
 const READING_FACTOR_MIN: f64 = 0.15;
 
 const WAITS_FOR_PLAY: &str = "The run is paused. Press Play to see the result.";
+const IS_PAUSED: &str = "Press Play to go on.";
 
 /// The present moment, as the caption sees it.
 #[derive(Clone, Copy)]
@@ -62,6 +63,10 @@ pub(crate) struct CaptionSelector {
     /// The sentence for an edit of the sites that the survival table has yet to answer.
     pub site_edit: Option<String>,
     violation: Option<Violation>,
+    /// The reader's move and its reason, if that move has caused the violation.
+    violation_text: Option<String>,
+    /// The number of commands that had been applied at the last update.
+    applied: usize,
     cluster: Cluster,
     hold_ms: f64,
     /// Whether a callout has held playback during this step. A key moment that recurs would otherwise make it stutter.
@@ -198,8 +203,23 @@ impl CaptionSelector {
     /// Brings the answers up to date. They need the run's facts, so this is done only as often as labels refresh.
     pub fn update_answers(&mut self, session: &Session) {
         self.answers.update(session, self.mode);
+        self.follow_violation(session);
+        let violation = self.violation.as_ref().filter(|_| !self.is_explaining);
+        self.violation_text = violation.and_then(|it| self.answers.explain_violation(session, &it.reason));
+        self.announce_repeated_fault(session);
         if let Some(question) = &mut self.question {
             question.answer = None;
+        }
+    }
+
+    /// The answer stays with the reader's move, so an older fault that comes after it would otherwise go unmentioned.
+    fn announce_repeated_fault(&mut self, session: &Session) {
+        let has_new_commands = std::mem::replace(&mut self.applied, session.applied()) < session.applied();
+        if has_new_commands
+            && !self.is_paused
+            && let Some(fault) = self.answers.latest().and_then(|latest| session.repeated_fault(latest))
+        {
+            self.show_remark(super::remark::repeated_fault(&session.name_move(&fault)));
         }
     }
 
@@ -318,7 +338,11 @@ impl CaptionSelector {
         let Moment { session, stage, .. } = moment;
         let by_title = |caption: Caption| (Topic::Words(caption.source, caption.title.clone()), caption);
         if let Some(violation) = &self.violation {
-            return by_title(of_violation(violation, session, stage));
+            let mut caption = of_violation(violation, session, stage);
+            if let Some(text) = self.violation_text.as_ref().filter(|_| caption.source == CaptionSource::Violation) {
+                caption.text.clone_from(text);
+            }
+            return by_title(caption);
         }
         match (self.mode, callout) {
             (CaptionMode::Lesson, _) => return by_title(Caption::default()),
@@ -346,6 +370,8 @@ impl CaptionSelector {
             let is_waiting = self.is_paused && latest.is_own && latest.time_us == session.time_us();
             if is_waiting && answer.kind == AnswerKind::Move && answer.text.is_empty() {
                 caption.text = WAITS_FOR_PLAY.to_owned();
+            } else if is_waiting && !session.is_by_hand() {
+                caption.text = format!("{} {IS_PAUSED}", caption.text).trim_start().to_owned();
             }
             return (topic, caption);
         }

@@ -192,7 +192,12 @@ impl Player {
             Event::ReviewRecording { time_us, plays } => self.review_recording(time_us, plays),
             Event::Reset => self.restart(&self.fresh_run(), self.is_changed())?,
             Event::Reseed(seed) => self.reseed(seed)?,
-            Event::ChooseVariant(id) => self.choose_variant(&id)?,
+            Event::ChooseVariant(id) => {
+                // The page has paused at the violation, and the reader would have to find out why nothing moves.
+                let resumes = self.first.captions.violation().is_some() && !self.host.prefers_reduced_motion;
+                self.choose_variant(&id)?;
+                self.play_if(resumes);
+            }
             Event::SetSystem(text) => self.set_system(&text)?,
             Event::GiveState { node, texts } => self.give_state(&node, &texts)?,
             Event::GoBack => self.go_back()?,

@@ -55,6 +55,8 @@ pub(super) struct Difference {
     pub spans: Vec<Span>,
     /// The time by which it had first been seen, in µs, and its title for after it has ended.
     pub past: Option<(u64, String)>,
+    /// For a callout, its title when it was first seen.
+    pub callout_title: Option<String>,
 }
 
 /// A period in which a difference was seen. It began and ended somewhere between two samples.
@@ -77,11 +79,15 @@ pub struct Effects {
     pub(super) counterfactuals: Vec<(Range<u64>, String)>,
     /// The findings of the real run at the end of the experiment. A later one may or may not be due to the move.
     pub(super) final_keys: Vec<FindingKey>,
+    /// The callouts that the twin has shown at any time.
+    pub(super) twin_callouts: Vec<&'static str>,
     pub(super) end_us: u64,
     /// The time by which the guide had reached its next hint, in µs.
     pub(super) next_hint_us: Option<u64>,
     /// Whether the real run lost more messages than the twin.
     pub(super) loses_messages: bool,
+    /// Whether the real run violated more properties than the twin.
+    pub(super) adds_violation: bool,
     pub(super) totals_before: Totals,
     pub(super) roles_before: Vec<(NodeId, &'static str)>,
     harm_before: Harm,
@@ -100,9 +106,11 @@ impl Effects {
             differences,
             counterfactuals: analysis.counterfactuals(),
             final_keys: last.iter().flat_map(|sample| &sample.real.findings).map(|finding| finding.key).collect(),
+            twin_callouts: analysis.twin_callouts(),
             end_us: last.map_or(move_us, |sample| sample.real.time_us),
             next_hint_us: next_hint.map(|sample| sample.real.time_us),
             loses_messages: last.is_none_or(|sample| sample.real.lost_messages > sample.twin.lost_messages),
+            adds_violation: last.is_some_and(|sample| sample.real.harm.violations > sample.twin.harm.violations),
             totals_before: before.totals,
             roles_before: before.roles,
             harm_before: before.harm,
@@ -153,6 +161,13 @@ impl Analysis<'_> {
         keys.into_iter().filter_map(|key| self.finding(key)).collect()
     }
 
+    fn twin_callouts(&self) -> Vec<&'static str> {
+        let findings = self.samples.iter().flat_map(|sample| &sample.twin.findings).chain(&self.before.findings);
+        let mut ids: Vec<_> = findings.filter(|finding| finding.key.is_callout).map(|finding| finding.key.id).collect();
+        ids.dedup();
+        ids
+    }
+
     fn finding(&self, key: FindingKey) -> Option<Difference> {
         let first = (0..self.samples.len()).find(|&index| self.is_caused(key, index))?;
         let finding = self.samples[first].real.finding(key)?;
@@ -165,6 +180,7 @@ impl Analysis<'_> {
             predicate: key.into(),
             spans,
             past,
+            callout_title: key.is_callout.then(|| finding.explanation.title.clone()),
         })
     }
 
@@ -290,6 +306,7 @@ impl Analysis<'_> {
             predicate,
             spans,
             past: None,
+            callout_title: None,
         })
     }
 
@@ -320,7 +337,7 @@ impl Analysis<'_> {
         let was_steady = earlier.figure().is_none_or(|figure| !differs_by(figure, twin_median, DRIFT_PERCENT));
         let was_like_twin = earlier.value != Headline::UNKNOWN && !predicate.holds(self.before) && was_steady;
         let change = Change::Figure { headline, has_risen, earlier: was_like_twin.then(|| earlier.value.clone()) };
-        Some(Difference { change, rank: Rank::Figure, predicate, spans, past: None })
+        Some(Difference { change, rank: Rank::Figure, predicate, spans, past: None, callout_title: None })
     }
 
     fn counterfactuals(&self) -> Vec<(Range<u64>, String)> {

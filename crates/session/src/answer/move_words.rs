@@ -50,7 +50,7 @@ impl Session {
         requests.into_iter().rfind(|it| it.id.at_us == latest.time_us && it.outcome.reason().is_some())
     }
 
-    pub(super) fn commands_of(&self, latest: &LatestMove) -> Vec<sim::Stamped<Value>> {
+    pub(crate) fn commands_of(&self, latest: &LatestMove) -> Vec<sim::Stamped<Value>> {
         self.core().move_commands(latest.commands.clone(), &self.names().with_added(ADDED_MAX))
     }
 

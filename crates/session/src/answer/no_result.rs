@@ -26,8 +26,20 @@ impl Wording<'_> {
             let answer = self.with_purpose(self.result(&finding.explanation));
             return Answer { basis: Some(finding.key.into()), ..answer };
         }
-        let title = if self.has_result_passed() { "The effect has passed." } else { "Nothing has changed so far." };
-        self.explain_by_purpose(title)
+        match self.last_callout() {
+            Some(title) => self.explain_by_purpose(&format!("Earlier: {title}")),
+            None if self.has_result_passed() => self.explain_by_purpose("That had a brief effect, which is over."),
+            None => self.explain_by_purpose("Nothing has changed so far."),
+        }
+    }
+
+    /// The title of the latest callout that the move has led to.
+    fn last_callout(&self) -> Option<&str> {
+        let seen = self.differences().filter_map(|difference| {
+            let span = difference.spans.iter().rfind(|span| span.first_seen_us <= self.facts.time_us)?;
+            Some((span.first_seen_us, difference.callout_title.as_deref()?))
+        });
+        seen.max_by_key(|(seen_us, _)| *seen_us).map(|(_, title)| title)
     }
 
     fn service_problem(&self) -> Option<&Finding> {
@@ -74,10 +86,10 @@ impl Wording<'_> {
         }
 
         match self.part.map(|part| part.impact) {
-            Some(Impact::Repaired) => "It works again, and has nothing to catch up on.",
+            Some(Impact::Repaired) => "It works again.",
             Some(Impact::ClockChanged) => "No result has depended on that clock so far.",
             Some(Impact::DiskChanged) => "That disk has held nothing up so far.",
-            _ if self.has_served_since() => "Clients notice no clear change.",
+            _ if self.has_served_since() => "The service shows no clear change.",
             _ if UserMove(&commands).request().is_some() => "It has had no result so far.",
             _ if self.is_idle() && self.workload().is_some() => "Nothing is under way that would show an effect.",
             _ => "The outcome is the same as without it.",

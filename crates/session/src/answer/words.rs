@@ -1,5 +1,6 @@
 //! Chooses the result of a move that matters most now, and puts it into words.
 
+use lab::VariantKind;
 use lab::clients::Cause;
 use lab::cmd::Resolver;
 use lab::facts::{self, Effect, Explanation, Facts, Finding, REQUEST, Rank, SERVING, TROUBLE, UserMove};
@@ -42,6 +43,29 @@ impl Session {
             return Answer { hurries_to: Some(result), ..wording.while_waiting() };
         }
         wording.answer().unwrap_or_else(|| self.only_name(latest, named))
+    }
+
+    /// The smaller line for a violation that the twin lacks: the move and its reason, after the `evidence` if there is room.
+    /// A bug variant gets none, because its bug is the reason.
+    #[must_use]
+    pub fn explain_violation(
+        &self,
+        latest: &LatestMove,
+        effects: &Effects,
+        facts: &Facts,
+        evidence: &str,
+    ) -> Option<String> {
+        if !effects.adds_violation || self.run_as_opened().variant.kind == VariantKind::Bug {
+            return None;
+        }
+        let part = PartFinder { session: self, roles_before: &effects.roles_before, facts }.find(latest)?;
+        // In a user's system, a component's purpose is only its definition.
+        let is_users = self.run_as_opened().entry.info.takes_system();
+        let reason = if is_users && part.impact == Impact::Lost { part.purpose.consequence } else { part.text };
+
+        let text = join(&self.name_move(latest), &self.renames().text(reason));
+        let longer = format!("{}. {text}", evidence.trim_end_matches('.'));
+        Some(if longer.chars().count() <= TEXT_LENGTH_MAX { longer } else { text })
     }
 
     fn only_name(&self, latest: &LatestMove, named: String) -> Answer {
@@ -120,6 +144,7 @@ impl Wording<'_> {
     pub(super) fn differences(&self) -> impl Iterator<Item = &Difference> {
         self.effects.differences.iter().filter(|difference| match difference.change {
             Change::Finding(key) if key.id == TROUBLE => !self.is_trouble_obvious(difference.rank),
+            Change::Finding(key) if key.is_callout => !self.is_callout_by_chance(difference),
             Change::Finding(key) if key.id != SERVING => true,
             Change::Finding(_) | Change::Latency { .. } | Change::Figure { .. } => !self.has_lost_client(),
         })
@@ -128,6 +153,12 @@ impl Wording<'_> {
     /// Whether the clients' trouble is only a risk or a delay after a loss, or the failure of a lost client's own work.
     pub(super) fn is_trouble_obvious(&self, rank: Rank) -> bool {
         self.has_lost_client() || rank < Rank::Service && self.part.is_some_and(|part| part.impact == Impact::Lost)
+    }
+
+    /// Whether a lost client has only shifted the others' random draws. A callout about that client appears at once.
+    fn is_callout_by_chance(&self, difference: &Difference) -> bool {
+        let soon_us = self.latest.time_us + NO_EFFECT_SECONDS * self.session.second_us();
+        self.has_lost_client() && difference.spans.first().is_some_and(|span| span.from_us > soon_us)
     }
 
     fn has_lost_client(&self) -> bool {
@@ -266,10 +297,10 @@ impl Wording<'_> {
             Change::Latency { effect, twin_us } => self.word_latency(*effect, *twin_us),
             Change::Figure { headline, has_risen, earlier } => {
                 let headline = self.facts.headlines.get(*headline)?;
-                let direction = if *has_risen { "higher" } else { "lower" };
+                let in_twin = if *has_risen { "lower" } else { "higher" };
                 let title = match earlier {
                     Some(earlier) => format!("“{}” went from {earlier} to {}.", headline.label, headline.value),
-                    None => format!("“{}” is {}, {direction} than it would be.", headline.label, headline.value),
+                    None => format!("“{}” is {}, and would otherwise be {in_twin}.", headline.label, headline.value),
                 };
                 self.with_purpose(self.result(&Explanation::new(title, "")))
             }
@@ -286,6 +317,9 @@ impl Wording<'_> {
         // A callout's text continues its title, and may begin with a pronoun.
         if finding.key.is_callout {
             answer.text = join(&self.session.renames().text(&finding.explanation.text), self.named);
+            if self.part.is_some_and(|part| part.impact == Impact::Set) {
+                answer = self.with_setting_purpose(answer, finding);
+            }
         }
         if finding.key.id == REQUEST && finding.explanation.text.is_empty() {
             answer.text = join(&answer.text, &self.request_ending().unwrap_or_default());
@@ -340,6 +374,14 @@ impl Wording<'_> {
             answer.text = longer;
         }
         answer
+    }
+
+    /// Adds a setting's purpose to a callout. One that the twin shows as well says nothing about the setting, so its text gives way.
+    fn with_setting_purpose(&self, mut answer: Answer, callout: &Finding) -> Answer {
+        if self.effects.twin_callouts.contains(&callout.key.id) {
+            answer.text = self.named.to_owned();
+        }
+        self.with_purpose(answer)
     }
 
     /// The story's line for the step that ended the user's request, which has the reason for a refusal.

@@ -6,6 +6,8 @@
 use std::ops::Range;
 
 use lab::runtime::erased::Fork;
+use serde_json::Value;
+use sim::{Command, Stamped};
 
 use super::Session;
 use crate::Run;
@@ -54,6 +56,23 @@ impl Session {
         self.move_since_edit(&times_us)
             .or_else(|| self.newest_since(&times_us, &self.opened_times_us()))
             .or_else(|| Some(LatestMove { is_own: false, ..self.move_of(last_instant)? }))
+    }
+
+    /// The older fault that has just been applied after the reader's move, because a restart has scheduled it again.
+    #[must_use]
+    pub fn repeated_fault(&self, latest: &LatestMove) -> Option<LatestMove> {
+        let applied = self.applied();
+        if !latest.is_own || latest.hints_before_edit.is_some() || latest.commands.end >= applied {
+            return None;
+        }
+        let repeated = self.move_of(instant_of(&self.command_times_us()[..applied], applied - 1))?;
+        let is_fault = |stamped: &Stamped<Value>| {
+            matches!(
+                stamped.command,
+                Command::Crash(_) | Command::Pause(_) | Command::Cut { .. } | Command::Partition(_)
+            )
+        };
+        self.commands_of(&repeated).iter().any(is_fault).then_some(repeated)
     }
 
     /// Whether the reader has edited this branch or added a command to it since the run was opened.

@@ -15,7 +15,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
     role(
         "client",
         "A client only sends requests. The checks judge its replies, even after it has stopped.",
-        "What that client was told still has to hold.",
+        "The nodes carry on without that client.",
     ),
     role(
         "service",

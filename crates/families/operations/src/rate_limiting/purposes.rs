@@ -22,7 +22,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
     role(
         "client",
         "The client sends the requests that the limit applies to.",
-        "No request arrives, so the quota recovers.",
+        "Without requests, the limiter has nothing to decide.",
     ),
     link(
         ["client", "gateway"],

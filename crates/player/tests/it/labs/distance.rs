@@ -123,7 +123,10 @@ fn the_caption_gives_the_latencies_that_the_stage_shows() {
     let mut page = Page::paused_at("two-phase-commit", 1_000_000);
     page.drag("n2", Point::new(page.stage().size().width, 0.0));
     let [(_, latency_us)] = page.run().distance_marks().unwrap().latencies_us[..] else { panic!("one link") };
-    assert_eq!(page.caption().text, format!("Its messages now take {}.", view::duration(latency_us)));
+    assert_eq!(
+        page.caption().text,
+        format!("Its messages now take {}. Press Play to go on.", view::duration(latency_us))
+    );
 
     let mut page = Page::paused_at("quorum", 1_000_000);
     assert_eq!(page.hold("c1", Point::new(0.0, 0.0)).run().distance_marks().unwrap().latencies_us.len(), 5);

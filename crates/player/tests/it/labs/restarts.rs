@@ -39,3 +39,14 @@ fn faults_are_said_to_be_repeated_only_if_they_are() {
         assert_eq!(page.commands().iter().any(|command| command["do"] == "crash"), is_repeated);
     }
 }
+
+#[test]
+fn a_repeated_fault_is_announced_after_a_newer_move() {
+    let mut page = Page::of_lab(entry("quorum"));
+    set(page.wait(8_000).send(crash("n1")), "keys", 2);
+    page.wait(500).send(crash("n2"));
+
+    page.watch(20_000.0, |it| it.caption().title == "An earlier fault is repeated.");
+    assert!(page.caption().text.starts_with("It was: You crashed "), "{:?}", page.caption());
+    assert_eq!(page.stage().nodes[0].condition, view::Condition::Crashed);
+}

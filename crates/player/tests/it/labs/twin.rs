@@ -119,3 +119,30 @@ fn a_violation_gives_way_to_the_next_move_and_is_marked_as_earlier() {
     let status = page.run().status().unwrap();
     assert!(status.severity == Severity::Violated && status.brief.starts_with("Violated earlier: "), "{status:?}");
 }
+
+#[test]
+fn a_violation_that_a_move_has_caused_is_explained_by_that_move() {
+    let mut page = Page::of_lab(entry("own-system"));
+    let cache = page.stage().nodes.iter().find(|node| node.identity.name == "Cache").unwrap().id.clone();
+    page.wait(3_000).send(crash(&cache)).wait(7_000);
+    assert_eq!(page.caption().source, CaptionSource::Violation);
+    assert_eq!(page.caption().text, "You crashed Cache. A lookup there gets no answer, and ends only by a timeout.");
+}
+
+#[test]
+fn a_lost_client_is_not_answered_with_the_luck_of_the_others() {
+    let mut page = Page::of_lab(entry("gateway"));
+    page.wait(3_000).send(crash("c1")).wait(7_000);
+    assert_eq!(page.caption().title, "No other client’s page depends on that client.");
+}
+
+#[test]
+fn another_variant_plays_after_a_violation_unless_motion_is_reduced() {
+    for is_reduced in [false, true] {
+        let mut page = Page::open(&buggy_run());
+        page.host.prefers_reduced_motion = is_reduced;
+        page.send(Event::Pause).send(Event::ChooseVariant("correct".to_owned()));
+        let start_us = page.time_us();
+        assert_eq!(page.wait(1_000).time_us() > start_us, !is_reduced);
+    }
+}
