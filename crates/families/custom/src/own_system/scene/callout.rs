@@ -28,6 +28,26 @@ pub(super) fn bottleneck(views: &[MachineView<'_>], world: &World<Node>) -> Opti
     DIAGNOSES.iter().find_map(|diagnose| deepest_first.iter().find_map(|&view| diagnose(view, views)))
 }
 
+/// A machine that is healthy again, but has not caught up, and whose callers retry the calls that time out in its queue.
+pub(super) fn retry_storm(all: &[MachineView<'_>]) -> Option<Finding> {
+    let view = all.iter().find(|view| {
+        let is_slow = view.machine.conditions.takes(view.component).typical_us() > view.component.takes.typical_us();
+        view.activity.has_backlog_from_fault
+            && !is_slow
+            && is_saturated(view)
+            && blocker(view.component, all).is_none()
+            && all.iter().any(|&caller| retries_timeouts(caller, view.component))
+    })?;
+    let title = format!("Retries keep {} overloaded.", name(view.component));
+    let text = "Calls time out in its queue, and each retry adds to that queue: a retry storm.";
+    Some(Finding::at(view.node, "retry-storm", title, text).about(view.component.node(0)))
+}
+
+fn retries_timeouts(caller: MachineView<'_>, callee: &Component) -> bool {
+    caller.activity.is_retrying(caller.now_us)
+        && failing(caller, CallFailure::TimedOut).is_some_and(|(failed, _)| failed.index == callee.index)
+}
+
 fn name(component: &Component) -> String {
     clip(&component.name, NAME_CHARS)
 }

@@ -1,5 +1,6 @@
 //! The stage: an architecture diagram of the components and their calls, and a card for each machine.
 
+mod answers;
 mod callout;
 mod calls;
 mod cards;
@@ -165,6 +166,11 @@ impl SystemScene {
         })
     }
 
+    fn views<'a>(&'a self, context: LabContext<'a, SystemLab>) -> Vec<MachineView<'a>> {
+        let nodes = self.system.components.iter().flat_map(Component::nodes);
+        nodes.filter_map(|node| self.view(node, context)).collect()
+    }
+
     fn wires(&self, context: LabContext<'_, SystemLab>) -> Vec<Wire> {
         let mut wires = Vec::new();
         for component in &self.system.components {
@@ -251,6 +257,10 @@ impl SceneModel<SystemLab> for SystemScene {
             {
                 arrow.add_attempt(context.window());
             }
+            if self.activities.get(id.to.index()).is_some_and(|activity| activity.has_backlog_from_fault) {
+                let has_backlog = self.view(id.to, context).is_some_and(|view| view.queued() > 0);
+                self.activities[id.to.index()].has_backlog_from_fault = has_backlog;
+            }
         }
         for completion in context.ledger.completions() {
             self.latency.add(completion.latency_us, context.window());
@@ -297,9 +307,11 @@ impl SceneModel<SystemLab> for SystemScene {
     }
 
     fn callout(&self, context: LabContext<'_, SystemLab>) -> Option<Finding> {
-        let nodes = self.system.components.iter().flat_map(Component::nodes);
-        let views: Vec<_> = nodes.filter_map(|node| self.view(node, context)).collect();
-        callout::bottleneck(&views, context.world)
+        callout::bottleneck(&self.views(context), context.world)
+    }
+
+    fn answers(&self) -> Option<&dyn Answers<SystemLab>> {
+        Some(self)
     }
 
     fn states(&self, node: NodeId, context: LabContext<'_, SystemLab>) -> States {

@@ -40,11 +40,20 @@ pub(super) struct Activity {
     refusal: Option<(Refusal, u64)>,
     streaks: Vec<Streak>,
     pub outcomes: LastN<CallOutcome, 7>,
+    /// Whether a fault has ended, and requests have been queued ever since.
+    pub has_backlog_from_fault: bool,
 }
 
 impl Activity {
     pub fn new() -> Self {
-        Self { hits: Samples::EMPTY, retried_us: None, refusal: None, streaks: Vec::new(), outcomes: LastN::default() }
+        Self {
+            hits: Samples::EMPTY,
+            retried_us: None,
+            refusal: None,
+            streaks: Vec::new(),
+            outcomes: LastN::default(),
+            has_backlog_from_fault: false,
+        }
     }
 
     pub fn observe(&mut self, note: Note, window: Window) {
@@ -52,6 +61,7 @@ impl Activity {
         match note {
             Note::Hit => self.hits.add(window, 100),
             Note::Miss => self.hits.add(window, 0),
+            Note::Recovered | Note::Restored(_) => self.has_backlog_from_fault = true,
             Note::Retried(_) => self.retried_us = Some(now_us),
             Note::Refused(refusal) => self.refusal = Some((refusal, now_us)),
             Note::CallFailed(site, failure) => {
