@@ -27,6 +27,9 @@ const LEVELS: [(Detail, LabelSize); 9] = [
 const SCROLLED_CARDS_MAX: usize = 12;
 /// Below this width, calls go downward.
 const NARROW_WIDTH: f64 = 640.0;
+/// A narrow window is flat from this width and aspect ratio on, as one side of a comparison is on a laptop.
+const FLAT_WIDTH_MIN: f64 = 460.0;
+const FLAT_ASPECT_MIN: f64 = 1.3;
 
 /// The default picture in a viewport. Its plan has a seat for each card.
 pub struct Fitted {
@@ -60,7 +63,10 @@ pub fn best(graph: &Graph, viewport: Viewport, may_grow: bool) -> Fitted {
 
     // Rotating the picture is the last resort, after dropping detail and, in a narrow window, scrolling. So a new label seldom
     // changes its direction, and the two sides of a comparison look alike.
-    let flow = if window.width < NARROW_WIDTH { Flow::Down } else { Flow::Right };
+    let is_narrow = window.width < NARROW_WIDTH;
+    // Scrolling would hide half of a flat window's picture, and the two sides of a comparison scroll separately.
+    let is_flat = is_narrow && window.width >= FLAT_WIDTH_MIN.max(FLAT_ASPECT_MIN * window.height);
+    let flow = if is_narrow && !is_flat { Flow::Down } else { Flow::Right };
     let is_rotated = |sizes: &Sizes<'_>| sizes.style.flow != flow;
     let fitting = choices.iter().filter(|it| zoom_to_fit(it) >= 1.0).min_by_key(|it| (!has_values(it), is_rotated(it)));
     let is_small = graph.cards.len() <= SCROLLED_CARDS_MAX;
@@ -69,7 +75,7 @@ pub fn best(graph: &Graph, viewport: Viewport, may_grow: bool) -> Fitted {
         .filter(|it| is_small && viewport.scrolls && has_values(it) && it.min_size().width <= window.width);
     let prefers_scrolling = |scrolled: &Sizes<'_>, fitting: &Sizes<'_>| {
         let avoids_rotation = flow == Flow::Down && is_rotated(fitting) && !is_rotated(scrolled);
-        avoids_rotation || !has_values(fitting)
+        !is_flat && (avoids_rotation || !has_values(fitting))
     };
     if let Some(shortest) = scrolled.min_by_key(|it| (is_rotated(it), it.min_size().height as u32))
         && fitting.is_none_or(|it| prefers_scrolling(shortest, it))
