@@ -5,7 +5,16 @@
 use lab::InputError;
 use sim::{Command, NodeId, Stamped};
 
+use crate::Session;
 use crate::run::{Run, checked_source};
+
+impl Session {
+    /// Names the edit that has turned the system of an earlier session into this one's.
+    #[must_use]
+    pub fn name_system_edit(&self, earlier: &view::lens::system::System) -> Option<String> {
+        self.core().answer(earlier, self.names())?.downcast().ok().map(|sentence| *sentence)
+    }
+}
 
 impl Run {
     /// Validates and sets the system, which replaces the variant's example. Set it before any commands, because it decides which

@@ -6,6 +6,7 @@
 //!
 //! - The scene's callouts describe a run that has neither a move to answer nor hints: a figure, or the demonstration of a bug.
 //! - A move that gives no command gets a [`remark`], which comes before all but a violation until it has been read.
+//! - An edit of a system is the latest move, although it replays older ones. Once its answer is read, callouts follow it up.
 //! - A stroke that cuts nothing and a setting that restarts the run have no twin, so the caption only reports them.
 //! - A reader who does only part of what a guide's button does gets the answer to that move, and not the guide's conclusion.
 //! - An answer stays until the next move. If it stops being true, it leaves or turns into the past tense.
@@ -23,6 +24,7 @@ pub(crate) mod remark;
 mod selection;
 mod selector;
 mod step;
+mod system_edit;
 
 use std::ops::Range;
 
@@ -34,6 +36,7 @@ use view::scene::Target;
 pub(crate) use answers::Answers;
 pub(crate) use selector::{CaptionSelector, Moment};
 pub use step::GuideStep;
+pub(crate) use system_edit::SystemEdit;
 
 /// The sources that a caption may use, after a violation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -10,7 +10,7 @@ use view::lens::ring::Ring;
 use view::scene::{Callout, FindingKey, Target};
 use view::{Condition, Stage};
 
-use super::{Answers, Caption, CaptionMode, CaptionSource, GuideStep, selection};
+use super::{Answers, Caption, CaptionMode, CaptionSource, GuideStep, SystemEdit, selection};
 use crate::display::Selection;
 
 /// The time to read one word, at three words a second.
@@ -62,6 +62,7 @@ pub(crate) struct CaptionSelector {
     remark: Option<(Caption, f64)>,
     /// The sentence for an edit of the sites that the survival table has yet to answer.
     pub site_edit: Option<String>,
+    pub system_edit: Option<SystemEdit>,
     violation: Option<Violation>,
     /// The reader's move and its reason, if that move has caused the violation.
     violation_text: Option<String>,
@@ -180,6 +181,9 @@ impl CaptionSelector {
 
     pub fn drop_remark(&mut self) {
         self.remark = None;
+        if let Some(edit) = &mut self.system_edit {
+            edit.caption = None;
+        }
     }
 
     /// Makes the next update describe the present at once, as it should after a command or a seek.
@@ -226,6 +230,9 @@ impl CaptionSelector {
     /// Follows a new stage. Returns whether the caption is another one, and not just the same with new figures.
     pub fn update(&mut self, moment: Moment<'_>) -> bool {
         let callout = moment.stage.scene.as_ref().and_then(|scene| scene.callout.as_ref());
+        if let Some(answer) = self.system_edit.as_mut().and_then(|edit| edit.conclude(moment.session)) {
+            self.show_remark(answer);
+        }
         self.follow_violation(moment.session);
         self.follow_step(moment);
         self.follow_selection(moment);
@@ -267,7 +274,9 @@ impl CaptionSelector {
     fn follow_violation(&mut self, session: &Session) {
         let is_explained = self.mode == CaptionMode::Lesson && session.reveal().is_partial();
         let own_move = self.answers.latest().filter(|latest| latest.is_own && !self.is_explaining);
-        let since_step = own_move.map_or(0, |latest| latest.step);
+        let edit = self.system_edit.as_ref().filter(|_| self.mode.has_guide() && !self.is_explaining);
+        let after_edit = edit.and_then(|edit| edit.next_step(session));
+        let since_step = own_move.map(|latest| latest.step).max(after_edit).unwrap_or(0);
         self.violation = session.violation_since(since_step).filter(|found| {
             let is_known =
                 self.is_explaining || found.time_us <= session.time_us() || self.violation.as_ref() == Some(found);
@@ -360,6 +369,15 @@ impl CaptionSelector {
         }
         if let Some(Question { selection, is_open: true, answer: Some(answer), .. }) = &self.question {
             return (Topic::Selection(selection.clone()), Caption::of_answer(answer, CaptionSource::Selection));
+        }
+        if let Some(edit) = self.system_edit.as_ref().filter(|edit| edit.next_step(session).is_some())
+            && let Some(answer) = &edit.caption
+        {
+            let Some(callout) = callout else {
+                return (Topic::Words(answer.source, answer.sentences()), answer.clone());
+            };
+            let text = format!("{} {}", callout.text, edit.sentence);
+            return (Topic::Callout(callout.key), Caption { text, ..of_callout(callout) });
         }
         if let (Some(latest), Some(answer), Some(facts)) =
             (self.answers.latest(), self.answers.answer(), self.answers.facts())

@@ -4,8 +4,10 @@ use lab::InputError;
 use render::layout::reveal::Reveal;
 use serde_json::Value;
 use session::{Run, Session};
+use view::lens::system;
 
 use super::Player;
+use crate::caption::SystemEdit;
 use crate::catch_up::{Arrival, CatchUp};
 use crate::comparison::endless_run;
 use crate::event::Output;
@@ -54,21 +56,28 @@ impl Player {
     }
 
     pub(super) fn choose_variant(&mut self, id: &str) -> Result<(), InputError> {
-        let mut run = self.fresh_run().with_variant(self.lab().variant(id)?);
-        run.settings.source = None;
+        let variant = self.lab().variant(id)?;
+        let mut run = self.fresh_run();
         if self.lab().takes_system() {
-            // The same ids now belong to other components.
-            run.layout.clear();
+            // An example is another system. The same ids belong to other components, and its summary assumes the default
+            // settings. A run from Find a bug, for one, has its scheduled events off.
+            run = Run { seed: run.seed, ..Run::of_opening(run.entry)? };
             self.open_stack(&[]);
         }
-        self.restart(&run, true)
+        run.settings.source = None;
+        self.restart(&run.with_variant(variant), true)
     }
 
     pub(super) fn set_system(&mut self, text: &str) -> Result<(), InputError> {
         let session = &self.first.session;
         let until_us = if session.step_count() <= REPLAYED_STEPS_MAX { session.time_us() } else { 0 };
         let plays = self.playback.is_playing_freely();
+        let earlier = session.ask(&system::Query);
+        let facts = (until_us > 0).then(|| session.facts());
         self.restart(&session.run().with_system(text)?, false)?;
+
+        let sentence = earlier.and_then(|earlier| self.first.session.name_system_edit(&earlier));
+        self.first.captions.system_edit = sentence.map(|sentence| SystemEdit::new(sentence, facts));
         self.replay_until(until_us, plays);
         Ok(())
     }

@@ -3,10 +3,12 @@
 use lab::commands::{LinkRef, NamedCommand};
 use netsplit_player::actions::{NodeAction, NodeMenu, node_name};
 use netsplit_player::{Event, Side};
+use render::Viewport;
 use serde_json::json;
 use session::link;
 use view::Theme;
 use view::geometry::Point;
+use view::lens::system;
 
 use crate::page::{Page, crash};
 
@@ -78,4 +80,95 @@ fn a_comparison_of_systems_survives_a_link_and_a_reload() {
         assert_eq!(other.send(event).player.comparison().unwrap().contrast.system(), Some(SYSTEM));
     }
     assert!(page.error_of(Event::CompareWith(compare[..20].into())).contains("is damaged"));
+}
+
+fn caption(page: &Page) -> String {
+    page.player.run(Side::First).caption().sentences()
+}
+
+/// Replaces a part of the open system's text.
+fn edit(page: &mut Page, from: &str, to: &str) {
+    let source = page.session().ask(&system::Query).unwrap().source;
+    assert!(source.contains(from), "{from}");
+    page.send(Event::SetSystem(source.replacen(from, to, 1)));
+}
+
+fn request(node: &str, op: serde_json::Value) -> Event {
+    Event::ExecuteJson(json!({"do": "request", "node": node, "op": op}))
+}
+
+#[test]
+fn an_example_runs_its_events_after_a_run_that_had_them_off() {
+    let mut page = Page::open(&json!({"lab": "own-system", "system": SYSTEM, "set": {"events": "off"}}));
+    page.send(Event::ChooseVariant("retry-storm".into())).send(Event::Seek(6_000_000));
+    assert!(page.session().violation().is_some());
+}
+
+#[test]
+fn every_kind_of_edit_is_named() {
+    for (from, to, sentence) in [
+        ("['Db']", "[{ to = 'Db', timeout = '200ms' }]", "You set “timeout” to 200 ms for App → Db."),
+        ("['Db']", "[{ to = 'Db', breaker = { failures = 3 } }]", "You added “breaker” to App → Db."),
+        ("['Db']", "[{ to = 'Db', optional = true }]", "You turned “optional” on for App → Db."),
+        ("['App']", "['App', 'Db']", "You added a call from Users to Db."),
+        ("['Db']", "[]", "You deleted the call from App to Db."),
+        ("replicas = 2", "", "You removed “replicas” from App."),
+        ("replicas = 2", "replicas = 3\nworkers = 4", "You set “replicas” to 3 for App, and made one more change."),
+        ("[database.Db]", "[database.Db]\n[cache.Hot]", "You added the cache “Hot”."),
+        ("calls = ['Db']\n[database.Db]", "", "You deleted Db."),
+        ("client.Users", "client.People", "You renamed Users to People."),
+        ("Db]\n", "Db]\n[[event]]\nat = '6s'\non = 'Db'\ndown = true", "You changed the scheduled events."),
+        ("rate = 5", "rate = 5 # a second", "You edited the system."),
+    ] {
+        let mut page = open(SYSTEM);
+        edit(&mut page, from, to);
+        assert_eq!(caption(&page), format!("{sentence} The run starts over with it."));
+    }
+}
+
+#[test]
+fn an_edit_owns_the_caption_and_compares_the_replay_with_the_earlier_run() {
+    let mut page = open(&SYSTEM.replace("rate = 5", "rate = 50\nobjective = { success = '99%' }"));
+    page.send(Event::Seek(1_000_000)).send(request("n3", json!({"errors": 100})));
+    page.send(Event::Seek(7_000_000)).send(request("n3", json!("recover"))).send(Event::Seek(14_000_000));
+    assert!(page.session().violation().is_some());
+
+    edit(&mut page, "replicas = 2", "replicas = 3");
+    let answer = caption(&page);
+    let start = "You set “replicas” to 3 for App. The run was replayed with the same faults. At 14 s, the figures are about \
+                 the same. An objective is still missed at";
+    assert!(answer.starts_with(start), "{answer}");
+    assert_eq!(caption(page.play().wait(12_000)), answer);
+    assert!(caption(page.send(Event::Seek(6_500_000))).contains("is violated"), "a rewind leads to before the edit");
+
+    edit(&mut page, "['Db']", "[{ to = 'Db', optional = true }]");
+    let results =
+        "“Users: 99 % success target” is no longer violated. At 6.5 s, “Success rate” is 100 % instead of 0 %.";
+    assert!(caption(&page).ends_with(results), "{}", caption(&page));
+    assert!(caption(page.send(crash("n1"))).starts_with("You crashed App 1."), "{}", caption(&page));
+}
+
+#[test]
+fn a_repair_during_a_retry_storm_is_answered_with_the_retries() {
+    for events in ["off", "on"] {
+        let mut page = Page::open(&json!({"lab": "own-system", "variant": "retry-storm", "set": {"events": events}}));
+        page.send(Event::Seek(6_000_000)).send(request("n3", json!({"slow": 3_000})));
+        page.send(Event::Seek(9_000_000)).send(request("n3", json!("recover")));
+        assert!(caption(&page).starts_with("You repaired Database."), "{}", caption(&page));
+
+        page.frame_ms = 100.0;
+        let answer = caption(page.play().wait(6_000));
+        assert!(answer.starts_with("Retries keep Database overloaded. You repaired Database."), "{answer}");
+    }
+}
+
+#[test]
+fn one_side_of_a_comparison_shows_the_whole_shop_on_a_laptop() {
+    let mut page = Page::open(&json!({"lab": "own-system"}));
+    page.send(Event::SetViewport(Viewport::page(529.0, 332.0)));
+    edit(&mut page, "[service.Mailer]", "[database.Ledger]\n[service.Mailer]");
+    edit(&mut page, "[service.Payments]", "[service.Payments]\ncalls = ['Ledger']");
+
+    let layout = page.player.run(Side::First).layout().unwrap();
+    assert!(layout.height_px() <= 333.0, "{}", layout.height_px());
 }

@@ -1,6 +1,7 @@
 //! The lab: its settings, examples and operations.
 
 mod client_log;
+mod diff;
 mod probe;
 mod read;
 mod report;
@@ -234,6 +235,10 @@ impl Lab for SystemLab {
         if question.is::<OpenProbe>() {
             let probe: Box<dyn Probe> = Box::new(probe::SystemProbe::new(context.world, context.names));
             return Some(Box::new(probe));
+        }
+        // An earlier system asks for the sentence that names the edit since.
+        if let Some(earlier) = question.downcast_ref::<system::System>() {
+            return Some(Box::new(diff::name_edit(&earlier.source, &context.world.config().system.source)));
         }
         question.downcast_ref::<system::Query>()?;
         Some(Box::new(report::describe(context.world, context.oracle, context.names)))

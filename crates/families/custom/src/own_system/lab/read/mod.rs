@@ -35,7 +35,7 @@ const DEFAULT_DEADLINE_US: u64 = 5_000_000;
 const DEFAULT_REDELIVER_US: u64 = 5_000_000;
 
 const ORDERS: &[(&str, Discipline)] = &[("fifo", Discipline::Fifo), ("lifo", Discipline::Lifo)];
-const KINDS: [Kind; 5] = [Kind::Client, Kind::Service, Kind::Cache, Kind::Database, Kind::Queue];
+pub(super) const KINDS: [Kind; 5] = [Kind::Client, Kind::Service, Kind::Cache, Kind::Database, Kind::Queue];
 
 /// Parses and validates a system.
 pub(in crate::own_system) fn read(text: &str) -> Result<System> {
