@@ -197,6 +197,22 @@ test("the keyboard edits a call, and a double click and a stroke still break thi
   expect((await run(page)).commands.map((command) => command.do)).toEqual(["cut", "crash"]);
 });
 
+test.describe("on a small laptop", () => {
+  test.use({ viewport: { width: 1366, height: 650 } });
+
+  test("a selected card's menu covers no control, and its form has room", async ({ page }) => {
+    await openLab(page);
+    await (await card(page, "Cache")).click();
+    await panel(page).getByRole("button", { name: "Flush" }).click();
+    await pause(page);
+    await expect(page.locator(".selection.docked")).toBeVisible();
+    for (const control of [page.getByRole("slider", { name: /^Traffic/ }), button(page, "Undo"), button(page, "Reset"), button(page, "+ Add a component")]) {
+      await control.click({ trial: true, position: { x: 6, y: 12 } });
+    }
+    expect((await page.locator(".system-form").boundingBox()).height).toBeGreaterThan(330);
+  });
+});
+
 test.describe("on a phone", () => {
   test.use({ hasTouch: true, viewport: { width: 390, height: 664 } });
 

@@ -56,7 +56,7 @@ export function scheduleEvent(editing, component) {
 }
 
 /** The runs of *Find a bug* have their events turned off. @param {Editing} editing */
-function eventsOffNote(editing) {
+export function eventsOffNote(editing) {
   const run = netsplit.run();
   const { events, ...set } = run.set;
   const turnOn = () => netsplit.load({ ...run, set }).then(() => editing.report(""), (/** @type {Error} */ error) => editing.report(error.message));

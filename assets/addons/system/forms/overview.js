@@ -4,7 +4,7 @@ import { LATENCY } from "../fields.js";
 import { draftActions, fileActions } from "../files.js";
 import { set } from "../toml.js";
 import { actionMenu, section, settings, textRow } from "./controls.js";
-import { eventButton } from "./event.js";
+import { eventButton, eventsOffNote } from "./event.js";
 
 /** @import { Editing } from "../editing.js" */
 /** @import { Form } from "./shared.js" */
@@ -22,7 +22,7 @@ export function overview(editing) {
     latest && h("button", { class: "system-item", onClick: latest[1] }, `Continue with ${latest[0]}`),
     actionMenu("New, open, save", [...fileActions(editing), ["This system", [["Edit as text", () => editing.showText(true)], ["Title and latency", () => editing.select({ settings: true })]]]]),
     h("ul", { class: "system-steps" }, STEPS.map(([lead, text]) => h("li", {}, h("b", {}, lead), ` ${text}`))),
-    events.length > 0 && section("Scheduled events", events.map((_, index) => eventButton(editing, index))),
+    events.length > 0 && section("Scheduled events", eventsOffNote(editing), events.map((_, index) => eventButton(editing, index))),
   ];
   return { title: fields.title || "Your system", body };
 }
