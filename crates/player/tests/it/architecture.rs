@@ -171,4 +171,5 @@ fn one_side_of_a_comparison_shows_the_whole_shop_on_a_laptop() {
 
     let layout = page.player.run(Side::First).layout().unwrap();
     assert!(layout.height_px() <= 333.0, "{}", layout.height_px());
+    assert!(!layout.is_overview(), "the cards keep their values");
 }
