@@ -28,6 +28,8 @@ const MARGIN: Size = Size::new(6.0, 8.0);
 const CHIP_GAP: f64 = 4.0;
 /// The maximum number of chips in a row.
 const ROW_MAX: usize = 5;
+/// The same, in a graph that would otherwise have to scroll.
+const NARROW_ROW_MAX: usize = 2;
 
 impl Draw for Graph {
     fn draw(&self, width: f64) -> BlockDrawing {
@@ -39,10 +41,12 @@ impl Draw for Graph {
             return drawing;
         }
 
-        let grid = ChipGrid::new(nodes);
-        let sizes: Vec<Size> = nodes.iter().map(|node| node_size(node, &grid)).collect();
         let ends: Vec<(usize, usize)> = visible_edges(self).map(|edge| (edge.from, edge.to)).collect();
-        let Placed { centers, routes, width } = place(self, &sizes, &ends, width);
+        let mut placed = place(self, ROW_MAX, &ends, width);
+        if placed.width > width {
+            placed = place(self, NARROW_ROW_MAX, &ends, width);
+        }
+        let Placed { grid, sizes, centers, routes, width } = placed;
 
         let edges = || visible_edges(self).zip(&routes);
         let counts: Vec<_> = edges().map(|(edge, points)| count_area(edge, points, &ends)).collect();
@@ -87,20 +91,25 @@ impl Draw for Graph {
 
 /// The positions of a graph's nodes and edges, in a drawing of this width.
 struct Placed {
+    grid: ChipGrid,
+    sizes: Vec<Size>,
     centers: Vec<Point>,
     routes: Vec<Vec<Point>>,
     width: f64,
 }
 
 /// Lays out a graph and centers it in `width`, or in more if it needs that.
-fn place(graph: &Graph, sizes: &[Size], ends: &[(usize, usize)], width: f64) -> Placed {
+fn place(graph: &Graph, row_max: usize, ends: &[(usize, usize)], width: f64) -> Placed {
+    let nodes = visible_nodes(graph);
+    let grid = ChipGrid::new(nodes, row_max);
+    let sizes: Vec<Size> = nodes.iter().map(|node| node_size(node, &grid)).collect();
     let widths: Vec<f64> = sizes.iter().map(|size| size.width).collect();
     let straight = vec![Vec::new(); ends.len()];
     let (mut centers, mut bends) = match graph.layout {
         Layout::Layered => layered(&widths, ends),
         Layout::Tree => (tree(&widths, ends), straight),
         Layout::Circle => (circle(&widths), straight),
-        Layout::Given => (given_centers(visible_nodes(graph), &widths, width), straight),
+        Layout::Given => (given_centers(nodes, &grid, &widths, width), straight),
     };
 
     // Layers are as far apart as tall nodes need.
@@ -113,14 +122,35 @@ fn place(graph: &Graph, sizes: &[Size], ends: &[(usize, usize)], width: f64) -> 
         point.y *= stretch;
     }
 
-    let routes = visible_edges(graph).zip(&bends).map(|(edge, bends)| route(edge, bends, &centers, sizes, ends));
-    Placed { routes: routes.collect(), centers, width }
+    let routes = visible_edges(graph).zip(&bends).map(|(edge, bends)| route(edge, bends, &centers, &sizes, ends));
+    Placed { routes: routes.collect(), grid, sizes, centers, width }
 }
 
-/// The nodes' own positions, stretched to the full width.
-fn given_centers(nodes: &[Node], widths: &[f64], width: f64) -> Vec<Point> {
-    let positions = nodes.iter().map(|node| node.at.unwrap_or_default());
-    let centers: Vec<Point> = positions.map(|(x, y)| Point::new(f64::from(x), f64::from(y))).collect();
+/// The nodes' own positions, stretched to the full width. They assume full rows of chips. With shorter rows, each
+/// column and row of nodes moves so that the gaps stay the same.
+fn given_centers(nodes: &[Node], grid: &ChipGrid, widths: &[f64], width: f64) -> Vec<Point> {
+    let full = ChipGrid::new(nodes, ROW_MAX).node_size;
+    let mut columns = Vec::new();
+    let mut rows = Vec::new();
+    for (x, y) in nodes.iter().filter(|node| node.holds.is_some()).filter_map(|node| node.at) {
+        if !columns.contains(&x) {
+            columns.push(x);
+        }
+        if !rows.contains(&y) {
+            rows.push(y);
+        }
+    }
+
+    let moved = |at: i32, all: &[i32], growth: f64| {
+        f64::from(at) + all.iter().filter(|&&other| other < at).count() as f64 * growth
+    };
+    let center = |node: &Node| {
+        let (x, y) = node.at.unwrap_or_default();
+        let x = moved(x, &columns, grid.node_size.width - full.width);
+        Point::new(x, moved(y, &rows, grid.node_size.height - full.height))
+    };
+    let centers: Vec<Point> = nodes.iter().map(center).collect();
+
     let (left, right) = x_range(&centers, widths);
     let (first, last) = x_range(&centers, &vec![0.0; widths.len()]);
     let spare = (width - 2.0 * MARGIN.width - (right - left)).max(0.0);
@@ -245,10 +275,10 @@ struct ChipGrid {
 }
 
 impl ChipGrid {
-    fn new(nodes: &[Node]) -> Self {
+    fn new(nodes: &[Node], row_max: usize) -> Self {
         let chips: Vec<&Item> = nodes.iter().filter_map(|node| node.holds.as_ref()).flatten().collect();
         let rows_min = if chips.len() > 3 { 2 } else { 1 };
-        let columns = chips.len().div_ceil(rows_min).clamp(1, ROW_MAX);
+        let columns = chips.len().div_ceil(rows_min).clamp(1, row_max);
         let rows = chips.len().div_ceil(columns).max(1);
         let widest = chips.into_iter().map(chip_width).fold(0.0, f64::max);
         let node_size = Size::new(columns as f64 * (widest + CHIP_GAP) + 8.0, TITLE_HEIGHT + rows as f64 * LINE_HEIGHT);
@@ -334,6 +364,20 @@ mod tests {
             Block::Graph(graph).spoken(),
             "t0: n1, n2, n3, n4, n5; t1: empty; t2. t0 to t1. t1 to t1. t1 to t2."
         );
+    }
+
+    #[test]
+    fn chips_take_shorter_rows_before_a_graph_scrolls() {
+        let mut graph = graph(2, &[(0, 1)], Layout::Given);
+        let cities = ["Paris", "Lima", "Tokyo", "Oslo", "Rome"].map(Item::new);
+        for (node, (x, holds)) in graph.nodes.iter_mut().zip([(0, &cities[..]), (200, &[])]) {
+            node.at = Some((x, 0));
+            node.holds = Some(holds.to_vec());
+        }
+
+        let [wide, narrow] = [400.0, 280.0].map(|width| graph.draw(width));
+        assert_eq!((wide.width, narrow.width), (400.0, 280.0));
+        assert!(narrow.height > wide.height);
     }
 
     #[test]
