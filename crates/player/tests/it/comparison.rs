@@ -108,3 +108,47 @@ fn a_preview_follows_the_clock_and_leaves_the_run_alone() {
     assert!(page.send(Event::Seek(400_000)).player.preview_looks_alike());
     assert!(page.send(Event::PreviewBranch(None)).player.preview().is_none());
 }
+
+fn correct_side(first: &session::Run) -> session::Run {
+    let info = first.entry.info;
+    Contrast::parse(info.variants[0].id, info).unwrap().derive(catalog::catalog(), first).unwrap()
+}
+
+#[test]
+fn the_correct_side_gets_the_settings_of_the_variant_but_not_its_flaw() {
+    let settings = |first| correct_side(&run(&first)).to_json()["set"].clone();
+    let weights = settings(json!({"lab": "load-balancing", "variant": "ignores-weights"}));
+    assert_eq!(weights["policy"], "weighted");
+    assert!(!weights["unequal"].is_null());
+
+    let chosen = settings(json!({"lab": "load-balancing", "variant": "ignores-weights", "set": {"policy": "random"}}));
+    assert_eq!(chosen["policy"], "random");
+
+    let modulo = settings(json!({"lab": "sharding", "variant": "modulo-resize"}));
+    assert!(modulo["shards"] == 3 && modulo["strategy"].is_null(), "{modulo}");
+}
+
+#[test]
+fn the_correct_side_withstands_the_run_of_each_bug_that_overrides_settings() {
+    let directories = |path: std::path::PathBuf| std::fs::read_dir(path).into_iter().flatten().flatten();
+    let labs = directories("../families".into()).flat_map(|family| directories(family.path().join("src")));
+    let (mut compared, mut broken) = (0, Vec::new());
+    for file in labs.flat_map(|lab| directories(lab.path().join("bugs"))) {
+        let json: serde_json::Value = serde_json::from_str(&std::fs::read_to_string(file.path()).unwrap()).unwrap();
+        // A script needs the interpreter, which a plain `cargo test` lacks.
+        if json["lab"] == "own-node" {
+            continue;
+        }
+        let first = run(&json);
+        if first.variant.overrides.is_empty() {
+            continue;
+        }
+
+        let end_us = first.end.as_ref().unwrap().time_us;
+        let mut second = correct_side(&session::Run { end: None, ..first }).open().unwrap();
+        second.seek(end_us);
+        compared += 1;
+        broken.extend(second.violation().map(|found| format!("{}: {}", file.path().display(), found.title())));
+    }
+    assert!(compared > 30 && broken.is_empty(), "{compared} runs: {broken:#?}");
+}
