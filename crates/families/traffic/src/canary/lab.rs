@@ -60,7 +60,7 @@ static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "What if the next release is broken?",
-        "Ship it to 5 % of users first, as a canary. The router watches its error rate.",
+        "Ship it to 5 % of users first, as a canary, and switch on automatic rollback.",
     ),
     actions: &[action("Ship a bad canary", || ship_broken_version(5))
         .then_watch("The canary is out. Watch its error rate while the router collects samples.")],
@@ -100,7 +100,7 @@ static INFO: LabInfo = LabInfo {
         op("call", "Request", "A client sends a request for one user.")
             .with(&[ops::number("User", 1, (1, USERS as i64))])
             .for_any_node(),
-        op("release", "Next release", "The router starts the next release. The new version becomes the old one."),
+        op("release", "Next release", "The router ships a new version beside the last one that was not rolled back."),
     ],
     metrics: CanaryMetrics::IDS,
     speed: 0.2,

@@ -156,7 +156,7 @@ enum Timer {
 enum Op {
     /// Makes a client send a request for this user.
     Call(u64),
-    /// Starts the next release. The current new version becomes the old one.
+    /// Starts the next release. The latest version that was not rolled back becomes the old one.
     Release,
 }
 

@@ -13,7 +13,7 @@ const RESULTS_MIN: u32 = 5;
 /// The errors that it takes to roll back.
 const ERRORS_MIN: u32 = 3;
 /// The percentage points by which the new version's error rate may exceed the old one's.
-const TOLERANCE_POINTS: u32 = 5;
+pub(super) const TOLERANCE_POINTS: u32 = 5;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Router {

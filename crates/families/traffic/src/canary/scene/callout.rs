@@ -7,7 +7,7 @@ use crate::canary::oracle::CanaryOracle;
 use crate::canary::{Config, Node, Plan, ROUTER, SERVERS, Strategy, USERS};
 
 /// The grid's top left cell, where every canary begins.
-const FIRST_BUCKET: Target = Target::Board(Place::new(0, 0, 0));
+pub(super) const FIRST_BUCKET: Target = Target::Board(Place::new(0, 0, 0));
 
 pub(super) fn explain(scene: &CanaryScene, world: &World<Node>, oracle: &CanaryOracle) -> Option<Finding> {
     let config = world.config();
@@ -23,7 +23,7 @@ pub(super) fn explain(scene: &CanaryScene, world: &World<Node>, oracle: &CanaryO
         .or_else(|| explain_share(scene, config, oracle))
 }
 
-fn explain_rollback(scene: &CanaryScene, config: &Config) -> Finding {
+pub(super) fn explain_rollback(scene: &CanaryScene, config: &Config) -> Finding {
     let (Plan { release, new, .. }, peak) = (scene.plan, scene.peak_share);
     let (id, title, mut text): (_, _, String) = if config.strategy == Strategy::Rolling && new.contains(&true) {
         ("rolling-back", format!("Rolling back v{release} takes time."), "Servers go back one at a time.".into())
@@ -31,7 +31,7 @@ fn explain_rollback(scene: &CanaryScene, config: &Config) -> Finding {
         let text = format!("{} % of users never saw it.", 100 - peak);
         ("canary-rolled-back", format!("v{release} failed at {} % and was rolled back.", scene.failed_share), text)
     } else {
-        let text = "Its blast radius was 100 % of users.".into();
+        let text = "The blast radius was 100 % of users.".into();
         ("rolled-back", format!("v{release} failed and was rolled back."), text)
     };
     // The slider keeps its value after a rollback.
@@ -72,11 +72,14 @@ fn explain_share(scene: &CanaryScene, config: &Config, oracle: &CanaryOracle) ->
     }
     let keeps_cell = |user| config.bucket(release, user) == config.bucket(release - 1, user);
     let (id, title, text) = if share == 100 {
-        let text = "The old version stays on standby for a fast rollback.".into();
+        let text = "The blast radius is now 100 %. The old version stays on standby for a fast rollback.".into();
         ("rolled-out", format!("Everyone is on v{release}."), text)
     } else if oracle.firsts.len() > 1 && (1..=USERS).all(keeps_cell) {
         let text = "The hash leaves out the release, so every user stays in the same cell.".into();
         ("same-canary-users", "The same users are the canary again.".into(), text)
+    } else if config.rollout {
+        let text = "Automatic rollout is on, so the router widens this share while errors stay low.".into();
+        ("canary-share", format!("{share} % of users are on the canary, v{release}."), text)
     } else {
         let text = format!("A hash pins each user to one cell. Everyone else stays on v{}.", scene.old_release);
         ("canary-share", format!("{share} % of users are on the canary, v{release}."), text)

@@ -1,11 +1,13 @@
 //! The lab's scene: clients, the router and its servers, above a grid of all users.
 
+mod answers;
 mod callout;
 mod users;
 
 use lab::prelude::*;
 
 use super::lab::{CanaryLab, PACE};
+use super::router::TOLERANCE_POINTS;
 use super::words::version;
 use super::{Config, Msg, Node, Plan, ROUTER, SERVERS, Strategy, Timer};
 use crate::serving::CLIENTS;
@@ -14,11 +16,10 @@ use users::Buckets;
 /// Above this share, calls to the new version are too many to label.
 const LABELED_SHARE_MAX: u32 = 10;
 
-/// An automatic rollout changes the share without moving its slider, so the slider gets another label then.
-fn controls(is_automatic: bool) -> Vec<Control> {
+fn controls() -> Vec<Control> {
     vec![
-        Control::slider("percent", if is_automatic { "Manual share" } else { "Canary share" }, (0, 100), 1),
-        Control::slider("new-fails-percent", "Its error rate", (0, 100), 1),
+        Control::slider("percent", "Canary share", (0, 100), 1),
+        Control::slider("new-fails-percent", "Canary error rate", (0, 100), 1),
     ]
 }
 
@@ -46,6 +47,10 @@ pub(super) struct CanaryScene {
     /// The share at the latest rollback.
     failed_share: u32,
     rolled_back_us: Option<u64>,
+    /// The number of times that the share or the release has changed. It tells one step of a rollout from the next.
+    steps: u64,
+    /// Whether the router chose the present share by widening the rollout.
+    is_widened: bool,
     /// The time of each server's latest error in this release.
     errors_us: [Option<u64>; SERVERS],
     users_hurt: Level,
@@ -89,14 +94,14 @@ impl SceneModel<CanaryLab> for CanaryScene {
             cards: vec![self.router_card(world.config())],
             board: vec![self.buckets.grid(self.plan, self.follows_buckets, oracle)],
             headlines: vec![
-                self.users_hurt.headline("Users hurt, of 1,000", now_us).warn_above(0),
+                self.users_hurt.headline("Hurt by this release", now_us).warn_above(0),
                 ledger
                     .recent()
                     .failed_percent
                     .mean_headline(Headline::percent, "Failed or overdue", ledger.window(now_us))
                     .warn_above(0),
             ],
-            controls: controls(world.config().rollout),
+            controls: controls(),
             key_moment: self.rolled_back_us.is_some_and(|time_us| now_us < time_us + PACE.key_moment_us),
             ..Scene::default()
         };
@@ -115,6 +120,10 @@ impl SceneModel<CanaryLab> for CanaryScene {
 
     fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, CanaryLab>) -> Option<Finding> {
         callout::explain(self, world, oracle)
+    }
+
+    fn answers(&self) -> Option<&dyn Answers<CanaryLab>> {
+        Some(self)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {
@@ -141,12 +150,19 @@ impl CanaryScene {
             peak_share: plan.share,
             failed_share: 0,
             rolled_back_us: None,
+            steps: 0,
+            is_widened: false,
             errors_us: [None; SERVERS],
             users_hurt: Level::new(PACE.window_us),
         }
     }
 
     fn follow_plan(&mut self, plan: Plan, now_us: u64, config: &Config) {
+        if (plan.release, plan.share) != (self.plan.release, self.plan.share) {
+            self.steps += 1;
+            self.is_widened =
+                plan.release == self.plan.release && plan.given == self.plan.given && plan.share > self.plan.share;
+        }
         if plan.release != self.plan.release {
             self.buckets = Buckets::new(plan.release, config);
             if !self.plan.stopped {
@@ -194,7 +210,8 @@ impl CanaryScene {
         } else if has_no_users && world.config().strategy != Strategy::Rolling {
             Some(Status::new(StatusKind::Idle, if new { "Idle" } else { "Standby" }))
         } else {
-            self.is_failing(server, world).then(|| Status::new(StatusKind::Trouble, "Failing"))
+            let text = if world.config().new_fails_percent > TOLERANCE_POINTS { "Failing" } else { "Few errors" };
+            self.is_failing(server, world).then(|| Status::new(StatusKind::Trouble, text))
         };
         let release = format!("v{}", if new { self.plan.release } else { self.old_release });
         let row = Row::new(if new { "New version" } else { "Old version" }, release).hue(version_hue(new));

@@ -46,7 +46,7 @@ impl Buckets {
             tiles: (0..).zip(buckets).map(|(bucket, counts)| tile(bucket, counts, plan, is_sticky)).collect(),
             arrows: Vec::new(),
         };
-        BoardPart::new("Users, about 10 per cell. Red: how many were hurt", Content::Graph(graph))
+        BoardPart::new("About 10 users per cell. Red: hurt by this release", Content::Graph(graph))
     }
 }
 

@@ -4,7 +4,7 @@ use lab::prelude::*;
 
 use super::cards::{fails_open, in_rotation, is_connected, is_failing, load_percent, none_passes_check, server_name};
 use super::hotspot::Hotspots;
-use super::queues;
+use super::{REPAIR, queues, repair};
 use crate::load_balancing::lab::PACE;
 use crate::load_balancing::oracle::Loss;
 use crate::load_balancing::{BALANCER, Config, Node, Sessions, Strategy};
@@ -17,7 +17,7 @@ pub(super) fn explain(hotspots: &Hotspots, recent_loss: Option<Loss>, world: &Wo
     if !world.is_up(BALANCER) {
         return None;
     }
-    no_healthy_server(world)
+    let mut finding = no_healthy_server(world)
         .or_else(|| failing_server(world))
         .or_else(|| lost_sessions(recent_loss?, world.config()))
         .or_else(|| silent_server(world))
@@ -25,7 +25,14 @@ pub(super) fn explain(hotspots: &Hotspots, recent_loss: Option<Loss>, world: &Wo
         .or_else(|| overload(world))
         .or_else(|| ignored_weights(world))
         .or_else(|| stale_counts(hotspots, world.config()))
-        .or_else(|| queues(hotspots, world))
+        .or_else(|| queues(hotspots, world))?;
+
+    if let Some(Target::Node(node)) = finding.explanation.subject
+        && let Some(commands) = repair(NodeId(node as u32), world)
+    {
+        finding.explanation = finding.explanation.offer(REPAIR, commands);
+    }
+    Some(finding)
 }
 
 fn no_healthy_server(world: &World<Node>) -> Option<Finding> {

@@ -10,7 +10,7 @@ use algorithms::traffic::Outcome;
 use lab::prelude::*;
 
 use super::lab::BalanceLab;
-use super::{BALANCER, Config, Health, Msg, Node, Sessions};
+use super::{BALANCER, Config, Health, Msg, Node, Op, Sessions};
 use hotspot::Hotspots;
 use queues::Comparison;
 use traffic::Traffic;
@@ -19,6 +19,8 @@ use traffic::Traffic;
 pub(super) const REQUEST_HUE: Option<u32> = Some(0);
 /// The highest value of the setting `arrivals-per-s`.
 const ARRIVALS_MAX: u64 = 100_000;
+
+const REPAIR: &str = "Repair";
 
 /// The history that the scene shows. Everything else is read from the world.
 #[derive(Clone)]
@@ -104,6 +106,11 @@ impl SceneModel<BalanceLab> for BalanceScene {
         callout::explain(&self.hotspots, self.traffic.recent_loss(oracle, world.time_us()), world)
     }
 
+    fn actions(&self, selected: Selected, context: LabContext<'_, BalanceLab>) -> Vec<SelectionAction> {
+        let Selected::Node(node) = selected else { return Vec::new() };
+        repair(node, context.world).map(|commands| SelectionAction { label: REPAIR, commands }).into_iter().collect()
+    }
+
     fn states(&self, node: NodeId, context: LabContext<'_, BalanceLab>) -> States {
         let world = context.world;
         if !(1..=world.config().servers).contains(&node.0) {
@@ -121,6 +128,12 @@ impl SceneModel<BalanceLab> for BalanceScene {
             _ => None,
         }
     }
+}
+
+/// The commands that repair a node, if it is a running server that fails or is slow.
+fn repair(node: NodeId, world: &World<Node>) -> Option<Vec<LabCommand>> {
+    let is_broken = world.node(node)?.server()?.health != Health::Works;
+    is_broken.then(|| vec![cmd::request(node, Op::SetHealth(Health::Works))])
 }
 
 /// Counts the servers that work and get requests, unless all do. Errors are quick, so the response time would hide an outage.

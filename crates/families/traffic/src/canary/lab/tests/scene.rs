@@ -152,3 +152,45 @@ fn requests_to_a_crashed_router_count_as_failed() {
     assert_eq!(callout_id(&session), "router-down");
     assert_eq!(headline_values(&session)[1], "100 %");
 }
+
+/// The answer to the latest move, as of the session's present time.
+fn answer(session: &Session) -> session::answer::Answer {
+    let latest = session.latest_move().unwrap();
+    let effects = session::answer::Experiment::start(session, &latest).finish(session);
+    session.answer_move(&latest, Some(&effects), &session.facts(), session::answer::Pacing::Steady)
+}
+
+#[test]
+fn a_share_that_the_router_overrides_is_explained() {
+    let run = opening().set("rollout=on").at_ms(500, cmd::set(Config::PERCENT, 21));
+    let session = run.session_at_ms(4_000);
+    let answer = answer(&session);
+    assert_eq!(answer.title, "The router widened v2 to 50 % of users.");
+    assert_eq!(answer.next_step.unwrap().label, "Switch it off");
+    assert_eq!(scene(&session).controls, scene(&opening().session_at_ms(0)).controls);
+}
+
+#[test]
+fn a_second_rollback_is_announced_instead_of_its_damage() {
+    let session = ship(5, 500).at_ms(4_000, cmd::set(Config::PERCENT, 30)).session_at_ms(7_000);
+    assert_eq!(answer(&session).title, "v3 failed at 30 % and was rolled back.");
+}
+
+#[test]
+fn errors_without_a_rollback_get_a_reason() {
+    let manual = opening().at_ms(500, cmd::set(Config::NEW_FAILS_PERCENT, 79)).session_at_ms(4_000);
+    assert_eq!(answer(&manual).title, "v2 returns errors, and nothing rolls it back.");
+
+    let automatic = opening().set("percent=100 rollout=on").at_ms(1_500, cmd::set(Config::NEW_FAILS_PERCENT, 2));
+    let mut session = automatic.session_at_ms(4_000);
+    assert_eq!(answer(&session).title, "v2 fails only 2 % of its requests.");
+    assert!(testkit::scene::step_until(&mut session, 9_000_000, |it| card(it, "n4").status.is_some()));
+    assert_eq!(card(&session, "n4").status.unwrap().text, "Few errors");
+}
+
+#[test]
+fn the_count_of_hurt_users_says_that_it_is_about_the_release() {
+    let session = opening().at_ms(500, cmd::crash("n2")).session_at_ms(3_000);
+    let hurt = scene(&session).headlines.remove(0);
+    assert_eq!((&*hurt.label, hurt.value.as_str()), ("Hurt by this release", "0"));
+}

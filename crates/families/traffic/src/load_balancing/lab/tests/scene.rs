@@ -253,3 +253,14 @@ fn the_guide_praises_two_choices_only_after_the_queues_have_shrunk() {
     assert_eq!(session.goal().done.len(), 1);
     assert!(3 * response_ms(&scene(&session)) < 2 * before);
 }
+
+#[test]
+fn only_a_broken_server_is_offered_a_repair() {
+    let offer = |fault: LabCommand| {
+        let facts = opening().at_ms(500, fault).session_at_ms(5_000).facts();
+        let ejected = facts.findings.iter().find(|it| it.key.id == "server-ejected").unwrap();
+        ejected.explanation.next_step.as_ref().map(|step| step.label)
+    };
+    assert_eq!(offer(set_server_b(Health::Fails)), Some("Repair"));
+    assert_eq!(offer(cmd::crash("n3")), None);
+}
