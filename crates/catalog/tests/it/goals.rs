@@ -76,7 +76,7 @@ fn way(lab: &str) -> Vec<Try> {
         "cqrs" => vec![Press(0), Press(0), Press(0)],
         "tracing" => vec![Press(0), Press(0)],
         "gateway" => vec![Press(0), Press(0), Press(0), Press(0)],
-        "lsm-tree" => vec![Press(0), Press(0), Press(0), Press(0)],
+        "lsm-tree" => vec![Press(0), Press(0), Press(0), Press(0), Press(0)],
         "chain" => vec![Press(0), Watch, Press(0), Press(0)],
         "backup-restore" => vec![Press(0), Press(0), Press(0)],
         "mvcc" => vec![Press(0), Press(0), Press(0), Watch],

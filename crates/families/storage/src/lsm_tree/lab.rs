@@ -47,13 +47,16 @@ pub(super) static INFO: LabInfo = LabInfo {
         "LevelDB",
         "Cassandra",
     ],
-    prompt: ("Which file has the key?", "A read falls through the sorted runs, newest first. How many must it open?"),
+    prompt: (
+        "Which file has the key?",
+        "Each row is a run of sorted files. A read tries the newest first. How many must it open?",
+    ),
     actions: &[action("Get mango", || vec![get_mango()])],
     hints: &[
         hint(
             Predicate::Note("read"),
             "A read stops at the newest entry.",
-            "Bloom filters let it skip files. But files never change, so how is a key deleted?",
+            "With Bloom filters on, it skips files. But files never change, so how is a key deleted?",
         )
         .with_actions(&[action("Delete mango", || vec![cmd::request("n1", Op::Delete("mango".into())), get_mango()])]),
         hint(
@@ -67,8 +70,16 @@ pub(super) static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("recovered"),
             "The log restored the memtable.",
-            "No acknowledged write was lost. Next: what does all that merging cost?",
+            "No acknowledged write was lost. What happens when the memtable fills up?",
         )
+        .with_actions(&[action("Put 20 keys", || vec![cmd::request("n1", Op::Fill(20))])
+            .then_watch("Each full memtable is flushed to level 1 as a new run. Watch the levels.")]),
+        hint(
+            Predicate::Given("fill"),
+            "A full level merges into the next, larger one.",
+            "This is compaction. It writes each key to disk again, which is write amplification.",
+        )
+        .once(Predicate::Finding { id: "write-compacted", about: None })
         .leads_to("inside-an-lsm-tree"),
     ],
     purposes: PURPOSES,

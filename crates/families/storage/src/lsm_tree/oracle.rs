@@ -11,7 +11,7 @@ use model::{Acknowledged, Model};
 
 pub(super) const MATCHES_MODEL: Property = Property::always(
     "matches-model",
-    "Matches the model",
+    "Read correctness",
     "Reads return what a plain sorted map would, also after a crash",
 );
 pub(super) const DURABILITY: Property =

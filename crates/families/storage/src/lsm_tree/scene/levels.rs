@@ -8,7 +8,7 @@ use super::super::store::Task;
 use super::super::tree::Tree;
 use super::super::words::count;
 use super::super::workload::WORDS;
-use super::super::{Key, Run, STORE, Search, Store, Table};
+use super::super::{Entry, Key, Run, STORE, Search, Store, Table};
 use super::{Lookup, LsmScene, NEW_HUE, ScannedRun, TOMBSTONE_HUE, TREE, entry_cell, recent};
 
 /// The rows below the memtable. The last one stands for all runs that do not fit.
@@ -18,6 +18,9 @@ const BAR_MARGIN: u32 = 5;
 /// The most memtable keys that are drawn.
 const KEYS_MAX: usize = 32;
 
+/// The width of a key's cell on a phone, on the scale of [`position`].
+const KEY_WIDTH: u32 = 250;
+
 /// A key's position from 0 to 1,000. The workload's words are spaced evenly, clear of the results on the right.
 fn position(key: Key) -> u32 {
     let rank = WORDS.partition_point(|word| Key::new(word) <= key);
@@ -26,6 +29,25 @@ fn position(key: Key) -> u32 {
 
 pub(super) fn place(row: usize, key: Key) -> Place {
     Place::new(TREE, row, position(key).into())
+}
+
+/// Moves ascending positions apart until their cells do not overlap, if all of them fit in a row.
+fn spread(positions: &mut [u32]) {
+    if !(2..=1_000 / KEY_WIDTH as usize).contains(&positions.len()) {
+        return;
+    }
+
+    let mut lowest = KEY_WIDTH / 2;
+    for position in positions.iter_mut() {
+        *position = lowest.max(*position);
+        lowest = *position + KEY_WIDTH;
+    }
+
+    let mut highest = 1_000 - KEY_WIDTH / 2;
+    for position in positions.iter_mut().rev() {
+        *position = highest.min(*position);
+        highest = position.saturating_sub(KEY_WIDTH);
+    }
 }
 
 /// A row below the memtable: a run, or an empty level.
@@ -96,15 +118,33 @@ impl<'a> Levels<'a> {
         Ranges { rows, label_chars: 9, result_chars: 19, probe, heat: Vec::new() }
     }
 
-    fn memtable_row(&self) -> BarRow {
-        let state = if self.world.node(STORE).is_some() { CellState::Plain } else { CellState::Lost };
+    /// The memtable's entries that are drawn, with their positions. A lookup's line needs each key at its true position.
+    fn memtable_keys(&self) -> Vec<(Entry, u32)> {
         let entries = self.scene.memtable.entries();
         let stride = entries.len().div_ceil(KEYS_MAX).max(1);
+        let mut entries: Vec<Entry> = entries.step_by(stride).collect();
+        entries.sort_by_key(|entry| entry.0);
+
+        let mut positions: Vec<u32> = entries.iter().map(|entry| position(entry.0)).collect();
+        if self.scene.lookup.is_none() {
+            spread(&mut positions);
+        }
+        entries.into_iter().zip(positions).collect()
+    }
+
+    pub fn place_in_memtable(&self, key: Key) -> Place {
+        let drawn = self.memtable_keys().into_iter().find(|(entry, _)| entry.0 == key);
+        drawn.map_or(place(0, key), |(_, position)| Place::new(TREE, 0, position.into()))
+    }
+
+    fn memtable_row(&self) -> BarRow {
+        let state = if self.world.node(STORE).is_some() { CellState::Plain } else { CellState::Lost };
         let wanted = self.scene.lookup.as_ref().and_then(|lookup| self.scene.memtable.get(lookup.key));
         // The first key is drawn in full even where others crowd it.
-        let keys = wanted.into_iter().chain(entries.step_by(stride)).map(|entry| {
+        let first = wanted.map(|entry| (entry, position(entry.0)));
+        let keys = first.into_iter().chain(self.memtable_keys()).map(|(entry, position)| {
             let cell = entry_cell(entry).state(state);
-            (Cell { hue: cell.hue.or(NEW_HUE), ..cell }, position(entry.0))
+            (Cell { hue: cell.hue.or(NEW_HUE), ..cell }, position)
         });
         let result = self.scene.lookup.as_ref().map(|lookup| match wanted {
             Some((_, value)) => self.result(Search::Found(value)),

@@ -1,5 +1,6 @@
 //! The stage: the write-ahead log, the tree with a lookup falling through it, and the three amplifications.
 
+mod answers;
 mod callout;
 mod levels;
 
@@ -16,6 +17,7 @@ use super::tree::Tree;
 use super::words::count;
 use super::workload::key_name;
 use super::{Entry, Key, Memtable, Merged, Msg, Note, Op, STORE, Search, Store};
+use answers::WriteCost;
 use levels::Levels;
 
 /// The parts of the board.
@@ -80,6 +82,8 @@ pub(super) struct LsmScene {
     write: Option<(u64, Entry)>,
     merge: Option<(u64, Merged)>,
     compaction: Option<(u64, Merged)>,
+    /// The work that has followed the latest command, if that was a write.
+    write_cost: Option<WriteCost>,
     /// The time of the latest restart, and the number of records that it replayed.
     recovery: Option<(u64, u64)>,
     /// The newest records of the WAL, and the position after them. Those beyond the disk's end are not synced.
@@ -101,6 +105,7 @@ impl LsmScene {
             write: None,
             merge: None,
             compaction: None,
+            write_cost: None,
             recovery: None,
             appended: VecDeque::new(),
             appended_end: 0,
@@ -113,7 +118,7 @@ impl LsmScene {
     /// The entries written to files per write. It is unknown until a merge has written some.
     fn write_amplification(&self, now_us: u64) -> Headline {
         let history = self.entries_per_write.history(now_us);
-        Headline::formatted("Write amplification so far", history, |mean| {
+        Headline::formatted("Write amplification", history, |mean| {
             if mean == 0 { "–".to_owned() } else { tenths(mean) + "×" }
         })
     }
@@ -126,11 +131,14 @@ impl LsmScene {
         }
         let history: Vec<u64> = self.blocks_per_lookup.iter().copied().collect();
         let mean = history.iter().sum::<u64>().checked_div(history.len() as u64);
-        Headline::count("Files per lookup, last 5", history).showing(mean.map_or("–".into(), tenths))
+        Headline::count("Files per lookup", history).showing(mean.map_or("–".into(), tenths))
     }
 
     fn observe_note(&mut self, now_us: u64, note: &Note, store: &Store, metrics: &LsmMetrics) {
         self.scan = None;
+        if let Some(cost) = &mut self.write_cost {
+            cost.observe(note);
+        }
         match *note {
             Note::Recovered { replayed, .. } => {
                 self.recovery = Some((now_us, replayed));
@@ -199,7 +207,8 @@ impl LsmScene {
         let glide = |at_us, from, to, text| Move { from, to, text, hue: NEW_HUE, at_us, lasts_us: MOVE_US };
         let mut moves = Vec::new();
         if let Some((at_us, entry)) = self.write {
-            let (from, to) = (Place::new(WAL, 0, wal_cells.saturating_sub(1) as u64), levels::place(0, entry.0));
+            let (from, to) =
+                (Place::new(WAL, 0, wal_cells.saturating_sub(1) as u64), levels.place_in_memtable(entry.0));
             moves.push(glide(at_us, from, to, entry_cell(entry).text));
         }
         if let Some((at_us, merged)) = self.merge {
@@ -268,8 +277,12 @@ impl SceneModel<LsmLab> for LsmScene {
         let Some(store) = context.world.node(STORE) else {
             (self.lookup, self.write, self.merge, self.compaction) = (None, None, None, None);
             self.scan = None;
+            self.write_cost = None;
             return;
         };
+        if let Event::Command(command) = &record.event {
+            self.write_cost = WriteCost::after(command, record.time_us);
+        }
         if matches!(record.event, Event::Command(Command::Set { .. })) {
             self.blocks_per_lookup.clear();
         }
@@ -324,7 +337,7 @@ impl SceneModel<LsmLab> for LsmScene {
                 BoardPart::new("Write-ahead log, on disk", Content::Strips(wal))
                     .button(button("Put", PUT, "Put a key"))
                     .button(button("Put 20", FILL, "Put 20 keys")),
-                BoardPart { buttons, ..BoardPart::new("One bar per file", Content::Ranges(levels.ranges())) }
+                BoardPart { buttons, ..BoardPart::new("Runs: one bar per file", Content::Ranges(levels.ranges())) }
                     .on_new_row(),
                 BoardPart::new("", Content::Strips(meters(&oracle.metrics))).on_new_row(),
             ],
@@ -340,6 +353,10 @@ impl SceneModel<LsmLab> for LsmScene {
 
     fn callout(&self, context: LabContext<'_, LsmLab>) -> Option<Finding> {
         callout::choose(self, context)
+    }
+
+    fn answers(&self) -> Option<&dyn Answers<LsmLab>> {
+        Some(self)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -103,3 +103,48 @@ fn write_amplification_counts_a_merge_before_the_next_write() {
     };
     assert_eq!([shown("puts=3"), shown("puts=4")], ["–", "1.0×"]);
 }
+
+/// The answer to the latest move, as of the session's present time.
+fn answer(session: &session::Session) -> session::answer::Answer {
+    let latest = session.latest_move().unwrap();
+    let effects = session::answer::Experiment::start(session, &latest).finish(session);
+    session.answer_move(&latest, Some(&effects), &session.facts(), session::answer::Pacing::Steady)
+}
+
+#[test]
+fn a_put_that_sets_off_merges_is_answered_with_them_long_after() {
+    let run = opening().set("puts=71").at_ms(700, request(Op::Put("zest".into(), 1)));
+    let answer = answer(&run.session_at_ms(1_000));
+    assert_eq!(answer.title, "A flush set off compaction, down to level 3.");
+    assert!(answer.text.starts_with("You put “zest”. For 1 write, "), "{}", answer.text);
+}
+
+#[test]
+fn each_button_is_named_by_what_it_did() {
+    for (id, ending) in [(FILL, "You put 20 keys."), (MISS, "s”."), (DELETE, "”, and looked it up.")] {
+        let mut session = opening().session_at_ms(600);
+        act_on_board(&mut session, id, 0);
+        let named = session.name_move(&session.latest_move().unwrap());
+        assert!(named.ends_with(ending) && !named.contains("sent"), "{named}");
+    }
+}
+
+#[test]
+fn neighboring_keys_of_the_memtable_do_not_cover_each_other() {
+    let put = |key: &str| request(Op::Put(key.into(), 1));
+    let run = opening().set("puts=4").at_ms(600, put("mango")).at_ms(610, put("maple")).at_ms(620, put("onion"));
+    let scene = scene(&run.session_at_ms(700));
+    let Content::Ranges(ranges) = &scene.board[1].content else { panic!("the tree is the second part") };
+    let positions: Vec<u32> = ranges.rows[0].keys.iter().map(|key| key.1).collect();
+    assert_eq!(positions, [375, 625, 875]);
+}
+
+#[test]
+fn the_guide_ends_with_a_compaction_that_it_has_shown() {
+    let mut session = opening().session_at_ms(600);
+    for _ in 0..5 {
+        testkit::scene::press_first_button(&mut session);
+        testkit::scene::play_ms(&mut session, 250);
+    }
+    assert_eq!(session.goal().title, "A full level merges into the next, larger one.");
+}
