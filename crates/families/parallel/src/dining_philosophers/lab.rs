@@ -47,8 +47,8 @@ static INFO: LabInfo = LabInfo {
         "Dijkstra",
     ],
     prompt: (
-        "You are the scheduler.",
-        "Click a philosopher to let them take one step. Can you make all five wait forever?",
+        "Can you make all five wait forever?",
+        "To play the scheduler, click a philosopher. Each click lets them take one step.",
     ),
     actions: &[action("Show me", || (1..=5).map(|philosopher| step(philosopher, 1)).collect())],
     prompt_allows: &["request"],

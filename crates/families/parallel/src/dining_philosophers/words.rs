@@ -24,7 +24,7 @@ pub(super) fn action(instruction: Instruction) -> String {
     }
 }
 
-fn outcome(step: Step) -> String {
+pub(super) fn outcome(step: Step) -> String {
     match step.instruction {
         Instruction::TryLock(fork, _) if step.failed => format!("finds fork {fork} taken"),
         instruction => action(instruction),

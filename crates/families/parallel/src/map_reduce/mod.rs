@@ -83,7 +83,7 @@ struct Config {
     combiner: bool,
     #[param(title = "Extra copies of the hot key per split", default = 0, bounds = 0..=5_000, live)]
     hot_words: u32,
-    #[param(title = "Slowdown of map tasks on n4", default = 1, bounds = 1..=100, unit = "×", live)]
+    #[param(title = "Slowdown of maps on Worker 4", default = 1, bounds = 1..=100, unit = "×", live)]
     straggler: u32,
     #[param(title = "Backup tasks", default = true, live)]
     backups: bool,

@@ -8,6 +8,7 @@ use sim::{Event, Map, Metrics, NodeId, Observer, Outcome, Record, World, Write};
 
 use super::coordinator::Coordinator;
 use super::functions::{Counts, map, map_text};
+use super::words::key_text;
 use super::workload::read_split;
 use super::{Attempt, Cell, Config, Job, Msg, Node, Note, Options, Output, REFETCH_US, Task};
 
@@ -154,7 +155,8 @@ impl JobOracle {
         };
         self.board.violate_with(&MATCHES_SEQUENTIAL, at, |_| {
             let [got, wanted] = [result.get(key), expected.get(key)].map(|count| count.copied().unwrap_or(0));
-            Reason::new(format!("the result counts {} {got} times, but the input has it {wanted} times", key.name()))
+            let word = key_text(key);
+            Reason::new(format!("the result counts “{word}” {got} times, but the input has it {wanted} times"))
                 .blames([config.coordinator()])
                 .involves(loss.map(|(worker, _)| worker))
                 .cites(loss.map(|(_, step)| step))

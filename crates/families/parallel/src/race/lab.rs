@@ -49,19 +49,19 @@ static INFO: LabInfo = LabInfo {
         "Rust",
     ],
     prompt: (
-        "You are the scheduler.",
-        "Each thread adds 3. Can you make them lose an update? Press Step in any order.",
+        "Can the threads lose an update?",
+        "Each adds 3 to the counter. To play the scheduler, press Step in any order.",
     ),
     actions: &[SHOW_ME],
     prompt_allows: &["request"],
     hints: &[
         hint(
             Predicate::Note("stale"),
-            "A register is out of date.",
-            "One thread loaded the counter, and then another changed it.",
+            "A register went out of date.",
+            "One thread loaded the counter, and then another changed it. What will the first store?",
         )
-        .allowing(&["request"])
-        .with_actions(&[SHOW_ME])
+        // With a button, this step would wait for the reader while a scheduler runs the threads to their end.
+        .allowing(&["request", "scheduler"])
         .expecting_violation(),
         hint(
             Predicate::Note("overwrote"),

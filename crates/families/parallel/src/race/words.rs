@@ -28,7 +28,7 @@ pub(super) fn line(instruction: Instruction, settings: &Settings, is_sharded: bo
     }
 }
 
-fn action(Step { instruction, value, .. }: Step) -> String {
+pub(super) fn action(Step { instruction, value, .. }: Step) -> String {
     match instruction {
         Instruction::Load(_) => format!("loads {value}"),
         Instruction::Add => format!("adds 1 and has {value}"),

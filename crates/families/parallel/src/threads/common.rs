@@ -10,7 +10,7 @@ use lab::prelude::*;
 use view::pane::{Block, Column, Item, Row, Table};
 
 use super::oracle::PROGRESS_US;
-use super::{Config, INSTRUCTION_US, Op, PROCESS, Process, Scheduler};
+use super::{Config, INSTRUCTION_US, Op, PROCESS, Process, Scheduler, Step};
 
 pub const STEP: OpInfo = op("step", "Step a thread", "Runs instructions of one thread, until it blocks or finishes.");
 
@@ -83,6 +83,13 @@ fn by_hand() -> LabCommand {
 pub fn step_by_hand(thread: usize, world: &World<Process>) -> Reaction {
     let take_over = (world.config().scheduler != Scheduler::ByHand).then(by_hand);
     Reaction::Commands(take_over.into_iter().chain([step(thread as u64 + 1, 1)]).collect())
+}
+
+/// Whether a move asked for exactly one instruction, and that is the one that ran at `at_us`.
+pub fn is_stepped_by(made: UserMove<'_, Op>, step: Step, at_us: u64) -> bool {
+    let requests = made.commands().filter(|command| matches!(command, Command::Request { .. })).count();
+    let is_asked = matches!(made.request(), Some((_, &Op::Step(number, 1))) if number == step.thread as u64 + 1);
+    requests == 1 && is_asked && at_us == made.time_us()
 }
 
 /// The commands that play a schedule from time 0, at the usual pace.

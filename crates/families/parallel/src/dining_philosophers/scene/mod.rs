@@ -10,11 +10,11 @@ use lab::prelude::*;
 use super::lab::{DinnerLab, PACE};
 use super::oracle::forks;
 use super::program::{program, strategy};
-use super::words::NAMES;
+use super::words::{self, NAMES};
 use super::{Bugs, SEATS, Settings, Strategy};
-use crate::threads::common::{count, endings, histogram, play, step_by_hand};
+use crate::threads::common::{count, endings, histogram, is_stepped_by, play, step_by_hand};
 use crate::threads::oracle::Replay;
-use crate::threads::{INSTRUCTION_US, PROCESS, Process, Scheduler, Step};
+use crate::threads::{INSTRUCTION_US, Op, PROCESS, Process, Scheduler, Step};
 use table::{fork_place, seat_place};
 
 /// The ids of the histogram's columns. Those below are philosophers.
@@ -37,6 +37,11 @@ impl DinnerScene {
     pub fn new(settings: Settings) -> Self {
         let (replay, level) = (Replay::new(&program(&settings)), Level::new(PACE.window_us));
         Self { settings, replay, latest: None, backoffs: 0, meals: level.clone(), waiting: level }
+    }
+
+    fn step_of(&self, made: UserMove<'_, Op>) -> Option<Step> {
+        let (step, at_us) = self.latest?;
+        is_stepped_by(made, step, at_us).then_some(step)
     }
 
     /// The latest fork that was taken or put down, on its way.
@@ -183,5 +188,32 @@ impl Answers<DinnerLab> for DinnerScene {
 
         let text = "They go on eating only until all of them happen to hold one fork at once.";
         vec![Finding::new("deadlock-possible", Rank::Role, Explanation::new("Only luck prevents a deadlock.", text))]
+    }
+
+    fn name_move(&self, made: UserMove<'_, Op>, _: LabContext<'_, DinnerLab>) -> Option<String> {
+        let step = self.step_of(made)?;
+        Some(format!("You stepped {}, who {}.", NAMES[step.thread], words::outcome(step)))
+    }
+
+    fn explain_move(
+        &self,
+        made: UserMove<'_, Op>,
+        effect: Effect,
+        context: LabContext<'_, DinnerLab>,
+    ) -> Option<Explanation> {
+        if effect != Effect::None {
+            return None;
+        }
+
+        let philosopher = self.step_of(made)?.thread;
+        let name = NAMES[philosopher];
+        let machine = &self.replay.machine;
+        let program = &context.world.config().program;
+        let title = match machine.next(program, philosopher) {
+            _ if machine.awaited(program, philosopher).is_some() => format!("{name} now has to wait."),
+            Some(_) => format!("{name} can take another step."),
+            None => format!("{name} has finished."),
+        };
+        Some(Explanation::new(title, "").at(Target::Board(seat_place(philosopher))))
     }
 }

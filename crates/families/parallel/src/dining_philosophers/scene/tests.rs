@@ -61,3 +61,9 @@ fn the_layout_has_no_faults() {
         assert!(matches!(callout_id(&session), "deadlock" | "livelock"), "{variant}");
     }
 }
+
+#[test]
+fn a_step_is_named_by_its_philosopher_and_fork() {
+    let session = opening().at_ms(2, crate::threads::common::step(2, 1)).session_at_ms(10);
+    assert_eq!(session.name_move(&session.latest_move().unwrap()), "You stepped Kant, who takes fork 2.");
+}

@@ -1,6 +1,7 @@
 //! The stage: the coordinator and its workers. Below them, a job over a text shows its words on their way to their counts. A job
 //! over the corpus shows a timeline of its attempts, and each reducer's pile of pairs.
 
+mod answers;
 mod board;
 mod callout;
 #[cfg(test)]
@@ -18,7 +19,7 @@ use super::lab::{HOT_WORDS, MapReduceLab, PACE, SLOWDOWN, run_with, task_hue};
 use super::words::{grouped, key_text};
 use super::worker::{Phase, file_number};
 use super::workload::split_text;
-use super::{Attempt, Job, Msg, Node, Note, STRAGGLER, Task};
+use super::{Attempt, Input, Job, Msg, Node, Note, STRAGGLER, Task};
 
 type Context<'a> = LabContext<'a, MapReduceLab>;
 
@@ -184,7 +185,13 @@ impl JobScene {
             let busy = format!("{} of {}", self.busy.get(), workers(world).count());
             self.busy.headline("Busy workers", now_us).showing(busy).warn_if(is_held_up)
         };
-        vec![first, self.elapsed.headline("Job time", now_us).showing(duration(elapsed_us))]
+        let time = if self.duration_us.is_some() {
+            self.elapsed.headline("Job time", now_us)
+        } else {
+            // Without a history it is no figure, so no answer compares a running clock with a finished job's time.
+            Headline::duration("Job time so far", Vec::new())
+        };
+        vec![first, time.showing(duration(elapsed_us))]
     }
 }
 
@@ -253,7 +260,9 @@ impl SceneModel<MapReduceLab> for JobScene {
             controls.push(Control::switch("backups", "Backup tasks"));
         }
         if self.has_read_text {
-            controls.push(Control::switch("input", "Input"));
+            // Counting a typed text leaves the setting as it was.
+            let is_current = self.job.reads_text() == (world.config().input == Input::Text);
+            controls.push(Control::switch("input", if is_current { "Input" } else { "Next job" }));
         }
 
         Scene {
@@ -272,6 +281,10 @@ impl SceneModel<MapReduceLab> for JobScene {
 
     fn callout(&self, context: Context<'_>) -> Option<Finding> {
         self.explain(context)
+    }
+
+    fn answers(&self) -> Option<&dyn Answers<MapReduceLab>> {
+        Some(self)
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

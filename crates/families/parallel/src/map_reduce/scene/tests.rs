@@ -174,3 +174,36 @@ fn markup_stays_text() {
     let svg = session::picture::of(view::Picture::Network, &session, 3e6, view::Theme::Light, None);
     assert!(svg.contains("&lt;script") && !svg.contains("<script") && !svg.contains("<b>"), "{svg}");
 }
+
+#[test]
+fn the_clock_of_a_running_job_is_not_a_figure() {
+    let time = |at_ms| scene(&opening("").session_at_ms(at_ms)).headlines.remove(1);
+    assert_eq!((&*time(550).label, time(550).figure()), ("Job time so far", None));
+    assert!(time(20_000).label == "Job time" && time(20_000).figure() > Some(550_000));
+}
+
+#[test]
+fn the_input_setting_is_for_the_next_job_while_a_typed_text_is_counted() {
+    let count = cmd::request("m1", Op::Count("it is".into()));
+    let session = opening("input=corpus").at_ms(500, count).session_at_ms(1_000);
+    assert_eq!(scene(&session).controls.last(), Some(&Control::switch("input", "Next job")));
+}
+
+#[test]
+fn a_button_is_named_by_its_main_change() {
+    let named = |settings: &[(&str, &str)]| {
+        let commands = run_with(settings).into_iter().map(|command| command.at_ms(500));
+        let session = opening("input=text combiner=on").commands(commands).session_at_ms(600);
+        session.name_move(&session.latest_move().unwrap())
+    };
+    assert_eq!(named(&[("straggler", SLOWDOWN)]), "You slowed down Worker 4, and ran the job.");
+    assert_eq!(named(&[("input", "corpus"), ("combiner", "off")]), "You switched to a big text, and ran the job.");
+}
+
+#[test]
+fn a_wrong_count_names_its_word_as_the_stage_does() {
+    let (mut session, end_us) = bug_run(&ENTRY, "keeps-lost-map-output");
+    session.seek(end_us);
+    let reason = session.violation().unwrap().reason;
+    assert!(reason.starts_with("the result counts “the” "), "{reason}");
+}

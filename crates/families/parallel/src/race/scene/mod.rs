@@ -1,5 +1,6 @@
 //! The stage: each thread's code and register around the shared memory, this interleaving, and all the others.
 
+mod answers;
 mod board;
 mod callout;
 #[cfg(test)]
@@ -116,6 +117,10 @@ impl SceneModel<RaceLab> for RaceScene {
 
     fn callout(&self, context: LabContext<'_, RaceLab>) -> Option<Finding> {
         self.explain(context)
+    }
+
+    fn answers(&self) -> Option<&dyn Answers<RaceLab>> {
+        Some(self)
     }
 
     fn act(&self, id: u32, _: u64, LabContext { world, .. }: LabContext<'_, RaceLab>) -> Reaction {

@@ -68,3 +68,25 @@ fn the_layout_has_no_faults() {
         assert_ne!(callout_title(&session), "", "{variant}");
     }
 }
+
+/// The answer to the latest move, as of the session's present time.
+fn answer(session: &session::Session) -> session::answer::Answer {
+    let latest = session.latest_move().unwrap();
+    let effects = session::answer::Experiment::start(session, &latest).finish(session);
+    session.answer_move(&latest, Some(&effects), &session.facts(), session::answer::Pacing::Steady)
+}
+
+#[test]
+fn a_step_is_answered_with_its_thread_and_instruction() {
+    let answer = answer(&opening().at_ms(2, crate::threads::common::step(2, 1)).session_at_ms(10));
+    assert_eq!(answer.title, "Thread 2 loads 0.");
+    assert_eq!(answer.text, "You ran “r = counter” in Thread 2. Its next instruction is “r = r + 1”.");
+}
+
+#[test]
+fn the_guide_does_not_stop_at_a_stale_register_while_a_scheduler_runs() {
+    let from_start = opening().set("scheduler=round-robin").session_at_ms(30);
+    assert_eq!(from_start.goal().title, "Can the threads lose an update?");
+    let shown = opening().at_ms(1, cmd::set_text("scheduler", "round-robin")).session_at_ms(30);
+    assert_eq!(shown.goal().title, "An update is lost.");
+}
