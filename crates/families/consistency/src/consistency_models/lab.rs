@@ -46,7 +46,7 @@ pub(super) static INFO: LabInfo = LabInfo {
     ],
     prompt: (
         "Can an answer arrive before its question?",
-        "Alice asks, Bob and Carol answer. Try an eventually consistent store with one link cut.",
+        "Alice asks, the others answer. An eventual store is not linearizable: reads can be stale.",
     ),
     actions: &[action("Cut a link and ask", || {
         vec![
@@ -158,10 +158,10 @@ impl Lab for TalkLab {
         }
     }
 
-    fn uses_link(_: &World<Node>, link: LinkContext<'_>) -> bool {
+    fn uses_link(world: &World<Node>, link: LinkContext<'_>) -> bool {
         // A client's other links are out of sight until it needs them.
-        let people = PEOPLE as usize;
-        let is_usual = link.b < people || link.a % people == link.b % people;
+        let [replica, other] = link.ids;
+        let is_usual = other.0 < PEOPLE || world.config().is_served_by(other, replica);
         !link.joins_clients() && (is_usual || link.is_cut_or_busy())
     }
 

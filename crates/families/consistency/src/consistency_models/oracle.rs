@@ -17,6 +17,7 @@ use check::{At, Board, Evidence, Names, Oracle, Property, Reason};
 use sim::{Command, Event, Map, Metrics, NodeId, Observer, Record, World};
 
 use super::client::RETRY_US;
+use super::words::sentence;
 use super::{Msg, Node, Note, PEOPLE, Store, Stored, Thread, Timer, key, lacks_question};
 use requests::Requests;
 
@@ -121,12 +122,9 @@ impl Model for Messages {
     }
 }
 
+/// A message as the stage shows it.
 fn title(key: u64) -> String {
-    let thread = key / u64::from(PEOPLE);
-    match key % u64::from(PEOPLE) {
-        0 => format!("the question in thread {thread}"),
-        author => format!("c{}’s answer in thread {thread}", author + 1),
-    }
+    format!("“{}”", sentence(key))
 }
 
 /// The name of a version. An edit has a higher number than the version that it replaces.
@@ -275,7 +273,7 @@ impl TalkOracle {
         }
         let talk = talk.clone();
         if !is_sequential {
-            self.breaks(&SEQUENTIAL, thread, at, |names| talk.not_sequential(thread, client, names));
+            self.breaks(&SEQUENTIAL, thread, at, |names| talk.not_sequential(client, names));
         }
         if let Some(witness) = witness {
             self.breaks(&CAUSAL, thread, at, |names| talk.not_causal(witness, names));
@@ -311,7 +309,9 @@ impl TalkOracle {
 
     fn answer(&mut self, at: At, name: (Origin, u64), ret: Option<Option<i64>>) {
         if let Some(reason) = self.clients.check_answer(at, name, ret) {
-            self.breaks(&LINEARIZABILITY, name.1 / u64::from(PEOPLE), at, |_| reason);
+            self.breaks(&LINEARIZABILITY, name.1 / u64::from(PEOPLE), at, |names| {
+                evidence::not_linearizable(name.0.client, name.1, &reason, names)
+            });
         }
     }
 

@@ -65,6 +65,11 @@ impl Server {
         [0, 1, 2].map(|author| self.state.table.get(&key(thread, author)).copied())
     }
 
+    /// Whether it has yet to show a message of a thread that it would keep.
+    pub fn lacks(&self, key: u64) -> bool {
+        !self.state.table.contains_key(&key) && key >= self.first_key()
+    }
+
     /// The first key of the oldest thread that it keeps.
     fn first_key(&self) -> u64 {
         key((self.newest() + 1).saturating_sub(THREADS_MAX), 0)

@@ -62,19 +62,10 @@ fn narrate_message(msg: &Msg, me: &str, from: &str) -> Narration {
 
 fn narrate_note(note: &Note) -> Narration {
     match note {
-        Note::Writes { key, .. } => {
-            let (thread, author) = (key / u64::from(PEOPLE), key % u64::from(PEOPLE));
-            if author == 0 {
-                event(format!("writes the question in thread {thread}"))
-            } else {
-                event(format!("answers in thread {thread}")).plural(format!("answer in thread {thread}"))
-            }
-        }
+        Note::Writes { key, .. } => event(format!("writes “{}”", sentence(*key))),
         Note::Wrote { .. } => routine("write is acknowledged").possessive_curly(),
         Note::Reads { thread, .. } => routine(format!("reads thread {thread}")),
-        Note::Saw { thread, seen, .. } if lacks_question(seen) => {
-            milestone(format!("sees an answer in thread {thread}, but no question"))
-        }
+        Note::Saw { seen, .. } if lacks_question(seen) => milestone("sees an answer, but no question"),
         Note::Saw { thread, seen, .. } => routine(format!("sees {} in thread {thread}", authors(seen))),
         Note::Expired { thread, .. } => event(format!("learns that thread {thread} has expired"))
             .plural(format!("learn that thread {thread} has expired")),

@@ -50,15 +50,15 @@ static INFO: LabInfo = LabInfo {
     hints: &[
         hint(
             Predicate::Given("delete"),
-            "The transaction log records the delete.",
-            "A connector that reads the log passes it on. One that polls the table never sees it.",
+            "The row is gone from the table.",
+            "The log and triggers record a delete. Polling never sees one, so its copy keeps the row.",
         )
         .with_actions(&[action("Commit late", || vec![cmd::request("n1", Op::CommitLate)])])
         .expecting_violation(),
         hint(
             Predicate::Given("commit-late"),
             "A row commits with an old timestamp.",
-            "The log has it in commit order, but polling can miss it. Compare them under Capture.",
+            "Polling asks only for newer timestamps, and can miss it. The log and triggers cannot.",
         )
         .expecting_violation()
         .leads_to("change-data-capture"),

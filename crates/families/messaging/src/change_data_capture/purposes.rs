@@ -65,7 +65,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
         "The copy lags only while a change is on its way.",
     )
     .by_value(&[
-        (Is(0), "The database now updates no row by itself, so the copy has time to catch up."),
+        (Is(0), "The database now updates no row by itself, so no further changes pile up for the copy."),
         (Lower, "One row changes per interval. The shorter it is, the more often the copy is behind."),
         (Higher, "One row changes per interval. The longer it is, the less often the copy is behind."),
     ]),

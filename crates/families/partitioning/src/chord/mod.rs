@@ -77,7 +77,7 @@ struct Bugs {
     /// As in the original pseudocode, a new node learns only its successor. If that one crashes, the new node is stranded.
     #[title("joins with one successor")]
     joins_with_one_successor: bool,
-    /// A node overwrites its live successor with a closer one that may be dead. The original adopts unchecked too, but leaves open what happens to the list.
+    /// A node replaces its live successor with a closer one, without checking that the new one is alive.
     #[title("adopts a dead successor")]
     adopts_dead_successor: bool,
     /// A node accepts only a closer predecessor, and never checks whether the old one is alive.

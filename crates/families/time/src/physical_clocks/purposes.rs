@@ -52,17 +52,14 @@ pub(super) const PURPOSES: &[Purpose] = &[
     .by_value(&[
         (
             Is(Scheme::Cristian as u64),
-            "Cristian’s algorithm trusts every sample, so one delayed message can misdirect a clock.",
+            "Cristian trusts every sample. It knows the minimum delay, which tightens its bound.",
         ),
+        (Is(Scheme::Berkeley as u64), "Berkeley steers the clocks to their average. Each bound is half a round trip."),
         (
-            Is(Scheme::Berkeley as u64),
-            "Berkeley steers the clocks to their average, so they agree, but not on the true time.",
+            Is(Scheme::Ntp as u64),
+            "NTP uses the fastest of its last eight samples. Its bound is half of that round trip.",
         ),
-        (Is(Scheme::Ntp as u64), "NTP uses the fastest of its last eight samples, which filters out delayed messages."),
-        (
-            Is(Scheme::Ptp as u64),
-            "PTP stamps messages in the network card, so waits in the operating system add no error.",
-        ),
+        (Is(Scheme::Ptp as u64), "PTP stamps messages in the network card. Its bound is still half a round trip."),
     ]),
     setting(
         Config::POLL_MS.key,

@@ -7,6 +7,8 @@ mod tests;
 use lab::prelude::*;
 
 use super::lab::{PACE, PhysicalClocksLab, TOWARDS, error_and_estimate};
+use super::messages::TimeReply;
+use super::oracle::hardware_clock;
 use super::words::{plain_ms, short_ms, signed_ms, time_of_day};
 use super::{Config, Correction, ErrorEstimate, Msg, Node, Note, SERVER, Scheme, TIMEOUT_US};
 
@@ -26,14 +28,19 @@ struct Reading {
     node: NodeId,
     error_us: i64,
     estimate: Option<ErrorEstimate>,
-    /// The offset from the server that will remain after slewing. The client cannot see it.
+    /// The offset from the server that will remain after both have slewed. The client cannot see it.
     hidden_us: i64,
 }
 
 impl Reading {
     /// Whether the clock will still be wrong once it has finished slewing.
+    fn ends_up_wrong(&self) -> bool {
+        self.estimate.is_some_and(|estimate| self.error_us.abs_diff(estimate.error_us) >= WRONG_US)
+    }
+
+    /// Whether it ends up wrong, and not just by following a wrong server.
     fn is_misled(&self) -> bool {
-        self.hidden_us.unsigned_abs() >= WRONG_US
+        self.ends_up_wrong() && self.hidden_us.unsigned_abs() >= WRONG_US
     }
 
     fn is_slewing(&self) -> bool {
@@ -41,13 +48,16 @@ impl Reading {
     }
 
     fn is_wrong_and_unaware(&self) -> bool {
-        self.is_misled() && !self.is_slewing()
+        self.ends_up_wrong() && !self.is_slewing()
     }
 }
 
 /// Reads the clocks of all running clients.
 fn readings(world: &World<Node>) -> impl Iterator<Item = Reading> {
-    let server_us = error_and_estimate(world, SERVER).map(|(error_us, _)| error_us);
+    // In Berkeley, the server slews too.
+    let server_us = error_and_estimate(world, SERVER).zip(world.node(SERVER)).map(|((error_us, _), server)| {
+        error_us.saturating_add(server.correction(hardware_clock(world, SERVER)).remaining_us)
+    });
     world.node_ids().filter(|&node| node != SERVER).filter_map(move |node| {
         let (error_us, estimate) = error_and_estimate(world, node)?;
         let hidden_us = match (server_us, estimate) {
@@ -82,6 +92,17 @@ struct Timeout {
     at_us: u64,
 }
 
+/// The reply to a poll that the user asked for.
+#[derive(Clone, Copy)]
+struct Answer {
+    node: NodeId,
+    peer: NodeId,
+    reply: TimeReply,
+    /// The lag of the node's clock behind the peer's, according to this reply.
+    behind_us: i64,
+    at_us: u64,
+}
+
 /// The scene of the clock synchronization lab.
 #[derive(Clone)]
 pub(super) struct ClockScene {
@@ -90,6 +111,9 @@ pub(super) struct ClockScene {
     step_back: Option<StepBack>,
     /// The latest timeout. It is cleared when the same peer answers the same node again.
     timeout: Option<Timeout>,
+    /// The node that the user has told to poll, until it gets a reply.
+    asker: Option<NodeId>,
+    answer: Option<Answer>,
     /// The first node that measured an offset.
     first_to_measure: Option<NodeId>,
     /// The time since which some client has been wrong and unaware of it.
@@ -103,9 +127,20 @@ impl ClockScene {
             estimated_error: Level::new(PACE.window_us),
             step_back: None,
             timeout: None,
+            asker: None,
+            answer: None,
             first_to_measure: None,
             unaware_since_us: None,
         }
+    }
+
+    /// Gives the time that the user asked for.
+    fn answer_callout(&self, now_us: u64) -> Option<Finding> {
+        let Answer { node, peer, reply, behind_us, at_us } = self.answer?;
+        let title = format!("{} said {}.", name(peer), corrected(reply.sent_us, reply.correction));
+        let offset = relative(behind_us.saturating_neg());
+        let text = format!("{} allows for the travel time, and finds itself {offset} that clock.", name(node));
+        (now_us < at_us + PACE.callout_us).then(|| Finding::at(node, "time-answered", title, text).keyed(at_us))
     }
 
     /// Explains a bug or a fault.
@@ -161,7 +196,7 @@ fn relative(us: i64) -> String {
 fn clock_callout(world: &World<Node>) -> Option<Finding> {
     let clients: Vec<Reading> = readings(world).collect();
     let scheme = world.config().scheme;
-    if let Some(client) = clients.iter().find(|client| client.is_wrong_and_unaware()) {
+    if let Some(client) = clients.iter().find(|client| client.is_misled() && !client.is_slewing()) {
         let offset_us = client.hidden_us.saturating_add(client.estimate.map_or(0, |estimate| estimate.error_us));
         let name = name(client.node);
         let offset = relative(offset_us);
@@ -191,7 +226,7 @@ fn clock_callout(world: &World<Node>) -> Option<Finding> {
         return Some(Finding::at(SERVER, "asymmetric-path", "The path to the server is slower.", text));
     }
 
-    if let Some(client) = clients.iter().find(|client| client.is_slewing()) {
+    if let Some(client) = clients.iter().find(|client| client.is_slewing() && !client.ends_up_wrong()) {
         let pace = if client.estimate.is_some_and(|estimate| estimate.error_us > 0) { "slow" } else { "fast" };
         let text = format!("{} runs {pace} until its offset is gone, so its time never jumps.", name(client.node));
         return Some(Finding::at(client.node, "slewing", "Slewing corrects a clock gradually.", text));
@@ -207,8 +242,13 @@ fn clock_callout(world: &World<Node>) -> Option<Finding> {
 
     let (server_us, _) = error_and_estimate(world, SERVER)?;
     if scheme == Scheme::Berkeley && server_us.unsigned_abs() >= SETTLED_US {
-        let text = format!("Berkeley follows the average, so even the server is {} true time.", relative(server_us));
+        let text = format!("Berkeley only makes clocks agree. Even the server is {} true time.", relative(server_us));
         return Some(Finding::at(SERVER, "average-wrong", "The average is not the true time.", text));
+    }
+
+    if server_us.unsigned_abs() >= WRONG_US {
+        let text = format!("The server is {} true time. Clients cannot tell, so they follow it.", relative(server_us));
+        return Some(Finding::at(SERVER, "server-wrong", "The server’s own clock is wrong.", text));
     }
     None
 }
@@ -316,13 +356,22 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
         let at_us = world.time_us();
 
         if let Some(node) = record.event.node() {
+            if let Event::Command(Command::Request { .. }) = record.event {
+                let scheme = world.config().scheme;
+                self.asker = (scheme.is_poller(node) && scheme != Scheme::Ptp).then_some(node);
+            }
             for note in record.notes() {
                 match *note {
                     Note::Stepped(us) if us < 0 => {
                         self.step_back = Some(StepBack { node, at_us, by_us: us.unsigned_abs() });
                     }
                     Note::Unanswered(peer) => self.timeout = Some(Timeout { node, peer, at_us }),
-                    Note::Measured { peer, .. } => {
+                    Note::Measured { peer, behind_us, .. } => {
+                        if let Event::Deliver { msg: Msg::TimeReply(reply), .. } = record.event
+                            && self.asker.take_if(|asker| *asker == node).is_some()
+                        {
+                            self.answer = Some(Answer { node, peer, reply, behind_us, at_us });
+                        }
                         self.first_to_measure.get_or_insert(node);
                         self.timeout.take_if(|timeout| (timeout.node, timeout.peer) == (node, peer));
                     }
@@ -375,7 +424,7 @@ impl SceneModel<PhysicalClocksLab> for ClockScene {
     }
 
     fn callout(&self, LabContext { world, .. }: LabContext<'_, PhysicalClocksLab>) -> Option<Finding> {
-        self.fault_callout(world).or_else(|| clock_callout(world))
+        self.fault_callout(world).or_else(|| self.answer_callout(world.time_us())).or_else(|| clock_callout(world))
     }
 
     fn act(&self, node: u32, position_ms: u64, context: LabContext<'_, PhysicalClocksLab>) -> Reaction {

@@ -37,7 +37,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("finished"),
             "The markers drew this cut.",
-            "A bank records its balance, and then what arrives before each marker.",
+            "A marker is a message: “record your balance, and what arrives before the other markers”.",
         )
         .allowing(&["transfer", "snapshot"])
         .with_actions(&[action("Try it with busy banks", || {
@@ -45,7 +45,7 @@ pub(super) static INFO: LabInfo = LabInfo {
         })]),
         hint(Predicate::Note("finished"), "No bank has to stop.", "Take a snapshot at any moment, and it adds up.")
             .allowing(&["transfer", "snapshot", "transfer-every-ms"])
-            .with_actions(&[action("Take another snapshot", || vec![cmd::request("n1", Op::Snapshot)])])
+            .with_actions(&[action("Take a snapshot", || vec![cmd::request("n1", Op::Snapshot)])])
             .leads_to("snapshots-explained"),
     ],
     purposes: PURPOSES,

@@ -13,6 +13,9 @@ use crate::reliable::lab::without_plumbing;
 /// The place of the cut before the first snapshot. The example has money in flight then.
 const FIRST_CUT_US: u64 = 95_000;
 
+/// The time for which a snapshot's result is shown. Playback hurries through a wait for a repair, and would skip a usual callout.
+const VERDICT_US: u64 = 3 * Pace::of(&INFO).callout_us;
+
 #[derive(Clone)]
 pub(super) struct SnapshotScene {
     people: People,
@@ -21,6 +24,36 @@ pub(super) struct SnapshotScene {
 impl SnapshotScene {
     pub const fn new(people: People) -> Self {
         Self { people }
+    }
+
+    /// Names the fault that an unfinished snapshot is waiting for.
+    fn obstacle(&self, snapshot: &Snapshot, world: &World<Bank>) -> Option<Finding> {
+        let name = |bank| self.people.identity(bank).name;
+        let banks = || (0..world.config().nodes).map(NodeId);
+        let unfinished = || banks().filter(|bank| !snapshot.parts.contains_key(bank));
+        let waits_for = |bank, text: String| {
+            Finding::at(bank, "snapshot-waits", format!("The snapshot waits for {}.", name(bank)), text).about(bank)
+        };
+
+        if let Some(bank) = unfinished().find(|&bank| stopped(world, bank).is_some()) {
+            return Some(waits_for(
+                bank,
+                format!("Every bank must record its part, and {} is not running.", name(bank)),
+            ));
+        }
+
+        for to in unfinished() {
+            // A bank that has not recorded yet still needs all of its markers.
+            let recording = world.node(to).and_then(|bank| bank.recordings.get(&bank.snapshot));
+            let is_open = |from| !snapshot.cut.contains_key(&to) || recording.is_some_and(|it| it.open.contains(&from));
+            let is_blocked =
+                |&from: &NodeId| world.config().has_channel(from, to) && is_open(from) && !passes(world, from, to);
+            if let Some(from) = banks().find(is_blocked) {
+                let text = format!("Every channel needs a marker, and none gets from {} to {}.", name(from), name(to));
+                return Some(waits_for(to, text));
+            }
+        }
+        None
     }
 }
 
@@ -81,7 +114,10 @@ impl SceneModel<SnapshotLab> for SnapshotScene {
     fn callout(&self, LabContext { world, oracle, .. }: LabContext<'_, SnapshotLab>) -> Option<Finding> {
         let snapshot = oracle.latest()?;
         let real = oracle.metrics().total;
-        if world.time_us() > snapshot.finished_us? + Pace::of(&INFO).callout_us {
+        let Some(finished_us) = snapshot.finished_us else {
+            return Some(self.obstacle(snapshot, world)?.keyed(oracle.metrics().snapshots));
+        };
+        if world.time_us() > finished_us + VERDICT_US {
             return None;
         }
         let (&catcher, _) = snapshot.parts.iter().max_by_key(|(_, part)| part.in_flight())?;
@@ -93,7 +129,8 @@ impl SceneModel<SnapshotLab> for SnapshotScene {
             (None, amount) => ("caught-in-flight", format!("${amount} was in flight. The markers caught it.")),
         };
         let bank = orphan.map_or(catcher, |orphan| orphan.slot.to);
-        Some(Finding::at(bank, id, title, format!("The snapshot counted ${} of ${real}.", snapshot.total())))
+        let text = format!("The snapshot has finished, and counted ${} of ${real}.", snapshot.total());
+        Some(Finding::at(bank, id, title, text).keyed(oracle.metrics().snapshots))
     }
 
     fn label(&self, packet: &Packet<Msg>, _: &Names) -> Option<MessageLabel> {

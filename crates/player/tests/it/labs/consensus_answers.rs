@@ -213,7 +213,8 @@ fn pbft_names_a_crash_and_a_liar_as_beyond_f() {
     expect(&mut page, "Lima took over as the primary.", "Paris was down");
     page.wait(10_000);
     request(&mut page, "n3", json!("lie-to-peers"));
-    expect(&mut page, "2 of 4 replicas are faulty, which is beyond f = 1.", "Paris is down and Tokyo lies");
+    expect(&mut page, "2 of 4 replicas are faulty; PBFT tolerates f = 1.", "Paris is down and Tokyo lies");
+    assert!(page.caption().text.contains("Lima took over"), "{:?}", page.caption());
     page.watch(15_000.0, |it| {
         assert_eq!(it.run().status().unwrap().severity, Severity::Warning, "{}", status(it));
         false

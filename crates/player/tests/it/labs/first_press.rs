@@ -74,7 +74,7 @@ fn timeouts_and_fallbacks_reaches_the_end_of_its_guide_with_a_short_timeout() {
 
 #[test]
 fn change_data_capture_passes_the_first_delete_on() {
-    check_title_follows_press("change-data-capture", "log records the delete", |page| {
+    check_title_follows_press("change-data-capture", "row is gone from the table", |page| {
         page.watch(7_000.0, |it| callout_id(it.session()) == "delete-copied");
         assert_eq!(callout_title(page.session()), "The copy deleted row a too.");
     });

@@ -15,6 +15,7 @@ mod phone;
 mod purposes;
 mod quorum_cap_clocks;
 mod raft_answers;
+mod recoveries;
 mod restarts;
 mod result_time;
 mod rings;

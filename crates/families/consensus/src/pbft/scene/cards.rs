@@ -50,7 +50,7 @@ pub(super) fn warn_beyond_f(cards: &mut [Card], context: Context<'_>) {
     let Some(faulty) = faulty::beyond_f(context) else { return };
     let is_faulty = |card: &&mut Card| faulty.iter().any(|node| node.index() == card.node);
     if let Some(card) = cards.iter_mut().filter(is_faulty).max_by_key(|card| card.is_traitor) {
-        card.status = Some(Status::new(StatusKind::Trouble, format!("Beyond f = {}", context.world.config().f())));
+        card.status = Some(Status::new(StatusKind::Trouble, format!("One of {} faulty", faulty.len())));
     }
 }
 

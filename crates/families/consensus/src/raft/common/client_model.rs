@@ -106,7 +106,8 @@ impl ClientModel<RaftLab> for RaftClients {
         if flow.kind == DIRECT && newest.is_none_or(|(leader, _)| leader != flow.client) {
             return Err(Cause::Other("only the current leader answers"));
         }
-        let retries = if flow.kind == REQUEST && world.config().manual_retry {
+        let client = world.node(flow.client).and_then(Raft::client);
+        let retries = if client.is_some_and(|client| client.awaits_manual_retry(world.config())) {
             Err(Cause::Other("clients do not retry by themselves"))
         } else {
             Ok(())

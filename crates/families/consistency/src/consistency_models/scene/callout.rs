@@ -1,10 +1,11 @@
-//! The callout: an anomaly that a client sees, or the wait that prevents one.
+//! The callout: an anomaly that a client sees, the wait that prevents one, or a replica that is behind.
 
 use lab::prelude::*;
 
-use super::super::words::sentence;
+use super::super::oracle::REPLICAS;
+use super::super::words::{NAMES, author, sentence};
 use super::super::{Node, Op, Store, lacks_question};
-use super::{ChatScene, cards, name};
+use super::{ChatScene, cards, name, thread};
 use crate::consistency_models::lab::PACE;
 
 const NEARBY_ONLY: &str = "This request can go only to the nearby replica, which has not responded.";
@@ -15,7 +16,9 @@ pub(super) fn explain(scene: &ChatScene, world: &World<Node>) -> Option<Finding>
     any_node(&|node| missing_question(scene, node, world))
         .or_else(|| stale_read(scene, world))
         .or_else(|| any_node(&|node| held_back(scene, node, world)))
-        .or_else(|| any_node(&|node| waiting(node, world)))
+        .or_else(|| any_node(&|node| waiting(scene, node, world)))
+        .or_else(|| REPLICAS.into_iter().find_map(|replica| behind(scene, replica, world)))
+        .or_else(|| REPLICAS.into_iter().find_map(|replica| caught_up(scene, replica, world)))
 }
 
 fn about(node: NodeId, id: &'static str, event: &str, text: String) -> Finding {
@@ -27,6 +30,11 @@ fn missing_question(scene: &ChatScene, client: NodeId, world: &World<Node>) -> O
     if !lacks_question(&window.messages) {
         return None;
     }
+    if let Some(key) = scene.blind_answer.filter(|&key| window.has(key)) {
+        let text = format!("{} was told to post before seeing a question. No store can prevent that.", author(key));
+        return Some(about(client, "blind-answer", "sees an answer, but no question", text));
+    }
+
     let cause = match config.store {
         Store::Eventual => " An eventual store shows whatever has arrived.",
         _ if config.bugs.reply_before_comment => " This store ignores causal dependencies.",
@@ -54,7 +62,28 @@ fn held_back(scene: &ChatScene, replica: NodeId, world: &World<Node>) -> Option<
     Some(about(replica, "held-back", "holds a message back", text))
 }
 
-fn waiting(client: NodeId, world: &World<Node>) -> Option<Finding> {
+fn behind(scene: &ChatScene, replica: NodeId, world: &World<Node>) -> Option<Finding> {
+    let missing = scene.lags[replica.index()].behind.filter(|_| world.is_up(replica))?;
+    let config = world.config();
+    let effect = if !config.has_local_reads() {
+        "Clients read from the primary instead.".to_owned()
+    } else if config.has_random_reads() {
+        "A read that lands there is stale.".to_owned()
+    } else {
+        format!("{} reads there, and gets stale data.", NAMES[replica.index()])
+    };
+
+    let text = format!("It still lacks “{}” from {}. {effect}", sentence(missing.key), name(missing.source));
+    Some(about(replica, "behind", "is behind", text).keyed(thread(missing.key)))
+}
+
+fn caught_up(scene: &ChatScene, replica: NodeId, world: &World<Node>) -> Option<Finding> {
+    let is_recent = scene.lags[replica.index()].caught_up.is_within(PACE.callout_us, world.time_us());
+    let text = "The missing messages have arrived: each write is resent until it is acknowledged.";
+    (is_recent && world.is_up(replica)).then(|| about(replica, "caught-up", "has caught up", text.into()))
+}
+
+fn waiting(scene: &ChatScene, client: NodeId, world: &World<Node>) -> Option<Finding> {
     let config = world.config();
     let text = match (config.store, cards::overdue(client, world)?) {
         (Store::Strong, _) if !config.bugs.one_by_one_is_strong => {
@@ -65,7 +94,12 @@ fn waiting(client: NodeId, world: &World<Node>) -> Option<Finding> {
         }
         (Store::Sequential | Store::Causal, _) | (Store::Eventual, Op::Write) => NEARBY_ONLY,
         (Store::Eventual, _) if config.sticky => NEARBY_ONLY,
-        _ => "The request has timed out. The client retries until it gets a response.",
+        _ => {
+            let silent = name(scene.window(client).silent?);
+            let reason = if config.has_random_reads() { "Each read picks a random replica. " } else { "" };
+            let text = format!("{reason}{silent} did not respond, so the client tries again.");
+            return Some(about(client, "waiting", "has to wait", text));
+        }
     };
     Some(about(client, "waiting", "has to wait", text.into()))
 }

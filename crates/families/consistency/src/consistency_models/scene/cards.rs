@@ -4,7 +4,8 @@ use lab::prelude::*;
 
 use super::super::words::{NAMES, sentence};
 use super::super::{Node, Op, PRIMARY, key, lacks_question};
-use super::Window;
+use super::lag::Lag;
+use super::{Window, name, near};
 use crate::consistency_models::words::authors;
 
 /// A chat window with one line per person. Each thread has its own hue.
@@ -25,7 +26,19 @@ pub(super) fn window(client: NodeId, window: &Window, world: &World<Node>) -> Ca
         card.remark = lacks_question(&state.seen).then(|| "question missing".into());
     }
     card.status = overdue(client, world).map(|_| Status::new(StatusKind::Blocked, "Waiting"));
+    if card.status.is_none()
+        && let Some(source) = other_source(client, window, world)
+    {
+        card.status = Some(Status::new(StatusKind::Idle, format!("Read from {}", name(source))));
+    }
     card
+}
+
+/// The replica that a window came from, if it shows a message that the nearby replica lacks.
+fn other_source(client: NodeId, window: &Window, world: &World<Node>) -> Option<NodeId> {
+    let source = window.source.filter(|&source| source != near(client))?;
+    let nearby = world.node(near(client))?.server()?.thread(window.thread);
+    window.messages.iter().zip(nearby).any(|(shown, stored)| shown.is_some() && stored.is_none()).then_some(source)
 }
 
 /// The operation that a client has had to retry and is still waiting for.
@@ -35,7 +48,7 @@ pub(super) fn overdue(client: NodeId, world: &World<Node>) -> Option<Op> {
 }
 
 /// A replica, with the messages that it shows of its newest thread.
-pub(super) fn replica(id: NodeId, held_key: Option<u64>, world: &World<Node>) -> Card {
+pub(super) fn replica(id: NodeId, held_key: Option<u64>, lag: &Lag, world: &World<Node>) -> Card {
     let server = world.node(id).and_then(Node::server);
     let (thread, messages) = server.map(|server| (server.newest(), server.thread(server.newest()))).unwrap_or_default();
     let question = match messages[0] {
@@ -59,6 +72,9 @@ pub(super) fn replica(id: NodeId, held_key: Option<u64>, world: &World<Node>) ->
         ..Card::new(id.index(), 1).role("replica").label(has(id))
     };
     card.status = held_key.map(|_| Status::new(StatusKind::Blocked, "Holding a message"));
+    if card.status.is_none() && server.is_some() && lag.behind.is_some() {
+        card.status = Some(Status::new(StatusKind::Blocked, "Behind"));
+    }
     if id == PRIMARY && world.config().store.has_order() {
         card.token = Some(Token { kind: TokenKind::Crown, label: "primary".into(), hue: None, valid: true });
     }

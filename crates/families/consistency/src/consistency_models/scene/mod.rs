@@ -2,6 +2,7 @@
 
 mod callout;
 mod cards;
+mod lag;
 
 use algorithms::client::Origin;
 use check::clients::LINEARIZABILITY;
@@ -9,10 +10,12 @@ use lab::prelude::*;
 
 use super::client::RETRY_US;
 use super::lab::TalkLab;
+use super::oracle::REPLICAS;
 use super::server::near;
 use super::words::{NAMES, sentence};
-use super::{Config, Msg, Node, Note, PEOPLE, PRIMARY, Store, Thread, key, lacks_question};
+use super::{Msg, Node, Note, PEOPLE, PRIMARY, Store, Thread, Timer, key, lacks_question};
 use crate::consistency_models::lab::PACE;
+use lag::Lag;
 
 const REPLICA_NAMES: [&str; PEOPLE as usize] = ["Replica A", "Replica B", "Replica C"];
 
@@ -27,6 +30,10 @@ struct Window {
     source: Option<NodeId>,
     /// The client's latest read, and its thread.
     poll: Option<(Origin, u64)>,
+    /// The replica that the client's latest attempt went to.
+    asked: Option<NodeId>,
+    /// The replica of its latest attempt that timed out.
+    silent: Option<NodeId>,
 }
 
 /// A read that went back in time.
@@ -55,6 +62,9 @@ pub(super) struct ChatScene {
     windows: Vec<Window>,
     held: [Option<Held>; PEOPLE as usize],
     stale_read: Option<StaleRead>,
+    lags: [Lag; PEOPLE as usize],
+    /// The latest answer that its author was told to post before seeing the question.
+    blind_answer: Option<u64>,
     /// Whether a client of the strong store has sent a read to a replica other than the primary.
     has_bypassed_primary: bool,
     key_moment_until_us: u64,
@@ -64,6 +74,16 @@ pub(super) struct ChatScene {
 
 impl SceneModel<TalkLab> for ChatScene {
     fn observe(&mut self, record: &Record<Node>, LabContext { world, oracle, .. }: LabContext<'_, TalkLab>) {
+        // Reads are most of the steps, and change no replica.
+        if !matches!(
+            record.event,
+            Event::Timer { timer: Timer::Read, .. } | Event::Deliver { msg: Msg::Read { .. } | Msg::Seen { .. }, .. }
+        ) {
+            for (lag, replica) in self.lags.iter_mut().zip(REPLICAS) {
+                lag.update(replica, world);
+            }
+        }
+
         let Some(node) = record.event.node() else { return };
         if self.windows.len() <= node.index() {
             self.windows.resize(node.index() + 1, Window::default());
@@ -73,11 +93,24 @@ impl SceneModel<TalkLab> for ChatScene {
         }
         self.has_bypassed_primary |= world.config().store == Store::Strong
             && record.sent(world).any(|(id, msg)| matches!(msg, Msg::Read { .. }) && id.to != PRIMARY);
+        if let Some((id, _)) = record.sent(world).find(|(_, msg)| matches!(msg, Msg::Read { .. } | Msg::Write { .. })) {
+            let window = &mut self.windows[node.index()];
+            if matches!(record.event, Event::Timer { timer: Timer::Again, .. }) {
+                window.silent = window.asked;
+            }
+            window.asked = Some(id.to);
+        }
+
         let now_us = record.time_us;
         for (_, note) in record.noted() {
             let window = &mut self.windows[node.index()];
             match (*note, &record.event) {
                 (Note::Reads { origin, thread }, _) => window.poll = Some((origin, thread)),
+                (Note::Writes { key, .. }, _) if row(key) > 0 => {
+                    if world.node(node).and_then(Node::client).is_some_and(|client| client.seen[0].is_none()) {
+                        self.blind_answer = Some(key);
+                    }
+                }
                 (Note::Wrote { key, stored, .. }, _) => {
                     window.open(key / u64::from(PEOPLE));
                     window.messages[row(key)] = Some(stored);
@@ -124,10 +157,11 @@ impl SceneModel<TalkLab> for ChatScene {
         };
         for node in world.node_ids() {
             if node.0 < PEOPLE {
-                scene.cards.push(cards::replica(node, self.held_key(node, world), world));
+                scene.cards.push(cards::replica(node, self.held_key(node, world), &self.lags[node.index()], world));
             } else {
                 scene.cards.push(cards::window(node, &self.window(node), world));
-                scene.wires.push(Wire::new(node.index(), self.usual_replica(node, world.config()).index()));
+                let replicas = REPLICAS.into_iter().filter(|&replica| self.has_wire(node, replica, world));
+                scene.wires.extend(replicas.map(|replica| Wire::new(node.index(), replica.index())));
             }
         }
         scene
@@ -166,15 +200,21 @@ impl ChatScene {
             windows: Vec::new(),
             held: Default::default(),
             stale_read: None,
+            lags: Default::default(),
+            blind_answer: None,
             has_bypassed_primary: false,
             key_moment_until_us: 0,
             out_of_order: Level::new(PACE.window_us),
         }
     }
 
-    /// The replica that a client's wire leads to.
-    fn usual_replica(&self, client: NodeId, config: &Config) -> NodeId {
-        if config.store == Store::Strong && !self.has_bypassed_primary { PRIMARY } else { near(client) }
+    /// Whether a client has a wire to a replica. It has one to each replica that it may ask.
+    fn has_wire(&self, client: NodeId, replica: NodeId, world: &World<Node>) -> bool {
+        let config = world.config();
+        if config.store == Store::Strong && !self.has_bypassed_primary {
+            return replica == PRIMARY;
+        }
+        config.is_served_by(client, replica)
     }
 
     fn window(&self, client: NodeId) -> Window {
@@ -233,6 +273,11 @@ fn name(node: NodeId) -> String {
         1 => NAMES[index].into(),
         _ => format!("{}’s phone", NAMES[index]),
     }
+}
+
+/// A message's thread.
+const fn thread(key: u64) -> u64 {
+    key / PEOPLE as u64
 }
 
 /// A message's row in a chat window.

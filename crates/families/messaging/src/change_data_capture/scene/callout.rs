@@ -6,7 +6,10 @@ use super::board::is_lost;
 use super::{Context, Fate, fate};
 use crate::change_data_capture::oracle::is_copy_removed;
 use crate::change_data_capture::table::{Change, Key, Kind};
-use crate::change_data_capture::{CONNECTOR, Capture, Config};
+use crate::change_data_capture::{CONNECTOR, Capture, Config, SINK};
+
+/// The id of the finding that polling skipped a version of a row.
+pub const CHANGE_SKIPPED: &str = "change-skipped";
 
 /// The number of later changes for which a captured delete is pointed out.
 const DELETE_SHOWN_FOR: usize = 3;
@@ -46,6 +49,12 @@ fn explain_loss(change: &Change, config: &Config) -> (&'static str, String, &'st
     }
 }
 
+/// Reports that the copy matches the table again after a fault.
+pub fn caught_up() -> Finding {
+    let text = "The connector resumed where it had stopped, and brought every row up to date.";
+    Finding::at(SINK, "caught-up", "The copy caught up.", text)
+}
+
 /// `keys` are the rows on the board.
 pub fn callout(keys: &[Key], context: Context<'_>) -> Option<Finding> {
     let LabContext { world, oracle, .. } = context;
@@ -71,7 +80,7 @@ pub fn callout(keys: &[Key], context: Context<'_>) -> Option<Finding> {
         let mut newest = oracle.recent.iter().rev().take(SKIP_SHOWN_FOR);
         newest.find(|it| fate(it, context) == Fate::Missed && it.change.kind != Kind::Delete)?;
         let text = "A poll sees only the latest version of a row, so it misses the versions in between.";
-        return Some(Finding::at(CONNECTOR, "change-skipped", "Polling skipped a change.", text));
+        return Some(Finding::at(CONNECTOR, CHANGE_SKIPPED, "Polling skipped a change.", text));
     }
     let mut newest = oracle.recent.iter().rev().take(DELETE_SHOWN_FOR);
     let deleted = newest.find(|it| it.change.kind == Kind::Delete && fate(it, context) == Fate::Captured)?.change.key;

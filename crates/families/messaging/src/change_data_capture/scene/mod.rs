@@ -17,6 +17,9 @@ use super::{CONNECTOR, Capture, DATABASE, Msg, Node, Query, SINK};
 
 type Context<'a> = LabContext<'a, CaptureLab>;
 
+/// The time for which catching up is reported. It comes long after the repair, where an answer would miss a usual callout.
+const CAUGHT_UP_US: u64 = 3 * PACE.callout_us;
+
 /// The state of a committed change.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Fate {
@@ -55,12 +58,26 @@ fn change_text(change: &Change) -> String {
 pub(super) struct CaptureScene {
     wrong: Level,
     missed: Level,
+    /// Whether the copy went stale during a fault, and has not matched the table since.
+    is_catching_up: bool,
+    caught_up: LastSeen,
 }
 
 impl CaptureScene {
     pub fn new() -> Self {
-        Self { wrong: Level::new(PACE.window_us), missed: Level::new(PACE.window_us) }
+        Self {
+            wrong: Level::new(PACE.window_us),
+            missed: Level::new(PACE.window_us),
+            is_catching_up: false,
+            caught_up: LastSeen::default(),
+        }
     }
+}
+
+/// Whether a fault keeps changes from reaching the copy.
+fn is_interrupted(world: &World<Node>) -> bool {
+    [DATABASE, CONNECTOR, SINK].into_iter().any(|node| stopped(world, node).is_some())
+        || [DATABASE, SINK].into_iter().any(|peer| !passes(world, CONNECTOR, peer) || !passes(world, peer, CONNECTOR))
 }
 
 fn cards(world: &World<Node>, oracle: &CaptureOracle) -> Vec<Card> {
@@ -96,6 +113,12 @@ impl SceneModel<CaptureLab> for CaptureScene {
             let missed = context.oracle.recent.iter().filter(|it| fate(it, context) == Fate::Missed);
             self.missed.set(record.time_us, missed.count() as u64);
             self.wrong.set(record.time_us, context.oracle.metrics.rows_wrong);
+
+            if context.oracle.metrics.rows_wrong > 0 {
+                self.is_catching_up |= is_interrupted(context.world);
+            } else if std::mem::take(&mut self.is_catching_up) {
+                self.caught_up.mark(record.time_us);
+            }
         }
     }
 
@@ -136,7 +159,11 @@ impl SceneModel<CaptureLab> for CaptureScene {
     }
 
     fn callout(&self, context: Context<'_>) -> Option<Finding> {
+        let is_recent = self.caught_up.is_within(CAUGHT_UP_US, context.world.time_us());
+        let has_caught_up = is_recent && !is_interrupted(context.world);
         callout::callout(&board::shown_keys(context), context)
+            .filter(|finding| !has_caught_up || finding.key.id != callout::CHANGE_SKIPPED)
+            .or_else(|| has_caught_up.then(callout::caught_up))
     }
 
     fn label(&self, msg: &Msg, _: &Names) -> Option<MessageLabel> {

@@ -56,3 +56,14 @@ fn each_bug_is_explained() {
         assert_eq!(callout_id(&session), id, "{variant}");
     }
 }
+
+#[test]
+fn the_copy_is_reported_to_catch_up_after_a_restart_or_a_heal() {
+    for (fault, repair) in [(cmd::crash("n2"), cmd::restart("n2")), (cmd::cut("n1", "n2"), cmd::heal_all())] {
+        let mut session = opening().set("capture=log").at_ms(3_000, fault).at_ms(8_000, repair).session_at_ms(7_900);
+        assert_ne!(callout_id(&session), "caught-up");
+
+        testkit::scene::step_to_callout(&mut session, "caught-up", 14_000_000);
+        assert_eq!(headline_values(&session)[0], "0");
+    }
+}

@@ -346,7 +346,8 @@ fn arrival_after_split(arrival: Arrival, ring: &RingState<'_>) -> Option<Finding
 
     let text = "A new member copies the pointers of one node, so it knows only that node’s ring.";
     let explanation = Explanation::new(format!("Node {} has joined, and the rings stay apart.", node.id), text);
-    Some(Finding::new("joined-split-ring", Rank::Role, explanation).about(arrival.machine).keyed(node.id.into()))
+    // It must outrank the report of the new member's wrong answers, which every member of a split ring gets.
+    Some(Finding::new("joined-split-ring", Rank::Service, explanation).about(arrival.machine).keyed(node.id.into()))
 }
 
 /// Says what a node that has not joined yet is waiting for.

@@ -41,7 +41,7 @@ static INFO: LabInfo = LabInfo {
         hint(
             Predicate::Note("found"),
             "Fingers at least halve the distance with each hop.",
-            "The key’s predecessor knows the owner. How does a new node get in?",
+            "On the opening ring, key 54 belongs to Node 56. How does a new node get in?",
         )
         .allowing(&["lookup", "add-node"])
         .with_actions(&[action("Add a server", || vec![cmd::with_next_node(cmd::add_node)])

@@ -135,3 +135,29 @@ fn a_dragged_clock_lands_where_it_is_dropped_and_syncs_again() {
         assert!(session.violation().is_none());
     }
 }
+
+#[test]
+fn wrong_but_unaware_is_measured_against_true_time() {
+    let scenario = exact().set("scheme=cristian serve-us=0").at_ms(3_000, cmd::clock("n1", -50_000, 0));
+    let status = |session: &Session| card(session, "n2").status.map(|status| status.text.to_string());
+
+    let session = scenario.session_at_ms(3_001);
+    assert_eq!((status(&session), callout_id(&session)), (None, "server-wrong"));
+
+    let session = scenario.session_at_ms(8_000);
+    assert_eq!((status(&session).as_deref(), callout_id(&session)), (Some("Wrong but unaware"), "server-wrong"));
+}
+
+#[test]
+fn a_clock_that_heads_for_berkeleys_average_is_not_misled() {
+    let scenario = exact().set("scheme=berkeley").at_ms(4_000, cmd::clock("n1", -50_000, 0));
+    let mut session = scenario.at_ms(8_000, cmd::clock("n2", 60_000, 0)).session_at_ms(9_100);
+    assert!(!step_until(&mut session, 12_000_000, |session| callout_id(session) == MISLED));
+}
+
+#[test]
+fn asking_for_the_time_gets_a_time() {
+    let session = exact().at_ms(3_000, cmd::request("n2", super::super::Op::Poll)).session_at_ms(3_100);
+    let title = callout_title(&session);
+    assert!(title.starts_with("Time server said ") && title.contains("03.01"), "{title}");
+}

@@ -101,3 +101,13 @@ fn a_repaired_disk_gets_time_to_catch_up() {
         with_money_in_flight().at_ms(20, slow).at_ms(60, cmd::disk("n2", sim::DiskMode::Normal)).run_until_ms(12_000);
     assert_eq!(run.assert_no_violation().metric("snapshots"), 1);
 }
+
+#[test]
+fn a_blocked_snapshot_names_its_obstacle_and_is_announced_once_it_finishes() {
+    for (fault, repair) in [(cmd::crash("n2"), cmd::restart("n2")), (cmd::cut("n1", "n2").one_way(), cmd::heal_all())] {
+        let scenario = quiet().at_ms(0, fault).at_ms(10, cmd::request("n1", Op::Snapshot)).at_ms(500, repair);
+        let mut session = scenario.session_at_ms(400);
+        assert_eq!(testkit::scene::callout_title(&session), "The snapshot waits for Bob.");
+        testkit::scene::step_to_callout(&mut session, "nothing-in-flight", 3_000_000);
+    }
+}

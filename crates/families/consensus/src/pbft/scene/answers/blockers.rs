@@ -30,11 +30,11 @@ impl Situation<'_> {
         } else if oracle.has_too_many_traitors() {
             (1, format!("{faults}, so agreement and true results are no longer guaranteed."))
         } else {
-            (2, format!("{faults}, so payments now depend on a traitor's vote."))
+            (2, format!("{faults}, so payments now depend on a traitor's vote.{}", self.view_news()))
         };
 
         let title = format!(
-            "{} of {} replicas are faulty, which is beyond f = {}.",
+            "{} of {} replicas are faulty; PBFT tolerates f = {}.",
             faulty.len(),
             self.config.nodes,
             self.config.f()
@@ -43,6 +43,17 @@ impl Situation<'_> {
         let explanation = offer_repair(Explanation::new(title, text), &causes);
         let rank = if oracle.has_too_many_traitors() { Rank::Safety } else { Rank::Service };
         Some(Finding::new("beyond-f", rank, explanation).keyed(faulty.len() as u64).keyed(case))
+    }
+
+    /// A sentence about a view change, after a space, or nothing. The finding about too many faults would hide it.
+    fn view_news(self) -> String {
+        if self.has_left_view(self.primary) || self.primary_fault().is_some() {
+            " The view has to change.".to_owned()
+        } else if self.history.takeover.is_some() {
+            format!(" {} took over as primary.", self.names.of(self.primary))
+        } else {
+            String::new()
+        }
     }
 
     /// At most f replicas are faulty, but the network keeps the honest ones apart.

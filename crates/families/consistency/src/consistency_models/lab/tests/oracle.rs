@@ -48,11 +48,7 @@ fn each_read_is_held_against_all_models() {
     let all = ["linearizability", "sequential-consistency", "causal-consistency", "writes-follow-reads"];
     assert_eq!((trace.violated(), trace.metric("replies-without-comment")), (all.to_vec(), 1));
     let reason = trace.violation(&CAUSAL);
-    assert_eq!(
-        reason,
-        "c3 reads nothing of the question in thread 1, but has seen something that came after c1 had written v0 of the \
-         question in thread 1"
-    );
+    assert_eq!(reason, "c3 does not see “Lunch today?”, but has seen a message that came after it");
     let citations = trace.oracle().citations(&CAUSAL, trace.time_us()).unwrap();
     assert_eq!(citations.involved, ["c1", "c2", "c3"].map(|client| trace.id(client)));
     assert_eq!(citations.steps, [question, answer, trace.last_step()]);

@@ -115,7 +115,7 @@ fn the_causal_store_takes_answers_on_both_sides_of_a_partition() {
     save(&session, "causal-partition");
     assert_window(&session, "c2", ["Lunch today?", "Yes, at noon!", ""]);
     assert_window(&session, "c3", ["Lunch today?", "", "Count me in."]);
-    assert_eq!(callout_id(&session), "");
+    assert_eq!(callout_id(&session), "behind");
 }
 
 #[test]
@@ -159,5 +159,68 @@ fn wires_leave_the_primary_once_a_strong_read_does() {
     for (variant, replica) in [("correct", 0), ("one-by-one-is-strong", 2)] {
         let session = one_question("store=strong").variant(variant).session_at_ms(1_000);
         assert!(scene(&session).wire(card(&session, "c3").node, replica).is_some(), "{variant}");
+    }
+}
+
+#[test]
+fn a_replica_behind_a_cut_link_is_behind_until_it_has_caught_up() {
+    let run = one_question("store=sequential").at_ms(0, cmd::cut("n1", "n3")).at_ms(1_000, cmd::heal_all());
+    let mut session = run.session_at_ms(900);
+    let callout = scene(&session).callout.unwrap();
+    assert_eq!(callout.title, "Replica C is behind.");
+    assert_eq!(callout.text, "It still lacks “Lunch today?” from Replica A. Carol reads there, and gets stale data.");
+
+    session.seek(1_400_000);
+    assert_eq!(callout_title(&session), "Replica C has caught up.");
+}
+
+#[test]
+fn the_usual_replication_lag_is_not_reported() {
+    let mut session = Scenario::<TalkLab>::opening(&ENTRY).session_at_ms(0);
+    for time_us in (0..10_000_000).step_by(50_000) {
+        session.seek(time_us);
+        assert!(!["behind", "caught-up"].contains(&callout_id(&session)), "at {time_us} µs");
+    }
+}
+
+#[test]
+fn a_window_names_its_source_if_the_nearby_replica_lacks_its_messages() {
+    let session = one_question("store=strong").at_ms(0, cmd::cut("n1", "n3")).session_at_ms(1_500);
+    assert_eq!(card(&session, "c3").status.unwrap().text, "Read from Replica A");
+    assert_eq!(card(&session, "n3").status.unwrap().text, "Behind");
+}
+
+#[test]
+fn a_client_has_a_wire_to_each_replica_that_it_may_ask() {
+    for (settings, replicas) in
+        [("sticky=on", &[2][..]), ("sticky=off", &[0, 1, 2]), ("store=sequential", &[0, 2]), ("store=strong", &[0])]
+    {
+        let session = one_question(settings).session_at_ms(500);
+        let carol = card(&session, "c3").node;
+        let wired: Vec<usize> = (0..3).filter(|&replica| scene(&session).wire(carol, replica).is_some()).collect();
+        assert_eq!(wired, replicas, "{settings}");
+    }
+}
+
+#[test]
+fn a_random_read_that_times_out_names_its_replica() {
+    let mut session = one_question("sticky=off").at_ms(300, cmd::crash("n1")).session_at_ms(300);
+    let text = step_to_callout(&mut session, "waiting", 5_000_000).callout.unwrap().text;
+    assert!(text.contains("Replica A did not respond"), "{text}");
+}
+
+#[test]
+fn an_answer_that_the_user_forces_is_not_blamed_on_the_store() {
+    let run = Scenario::<TalkLab>::opening(&ENTRY).set("thread-every-ms=0").at_ms(0, cmd::request("c2", Op::Write));
+    assert_eq!(callout_id(&run.session_at_ms(600)), "blind-answer");
+}
+
+#[test]
+fn a_violation_quotes_the_message_on_the_stage() {
+    for variant in ["reply-before-comment", "one-by-one-is-strong"] {
+        let (mut session, end_us) = bug_run(&ENTRY, variant);
+        session.seek(end_us);
+        let reason = session.violation().unwrap().reason;
+        assert!(reason.contains("“Lunch today?”") && !reason.contains("step"), "{reason}");
     }
 }
