@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lab::input::error::Quoted;
-use lab::input::params::{ParamInfo, Setting, Settings};
+use lab::input::params::{ParamInfo, Settings};
 use lab::runtime::summary::{Severity, SummaryLine};
 use lab::{InputError, LabInfo, VariantKind};
 use serde_json::Value;
@@ -128,50 +128,16 @@ impl Contrast {
     }
 }
 
-/// The overrides that are a variant's flaw itself, by lab and variant. All others only set the scene for the flaw.
-const FLAWED_SETTINGS: &[(&str, &str, &[&str])] = &[
-    ("cache", "no-single-flight", &["single-flight"]),
-    ("gossip", "rumour-without-anti-entropy", &["anti-entropy-every-ms"]),
-    ("hash-ring", "no-virtual-nodes", &["vnodes"]),
-    ("mvcc", "read-committed", &["isolation"]),
-    ("mvcc", "read-uncommitted", &["isolation"]),
-    ("mvcc", "snapshot", &["isolation"]),
-    ("quorum", "no-write-back", &["write-back"]),
-    ("quorum", "sloppy", &["sloppy"]),
-    ("quorum", "w1-r1", &["r", "w"]),
-    ("raft-election", "even-cluster", &["nodes"]),
-    ("raft-log", "lease-reads-with-drift", &["lease-reads"]),
-    ("retry-backoff", "no-jitter", &["jitter"]),
-    ("retry-backoff", "unprotected", &["budget"]),
-    ("service-mesh", "retries-twice", &["app-tries", "mesh-tries"]),
-    ("sharding", "modulo-resize", &["strategy"]),
-    ("sharding", "timestamp-key", &["strategy"]),
-    ("single-leader", "async-failover", &["mode"]),
-    ("timeouts-and-fallbacks", "retry-storm", &["deadline", "budget", "breaker", "bulkhead"]),
-    ("vector-clocks", "prunes-silent", &["prune-after"]),
-];
-
-/// The switches that the correct variant needs in a variant's scene, although they are off by default.
-const REMEDIES: &[(&str, &str, &str)] = &[("retry-backoff", "unprotected", "shedding")];
-
 /// A run's settings, together with those that its variant overrides, apart from the flaw itself.
 fn settings_without_flaw(run: &Run) -> Settings {
     let info = run.entry.info;
-    let flaw = FLAWED_SETTINGS.iter().find(|(lab, variant, _)| *lab == info.id && *variant == run.variant.id);
-
     let mut settings = run.settings.clone();
     for (key, setting) in run.variant.overrides {
         if let Some(param) = info.params.iter().find(|param| param.key == *key)
             && !settings.has(param)
-            && flaw.is_none_or(|(_, _, keys)| !keys.contains(key))
+            && !run.variant.flaw.contains(key)
         {
             settings.put(param, *setting);
-        }
-    }
-
-    for param in info.params {
-        if REMEDIES.contains(&(info.id, run.variant.id, param.key)) && !settings.has(param) {
-            settings.put(param, Setting::number(1));
         }
     }
     settings

@@ -14,13 +14,20 @@ use crate::input::params::{ParamInfo, Setting, Shape, number};
 /// Declares the correct variant. `summary` explains why it is correct.
 #[must_use]
 pub const fn correct(summary: &'static str) -> VariantInfo {
-    VariantInfo { id: "correct", title: "Correct", summary, kind: VariantKind::Correct, overrides: &[] }
+    VariantInfo { id: "correct", title: "Correct", summary, kind: VariantKind::Correct, overrides: &[], flaw: &[] }
 }
 
 /// Declares a variant with a bug that an oracle detects.
 #[must_use]
 pub const fn bug(flag: Flag) -> VariantInfo {
-    VariantInfo { id: flag.name, title: flag.title, summary: flag.summary, kind: VariantKind::Bug, overrides: &[] }
+    VariantInfo {
+        id: flag.name,
+        title: flag.title,
+        summary: flag.summary,
+        kind: VariantKind::Bug,
+        overrides: &[],
+        flaw: &[],
+    }
 }
 
 /// Declares a variant that is correct but less efficient.

@@ -34,7 +34,8 @@ use crate::input::sites::SiteProbe;
 
 /// The static description of a lab.
 ///
-/// - A variant is a `bug` if a check catches it, and a `cost` if it only performs worse.
+/// - A variant is a `bug` if a check catches it, and a `cost` if it only performs worse. If its flaw is a setting, mark
+///   that with [`VariantInfo::with_flaw`].
 /// - Restrict an operation with `.sent_to(&["n1"])` and `at_most`. Other nodes then never get it. Mark a harmful one
 ///   with `.fault()`, so that it counts against a challenge's budget.
 /// - `hints` lead on from the first action, and need a way through them in `crates/catalog/tests/it/goals.rs`. Any
@@ -317,6 +318,9 @@ pub struct VariantInfo {
     pub kind: VariantKind,
     /// Parameter defaults that this variant overrides.
     pub overrides: &'static [(&'static str, Setting)],
+    /// The keys of the overrides that are the flaw itself. The others only set its scene, so a comparison gives them to the
+    /// correct variant too.
+    pub flaw: &'static [&'static str],
 }
 
 impl VariantInfo {
@@ -324,6 +328,12 @@ impl VariantInfo {
     #[must_use]
     pub const fn with(self, overrides: &'static [(&'static str, Setting)]) -> Self {
         Self { overrides, ..self }
+    }
+
+    /// Marks the overrides that are the flaw itself.
+    #[must_use]
+    pub const fn with_flaw(self, flaw: &'static [&'static str]) -> Self {
+        Self { flaw, ..self }
     }
 }
 

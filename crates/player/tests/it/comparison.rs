@@ -152,3 +152,13 @@ fn the_correct_side_withstands_the_run_of_each_bug_that_overrides_settings() {
     }
     assert!(compared > 30 && broken.is_empty(), "{compared} runs: {broken:#?}");
 }
+
+#[test]
+fn a_flaw_consists_of_settings_that_its_variant_overrides() {
+    for entry in crate::labs::entries() {
+        for variant in entry.info.variants {
+            let is_overridden = |key: &&str| variant.overrides.iter().any(|(known, _)| known == key);
+            assert!(variant.flaw.iter().all(is_overridden), "{} {}", entry.info.id, variant.id);
+        }
+    }
+}

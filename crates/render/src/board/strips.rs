@@ -160,7 +160,7 @@ impl<'a> StripsPicture<'a> {
             let x = window.x(cursor.before);
             let label = match window.start.saturating_sub(cursor.before) {
                 0 => cursor.label.clone(),
-                behind => format!("{} −{behind}", cursor.label),
+                behind => format!("{}, {behind} back", cursor.label),
             };
             let y = if index % 2 == 1 { window.cells.y - FLAG_HEIGHT } else { window.cells.bottom() + 2.0 };
             let flag = if self.has_flags { self.place_flag(&label, Point::new(x, y), &flags) } else { None };

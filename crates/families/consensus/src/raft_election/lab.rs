@@ -41,7 +41,8 @@ static INFO: LabInfo = LabInfo {
             title: "an even number of servers",
             summary: "Four servers survive no more failures than three, and split votes more often.",
         })
-        .with(&[("nodes", Setting::number(4))]),
+        .with(&[("nodes", Setting::number(4))])
+        .with_flaw(&["nodes"]),
     ],
     params: &[
         param(Config::NODES),

@@ -51,7 +51,7 @@ static INFO: LabInfo = LabInfo {
             title: "leases and bad clocks",
             summary: "Reads rely on a lease, which allows each clock to drift by about 5 %. Make clocks drift far more, and cut the leader off.",
         })
-        .with(&[("lease-reads", Setting::number(1)), ("check-quorum", Setting::number(1))]),
+        .with(&[("lease-reads", Setting::number(1)), ("check-quorum", Setting::number(1))]).with_flaw(&["lease-reads"]),
         bug(Bugs::OVERLAPPING_CHANGES),
         bug(Bugs::CHANGE_BEFORE_OWN_TERM),
         bug(Bugs::SKIPS_JOINT),

@@ -35,7 +35,14 @@ macro_rules! template {
     ($template:expr, $title:literal, $summary:literal) => {{
         const TEMPLATE: Template = $template;
         const OVERRIDES: &[(&str, Setting)] = &[("workload", Setting::number(TEMPLATE.workload as u64))];
-        VariantInfo { id: TEMPLATE.id, title: $title, summary: $summary, kind: VariantKind::Bug, overrides: OVERRIDES }
+        VariantInfo {
+            id: TEMPLATE.id,
+            title: $title,
+            summary: $summary,
+            kind: VariantKind::Bug,
+            overrides: OVERRIDES,
+            flaw: &[],
+        }
     }};
 }
 

@@ -25,6 +25,7 @@ const RETRIES_TWICE: VariantInfo = VariantInfo {
     summary: "Both the application and the mesh make three tries, so one request can become nine calls.",
     kind: VariantKind::Cost,
     overrides: &[("app-tries", Setting::number(3)), ("mesh-tries", Setting::number(3))],
+    flaw: &["app-tries", "mesh-tries"],
 };
 
 static INFO: LabInfo = LabInfo {

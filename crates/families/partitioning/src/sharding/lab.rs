@@ -91,6 +91,7 @@ static INFO: LabInfo = LabInfo {
                 ("strategy", Setting::number(Strategy::KeyRange as u64)),
                 ("key-pattern", Setting::number(KeyPattern::Timestamp as u64)),
             ],
+            flaw: &["strategy"],
             ..cost(Flag {
                 name: "timestamp-key",
                 title: "range-shards on a timestamp",
@@ -99,6 +100,7 @@ static INFO: LabInfo = LabInfo {
         },
         VariantInfo {
             overrides: &[("strategy", Setting::number(Strategy::Modulo as u64)), ("shards", Setting::number(3))],
+            flaw: &["strategy"],
             ..cost(Flag {
                 name: "modulo-resize",
                 title: "reshards with modulo hashing",

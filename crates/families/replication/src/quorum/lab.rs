@@ -69,7 +69,7 @@ static INFO: LabInfo = LabInfo {
             title: "no write-back",
             summary: "A read returns as soon as R replicas have answered. One client can see a partial write that the next one misses.",
         })
-        .with(&[("write-back", OFF), ("read-repair", OFF)]),
+        .with(&[("write-back", OFF), ("read-repair", OFF)]).with_flaw(&["write-back"]),
         bug(Bugs::COUNTS_EQUAL_VALUES).with(&[("anti-entropy", OFF)]),
         bug(Bugs::WALL_CLOCK_VERSIONS),
         bug(Bugs::FAILED_WRITE_REAPPEARS),
@@ -79,13 +79,13 @@ static INFO: LabInfo = LabInfo {
             title: "W = 1, R = 1",
             summary: "One replica is enough for a read or a write. That is fast and highly available, but reads can be stale.",
         })
-        .with(&[("r", Setting::number(1)), ("w", Setting::number(1))]),
+        .with(&[("r", Setting::number(1)), ("w", Setting::number(1))]).with_flaw(&["r", "w"]),
         cost(Flag {
             name: "sloppy",
             title: "sloppy quorum",
             summary: "Spare servers stand in for unreachable replicas. Writes succeed during a partition, but reads can miss them. It needs spares.",
         })
-        .with(&[("sloppy", ON)]),
+        .with(&[("sloppy", ON)]).with_flaw(&["sloppy"]),
         cost(Bugs::WAITS_FOR_ALL),
         bug(Bugs::LAST_WRITE_WINS).with(&[("dynamo", ON)]),
     ],

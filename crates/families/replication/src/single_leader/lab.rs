@@ -115,6 +115,7 @@ static INFO: LabInfo = LabInfo {
             summary: "The primary acknowledges a post before any replica has it. When it crashes, the latest posts are lost.",
             kind: VariantKind::Cost,
             overrides: &[("mode", Setting::number(Mode::Async as u64))],
+            flaw: &["mode"],
         },
         bug(Bugs::TWO_PRIMARIES),
     ],

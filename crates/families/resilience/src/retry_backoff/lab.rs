@@ -119,6 +119,7 @@ static INFO: LabInfo = LabInfo {
             summary: "Clients that fail together retry together, and collide again.",
             kind: VariantKind::Cost,
             overrides: &[("jitter", Setting::number(0))],
+            flaw: &["jitter"],
         },
         bug(Bugs::UNCAPPED).with(&[("tries", Setting::number(8)), ("deadline-ms", Setting::number(60_000))]),
         bug(Bugs::INFINITE_RETRIES),
@@ -134,6 +135,7 @@ static INFO: LabInfo = LabInfo {
                 ("capacity", Setting::number(CAPACITY)),
                 ("budget", Setting::number(0)),
             ],
+            flaw: &["clients", "call-every-ms", "capacity", "budget"],
         },
     ],
     params: &[

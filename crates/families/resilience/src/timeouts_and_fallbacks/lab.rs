@@ -116,6 +116,7 @@ static INFO: LabInfo = LabInfo {
                 ("breaker", Setting::number(0)),
                 ("bulkhead", Setting::number(0)),
             ],
+            flaw: &["deadline", "budget", "breaker", "bulkhead"],
         },
         cost(Bugs::SEQUENTIAL),
     ],

@@ -116,7 +116,7 @@ static INFO: LabInfo = LabInfo {
         bug(Bugs::LAST_WRITER_WINS),
         bug(Bugs::NO_DOTS),
         bug(Bugs::IGNORES_CONTEXTS),
-        bug(Bugs::PRUNES_SILENT).with(&[("prune-after", Setting::number(4))]),
+        bug(Bugs::PRUNES_SILENT).with(&[("prune-after", Setting::number(4))]).with_flaw(&["prune-after"]),
         bug(Bugs::ONE_COUNTER),
     ],
     params: &[

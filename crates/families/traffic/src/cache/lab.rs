@@ -96,6 +96,7 @@ static INFO: LabInfo = LabInfo {
             summary: "Every miss sends its own query, so a popular entry that expires causes a cache stampede.",
             kind: VariantKind::Cost,
             overrides: &[("single-flight", Setting::number(0))],
+            flaw: &["single-flight"],
         },
     ],
     params: &[

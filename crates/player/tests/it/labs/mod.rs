@@ -37,7 +37,7 @@ fn entry(lab: &str) -> &'static Entry {
 ///
 /// A lab that runs scripts needs the interpreter that `cargo xtask` builds, so a plain `cargo test` leaves it out. xtask sets
 /// `NETSPLIT_TEST_SCRIPTS` to include it.
-fn entries() -> Vec<&'static Entry> {
+pub fn entries() -> Vec<&'static Entry> {
     let list = std::env::var("NETSPLIT_LAB").unwrap_or_default();
     if !list.is_empty() {
         return list.split(',').map(entry).collect();

@@ -107,7 +107,8 @@ impl SceneModel<TalkLab> for ChatScene {
             match (*note, &record.event) {
                 (Note::Reads { origin, thread }, _) => window.poll = Some((origin, thread)),
                 (Note::Writes { key, .. }, _) if row(key) > 0 => {
-                    if world.node(node).and_then(Node::client).is_some_and(|client| client.seen[0].is_none()) {
+                    let client = world.node(node).and_then(Node::client);
+                    if client.is_some_and(|client| client.seen[0].is_none()) {
                         self.blind_answer = Some(key);
                     }
                 }

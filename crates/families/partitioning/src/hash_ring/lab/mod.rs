@@ -75,7 +75,8 @@ static INFO: LabInfo = LabInfo {
             title: "no virtual nodes",
             summary: "With one position per server, shares are uneven and one neighbor inherits all the load.",
         })
-        .with(&[("vnodes", Setting::number(1))]),
+        .with(&[("vnodes", Setting::number(1))])
+        .with_flaw(&["vnodes"]),
     ],
     params: &[
         param(Config::NODES),
