@@ -67,6 +67,22 @@ test("when the address has already set what the button would", async ({ page }) 
   await expectRestart(page);
 });
 
+for (const [address, presses, blocked] of [
+  ["?lab=gateway&set.hedge-ms=65", ["Stall one call"], "Hedge after 65 ms"],
+  ["?lab=race&set.scheduler=round-robin&set.guard=atomic", [], "Show me"],
+]) {
+  test(`${address}: a setting that disables the button can be reset at once`, async ({ page }) => {
+    await open(page, address);
+    for (const name of presses) await button(page, name).click();
+    await expect(button(page, blocked)).toBeDisabled();
+
+    await button(page, "Reset the settings").click();
+    await expect(button(page, "Reset the settings")).toHaveCount(0);
+    for (const name of presses) await button(page, name).click();
+    await expect(button(page, blocked)).toBeEnabled();
+  });
+}
+
 test("no lab's card ends on a disabled button, whether its buttons are pressed in haste or its nodes crash", PER_LAB, async ({ page }) => {
   test.slow();
   await open(page, "?lab=raft-election&paused=1");

@@ -18,6 +18,8 @@ const BUTTONS_MAX: usize = 2;
 enum Action {
     /// Restarts the run once the next hint is overdue.
     TryAgain,
+    /// Opens the lab with its own settings, because the run's disable the step's buttons.
+    ResetSettings,
     /// Applies the commands of the step's action with this label.
     Step(&'static str),
     /// Takes the step with this label that an answer offers.
@@ -40,6 +42,7 @@ fn button(action: Action, offered: Memo<Vec<Action>>) -> AnyView {
     let (app, router, playground) = (use_app(), use_router(), use_playground());
     let label = move || match action {
         Action::TryAgain => "Try again".to_owned(),
+        Action::ResetSettings => "Reset the settings".to_owned(),
         Action::Step(label) | Action::Next(label) => playground.renamed(label),
         Action::Tour(_) => "Take the tour".to_owned(),
         Action::ShowBug => "Watch it break".to_owned(),
@@ -51,7 +54,7 @@ fn button(action: Action, offered: Memo<Vec<Action>>) -> AnyView {
             let position = |wanted| step.goal.actions.iter().position(|(label, _)| *label == wanted);
             position(*label) > position(step.goal.pressed)
         }),
-        Action::BackToGuide => false,
+        Action::BackToGuide | Action::ResetSettings => false,
         Action::TryAgain | Action::Next(_) | Action::Tour(_) | Action::ShowBug => true,
     };
     view! {
@@ -83,6 +86,7 @@ fn offered(playground: Playground) -> Vec<Action> {
             actions.push(Action::Step(label));
         }
     }
+    actions.extend((step.is_blocked_by_settings && !is_missed).then_some(Action::ResetSettings));
     actions.extend(tour_after(&step.goal, playground.lab.get().id).map(Action::Tour));
     actions.extend((playground.variant.get().kind == VariantKind::Bug).then_some(Action::ShowBug));
     actions.extend(step.is_free_play.then_some(Action::BackToGuide));
@@ -92,17 +96,18 @@ fn offered(playground: Playground) -> Vec<Action> {
 
 fn perform(action: Action, app: AppState, router: Router, playground: Playground) {
     let lab = playground.lab.get().id;
+    // Without a command to take back, only the run's settings can be in the way.
+    let is_blocked = playground.guide_step.get().is_blocked_by_settings || playground.read(Session::applied) == 0;
     match action {
-        // Without a command to take back, the run's settings are in the way.
-        Action::TryAgain if playground.read(Session::applied) == 0 => app.open_lab(lab, !router.embedded),
-        Action::TryAgain => playground.send(Event::Reset),
+        Action::TryAgain if !is_blocked => playground.send(Event::Reset),
+        Action::TryAgain | Action::ResetSettings => app.open_lab(lab, !router.embedded),
         Action::Step(label) => playground.send(Event::ExecuteAll(commands(playground, label))),
         Action::Next(_) => playground.send(Event::TakeNextStep),
         Action::Tour(id) => router.tours().choose(id),
         Action::ShowBug => app.show_bug(lab, playground.variant.get().id, || {}),
         Action::BackToGuide => playground.send(Event::ReturnToGuide),
     }
-    if action == Action::TryAgain || !offered(playground).contains(&action) {
+    if matches!(action, Action::TryAgain | Action::ResetSettings) || !offered(playground).contains(&action) {
         focus::by_id(CAPTION_ID);
     }
 }

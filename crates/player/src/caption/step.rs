@@ -14,6 +14,8 @@ pub struct GuideStep {
     pub is_free_play: bool,
     /// Whether it offers an action that the reader has yet to take.
     pub is_pending: bool,
+    /// Whether its buttons would only give settings the values that the run began with. No wait and no *Reset* enables them.
+    pub is_blocked_by_settings: bool,
     /// The label of its only button, from the press until the next hint is due. A second press would do the same thing again.
     pub underway: Option<&'static str>,
     /// The step of the run at which it appeared.
@@ -78,6 +80,7 @@ impl GuideStep {
             && goal.done.len() + 1 < goal.count
             && session.time_us() < session.goal_deadline_us();
         Self {
+            is_blocked_by_settings: is_pending && !is_embedded && only_repeats_settings(&goal, session),
             underway: is_underway.then_some(goal.pressed),
             after_move: if is_text_current { goal.text.clone() } else { String::new() },
             goal,
@@ -89,6 +92,11 @@ impl GuideStep {
             has_hints,
         }
     }
+}
+
+fn only_repeats_settings(goal: &Goal, session: &Session) -> bool {
+    let is_repeat = |command| matches!(command, &NamedCommand::Set { .. }) && !session.has_effect(command);
+    !goal.actions.is_empty() && goal.actions.iter().flat_map(|(_, commands)| commands).all(is_repeat)
 }
 
 fn split_first_sentence(text: &str) -> (&str, &str) {
