@@ -5,6 +5,7 @@
 
 use std::sync::Mutex;
 
+use lab::clients::Cause;
 use lab::info::pace::Pace;
 use lab::runtime::summary::{Severity, SummaryLine};
 use serde_json::Value;
@@ -37,6 +38,8 @@ struct Probe {
     recently_bad: u64,
     service: SummaryLine,
     has_suspended_check: bool,
+    /// Threads that the user schedules are not stuck while they wait for a step.
+    awaits_user: bool,
     /// Operations can leave a service slow, which its card shows.
     has_troubled_card: bool,
 }
@@ -83,6 +86,7 @@ impl Replay<'_> {
             recently_bad: count.bad - before.bad,
             service: summary.service?,
             has_suspended_check,
+            awaits_user: self.session.verdicts().iter().any(|it| it.suspended == Some(Cause::USER_SCHEDULES.brief())),
             has_troubled_card,
         })
     }
@@ -147,7 +151,7 @@ impl Case {
         }
         let span = &probes[probes.iter().rposition(|it| it.count.time_us + self.long_us <= now.time_us)?..];
         let before = span[0].count;
-        let is_stuck = now.good == before.good && span.iter().all(|it| it.count.waiting > 0);
+        let is_stuck = now.good == before.good && span.iter().all(|it| it.count.waiting > 0 && !it.awaits_user);
         let is_piling_up =
             span.is_sorted_by(|a, b| a.count.waiting < b.count.waiting) && now.waiting > before.waiting + MANY;
         if is_green && (is_stuck || is_piling_up) {
