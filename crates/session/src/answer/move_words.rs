@@ -267,7 +267,7 @@ pub(super) fn id_of(op: &Value) -> &str {
 }
 
 /// The node that a drag across a partition has cut off from one side and connected to another.
-fn changed_side(whole: UserMove<'_, Value>) -> Option<NodeId> {
+pub(super) fn changed_side(whole: UserMove<'_, Value>) -> Option<NodeId> {
     let mut commands = whole.commands();
     let Some(Command::Partition(groups)) = commands.next() else { return None };
     let [node] = groups.first()?[..] else { return None };

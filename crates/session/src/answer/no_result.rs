@@ -1,5 +1,6 @@
 //! Answers a move for which no result holds, from the purpose of what it has lost or changed.
 
+use lab::clients::Cause;
 use lab::commands::NamedCommand;
 use lab::facts::{self, Effect, Explanation, Finding, Rank, TROUBLE, UserMove};
 use lab::info::hints::Action;
@@ -53,6 +54,9 @@ impl Wording<'_> {
         let commands = self.session.commands_of(self.latest);
         let is_fault = self.part.is_some_and(|part| part.impact == Impact::Lost) || commands.iter().all(is_cut);
         let is_common = finding.key.id == TROUBLE;
+        if is_common && self.has_only_old_failures() {
+            return None;
+        }
 
         let mut answer = self.session.to_answer(&finding.explanation, AnswerKind::NoEffect);
         if is_common && !is_fault {
@@ -65,6 +69,13 @@ impl Wording<'_> {
         let verdict = if is_fault { "That makes it no worse." } else { "That does not fix it." };
         answer.text = join(reason, &join(self.named, verdict));
         Some(Answer { basis: Some(finding.key.into()), ..self.with_purpose(answer) })
+    }
+
+    /// Whether all failures precede the move, no work waits and no fault remains. Nothing shows then whether the move has helped.
+    fn has_only_old_failures(&self) -> bool {
+        let [before, now] = [&self.effects.totals_before, &self.facts.totals].map(|it| it.failed + it.aborted);
+        let has_fault = !matches!(self.facts.cause, None | Some(Cause::Other(_)));
+        before > 0 && now == before && self.facts.totals.waiting == 0 && !has_fault
     }
 
     /// An answer with the purpose's consequence as its title, or else `fallback`.
@@ -86,7 +97,8 @@ impl Wording<'_> {
         }
 
         match self.part.map(|part| part.impact) {
-            Some(Impact::Repaired) => "It works again.",
+            Some(Impact::Repaired) if self.part.is_some_and(|part| part.nodes.len() == 1) => "That node runs again.",
+            Some(Impact::Repaired) => "That link carries messages again.",
             Some(Impact::ClockChanged) => "No result has depended on that clock so far.",
             Some(Impact::DiskChanged) => "That disk has held nothing up so far.",
             _ if self.has_served_since() => "The service shows no clear change.",

@@ -8,6 +8,7 @@ use sim::{Command, Manual, NodeId, ParamKey};
 use view::scene::{Identity, NodeKind};
 
 use super::LatestMove;
+use super::move_words::changed_side;
 use crate::Session;
 
 /// The operations with which labs set a service's failure mode.
@@ -56,7 +57,8 @@ impl PartFinder<'_> {
     /// The part that the last command of a move is about.
     pub fn find(&self, latest: &LatestMove) -> Option<AffectedPart> {
         let commands = self.session.commands_of(latest);
-        if let Some(node) = UserMove(&commands).dragged() {
+        let whole = UserMove(&commands);
+        if let Some(node) = whole.dragged().or_else(|| changed_side(whole)) {
             return self.node(node, Impact::Changed);
         }
 

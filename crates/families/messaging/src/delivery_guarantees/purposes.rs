@@ -103,8 +103,8 @@ pub(super) const PURPOSES: &[Purpose] = &[
     .by_value(&[
         (Is(0), "The worker no longer crashes by itself, so only other faults can repeat or lose an event."),
         (Is(1), "The worker crashes before it charges. If it has already acked, the event is lost."),
-        (Is(2), "The card is charged, but an event without an ack comes back, and may be charged again."),
-        (Is(3), "The work is done, but an event without an ack comes back, and may be charged again."),
+        (Is(2), "The card is charged by then. Unless it was acked first, the event comes back."),
+        (Is(3), "The work is done by then. Unless it was acked first, the event comes back."),
     ])
     .shown_by(WORKLOAD),
     setting(

@@ -35,7 +35,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
     setting(
         Config::STRATEGY.key,
         "Key ranges keep neighboring keys together. A hash scatters them to spread the load.",
-        "The strategy matters once there are several shards.",
+        "The strategy decides which shard gets each key.",
     )
     .by_value(&[
         (
@@ -64,7 +64,7 @@ pub(super) const PURPOSES: &[Purpose] = &[
     setting(
         Config::KEY_PATTERN.key,
         "Random keys land all over the key space. A timestamp key always sorts last.",
-        "The pattern matters with several shards, split by key range.",
+        "The pattern matters only if shards are split by key range.",
     )
     .by_value(&[
         (Is(KeyPattern::Uniform as u64), "Writes now land all over the key space, so even key ranges share the load."),

@@ -31,13 +31,14 @@ impl SnapshotScene {
         let name = |bank| self.people.identity(bank).name;
         let banks = || (0..world.config().nodes).map(NodeId);
         let unfinished = || banks().filter(|bank| !snapshot.parts.contains_key(bank));
-        let waits_for = |bank, text: String| {
-            Finding::at(bank, "snapshot-waits", format!("The snapshot waits for {}.", name(bank)), text).about(bank)
+        let waits_for = |bank, what: &str, text: String| {
+            Finding::at(bank, "snapshot-waits", format!("The snapshot waits for {what}."), text).about(bank)
         };
 
         if let Some(bank) = unfinished().find(|&bank| stopped(world, bank).is_some()) {
             return Some(waits_for(
                 bank,
+                &name(bank),
                 format!("Every bank must record its part, and {} is not running.", name(bank)),
             ));
         }
@@ -50,7 +51,7 @@ impl SnapshotScene {
                 |&from: &NodeId| world.config().has_channel(from, to) && is_open(from) && !passes(world, from, to);
             if let Some(from) = banks().find(is_blocked) {
                 let text = format!("Every channel needs a marker, and none gets from {} to {}.", name(from), name(to));
-                return Some(waits_for(to, text));
+                return Some(waits_for(to, "a marker", text));
             }
         }
         None

@@ -69,7 +69,7 @@ impl ClientModel<CacheLab> for CacheClients {
         health.path(&[flow.client, DATABASE])?;
         check_timeout(world, [flow.client, DATABASE], config.service_us, TIMEOUT_US)?;
         match to_cache {
-            Err(_) if !database_suffices(config) => Err(Cause::Consequence("the database is overloaded")),
+            Err(_) if !database_suffices(config) => Err(Cause::Consequence("reads can overload the database")),
             Err(Cause::Down(_) | Cause::Removed(_) | Cause::Paused(_) | Cause::Cut(..)) => Ok(()),
             Err(cause) => Err(cause),
             Ok(()) => {

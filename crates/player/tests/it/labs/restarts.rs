@@ -2,6 +2,7 @@
 
 use lab::input::params::Setting;
 use netsplit_player::{CaptionSource, Event};
+use serde_json::json;
 
 use super::entry;
 use crate::page::{Page, crash};
@@ -49,4 +50,33 @@ fn a_repeated_fault_is_announced_after_a_newer_move() {
     page.watch(20_000.0, |it| it.caption().title == "An earlier fault is repeated.");
     assert!(page.caption().text.starts_with("It was: You crashed "), "{:?}", page.caption());
     assert_eq!(page.stage().nodes[0].condition, view::Condition::Crashed);
+}
+
+#[test]
+fn a_step_knows_when_a_carried_setting_disables_its_button() {
+    let mut page = Page::of_lab(entry("race"));
+    assert!(!page.run().guide_step().is_blocked_by_settings);
+
+    let commands = page.run().guide_step().goal.actions[0].1.clone();
+    page.send(Event::ExecuteAll(commands)).wait(2_000);
+    assert!(!page.run().guide_step().is_blocked_by_settings);
+
+    set(&mut page, "guard", 2);
+    assert!(page.wait(1_000).run().guide_step().is_blocked_by_settings);
+}
+
+#[test]
+fn an_old_failure_is_not_held_against_a_repair() {
+    let mut page = Page::of_lab(entry("two-phase-commit"));
+    page.send(crash("n3")).wait(1_000);
+    let request = json!({"do": "request", "node": "n1", "op": {"transfer": ["n2", ["n3"], 10]}});
+    page.send(Event::ExecuteJson(request)).wait(15_000);
+    let totals = page.session().facts().totals;
+    assert!(totals.failed + totals.aborted > 0, "{totals:?}");
+
+    page.send(Event::ExecuteJson(json!({"do": "restart", "node": "n3"})));
+    assert!(!page.wait(4_000).caption().text.contains("does not fix it"), "{:?}", page.caption());
+    set(&mut page, "timeout-ms", 10);
+    let caption = page.wait(4_000).caption().sentences();
+    assert!(!caption.contains("does not fix it"), "{caption}");
 }

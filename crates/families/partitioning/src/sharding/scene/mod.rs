@@ -165,6 +165,12 @@ impl SceneModel<ShardingLab> for ShardingScene {
 }
 
 impl Answers<ShardingLab> for ShardingScene {
+    /// The board's buttons and the guide's give the same request.
+    fn name_move(&self, made: UserMove<'_, Op>, _: LabContext<'_, ShardingLab>) -> Option<String> {
+        let Command::Request { op: Op::Reshard(shards), .. } = made.only()? else { return None };
+        Some(format!("You resharded to {shards} {}.", if *shards == 1 { "shard" } else { "shards" }))
+    }
+
     /// Explains the loss of a server that has no shard.
     fn explain_move(
         &self,

@@ -104,10 +104,13 @@ fn a_repaired_disk_gets_time_to_catch_up() {
 
 #[test]
 fn a_blocked_snapshot_names_its_obstacle_and_is_announced_once_it_finishes() {
-    for (fault, repair) in [(cmd::crash("n2"), cmd::restart("n2")), (cmd::cut("n1", "n2").one_way(), cmd::heal_all())] {
+    for (fault, repair, title) in [
+        (cmd::crash("n2"), cmd::restart("n2"), "The snapshot waits for Bob."),
+        (cmd::cut("n1", "n2").one_way(), cmd::heal_all(), "The snapshot waits for a marker."),
+    ] {
         let scenario = quiet().at_ms(0, fault).at_ms(10, cmd::request("n1", Op::Snapshot)).at_ms(500, repair);
         let mut session = scenario.session_at_ms(400);
-        assert_eq!(testkit::scene::callout_title(&session), "The snapshot waits for Bob.");
+        assert_eq!(testkit::scene::callout_title(&session), title);
         testkit::scene::step_to_callout(&mut session, "nothing-in-flight", 3_000_000);
     }
 }

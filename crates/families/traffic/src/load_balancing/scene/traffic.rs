@@ -87,7 +87,8 @@ impl Traffic {
         }
         match self.mean_before_us {
             Some(before_us) if !errors.warning => {
-                [response_time, Headline::duration("With the previous policy", vec![before_us])]
+                // Without a history it is no figure, so no answer reports it as the result of a move.
+                [response_time, Headline::duration("With the previous policy", Vec::new()).showing(duration(before_us))]
             }
             _ => [response_time, errors],
         }

@@ -237,7 +237,9 @@ fn a_new_policy_is_shown_beside_the_previous_one() {
     let switch = opening().at_ms(21_000, cmd::set_text("policy", "p2c"));
     let headlines = scene(&switch.session_at_ms(30_000)).headlines;
     assert_eq!(headlines[1].label, "With the previous policy");
-    assert!(headlines[0].history.last().unwrap() < headlines[1].history.last().unwrap());
+    let before_us = *scene(&switch.session_at_ms(20_999)).headlines[0].history.last().unwrap();
+    assert!(*headlines[0].history.last().unwrap() < before_us);
+    assert_eq!((&headlines[1].value, headlines[1].figure()), (&duration(before_us), None));
 }
 
 #[test]
