@@ -239,7 +239,7 @@ fn a_new_policy_is_shown_beside_the_previous_one() {
     assert_eq!(headlines[1].label, "With the previous policy");
     let before_us = *scene(&switch.session_at_ms(20_999)).headlines[0].history.last().unwrap();
     assert!(*headlines[0].history.last().unwrap() < before_us);
-    assert_eq!((&headlines[1].value, headlines[1].figure()), (&duration(before_us), None));
+    assert_eq!((&headlines[1].value, headlines[1].figure()), (&lab::prelude::duration(before_us), None));
 }
 
 #[test]
