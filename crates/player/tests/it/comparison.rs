@@ -132,7 +132,8 @@ fn the_correct_side_gets_the_settings_of_the_variant_but_not_its_flaw() {
 fn the_correct_side_withstands_the_run_of_each_bug_that_overrides_settings() {
     let directories = |path: std::path::PathBuf| std::fs::read_dir(path).into_iter().flatten().flatten();
     let labs = directories("../families".into()).flat_map(|family| directories(family.path().join("src")));
-    let (mut compared, mut broken) = (0, Vec::new());
+    let mut compared = 0;
+    let mut broken = Vec::new();
     for file in labs.flat_map(|lab| directories(lab.path().join("bugs"))) {
         let json: serde_json::Value = serde_json::from_str(&std::fs::read_to_string(file.path()).unwrap()).unwrap();
         // A script needs the interpreter, which a plain `cargo test` lacks.

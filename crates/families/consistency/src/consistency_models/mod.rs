@@ -71,25 +71,6 @@ struct Config {
     bugs: Bugs,
 }
 
-impl Config {
-    /// Whether a client may read from a replica other than the primary.
-    fn has_local_reads(&self) -> bool {
-        self.store != Store::Strong || self.bugs.one_by_one_is_strong
-    }
-
-    /// Whether each read goes to a random replica.
-    fn has_random_reads(&self) -> bool {
-        !self.sticky && self.has_local_reads() && matches!(self.store, Store::Strong | Store::Eventual)
-    }
-
-    /// Whether a client sends any of its requests to a replica.
-    fn is_served_by(&self, client: NodeId, replica: NodeId) -> bool {
-        self.has_random_reads()
-            || self.store.has_order() && replica == PRIMARY
-            || self.has_local_reads() && replica == server::near(client)
-    }
-}
-
 /// The consistency models, strongest first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Named, Param)]
 enum Store {

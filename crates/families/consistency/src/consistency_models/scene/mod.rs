@@ -3,6 +3,7 @@
 mod callout;
 mod cards;
 mod lag;
+mod routes;
 
 use algorithms::client::Origin;
 use check::clients::LINEARIZABILITY;
