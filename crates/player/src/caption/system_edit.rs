@@ -4,13 +4,12 @@ use lab::facts::Facts;
 use lab::prelude::Command;
 use lab::runtime::state::VerdictState;
 use session::Session;
+use session::answer::is_figure_change;
 use view::duration;
 use view::scene::Headline;
 
 use super::{Caption, CaptionSource};
 
-/// The smallest change of a headline that counts, in percent of the larger value.
-const FIGURE_CHANGE_PERCENT: u64 = 15;
 /// The longest smaller line that still gets another result, in characters.
 const TEXT_LENGTH_MAX: usize = 150;
 
@@ -108,6 +107,5 @@ fn results(before: &Facts, after: &Facts) -> Vec<String> {
 
 fn has_changed(old: &Headline, new: &Headline) -> bool {
     let Some((one, other)) = old.figure().zip(new.figure()) else { return old.value != new.value };
-    let is_large = one.abs_diff(other).saturating_mul(100) >= one.max(other).saturating_mul(FIGURE_CHANGE_PERCENT);
-    old.value != new.value && (is_large || old.warning != new.warning)
+    old.value != new.value && (is_figure_change(one, other) || old.warning != new.warning)
 }

@@ -222,7 +222,7 @@ impl Analysis<'_> {
     ///
     /// The status reports a failure until the next command, so any move ends that report, and the twin keeps it.
     fn has_only_old_failures(&self, facts: &Facts) -> bool {
-        failures(self.before) > 0 && failures(facts) == failures(self.before) && facts.has_finding(TROUBLE, None)
+        all_failures_precede(&self.before.totals, &facts.totals) && facts.has_finding(TROUBLE, None)
     }
 
     fn differs_only_by_old_failure(&self, index: usize) -> bool {
@@ -320,7 +320,7 @@ impl Analysis<'_> {
         let real = figures(|sample| &sample.real);
         let twin = figures(|sample| &sample.twin);
         let has_risen = median(&real)? > median(&twin)?;
-        if !differs_by(median(&real)?, median(&twin)?, FIGURE_CHANGE_PERCENT) {
+        if !is_figure_change(median(&real)?, median(&twin)?) {
             return None;
         }
 
@@ -374,6 +374,12 @@ const fn failures(facts: &Facts) -> u64 {
     facts.totals.failed + facts.totals.aborted
 }
 
+/// Whether there were failures before, and none since.
+pub(super) const fn all_failures_precede(before: &Totals, now: &Totals) -> bool {
+    let earlier = before.failed + before.aborted;
+    earlier > 0 && now.failed + now.aborted == earlier
+}
+
 pub(super) const fn successes(totals: &Totals) -> u64 {
     totals.served + totals.degraded - totals.declined - totals.aborted
 }
@@ -381,6 +387,12 @@ pub(super) const fn successes(totals: &Totals) -> u64 {
 /// Whether a count exceeds another by a half, and by four standard deviations of their difference.
 const fn is_clearly_more(count: u64, other: u64) -> bool {
     2 * count > 3 * other && (count - other).pow(2) > 16 * (count + other)
+}
+
+/// Whether two figures of a headline differ enough to be reported.
+#[must_use]
+pub fn is_figure_change(one: u64, other: u64) -> bool {
+    differs_by(one, other, FIGURE_CHANGE_PERCENT)
 }
 
 fn differs_by(one: u64, other: u64, percent: u64) -> bool {

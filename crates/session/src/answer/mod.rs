@@ -24,7 +24,7 @@ use lab::input::params::{ParamInfo, Setting};
 use view::scene::Target;
 
 pub use crate::session::LatestMove;
-pub use effects::Effects;
+pub use effects::{Effects, is_figure_change};
 pub use experiment::Experiment;
 pub use main_result::ResultTime;
 

@@ -7,7 +7,7 @@ use lab::info::hints::Action;
 use lab::info::purposes::Demo;
 use sim::Command;
 
-use super::effects::successes;
+use super::effects::{all_failures_precede, successes};
 use super::purpose::{AffectedPart, Impact};
 use super::words::{Wording, join};
 use super::{Answer, AnswerKind, NextAction, NextStep};
@@ -54,7 +54,7 @@ impl Wording<'_> {
         let commands = self.session.commands_of(self.latest);
         let is_fault = self.part.is_some_and(|part| part.impact == Impact::Lost) || commands.iter().all(is_cut);
         let is_common = finding.key.id == TROUBLE;
-        if is_common && self.has_only_old_failures() {
+        if is_common && self.has_nothing_to_show() {
             return None;
         }
 
@@ -72,10 +72,10 @@ impl Wording<'_> {
     }
 
     /// Whether all failures precede the move, no work waits and no fault remains. Nothing shows then whether the move has helped.
-    fn has_only_old_failures(&self) -> bool {
-        let [before, now] = [&self.effects.totals_before, &self.facts.totals].map(|it| it.failed + it.aborted);
+    fn has_nothing_to_show(&self) -> bool {
+        let totals = &self.facts.totals;
         let has_fault = !matches!(self.facts.cause, None | Some(Cause::Other(_)));
-        before > 0 && now == before && self.facts.totals.waiting == 0 && !has_fault
+        all_failures_precede(&self.effects.totals_before, totals) && totals.waiting == 0 && !has_fault
     }
 
     /// An answer with the purpose's consequence as its title, or else `fallback`.
