@@ -369,6 +369,23 @@ fn a_followers_read_is_answered_although_its_first_request_for_an_index_is_lost(
 }
 
 #[test]
+fn the_clients_of_five_sites_may_queue_for_a_sole_voters_slow_disk() {
+    let site = |index: usize| {
+        let latencies: serde_json::Map<_, _> = (0..index).map(|other| (format!("S{other}"), 10_000.into())).collect();
+        let servers: &[&str] = if index == 0 { &["n1"] } else { &[] };
+        json!({"name": format!("S{index}"), "servers": servers, "latency_us": latencies})
+    };
+    let mut run = read(&json!({"format": 6, "lab": "raft-log", "sites": (0..5).map(site).collect::<Value>()})).unwrap();
+    set_all(&mut run, "disk-sync-ms=10000 snapshot-every=2");
+
+    let mut session = run.open().unwrap();
+    session.seek(400_000_000);
+    // Two batches, each of five entries and the two writes of a snapshot.
+    assert_eq!(session.metrics()["client-max-latency-ms"].as_u64().unwrap().div_ceil(10_000), 14);
+    assert!(session.violation().is_none());
+}
+
+#[test]
 fn a_learner_does_not_count() {
     let dublin = |settings| {
         let table = table(&cluster("raft-log", &[2, 2], settings), 1);

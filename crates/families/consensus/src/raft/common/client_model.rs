@@ -62,7 +62,12 @@ impl ClientModel<RaftLab> for RaftClients {
         let retry_us = config.retry_us();
         // A client that searches for the leader may follow each server's stale redirect a few times.
         let search_us = 4 * u64::from(config.servers + 2) * (retry_us + round_trip_us(cluster));
-        ServiceLimits::new(election_us + retry_us + 4 * round_trip_us(cluster), 20 * election_us + search_us)
+        // A write can wait for two batches on a sole voter's disk, each with an entry per client and the two writes of a
+        // snapshot. As much again is allowed for direct requests.
+        let disk_queue_us = 4 * u64::from(config.clients + 2) * cluster.disk_sync_us.1;
+
+        let usual_us = election_us + retry_us + 4 * round_trip_us(cluster);
+        ServiceLimits::new(usual_us, 20 * election_us + search_us.max(disk_queue_us))
     }
 
     fn can_serve(
