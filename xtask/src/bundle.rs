@@ -102,7 +102,8 @@ fn compile(profile: BuildProfile) -> Result<PathBuf, String> {
     let mut cargo = proc::cargo(&["build", "--locked", "--package", "netsplit-app", "--target", TARGET]);
     cargo.args(["--profile", cargo_profile]);
     if profile == BuildProfile::Starter {
-        cargo.arg("--no-default-features");
+        // The draft that follows has other features, so it could not reuse an incremental build.
+        cargo.args(["--no-default-features", "--config=profile.draft.package.netsplit-app.incremental=false"]);
     }
     // Leptos then builds views from boxed parts instead of one type for each: a tenth less of wasm, and it compiles faster.
     let mut flags = vec!["--cfg".to_owned(), "erase_components".to_owned()];

@@ -61,20 +61,41 @@ pub fn optimize(name: impl AsRef<str>) -> String {
     format!("--config=profile.dev.package.{}.opt-level=1", package(name))
 }
 
-/// The commands that build the tests of [`families`] and [`catalog`]. With the same profile, one command compiles both side by side.
-pub fn family_and_catalog_builds(name: &str) -> Vec<Command> {
-    if OPTIMIZED_FOR_UNIT_TESTS.contains(&name) {
-        vec![families(&[name], &["--no-run"]), catalog(&["--no-run"])]
-    } else {
-        vec![catalog(&["--no-run", "--lib", "--package", &package(name)])]
-    }
-}
-
 /// The catalog's integration tests.
 pub fn catalog(args: &[&str]) -> Command {
     let mut cargo = test();
     cargo.args(["--package", "netsplit-catalog", "--test", "it"]).args(args);
     cargo
+}
+
+/// The commands for somebody who edits a lab. They compile its family and the catalog incrementally, because each edit rebuilds those.
+pub struct EditedFamily<'a>(pub &'a str);
+
+impl EditedFamily<'_> {
+    /// Builds both kinds of tests. With the same profile, one command compiles them side by side.
+    pub fn builds(&self) -> Vec<Command> {
+        if OPTIMIZED_FOR_UNIT_TESTS.contains(&self.0) {
+            vec![self.unit_tests(&["--no-run"]), self.catalog_tests(&["--no-run"])]
+        } else {
+            vec![self.catalog_tests(&["--no-run", "--lib", "--package", &package(self.0)])]
+        }
+    }
+
+    pub fn unit_tests(&self, args: &[&str]) -> Command {
+        self.incremental(families(&[self.0], &[]), args)
+    }
+
+    pub fn catalog_tests(&self, args: &[&str]) -> Command {
+        self.incremental(catalog(&[]), args)
+    }
+
+    fn incremental(&self, mut cargo: Command, args: &[&str]) -> Command {
+        for name in [self.0, "catalog"] {
+            cargo.arg(format!("--config=profile.dev.package.{}.incremental=true", package(name)));
+        }
+        cargo.args(args);
+        cargo
+    }
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use super::cargo::{self, NATIVE};
+use super::cargo::{self, EditedFamily, NATIVE};
 use super::report::{Report, count_cargo};
 use crate::systems::{self, System};
 use crate::{parity, proc, recipes, sandbox};
@@ -189,24 +189,25 @@ pub fn lab(report: &mut Report, id: &str, expectations: Expectations) -> Result<
         format!("unknown lab `{id}`; expected one of {known}")
     })?;
     let family = system.family_name();
+    let edited = EditedFamily(&family);
     sandbox::build()?;
-    let mut builds = cargo::family_and_catalog_builds(&family).into_iter();
+    let mut builds = edited.builds().into_iter();
     if !report.act("build", || builds.try_for_each(|build| proc::show(build, "compiling the tests"))) {
         return Ok(());
     }
-    let mut own = cargo::families(&[&family], &["--"]);
+    let mut own = edited.unit_tests(&["--"]);
     let others = all.iter().filter(|other| other.family() == system.family() && !id.ends_with(&other.id));
     for other in others {
         own.arg("--skip").arg(other.id.replace('-', "_") + "::");
     }
     if expectations == Expectations::Update {
-        let mut record = cargo::catalog(&["--", "fixtures::"]);
+        let mut record = edited.catalog_tests(&["--", "fixtures::"]);
         record.env("NETSPLIT_LAB", id).env("UPDATE_EXPECT", "1");
         report.suite("record", Ok(record), count_cargo);
         own.env("UPDATE_EXPECT", "1");
     }
     report.suite("family", Ok(own), count_cargo);
-    let mut tests = cargo::catalog(&["--"]);
+    let mut tests = edited.catalog_tests(&["--"]);
     tests.args(OF_ONE_LAB).env("NETSPLIT_LAB", id).env("NETSPLIT_FEWER_SEEDS", "1");
     report.suite("lab", Ok(tests), count_cargo);
     Ok(())

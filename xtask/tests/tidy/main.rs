@@ -5,6 +5,7 @@
 //! holds nothing. It leaves out what rustfmt and clippy already see. The page's own rules are in `page.rs`.
 
 mod page;
+mod profiles;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
