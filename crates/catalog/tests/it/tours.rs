@@ -126,19 +126,28 @@ fn the_shelf_holds_what_the_files_say() {
 
 #[test]
 fn each_tour_comes_true_and_any_way_through_it_shows_the_same() {
-    for shelved in shelf() {
-        let mut player = player(shelved.id);
-        let count = player.tour().steps.len();
-        let mut ends = Vec::new();
-        for index in 0..count {
-            ends.push(follow(&mut player, index).digest());
+    // In one thread, this would keep running long after all other tests.
+    const THREADS: usize = 4;
+    std::thread::scope(|scope| {
+        for first in 0..THREADS {
+            scope.spawn(move || {
+                for shelved in shelf().skip(first).step_by(THREADS) {
+                    assert_any_order_of_steps_shows_the_same(shelved.id);
+                }
+            });
         }
-        let begins: Vec<String> = (0..count).map(|index| show(player.enter(index)).digest()).collect();
-        // Back, and forth, and across; with and without playing in between.
-        for index in (0..count).rev().chain([count - 1, 0, count / 2, 1, count - 2, 1]) {
-            assert_eq!(show(player.enter(index)).digest(), begins[index], "{}, step {}", shelved.id, index + 1);
-            assert_eq!(follow(&mut player, index).digest(), ends[index], "{}, step {}", shelved.id, index + 1);
-        }
+    });
+}
+
+fn assert_any_order_of_steps_shows_the_same(id: &str) {
+    let mut player = player(id);
+    let count = player.tour().steps.len();
+    let ends: Vec<String> = (0..count).map(|index| follow(&mut player, index).digest()).collect();
+    let begins: Vec<String> = (0..count).map(|index| show(player.enter(index)).digest()).collect();
+    // Back, and forth, and across; with and without playing in between.
+    for index in (0..count).rev().chain([count - 1, 0, count / 2, 1, count - 2, 1]) {
+        assert_eq!(show(player.enter(index)).digest(), begins[index], "{id}, step {}", index + 1);
+        assert_eq!(follow(&mut player, index).digest(), ends[index], "{id}, step {}", index + 1);
     }
 }
 
