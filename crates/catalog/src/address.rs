@@ -149,7 +149,11 @@ impl StartupOptions {
                 }
                 fresh.select_alias(&self.lab_name);
                 for (key, value) in settings {
-                    fresh.set(key, value).unwrap_or_else(&mut report);
+                    if let Err(error) = fresh.set(key, value) {
+                        report(error);
+                    } else if let Some(problem) = fresh.overridden_by_sites(key) {
+                        report(InputError::new(format!("set.{key}"), problem));
+                    }
                 }
                 if let Err(error) = fresh.fit_identifiers() {
                     report(error);
@@ -472,6 +476,19 @@ mod tests {
         assert!(!open(&[("page", "paths"), ("lab", "cap")], "").home);
         let unknown = open(&[("page", "2")], "");
         assert_eq!((unknown.page, unknown.problems.len()), (Page::Home, 0));
+    }
+
+    #[test]
+    fn a_setting_that_the_sites_override_is_reported() {
+        let problems = |key, value| {
+            let mut opening = open(&[("lab", "raft-log"), ("sites", "1"), (key, value)], "");
+            opening.read_run().unwrap();
+            opening.problems
+        };
+        assert_eq!(problems("set.nodes", "9"), ["set.nodes: the sites set nodes to 5, so the value 9 has no effect"]);
+        assert_eq!(problems("set.clients", "1").len(), 1);
+        assert!(problems("set.nodes", "5").is_empty());
+        assert!(problems("set.latency-ms", "9").is_empty());
     }
 
     #[test]

@@ -98,6 +98,10 @@ impl Deployment {
 
         let last = self.of_kind(Kind::Site).last().unwrap_or(first);
         set_sites(builder, sites).map_err(at(last))?;
+        for key in &builder.chosen {
+            warnings.extend(builder.setup.run.overridden_by_sites(key).map(|text| (last.number, Problem::new(text))));
+        }
+
         for (index, name) in names.iter().enumerate() {
             let line = placed.iter().find(|server| server.name == *name).map_or(last.number, |server| server.line);
             let named = builder.setup.run.set_name(&format!("n{}", index + 1), name);

@@ -89,6 +89,17 @@ impl Run {
         Ok(())
     }
 
+    /// Explains that the sites decide a setting, if the run gives it another value.
+    #[must_use]
+    pub fn overridden_by_sites(&self, key: &str) -> Option<String> {
+        let info = self.entry.info;
+        let value = self.sites().fixed_setting(key, info.scenario.size)?;
+        let param = info.params.iter().find(|param| param.key == key)?;
+        let given = self.settings.get(self.variant.overrides, param);
+        (given.low != value)
+            .then(|| format!("the sites set {key} to {value}, so the value {} has no effect", given.low))
+    }
+
     /// The run with which the page opens sites in this run's lab and variant.
     pub fn with_opening_sites(&self) -> Result<Self, InputError> {
         let mut sites = Sites::default();

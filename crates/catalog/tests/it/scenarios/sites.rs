@@ -54,6 +54,14 @@ fn mistakes_in_sites_are_named_at_their_lines() {
 }
 
 #[test]
+fn a_setting_that_the_sites_override_gets_a_warning() {
+    let with = |setting: &str| warnings(&format!("raft\nsite East: A, B\nsite West: C\nset {setting}\nwait 1s"));
+    let overridden = with("nodes = 9");
+    assert!(matches!(&overridden[..], [only] if only.contains("the sites set nodes to 3")), "{overridden:?}");
+    assert!(with("nodes = 3").is_empty());
+}
+
+#[test]
 fn each_question_has_a_true_run_and_is_found_by_its_words() {
     for question in QUESTIONS {
         match question.shown_by {
