@@ -165,8 +165,12 @@ impl Sources<'_> {
         let node = NodeId(card.node as u32);
         let name = self.names.of(node);
         card.in_charge.then(|| {
-            let explanation = Explanation::new(format!("{name} acts as the {role}."), "");
-            Finding::new("leader", Rank::Role, explanation).about(node).in_twin(format!("{name} would be the {role}"))
+            let (title, counterfactual) = if name.eq_ignore_ascii_case(role) {
+                (format!("{name} is in charge."), format!("{name} would be in charge"))
+            } else {
+                (format!("{name} acts as the {role}."), format!("{name} would be the {role}"))
+            };
+            Finding::new("leader", Rank::Role, Explanation::new(title, "")).about(node).in_twin(counterfactual)
         })
     }
 

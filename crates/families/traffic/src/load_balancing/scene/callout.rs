@@ -140,7 +140,7 @@ fn queues(hotspots: &Hotspots, world: &World<Node>) -> Option<Finding> {
     let policy = world.config().policy;
     if world.config().sessions == Sessions::Sticky {
         let number = hotspots.current?;
-        let title = format!("Requests pile up at {}.", server_name(number));
+        let title = format!("{} has a long queue.", server_name(number));
         let text = "Its users are pinned to it, even when other servers are less busy.";
         return Some(Finding::at(queues::target(number), "hotspot", title, text).keyed(number as u64));
     }
@@ -155,7 +155,7 @@ fn queues(hotspots: &Hotspots, world: &World<Node>) -> Option<Finding> {
             Some(Finding::at(BALANCER, "avoiding-queues", "The balancer steers around long queues.", rule))
         }
         Some(number) => {
-            let title = format!("Requests pile up at {}.", server_name(number));
+            let title = format!("{} has a long queue.", server_name(number));
             Some(Finding::at(queues::target(number), "hotspot", title, rule).keyed(number as u64))
         }
         None => {

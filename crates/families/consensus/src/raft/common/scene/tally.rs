@@ -32,6 +32,8 @@ impl RaftScene {
                 let write = self.writes.name(entry, op);
                 let acked = quantity(acks, "ack");
                 match pending {
+                    // A sole voter commits an entry once it has synced it.
+                    Some(_) if of == 1 && acks == 1 => (0, format!("{write} waits for the disk")),
                     Some(_) => (acks, format!("{write} has {acked}, needs {needed}")),
                     None => (acks, format!("{write} committed, {acked}")),
                 }

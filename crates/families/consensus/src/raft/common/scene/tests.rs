@@ -110,6 +110,16 @@ fn a_write_to_each_leader_commits_only_in_the_majority() {
 }
 
 #[test]
+fn a_sole_voters_write_is_pending_until_its_disk_has_synced() {
+    let cluster = log_lab().set("clients=0").set("nodes=1").set("disk-sync-ms=200");
+    let mut session = cluster.at_ms(2_000, put("n1", 1)).session_at_ms(2_100);
+    assert_eq!(card_text(&session, 0), "x=1 waits for the disk");
+
+    session.seek(2_500_000);
+    assert_eq!(card_text(&session, 0), "x=1 committed, 1 ack");
+}
+
+#[test]
 fn a_write_is_pending_until_a_majority_acknowledges_it() {
     let mut session = log_lab().set("clients=0").at_ms(300, put("n3", 1)).session_at_ms(305);
     testkit::scene::save(&session, "log-write");
