@@ -5,7 +5,7 @@
  * @type {Record<string, Record<string, string>>}
  */
 export const MOVED_SECTIONS = {
-  benchmarks: { searches: "TESTING.md#fuzzing" },
+  benchmarks: { "builds-and-tests": "TESTING.md#times", searches: "TESTING.md#fuzzing" },
   embedding: { "the-channel": "../packages/embed/CHANNEL.md" },
   page: {
     "the-hash-ring": "labs/hash-ring.md#in-the-page",
