@@ -156,6 +156,14 @@ test("a phone has room for a switch, a slider and two buttons, also in the syste
   }
 });
 
+test("an embed on a phone has room for two controls and the link to the page", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await open(page, "?lab=load-balancing&embed=1&paused=1");
+  await expect(page.locator(".live-controls label")).toHaveCount(2);
+  await expect(page.getByRole("link", { name: "Open in netsplit" })).toBeInViewport();
+  expect(await page.locator(".live-controls").evaluate((controls) => controls.scrollWidth - controls.clientWidth)).toBe(0);
+});
+
 test("a phone's slider keeps its whole label after a partition and a drag", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await open(page, "?lab=idempotency&paused=1&t=1s");
