@@ -76,8 +76,14 @@ test("a lab on one machine has buttons on its board, and no network tools", asyn
   await expect(board).toContainText("Write-ahead log");
   expect((await state(page)).scene.board[0].title).toMatch(/^Write-ahead log/);
   const put = button(board, "Put a key");
-  for (const press of [() => put.click(), () => put.tap(), () => put.press("Space")]) await press();
-  expect((await commands(page)).map(({ op }) => Object.keys(op)[0])).toEqual(["put", "put", "put"]);
+  const operations = async () => (await commands(page)).map(({ op }) => Object.keys(op)[0]);
+  await put.click();
+  await put.tap();
+  await expect.poll(operations).toEqual(["put", "put"]);
+  // Chromium ends a tap's `:active` state on a timer. If that fires while Space is down, the key does not click.
+  await expect(board.locator(":active")).toHaveCount(0);
+  await put.press("Space");
+  expect(await operations()).toEqual(["put", "put", "put"]);
   await paused(page);
   await expect(put).toBeFocused();
 
