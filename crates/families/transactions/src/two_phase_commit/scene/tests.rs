@@ -46,6 +46,18 @@ fn a_transfer_locks_the_accounts_then_moves_the_money() {
 }
 
 #[test]
+fn a_node_that_is_named_after_its_role_is_said_to_be_in_charge() {
+    let session = one_transfer(&[2]).session_at_ms(17);
+    let by_id = session.facts().findings;
+    let by_name = session.with_display_names().facts().findings;
+
+    let role = by_id.iter().position(|finding| finding.key.id == "leader").unwrap();
+    assert_eq!(by_id[role].explanation.title, "n1 acts as the coordinator.");
+    assert_eq!(by_name[role].explanation.title, "Coordinator is in charge.");
+    assert_eq!(by_name[role].counterfactual.as_deref(), Some("Coordinator would be in charge"));
+}
+
+#[test]
 fn a_crash_after_the_votes_blocks_the_banks_until_the_restart() {
     let scenario = one_transfer(&[2, 3]).set("stall=on").at_ms(30, cmd::crash("n1")).at_ms(1_300, cmd::restart("n1"));
     assert_eq!(scene_at(&scenario, 25, "stalled").callout.unwrap().key.id, "votes-in");

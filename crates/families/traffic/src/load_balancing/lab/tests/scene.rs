@@ -55,6 +55,18 @@ fn the_lab_opens_with_a_long_queue_beside_an_empty_one() {
 }
 
 #[test]
+fn a_long_queue_that_drains_is_not_said_to_grow() {
+    let scenario = opening().at_ms(OPENING_MS, cmd::set_text("arrivals-per-s", "5"));
+    let before = scene(&scenario.session_at_ms(OPENING_MS));
+    let after = scene(&scenario.session_at_ms(OPENING_MS + 300));
+
+    let Target::Shelf(hotspot) = after.callout.as_ref().unwrap().target else { panic!("{:?}", after.callout) };
+    let server = hotspot - SERVER_A;
+    assert!(queue_lengths(&after)[server] < queue_lengths(&before)[server]);
+    assert_eq!(title(&after), format!("Server {} has a long queue.", char::from(b'A' + server as u8)));
+}
+
+#[test]
 fn each_queue_stands_at_its_server_and_a_long_one_is_amber() {
     save(&still(&ENTRY), "key");
     let key = scene(&still(&ENTRY));
