@@ -3,19 +3,18 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use walkdir::{DirEntry, WalkDir};
+
+/// Lists a path and everything below it in sorted order, without the entries below it that `skip` matches.
+pub fn walk(path: &Path, skip: fn(&Path) -> bool) -> Result<Vec<PathBuf>, String> {
+    let entries = WalkDir::new(path).follow_links(true).sort_by_file_name().into_iter();
+    let kept = entries.filter_entry(|entry| entry.depth() == 0 || !skip(entry.path()));
+    kept.map(|entry| entry.map(DirEntry::into_path).map_err(|error| error.to_string())).collect()
+}
+
+/// Lists the files below a folder in sorted order.
 pub fn below(dir: &Path) -> Result<Vec<PathBuf>, String> {
-    let cannot = |error| format!("{} cannot be read: {error}", dir.display());
-    let mut files = Vec::new();
-    for entry in fs::read_dir(dir).map_err(cannot)? {
-        let path = entry.map_err(cannot)?.path();
-        if path.is_dir() {
-            files.extend(below(&path)?);
-        } else {
-            files.push(path);
-        }
-    }
-    files.sort();
-    Ok(files)
+    Ok(walk(dir, |_| false)?.into_iter().filter(|path| !path.is_dir()).collect())
 }
 
 pub fn name(path: &Path) -> String {

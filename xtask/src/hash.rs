@@ -1,19 +1,23 @@
 //! A content hash for file names and stamps: FNV-1a over 64 bits. Nothing here resists an attacker; it tells builds apart.
 
-use std::fs;
+use std::hash::Hasher;
 use std::path::Path;
 
-pub struct Fnv(u64);
+use fnv::FnvHasher;
+
+use crate::files;
+
+pub struct Fnv(FnvHasher);
 
 impl Fnv {
     pub fn new() -> Self {
-        Self(0xcbf2_9ce4_8422_2325)
+        Self(FnvHasher::default())
     }
 
     /// Adds a field. Its length goes in first, so that fields cannot run into one another.
     pub fn field(mut self, bytes: &[u8]) -> Self {
-        self.bytes(&(bytes.len() as u64).to_le_bytes());
-        self.bytes(bytes);
+        self.0.write(&(bytes.len() as u64).to_le_bytes());
+        self.0.write(bytes);
         self
     }
 
@@ -24,34 +28,22 @@ impl Fnv {
 
     /// Like [`Self::tree`], without the entries that `skip` matches.
     pub fn tree_except(mut self, path: &Path, skip: fn(&Path) -> bool) -> Result<Self, String> {
-        let cannot = |error| format!("{} cannot be read: {error}", path.display());
-        if path.is_dir() {
-            let mut names = Vec::new();
-            for entry in fs::read_dir(path).map_err(cannot)? {
-                names.push(entry.map_err(cannot)?.path());
-            }
-            names.retain(|name| !skip(name));
-            names.sort();
-            for name in names {
-                self = self.field(name.file_name().unwrap_or_default().as_encoded_bytes()).tree_except(&name, skip)?;
-            }
-            return Ok(self);
+        if !path.exists() {
+            return Ok(self.field(b""));
         }
-        match fs::read(path) {
-            Ok(content) => Ok(self.field(&content)),
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(self.field(b"")),
-            Err(error) => Err(cannot(error)),
+        for entry in files::walk(path, skip)? {
+            if entry != path {
+                self = self.field(files::name(&entry).as_bytes());
+            }
+            if !entry.is_dir() {
+                self = self.field(&files::read(&entry)?);
+            }
         }
+        Ok(self)
     }
 
     pub fn hex(&self) -> String {
-        format!("{:016x}", self.0)
-    }
-
-    fn bytes(&mut self, bytes: &[u8]) {
-        for byte in bytes {
-            self.0 = (self.0 ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3);
-        }
+        format!("{:016x}", self.0.finish())
     }
 }
 

@@ -6,7 +6,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::{paths, proc, systems};
+use crate::{files, paths, proc, systems};
 
 /// The longest identifier: with a longer one a line of the template would have to be broken.
 const ID_MAX: usize = 32;
@@ -148,16 +148,9 @@ fn sentence_case(id: &str) -> String {
 
 /// Copies a folder of text files, with its names replaced in what they say. The tour is called as the lab.
 fn copy(from: &Path, to: &Path, names: &[(&str, &str)]) -> Result<(), String> {
-    let wrong = |path: &Path, error: std::io::Error| format!("{}: {error}", path.display());
-    fs::create_dir_all(to).map_err(|error| wrong(to, error))?;
-    for entry in fs::read_dir(from).map_err(|error| wrong(from, error))? {
-        let path = entry.map_err(|error| wrong(from, error))?.path();
-        let name = replaced(&path.file_name().unwrap_or_default().to_string_lossy(), names);
-        if path.is_dir() {
-            copy(&path, &to.join(name), names)?;
-        } else {
-            put(&to.join(name), &replaced(&read(&path)?, names))?;
-        }
+    for file in files::below(from)? {
+        let inside = file.strip_prefix(from).map_err(|error| error.to_string())?;
+        files::write(&to.join(replaced(&inside.to_string_lossy(), names)), replaced(&read(&file)?, names).as_bytes())?;
     }
     Ok(())
 }
@@ -190,46 +183,31 @@ mod tests {
     const LIB: &str = "//! Time and order: one folder a system.\n//!\n//! More.\n\npub mod clocks;\n";
 
     /// Families in a folder of their own: `time`, which has a system `clocks` with a tour `four-clocks`, and `storage`.
-    struct Families(PathBuf);
+    struct Families(tempfile::TempDir);
 
     impl Families {
         fn new(name: &str) -> Self {
-            let families = Self(paths::target().join("tmp").join(format!("families-{name}-{}", std::process::id())));
-            let _ = fs::remove_dir_all(&families.0);
-            fs::create_dir_all(families.0.join("time/src/clocks/tours")).unwrap();
-            fs::create_dir_all(families.0.join("storage/src")).unwrap();
-            put(&families.0.join("time/src/lib.rs"), LIB).unwrap();
-            put(&families.0.join("storage/src/lib.rs"), "no title\n").unwrap();
-            put(&families.0.join("time/src/clocks/expect.json"), "{}").unwrap();
-            put(&families.0.join("time/src/clocks/tours/1-four-clocks.toml"), "").unwrap();
+            let parent = paths::target().join("tmp");
+            fs::create_dir_all(&parent).unwrap();
+            let families = Self(tempfile::TempDir::with_prefix_in(name, parent).unwrap());
+            fs::create_dir_all(families.0.path().join("time/src/clocks/tours")).unwrap();
+            fs::create_dir_all(families.0.path().join("storage/src")).unwrap();
+            put(&families.0.path().join("time/src/lib.rs"), LIB).unwrap();
+            put(&families.0.path().join("storage/src/lib.rs"), "no title\n").unwrap();
+            put(&families.0.path().join("time/src/clocks/expect.json"), "{}").unwrap();
+            put(&families.0.path().join("time/src/clocks/tours/1-four-clocks.toml"), "").unwrap();
             families
         }
 
         fn write(&self, family: &str, id: &str) -> Result<PathBuf, String> {
-            write(&paths::root().join("xtask/templates/lab"), &self.0, family, id)
+            write(&paths::root().join("xtask/templates/lab"), self.0.path(), family, id)
         }
 
         /// All files and folders, and what the families' lines are.
         fn all(&self) -> Vec<String> {
-            let mut found = vec![read(&self.0.join("time/src/lib.rs")).unwrap()];
-            let mut open = vec![self.0.clone()];
-            while let Some(folder) = open.pop() {
-                for entry in fs::read_dir(folder).unwrap() {
-                    let path = entry.unwrap().path();
-                    found.push(path.display().to_string());
-                    if path.is_dir() {
-                        open.push(path);
-                    }
-                }
-            }
-            found.sort();
+            let mut found = vec![read(&self.0.path().join("time/src/lib.rs")).unwrap()];
+            found.extend(files::walk(self.0.path(), |_| false).unwrap().iter().map(|path| path.display().to_string()));
             found
-        }
-    }
-
-    impl Drop for Families {
-        fn drop(&mut self) {
-            let _ = fs::remove_dir_all(&self.0);
         }
     }
 
@@ -253,9 +231,9 @@ mod tests {
     fn a_lab_that_is_added_and_removed_leaves_no_trace_in_its_family() {
         let families = Families::new("line");
         let folder = families.write("time", "two-clocks").unwrap();
-        let lib = read(&families.0.join("time/src/lib.rs")).unwrap();
+        let lib = read(&families.0.path().join("time/src/lib.rs")).unwrap();
         assert_eq!(lib, format!("{LIB}\npub mod two_clocks;\n"));
-        assert_eq!(folder, families.0.join("time/src/two_clocks"));
+        assert_eq!(folder, families.0.path().join("time/src/two_clocks"));
         assert!(read(&folder.join("lab.rs")).unwrap().contains(r#"family: "Time and order","#));
         assert!(folder.join("tours/1-two-clocks.toml").is_file());
         assert_eq!(without_line(&lib, "pub mod two_clocks;").unwrap(), LIB);
