@@ -1,5 +1,7 @@
-// Holds the page to the released commits: `window.netsplit`, address parameters, both npm packages, the embed protocol, fences, talks,
-// progress files, recordings and browser storage. Additions pass. Removals and changed types fail.
+// Checks the page's interface against snapshots, and that it opens the data that releases have stored.
+//
+// fixtures/interface/page-*.json describe `window.netsplit`, addresses and both npm packages. Additions pass. After a reviewed
+// removal, run with UPDATE_EXPECT=1 and --workers 1. If the manual shows what went away, the changelog needs an upgrade step.
 //
 // fixtures/released/page-*.json are recorded from a released page, never from a later one. Recording adds to them, and keeps
 // what they have. To add a release, run these commands in a checkout of it:
@@ -36,9 +38,21 @@ async function released(topic, name, observe) {
   return entries[name];
 }
 
+/** An entry of a snapshot. With UPDATE_EXPECT, the result of `observe` replaces it first. */
+async function snapshot(topic, name, observe) {
+  const file = new URL(`../fixtures/interface/page-${topic}.json`, import.meta.url);
+  const entries = JSON.parse(readFileSync(file, "utf8"));
+  if (process.env.UPDATE_EXPECT) {
+    entries[name] = await observe();
+    writeFileSync(file, `${JSON.stringify(entries, null, 2)}\n`);
+  }
+  expect(Object.keys(entries), `page-${topic}.json`).toContain(name);
+  return entries[name];
+}
+
 async function expectShapeKept(topic, name, samples) {
   const shape = shapeOf(samples);
-  expect(breaks(await released(topic, name, () => shape), shape)).toEqual([]);
+  expect(breaks(await snapshot(topic, name, () => shape), shape)).toEqual([]);
 }
 
 test("a shape may grow, but may not lose a field or change a type", () => {
@@ -95,7 +109,7 @@ test("getState() keeps the shape of panes, scenes and work", async ({ page }) =>
 for (const address of Object.keys(ADDRESSES)) {
   test(`the address ${address || "without parameters"} keeps its effects`, async ({ page }) => {
     const observe = await visit(page, address);
-    await expect.poll(observe).toMatchObject(await released("address", address, observe));
+    await expect.poll(observe).toMatchObject(await snapshot("address", address, observe));
   });
 }
 
@@ -105,7 +119,7 @@ test("the embed package keeps its exports", async () => {
 
 test("the embed element keeps its attributes", async ({ page, host }) => {
   const observed = await observeAttributes(page, host);
-  expect(observed).toMatchObject(await released("embed", "attributes", () => observed));
+  expect(observed).toMatchObject(await snapshot("embed", "attributes", () => observed));
 });
 
 test("the embed element keeps its methods, events and messages", async ({ page, host, baseURL }) => {
@@ -114,32 +128,32 @@ test("the embed element keeps its methods, events and messages", async ({ page, 
 
 test("a fence keeps its fields and markup", async ({ page, host }) => {
   const observed = await observeFences(page, host);
-  expect(observed).toMatchObject(await released("embed", "fences", () => observed));
+  expect(observed).toMatchObject(await snapshot("embed", "fences", () => observed));
 });
 
 test("a fence keeps playing scenarios and Mermaid diagrams", async ({ page, host, baseURL }) => {
   const observed = await observeStories(page, host, baseURL);
-  expect(observed).toMatchObject(await released("embed", "stories", () => observed));
+  expect(observed).toMatchObject(await snapshot("embed", "stories", () => observed));
 });
 
 test("a figure keeps its buttons in the prose", async ({ page, host, baseURL }) => {
   const observed = await observeButtons(page, host, baseURL);
-  expect(observed).toMatchObject(await released("embed", "buttons", () => observed));
+  expect(observed).toMatchObject(await snapshot("embed", "buttons", () => observed));
 });
 
 test("the package netsplit keeps its commands and script types", async ({ request }, { outputDir }) => {
   const observed = await observePackage(request, outputDir);
-  expect(observed).toMatchObject(await released("package", "netsplit", () => observed));
+  expect(observed).toMatchObject(await snapshot("package", "netsplit", () => observed));
 });
 
 test("the package netsplit keeps rendering and checking figures", async () => {
   const observed = observeFigures(test.info().outputDir);
-  expect(observed).toMatchObject(await released("package", "figures", () => observed));
+  expect(observed).toMatchObject(await snapshot("package", "figures", () => observed));
 });
 
 test("the package netsplit keeps drawing animations, and the names of fences' pictures", async () => {
   const observed = observeAnimations(test.info().outputDir);
-  expect(observed).toMatchObject(await released("package", "animations", () => observed));
+  expect(observed).toMatchObject(await snapshot("package", "animations", () => observed));
 });
 
 test("an animated figure of format 1 plays, and goes live", async ({ page, host, baseURL }) => {
