@@ -237,7 +237,7 @@ test("tours come from files, text and links, leave as files and links, and are n
   expect(await page.evaluate(() => [window.hacked, document.querySelector('img[src="x"]')])).toEqual([undefined, null]);
   for (const [text, problem] of [
     [fragment(TOUR).slice(0, -12), "damaged"],
-    [fragment("#".repeat(300_000)), "too large"],
+    [fragment("#".repeat(300_000)), "more than 256 KiB"],
     ["?tour=//example.org/a.toml", "another site"],
     ["https://example.org/", "no tour"],
   ]) {

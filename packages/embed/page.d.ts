@@ -92,6 +92,8 @@ export interface Netsplit {
   getTour(): Tour | null;
   /** A link for readers, which contains the tour without its speaker notes and comments. `{ notes: true }` keeps them. */
   tourUrl(options?: { notes?: boolean }): string;
+  /** The text of the tour or scenario in a link, even if it has errors. */
+  tourText(link: string): string;
   /** Jumps to a step, counted from 0. */
   goToStep(index: number): void;
   /** Works like a clicker: it first reveals an open prediction or performs the step's `try`. False at the end, or without a tour. */

@@ -22,18 +22,10 @@ async function read(stream) {
   return text;
 }
 
-/** The text of the tour in an address, if it has one. It is unpacked here so that a tour with errors can be opened and fixed. */
+/** The text of the tour in an address, if it has one. A tour with errors opens too, so that it can be fixed. */
 export async function fromLink(netsplit, link) {
   const { hash, searchParams } = new URL(link);
-  if (hash.startsWith("#tour1.")) {
-    try {
-      const packed = atob(hash.slice("#tour1.".length).replace(/[.,;:!?)]+$/, "").replaceAll("-", "+").replaceAll("_", "/"));
-      const bytes = Uint8Array.from(packed, (letter) => letter.charCodeAt(0));
-      return await read(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw")));
-    } catch (error) {
-      throw error instanceof RangeError ? error : new Error("The link is damaged. Was all of it copied?");
-    }
-  }
+  if (/^#(tour\d+\.|scenario=)/.test(hash)) return netsplit.tourText(hash);
   const name = searchParams.get("tour");
   if (!name) return undefined;
   if (!/\.(toml|netsplit)$/.test(name)) {

@@ -181,6 +181,10 @@ pub fn install(api: impl Api, tours: impl TourApi) {
             tours.call(TourCall::Link { has_notes }).map(|link| to_js(&link))
         }),
     );
+    method(
+        "tourText",
+        answer_to(|link| tours::link::decode(&text(&link, "link")?).map(|text| JsValue::from_str(&text))),
+    );
     for (name, call) in [
         ("getTour", TourCall::Describe),
         ("nextStep", TourCall::Next),
