@@ -10,8 +10,8 @@ const expectLab = (page, lab) => expect.poll(() => page.evaluate(() => netsplit.
 
 const moment = (page) =>
   page.evaluate(async () => {
-    const { lab, time_us, digest } = (await netsplit.ready).getState();
-    return { lab, time_us, digest, commands: netsplit.run().commands };
+    const { lab, time_us, state_hash } = (await netsplit.ready).getState();
+    return { lab, time_us, state_hash, commands: netsplit.run().commands };
   });
 
 /** Crashes a node, pauses a little later, and returns that moment. */

@@ -36,7 +36,7 @@ test("a break-it challenge shows its goal, budget and hints, and its solution is
   const other = await browser.newPage({ baseURL });
   await open(other, link.slice(link.indexOf("?")));
   await expect(card(other)).toContainText("This solution takes 2 faults.");
-  expect((await state(other)).digest).toBe((await state(page)).digest);
+  expect((await state(other)).state_hash).toBe((await state(page)).state_hash);
   expect(await stored(other)).toBeNull();
   await other.close();
 
@@ -76,7 +76,7 @@ test("a move that misses gets a verdict, and can be rewound", async ({ page }) =
   await expect(card(page)).toContainText(/Not solved yet.*transfer.*, but that is not the goal/);
   await button(page, "Rewind that move").click();
   await expect(card(page)).toContainText("0 of 1 fault used");
-  expect(await state(page)).toMatchObject({ digest: before.digest, playing: false });
+  expect(await state(page)).toMatchObject({ state_hash: before.state_hash, playing: false });
 });
 
 test("a keep-it-up challenge works in an embed", async ({ page }) => {

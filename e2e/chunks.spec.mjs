@@ -186,12 +186,12 @@ test("reloading keeps the run", async ({ page, complaints }) => {
     window.netsplit.apply({ do: "crash", node: "n1" });
     window.netsplit.seek(900_000);
   });
-  const { lab, seed, time_us, step, digest } = await state(page);
+  const { lab, seed, time_us, step, state_hash } = await state(page);
   await page.route(HASH_RING, (route) => route.fulfill({ status: 404, body: "gone" }));
   await choose(page, "hash-ring");
   await Promise.all([page.waitForEvent("load"), page.getByRole("alert").getByRole("button", { name: "Reload" }).click()]);
   await page.evaluate(() => window.netsplit.ready.then(() => undefined));
-  expect(await state(page)).toMatchObject({ lab, seed, time_us, step, digest });
+  expect(await state(page)).toMatchObject({ lab, seed, time_us, step, state_hash });
 });
 
 test("a part of the page that does not come is said", async ({ page, complaints }) => {
@@ -204,7 +204,7 @@ test("a part of the page that does not come is said", async ({ page, complaints 
   // One message, however many parts wait for it.
   const alert = page.getByRole("alert");
   await expect(alert).toContainText("A part of the page could not be loaded: the server answers 503");
-  expect((await state(page)).digest).toBe(before.digest);
+  expect((await state(page)).state_hash).toBe(before.state_hash);
   await letThrough(page, new RegExp(chunk("diagram")));
   await alert.getByRole("button", { name: "Try again" }).click();
   await expect(alert).toHaveCount(0);

@@ -9,7 +9,7 @@ test("what the Embed dialog gives for a lab, a run and a tour works when pasted,
   await open(app, "?lab=raft-election&seed=7&set.nodes=3&t=1s");
   const snippet = async (fields) => (await readDialog(app, fields)).snippet;
   const fresh = await snippet();
-  const digest = await app.evaluate(() => (netsplit.apply({ do: "crash", node: "n1" }), netsplit.getState().digest));
+  const state_hash = await app.evaluate(() => (netsplit.apply({ do: "crash", node: "n1" }), netsplit.getState().state_hash));
   const run = await snippet();
   const plain = await snippet({ Load: "As a plain iframe, no script" });
   const title = 'A "quoted" <title>';
@@ -19,7 +19,7 @@ test("what the Embed dialog gives for a lab, a run and a tour works when pasted,
 
   await host.open(plain + run + tour + fresh, null);
   await expect(button(page.frameLocator("main > iframe"), /^n1, .*crashed/)).toBeVisible();
-  expect((await call(labOf(page, 0), "getState")).digest).toBe(digest);
+  expect((await call(labOf(page, 0), "getState")).state_hash).toBe(state_hash);
   expect((await call(labOf(page, 1), "getTour")).title).toBe(title);
   await expect(labOf(page, 1).locator("iframe")).toHaveAttribute("title", title);
   expect(await call(labOf(page, 2), "getState")).toMatchObject({ seed: 7, set: { nodes: 3 } });

@@ -345,12 +345,12 @@ async function wholeJourney({ page, browser, baseURL, press, split, catchMessage
   expect((await commands(page)).slice(before.length)).toMatchObject([{ do: "message", act: "drop" }]);
   // Back in time, something else is done, and both futures are there.
   await seek(page, 2_000_000);
-  const future = (await state(page)).digest;
+  const future = (await state(page)).state_hash;
   await scrub(1_500_000);
   await use(page, (await state(page)).links.every((link) => link.up) ? /^Cut off n\d/ : "Heal all", press);
   expect((await state(page)).branches).toHaveLength(2);
   await seek(page, 2_000_000);
-  expect((await state(page)).digest).not.toBe(future);
+  expect((await state(page)).state_hash).not.toBe(future);
   // Somebody else sees the same.
   const here = await state(page);
   await use(page, "Share", press);
@@ -359,7 +359,7 @@ async function wholeJourney({ page, browser, baseURL, press, split, catchMessage
   const other = await context.newPage();
   await other.goto(link);
   await other.evaluate(() => window.netsplit.ready.then(() => undefined));
-  expect(await state(other)).toMatchObject({ digest: here.digest, step: here.step, time_us: here.time_us });
+  expect(await state(other)).toMatchObject({ state_hash: here.state_hash, step: here.step, time_us: here.time_us });
   await context.close();
 }
 

@@ -18,7 +18,7 @@ async function enter(control) {
   await control.press("Enter");
 }
 
-/** Acts on the run with `press`, and returns its digest. */
+/** Acts on the run with `press`, and returns the hash of its state. */
 async function journey(page, press, id) {
   const offer = page.locator(".caption .acts button:enabled").first();
   if (await offer.count()) {
@@ -45,7 +45,7 @@ async function journey(page, press, id) {
   await press(button(page.locator(".tools"), "Crash"));
   expect((await commands(page)).at(-1)).toMatchObject({ do: "crash", node });
   await wait(page, 500_000);
-  return page.evaluate(() => window.netsplit.getState().digest);
+  return page.evaluate(() => window.netsplit.getState().state_hash);
 }
 
 /** Opens each of the lab's own panes. */
@@ -68,18 +68,18 @@ for (const { id } of selectedLabs) {
       const variant = id === "own-node" ? "&variant=correct" : "";
       await open(page, `?lab=${id}${variant}&paused=1&stage=network&theme=${theme}`);
       await expect(page.getByRole("button", { name: /^Speed: / })).toBeVisible();
-      const digest = await journey(page, press, id);
+      const state_hash = await journey(page, press, id);
       if (viewport === DESK) {
         await readPanes(page, press);
         // The markup is the same in both themes.
         await expectAccessible(page, undefined, theme === "dark" ? ["color-contrast", "link-in-text-block"] : undefined);
       }
       await expect(page.locator(".problem")).toHaveCount(0);
-      return digest;
+      return state_hash;
     };
-    const digest = await take((control) => control.click(), DESK, "light");
-    expect(await take(enter, DESK, "dark"), "by keyboard").toBe(digest);
-    expect(await take((control) => control.tap(), PHONE, "light"), "by touch").toBe(digest);
+    const state_hash = await take((control) => control.click(), DESK, "light");
+    expect(await take(enter, DESK, "dark"), "by keyboard").toBe(state_hash);
+    expect(await take((control) => control.tap(), PHONE, "light"), "by touch").toBe(state_hash);
   });
 }
 

@@ -96,14 +96,14 @@ test("mistakes in a talk file name the line, or the part and field", () => {
 test("a talk that cannot be given is refused, and the run stays", async ({ page }) => {
   await present(page, "&seed=5&t=1s&talk=//example.org/talk.toml");
   await expect(page.getByRole("alert")).toContainText("expected a .toml file on this site");
-  const { digest, speed } = await state(page);
+  const { state_hash, speed } = await state(page);
   for (const [part, error] of [
     ['lab = "raft-election"\nset = { nods = 3 }', "talk.toml: part 2: set.nods: "],
     ['tour = "no-such-tour"', "talk.toml: part 2: tour: "],
   ]) {
     await openTalk(page, talkOf('tour = "cut-the-leader-off"', part));
     await expect(page.getByRole("alert")).toContainText(error);
-    expect(await state(page)).toMatchObject({ digest, speed });
+    expect(await state(page)).toMatchObject({ state_hash, speed });
     await expect(page.locator(".tour")).toHaveCount(0);
   }
 });
@@ -111,7 +111,7 @@ test("a talk that cannot be given is refused, and the run stays", async ({ page 
 test("the QR code leads to the same run, and a link that is too long says so", async ({ page }) => {
   await present(page, "&seed=5&t=1s&theme=dark");
   await page.evaluate(() => window.netsplit.apply({ do: "crash", node: "n2" }));
-  const { digest } = await state(page);
+  const { state_hash } = await state(page);
   await page.keyboard.press("a");
   const code = page.getByRole("img", { name: "QR code" });
   const { size, pixels } = await code.evaluate((canvas) => {
@@ -130,7 +130,7 @@ test("the QR code leads to the same run, and a link that is too long says so", a
 
   await openTalk(page, `audience = "https://example.org/${"x".repeat(2900)}/"\n${talkOf(`link = "${link}"`, 'lab = "raft-election"')}`);
   await expectPlace(page, "Part 1 of 2");
-  expect((await state(page)).digest).toBe(digest);
+  expect((await state(page)).state_hash).toBe(state_hash);
   await page.keyboard.press("a");
   await expect(page.getByText("too long for a QR code")).toBeVisible();
   await expect(code).toHaveCount(0);
@@ -213,10 +213,10 @@ test("a presented step prints on one sheet, which the stage fills", async ({ pag
 test("a lab in a talk has the settings of its address", async ({ page }) => {
   for (const [query, fields] of [["", ""], ["&variant=correct", 'variant = "correct"'], ["&set.nodes=3", "set = { nodes = 3 }"]]) {
     await present(page, `&lab=hash-ring${query}`);
-    const { set, digest, time_us } = await state(page);
+    const { set, state_hash, time_us } = await state(page);
     await openTalk(page, talkOf(`lab = "hash-ring"\n${fields}`, 'lab = "raft-election"'));
     await expectPlace(page, "Part 1 of 2");
-    expect(await state(page), fields).toMatchObject({ set, digest, time_us });
+    expect(await state(page), fields).toMatchObject({ set, state_hash, time_us });
   }
 });
 

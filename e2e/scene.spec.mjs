@@ -65,7 +65,7 @@ async function journey(page, { move, cut, catchMessage, rewind, select, press })
   expect(await commands(page), "moving is not a command").toEqual(given);
 
   await seek(page, 2_000_000);
-  const { digest } = await state(page);
+  const { state_hash } = await state(page);
   await rewind(1_000_000);
   await select("n1");
   await press(button(page, "Crash"));
@@ -74,7 +74,7 @@ async function journey(page, { move, cut, catchMessage, rewind, select, press })
   await seek(page, 2_000_000);
   const branched = await state(page);
   expect(branched.branches).toHaveLength(2);
-  expect(branched.digest).not.toBe(digest);
+  expect(branched.state_hash).not.toBe(state_hash);
 }
 
 test("catching, cutting, dragging, rewinding and branching by mouse", async ({ page }) => {
@@ -194,7 +194,7 @@ test("playback skips dead time until a speed is set, and the run stays the same"
   await page.evaluate((speed) => window.netsplit.setSpeed(speed), paced.speed);
   expect(((await play()).time_us - 500_000) / constant_us).toBeCloseTo(1, 1);
   await seek(page, paced.time_us);
-  expect((await state(page)).digest).toBe(paced.digest);
+  expect((await state(page)).state_hash).toBe(paced.state_hash);
 });
 
 test("a slider shows a share as a percentage", async ({ page }) => {

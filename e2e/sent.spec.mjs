@@ -11,13 +11,13 @@ test("a link that somebody sent says what was done, and shows it", async ({ page
   await expect(line(page)).toHaveCount(0);
   await use(page, "Cut off n3");
   await page.evaluate(() => window.netsplit.seek(700_000));
-  const { digest } = await state(page);
+  const { state_hash } = await state(page);
   const url = await page.evaluate(() => window.netsplit.shareUrl());
   await page.goto("about:blank");
   await page.clock.install({ time: 0 });
   await open(page, new URL(url).hash);
   await expect(line(page)).toHaveText("Somebody sent you this run: n3 was cut off at 0.28\u{a0}s.");
-  expect(await state(page)).toMatchObject({ digest, playing: false });
+  expect(await state(page)).toMatchObject({ state_hash, playing: false });
   await expectAccessible(page);
   await page.clock.pauseAt(600_000);
   await page.getByRole("button", { name: "Watch" }).click();

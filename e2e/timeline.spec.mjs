@@ -103,7 +103,7 @@ test("jumps lead to elections, faults and violations, also to those that nobody 
   await seek(page, end.time_us);
   await use(page, "Next violation");
   await expect(caption(page)).toHaveText("No violation up to 33.000 s");
-  expect(await state(page)).toMatchObject({ step: end.step, time_us: end.time_us, digest: end.digest });
+  expect(await state(page)).toMatchObject({ step: end.step, time_us: end.time_us, state_hash: end.state_hash });
   expect(leaders(end).map((node) => node.id)).toContain(leader);
 });
 
@@ -144,18 +144,18 @@ test("two branches, two futures: by mouse", async ({ page }) => {
   await branch(page, leader);
   const second = await state(page);
   expect(second.branch).toBe("b");
-  expect(second.digest).not.toBe(first.digest);
+  expect(second.state_hash).not.toBe(first.state_hash);
   await control(page, "Branches", { role: "group" });
   await expect(lanes(page)).toHaveCount(2);
   await expect(lanes(page).nth(1)).toHaveAttribute("aria-pressed", "true");
   await lanes(page).first().hover();
   await expect(caption(page)).toHaveText(new RegExp(`^Branch a: cut ${leader} off; it was the first`));
   await lanes(page).first().click();
-  expect(await state(page)).toMatchObject({ branch: "a", digest: first.digest, time_us: 2_000_000 });
+  expect(await state(page)).toMatchObject({ branch: "a", state_hash: first.state_hash, time_us: 2_000_000 });
   await expect(page.getByRole("log")).toContainText("The network splits");
   await expect(page.getByRole("log")).not.toContainText(`${leader} crashes`);
   await lanes(page).nth(1).click();
-  expect(await state(page)).toMatchObject({ branch: "b", digest: second.digest });
+  expect(await state(page)).toMatchObject({ branch: "b", state_hash: second.state_hash });
   await expect(page.getByRole("log")).toContainText(`${leader} crashes`);
   await expectAccessible(page, "footer");
 });
@@ -197,7 +197,7 @@ test("everything by keyboard alone", async ({ page }) => {
   await page.keyboard.press("Enter");
   await tabTo(/^Branch a:/);
   await page.keyboard.press("Enter");
-  expect(await state(page)).toMatchObject({ branch: "a", digest: first.digest });
+  expect(await state(page)).toMatchObject({ branch: "a", state_hash: first.state_hash });
   await tabTo(/^Speed: /);
   await page.keyboard.press("Enter");
   await tabTo(/^Previous fault$/);
@@ -208,7 +208,7 @@ test("everything by keyboard alone", async ({ page }) => {
   await page.keyboard.press("ArrowRight");
   expect((await state(page)).step).toBe(here.step + 1);
   await page.keyboard.press("ArrowLeft");
-  expect(await state(page)).toMatchObject({ step: here.step, digest: here.digest });
+  expect(await state(page)).toMatchObject({ step: here.step, state_hash: here.state_hash });
 });
 
 test("nothing moves under the hand while it drags, and the axis follows afterwards", async ({ page }) => {
@@ -267,7 +267,7 @@ test.describe("on a phone", () => {
     await use(page, "Step", (control) => control.tap());
     expect((await state(page)).step).toBe(tapped.step + 1);
     await use(page, "Step back", (control) => control.tap());
-    expect(await state(page)).toMatchObject({ step: tapped.step, digest: tapped.digest });
+    expect(await state(page)).toMatchObject({ step: tapped.step, state_hash: tapped.state_hash });
     await page.getByRole("slider", { name: "Speed" }).fill("30");
     expect((await state(page)).speed).toBe(1);
     await seek(page, 2_500_000);
@@ -278,7 +278,7 @@ test.describe("on a phone", () => {
     await page.getByRole("combobox", { name: "Branch" }).selectOption("a");
     const first = await state(page);
     expect(first.branch).toBe("a");
-    expect(first.digest).not.toBe(second.digest);
+    expect(first.state_hash).not.toBe(second.state_hash);
     await expectAccessible(page, ".popover");
     for (const name of ["Step", "Step back", "Previous fault"]) expect((await button(page, name).boundingBox()).height, name).toBeGreaterThanOrEqual(44);
     await page.locator("header .space").dispatchEvent("pointerdown");

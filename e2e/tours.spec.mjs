@@ -93,7 +93,7 @@ for (const id of TOURS) {
     for (let step = 1; step <= count; step += 1) {
       await expect(card(page)).toContainText(`Step ${step} of ${count}`);
       await through(page, (asked) => asked.click());
-      digests.push((await state(page)).digest);
+      digests.push((await state(page)).state_hash);
       if (step < count) await button(page, "Next").click();
     }
     // Back to the middle and on again: the same moments.
@@ -102,7 +102,7 @@ for (const id of TOURS) {
     await expect(card(page)).toContainText(`Step ${count - 2} of ${count}`);
     for (let step = count - 2; step <= count; step += 1) {
       await through(page, (asked) => asked.click());
-      expect((await state(page)).digest, `step ${step}`).toBe(digests[step - 1]);
+      expect((await state(page)).state_hash, `step ${step}`).toBe(digests[step - 1]);
       await button(page, step < count ? "Next" : "Finish").click();
     }
     await expect(card(page)).toHaveCount(0);
@@ -301,7 +301,7 @@ test("a reader does it by hand, lets go, and returns", async ({ page }) => {
   });
   expect(fifth.nodes.filter((node) => node.role === "leader").map((node) => node.id)).toEqual(["n3", "n4"]);
   await button(page, "Back").click();
-  expect((await state(page)).digest).toBe(home.digest);
+  expect((await state(page)).state_hash).toBe(home.state_hash);
   await button(page, "Back").click();
 
   await page.getByRole("button", { name: /^n1, follower/ }).dblclick();
@@ -327,7 +327,7 @@ test("a step whose bound has passed starts again", async ({ page }) => {
   await page.evaluate(() => window.netsplit.seek(2_000_000));
   await expect(card(page)).toContainText("That did not happen in time.");
   await button(page, "Restart this step").click();
-  expect(await state(page)).toMatchObject({ digest: home.digest, playing: false });
+  expect(await state(page)).toMatchObject({ state_hash: home.state_hash, playing: false });
 });
 
 test("keys go to whatever uses them first", async ({ page }) => {

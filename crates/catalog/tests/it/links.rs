@@ -1,10 +1,5 @@
-//! Links that were given out once still open: every file in a folder of `fixtures/links`. In `v1` are those that
-//! engine 1 recorded, in `engine-2` the same runs as engine 2 records them.
-//!
-//! A link that was published is never rewritten. When a change of the engine alters digests on purpose, the engine's
-//! version grows, and when a lab's runs change, its revision; what older ones recorded is compared by step and
-//! time. New links are added beside the old ones: `UPDATE_EXPECT=1 cargo test -p netsplit-catalog --test it links` records
-//! those that are missing in the newest folder.
+//! The links in `fixtures/links` still open. Those in `v1` are from engine 1, and `engine-2` has the same runs from engine 2.
+//! A link of an earlier engine is compared by step and time.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -13,8 +8,8 @@ use std::path::{Path, PathBuf};
 use serde_json::Value;
 use session::{Run, link};
 
-const OLDER: &str = "v1";
-const NEWEST: &str = "engine-2";
+const ENGINE_1: &str = "v1";
+const ENGINE_2: &str = "engine-2";
 
 fn folder(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../fixtures/links").join(name)
@@ -45,8 +40,8 @@ fn what_was_done(run: &Run) -> Value {
 
 #[test]
 fn every_link_still_opens() {
-    assert!(links(OLDER).len() >= 6, "only {} links are kept", links(OLDER).len());
-    for folder in [OLDER, NEWEST] {
+    assert!(links(ENGINE_1).len() >= 6, "only {} links are kept", links(ENGINE_1).len());
+    for folder in [ENGINE_1, ENGINE_2] {
         for (name, text) in links(folder) {
             let run = read(&name, &text);
             let mut session = run.open().unwrap_or_else(|error| panic!("{folder}/{name}: {error}"));
@@ -65,24 +60,17 @@ fn every_link_still_opens() {
 
 #[test]
 fn older_links_have_their_like_beside_them() {
-    let newest = links(NEWEST);
-    for (name, text) in links(OLDER) {
+    let later = links(ENGINE_2);
+    for (name, text) in links(ENGINE_1) {
         let run = read(&name, &text);
-        if std::env::var_os("UPDATE_EXPECT").is_some() && !newest.contains_key(&name) {
-            let mut session = run.open().unwrap_or_else(|error| panic!("{name}: {error}"));
-            session.seek(run.end.as_ref().expect("a shared link carries its end").time_us);
-            let link = link::encode(&session.run()).expect("a link that was read can be written");
-            fs::write(folder(NEWEST).join(format!("{name}.txt")), link + "\n").expect("the link can be written");
-            continue;
-        }
-        let like = newest.get(&name).unwrap_or_else(|| panic!("{name} has no like in {NEWEST}"));
+        let like = later.get(&name).unwrap_or_else(|| panic!("{name} has no like in {ENGINE_2}"));
         assert_eq!(what_was_done(&read(&name, like)), what_was_done(&run), "{name}");
     }
 }
 
 #[test]
 fn a_link_is_written_as_it_was_read() {
-    for (name, text) in [OLDER, NEWEST].into_iter().flat_map(links) {
+    for (name, text) in [ENGINE_1, ENGINE_2].into_iter().flat_map(links) {
         let run = read(&name, &text);
         // The page shares the whole address; what counts is the part that carries the run.
         let fragment = &text[text.find('#').expect("a link has a fragment")..];
